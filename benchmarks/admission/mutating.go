@@ -44,6 +44,9 @@ func mutatingWorkloads() []*workloads.Workload {
 	for _, n := range []int{1, 10, 20, 100} {
 		add("unchanged", n, sameLabel, noCondition)
 	}
+	for _, n := range []int{1, 10, 20, 100} {
+		add("label-if-missing", n, labelByConfiguration, labelIsMissing)
+	}
 	add("json-patch", 20, labelByJSONPatch, noCondition)
 	return all
 }
@@ -70,6 +73,11 @@ func noCondition(int) []v1.MatchCondition { return nil }
 // excludingCondition returns a condition that is false for all requests.
 func excludingCondition(i int) []v1.MatchCondition {
 	return []v1.MatchCondition{{Name: "guarded", Expression: fmt.Sprintf("has(object.metadata.labels) && 'guarded-by-%d' in object.metadata.labels", i)}}
+}
+
+// labelIsMissing returns a condition that reads what labelByConfiguration changes, and is true before.
+func labelIsMissing(i int) []v1.MatchCondition {
+	return []v1.MatchCondition{{Name: "missing", Expression: fmt.Sprintf("!has(object.metadata.labels) || !('added-%d' in object.metadata.labels)", i)}}
 }
 
 // labelByConfiguration returns a mutation that adds a label of its own.
