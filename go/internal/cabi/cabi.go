@@ -10,6 +10,8 @@ package cabi
 #cgo nocallback celgate_scratch_reset
 #cgo noescape celgate_scratch_result
 #cgo nocallback celgate_scratch_result
+#cgo noescape celgate_scratch_rewind
+#cgo nocallback celgate_scratch_rewind
 */
 import "C"
 

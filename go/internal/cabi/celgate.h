@@ -407,6 +407,17 @@ celgate_status celgate_scratch_new(struct celgate_scratch **scratch_out);
 // `scratch` is NULL or live and used by no other call.
 void celgate_scratch_reset(struct celgate_scratch *scratch);
 
+// Has the next `celgate_plan_evaluate` continue the request after a mutation, with the same plan and params and a record
+// of the changed object. `mutation` is its index among the mutations of the last report. The next report ends with the
+// next mutation that applies.
+//
+// Returns `CELGATE_STATUS_OK`, or `CELGATE_STATUS_INVALID` when the last call has reported no such mutation.
+//
+// # Safety
+// `scratch` is NULL or live and used by no other call.
+celgate_status celgate_scratch_rewind(struct celgate_scratch *scratch,
+                                      size_t mutation);
+
 // Copies the output that did not fit in the last `celgate_plan_evaluate`, and returns the status that this call would
 // have had.
 //

@@ -78,6 +78,9 @@ func (*Scratch) Begin(*Plan) bool { return true }
 // Reset does nothing.
 func (*Scratch) Reset() {}
 
+// Rewind fails.
+func (*Scratch) Rewind(int) error { return Available() }
+
 // Evaluations returns 0.
 func (*Scratch) Evaluations() uint64 { return 0 }
 

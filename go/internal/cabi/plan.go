@@ -62,7 +62,7 @@ type Scratch struct {
 	out         []byte
 	params      []*C.celgate_params
 	evaluations uint64
-	// undecided is whether the last call returned NeedsInput or Yield.
+	// undecided is whether the next call continues a request: after NeedsInput, Yield or Rewind.
 	undecided bool
 	// allowedAtOnce is whether the request's first call decided it with an empty report.
 	allowedAtOnce bool
@@ -104,6 +104,18 @@ func (s *Scratch) Reset() {
 	s.undecided = false
 	C.celgate_scratch_reset(s.ptr)
 	runtime.KeepAlive(s)
+}
+
+// Rewind has the next Evaluate continue the request after a mutation of the last report, with a record of the changed
+// object (docs/abi.md, "Mutations").
+func (s *Scratch) Rewind(mutation int) error {
+	status := Status(C.celgate_scratch_rewind(s.ptr, C.size_t(mutation)))
+	runtime.KeepAlive(s)
+	if status != OK {
+		return &Error{Call: "rewind", Status: status}
+	}
+	s.undecided = true
+	return nil
 }
 
 // Evaluations returns the number of policies that the last call evaluated. A policy counts once for each distinct

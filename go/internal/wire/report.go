@@ -59,10 +59,12 @@ type Entry struct {
 	EvaluationErrors uint32
 	// Match is the index of the match under which a webhook is called, or a mutation applies.
 	Match uint32
-	// Mutation is the index of a mutation in its policy. Text is its patch in JSON if Patched is set, otherwise the core
-	// does not know the patch.
+	// Mutation is the index of a mutation in its policy. Text is its patch in JSON if Patched is set, and its error if
+	// Failed is. Otherwise the core does not know the result.
 	Mutation uint32
 	Patched  bool
+	// Plain says that no match condition has read the object in a mutation's version yet.
+	Plain bool
 	// ParamNamespace and ParamName identify a mutation's param. The name is empty if there is none.
 	ParamNamespace, ParamName string
 	// Observed says that upstream observes the evaluation time of these match conditions.
@@ -113,10 +115,11 @@ func (r *Report) Next(entry *Entry) bool {
 	case EntryCall, EntryNotConverted:
 		entry.Match = r.u32()
 	case EntryMutation:
-		told := r.numbers(3)
+		told := r.numbers(4)
 		entry.Match, entry.Mutation = number(told, 0), number(told, 1)
-		r.within(number(told, 2), 0, 1)
-		entry.Patched = number(told, 2) == 1
+		r.within(number(told, 2), 0, 2)
+		r.within(number(told, 3), 0, 1)
+		entry.Patched, entry.Failed, entry.Plain = number(told, 2) == 1, number(told, 2) == 2, number(told, 3) == 1
 		entry.ParamNamespace, entry.ParamName, entry.Text = r.text(), r.text(), r.text()
 	default:
 		r.fail("unknown kind %d", uint32(entry.Kind))
@@ -159,9 +162,9 @@ func (r *Report) Err() error { return r.err }
 const numberBytes = 4
 
 // behindTheEnd is the value of numbers beyond the end.
-var behindTheEnd [3 * numberBytes]byte
+var behindTheEnd [4 * numberBytes]byte
 
-// numbers reads some numbers, at most 3.
+// numbers reads some numbers, at most 4.
 func (r *Report) numbers(count int) []byte {
 	size := count * numberBytes
 	if len(r.data)-r.at < size {

@@ -26,7 +26,7 @@ func sampleReport() []byte {
 	data = append(data, numbers(4, 5, NoBinding)...)
 	data = appendText(data, "failed to configure policy: x")
 	data = append(data, numbers(5, 6, 9, 0, 2, 1)...)
-	data = append(data, numbers(9, 7, 11, 2, 1, 1)...)
+	data = append(data, numbers(9, 7, 11, 2, 1, 1, 1)...)
 	data = appendText(appendText(appendText(data, "ns"), "param"), `{"a":1}`)
 	return append(data, numbers(6, 8, 10)...)
 }
@@ -39,7 +39,7 @@ func TestReport(t *testing.T) {
 		{Kind: EntryAnnotationError, Hook: 3, Binding: 7, Key: "k2", Text: "bad"},
 		{Kind: EntryConfigurationError, Hook: 5, Binding: NoBinding, Text: "failed to configure policy: x"},
 		{Kind: EntryMatchConditions, Hook: 6, Binding: 9, Excluded: true, EvaluationErrors: 2, Observed: true},
-		{Kind: EntryMutation, Hook: 7, Binding: 11, Match: 2, Mutation: 1, Patched: true, ParamNamespace: "ns", ParamName: "param", Text: `{"a":1}`},
+		{Kind: EntryMutation, Hook: 7, Binding: 11, Match: 2, Mutation: 1, Patched: true, Plain: true, ParamNamespace: "ns", ParamName: "param", Text: `{"a":1}`},
 		{Kind: EntryNamespaceError, Hook: 8, Binding: 10},
 	}
 	var got []Entry

@@ -62,6 +62,8 @@ pub struct EvalContext<'a> {
     pub host: &'a dyn Host<'a>,
     budget: Budget,
     halt: Cell<Option<Halt>>,
+    /// Whether a limit has ended a part of the evaluation.
+    limited: Cell<bool>,
     /// The release of cel-go that the running program follows.
     pub(crate) release: Cell<Release>,
     interrupt: Interrupt<'a>,
@@ -86,6 +88,7 @@ impl<'a> EvalContext<'a> {
             host,
             budget: Budget::new(arena, cost_limit),
             halt: Cell::new(None),
+            limited: Cell::new(false),
             release: Cell::new(Release::default()),
             interrupt: Interrupt::default(),
             caches: Caches::default(),
@@ -160,7 +163,20 @@ impl<'a> EvalContext<'a> {
         if self.halt.get().is_none() {
             self.halt.set(Some(reason));
         }
+        if reason == Halt::CostLimit {
+            self.note_limit();
+        }
         Value::Halt
+    }
+
+    /// Notes that a limit has ended a part of the evaluation, by a halt or by an error value.
+    pub fn note_limit(&self) {
+        self.limited.set(true);
+    }
+
+    /// Whether a limit has been noted since the last call. An evaluator without these limits may not finish then.
+    pub fn take_limit(&self) -> bool {
+        self.limited.take()
     }
 
     /// Removes and returns the halt, so that the next expression can run.

@@ -39,6 +39,7 @@ pub use policy::{
 };
 pub use scratch::{
     celgate_scratch, celgate_scratch_free, celgate_scratch_new, celgate_scratch_reset, celgate_scratch_result,
+    celgate_scratch_rewind,
 };
 pub use status::celgate_status;
 pub use typecheck::celgate_type_check;

@@ -66,6 +66,27 @@ pub unsafe extern "C" fn celgate_scratch_reset(scratch: *mut celgate_scratch) {
     });
 }
 
+/// Has the next `celgate_plan_evaluate` continue the request after a mutation, with the same plan and params and a record
+/// of the changed object. `mutation` is its index among the mutations of the last report. The next report ends with the
+/// next mutation that applies.
+///
+/// Returns `CELGATE_STATUS_OK`, or `CELGATE_STATUS_INVALID` when the last call has reported no such mutation.
+///
+/// # Safety
+/// `scratch` is NULL or live and used by no other call.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn celgate_scratch_rewind(scratch: *mut celgate_scratch, mutation: usize) -> celgate_status {
+    guard_request(move || {
+        // SAFETY: by this function's contract.
+        let Some(scratch) = (unsafe { raw::exclusive(scratch) }) else { return celgate_status::Invalid };
+        if scratch.scratch.rewind(mutation).is_err() {
+            return celgate_status::Invalid;
+        }
+        scratch.parked = None;
+        celgate_status::Ok
+    })
+}
+
 /// Copies the output that did not fit in the last `celgate_plan_evaluate`, and returns the status that this call would
 /// have had.
 ///

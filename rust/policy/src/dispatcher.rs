@@ -22,7 +22,7 @@ use crate::plan::Plan;
 use crate::plan::candidates::Candidates;
 use crate::plan::prefilter::{Undecided, WebhookSession};
 use crate::request::{RequestView, Unanswered};
-use crate::scratch::{Output, Progress, Scratch, reset_arena};
+use crate::scratch::{Checkpoints, Output, Progress, Scratch, reset_arena};
 use crate::validator;
 use crate::validator::activation::MatchedRequest;
 use crate::validator::results::Results;
@@ -56,7 +56,7 @@ pub enum Outcome {
 enum Pause {
     Unanswered,
     Yield,
-    /// An error ends the dispatch.
+    /// An error ends the dispatch, or the next mutation of a rewound request.
     End,
     /// The arena must be emptied before the dispatch continues.
     Full,
@@ -71,9 +71,9 @@ impl From<Unanswered> for Pause {
 impl Plan {
     /// Decides a request, or continues to decide it.
     ///
-    /// `request` is the request's record: the same bytes in every call until [`Scratch::reset`]. `params` are the
-    /// current param sets by index; a set that has not synced is `None`. `answers` are empty in the first call, except
-    /// if they report that the request's context has already ended.
+    /// `request` is the request's record: the same bytes in every call until [`Scratch::reset`] or
+    /// [`Scratch::rewind`]. `params` are the current param sets by index; a set that has not synced is `None`. `answers`
+    /// are empty in the first call, except if they report that the request's context has already ended.
     ///
     /// The error says what is malformed. After an error the request cannot be continued.
     pub fn evaluate(
@@ -166,6 +166,7 @@ impl Plan {
             pinned: &scratch.pinned,
             undecided: &scratch.undecided,
             progress: &mut scratch.progress,
+            checkpoints: &mut scratch.checkpoints,
             webhook_session: prefilter.map(|prefilter| prefilter.session(record, &mut scratch.prefilter_cache)),
             results: &mut scratch.results,
             findings: &mut scratch.findings,
@@ -201,6 +202,7 @@ struct Dispatcher<'s, 'a> {
     /// The policies or webhooks to decide.
     undecided: &'s [Undecided],
     progress: &'s mut Progress,
+    checkpoints: &'s mut Checkpoints,
     webhook_session: Option<WebhookSession<'a>>,
     results: &'s mut Results,
     findings: &'s mut Findings,

@@ -10,7 +10,7 @@ pub(crate) struct Findings {
     /// The evaluations of the current call.
     pub(crate) evaluations: u64,
     /// The versions of the plan, as bits, in which match conditions have read the object.
-    read_by_conditions: u64,
+    pub(crate) read_by_conditions: u64,
     pub(crate) counter: ShardCounter,
 }
 

@@ -40,6 +40,26 @@ pub(crate) enum Conditions {
     Ignored = 2,
 }
 
+/// What a mutation has evaluated to. `T` is a text.
+#[derive(Debug, Clone)]
+pub(crate) enum Patch<T> {
+    /// Upstream's evaluator must make the change, or the error.
+    Unknown,
+    Json(T),
+    /// The error of a mutation that has reached a limit.
+    Failed(T),
+}
+
+impl<T> Patch<T> {
+    pub(crate) fn map<'p, U>(&'p self, convert: impl FnOnce(&'p T) -> U) -> Patch<U> {
+        match self {
+            Patch::Unknown => Patch::Unknown,
+            Patch::Json(text) => Patch::Json(convert(text)),
+            Patch::Failed(text) => Patch::Failed(convert(text)),
+        }
+    }
+}
+
 /// The object that an entry of the report is about: indices of the engine.
 #[derive(Debug, Clone, Copy)]
 pub(crate) struct Subject {
@@ -134,20 +154,25 @@ impl Report<'_> {
         self.numbers([8, subject.hook, subject.binding(), matched]);
     }
 
-    /// The patch of a mutation, for the match with this index and the param of this namespace and name. Without a patch,
-    /// upstream's evaluator must be used.
+    /// The patch of a mutation, for the match with this index and the param of this namespace and name.
     pub(crate) fn mutation(
         &mut self,
         subject: Subject,
         matched: u32,
         mutation: u32,
+        reads_plain: bool,
         param: (&str, &str),
-        patch: Option<&str>,
+        patch: &Patch<&str>,
     ) {
-        self.numbers([9, subject.hook, subject.binding(), matched, mutation, patch.is_some().into()]);
+        let (result, text) = match *patch {
+            Patch::Unknown => (0, ""),
+            Patch::Json(json) => (1, json),
+            Patch::Failed(error) => (2, error),
+        };
+        self.numbers([9, subject.hook, subject.binding(), matched, mutation, result, reads_plain.into()]);
         self.text(param.0);
         self.text(param.1);
-        self.text(patch.unwrap_or_default());
+        self.text(text);
     }
 
     fn begin(&mut self, kind: u32, subject: Subject) {

@@ -1,5 +1,7 @@
 //! The state of one request while it is decided. Its memory is reused for later requests.
 
+mod checkpoints;
+
 use std::cell::RefCell;
 
 use bumpalo::Bump;
@@ -11,6 +13,7 @@ use crate::plan::prefilter::Undecided;
 use crate::request::answers::{Answers, Pending};
 use crate::validator::Caches;
 use crate::validator::results::Results;
+pub(crate) use checkpoints::Checkpoints;
 
 /// The state of one request: its memory, answers and results. It serves one request at a time.
 #[derive(Debug, Default)]
@@ -28,6 +31,7 @@ pub struct Scratch {
     /// Whether all policies and webhooks are evaluated in full.
     without_prefilter: bool,
     pub(crate) progress: Progress,
+    pub(crate) checkpoints: Checkpoints,
     pub(crate) results: Results,
     pub(crate) findings: Findings,
     pub(crate) questions: Vec<u8>,
@@ -45,6 +49,15 @@ pub(crate) struct Progress {
     pub(crate) binding: Option<usize>,
     /// Index into the binding's params.
     pub(crate) param: usize,
+    /// Index into the policy's mutations. Only a rewound request continues with another than the first.
+    pub(crate) mutation: usize,
+}
+
+impl Progress {
+    pub(crate) fn next_param(&mut self) {
+        self.param += 1;
+        self.mutation = 0;
+    }
 }
 
 /// The kind of output of the last call.
@@ -96,6 +109,7 @@ impl Scratch {
         self.pinned.clear();
         self.prefiltered = false;
         self.progress = Progress::default();
+        self.checkpoints.clear();
         self.results.clear();
         self.findings.clear();
         self.findings.report.shrink_to(KEPT_TEXT);

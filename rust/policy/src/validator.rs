@@ -61,6 +61,8 @@ pub(crate) struct Invocation<'a> {
     pub(crate) param: Option<&'a Param>,
     /// Whether mutations read plain objects ([`ExpressionKind::PlainMutations`]).
     pub(crate) reads_plain: bool,
+    /// The only mutation to evaluate; `None` for all. Match conditions are evaluated only with the first one.
+    pub(crate) only_mutation: Option<usize>,
 }
 
 /// The results of the messageExpressions.
@@ -193,7 +195,7 @@ impl<'p, 'a> Evaluator<'p, 'a> {
     /// Evaluates the match conditions and, if they hold, all other expressions. Returns the cost.
     fn policy(&self, results: &mut Unfinished<'_>) -> Result<u64, Unanswered> {
         let mut cost = 0;
-        if !self.invocation.program.conditions.is_empty() {
+        if !self.invocation.program.conditions.is_empty() && matches!(self.invocation.only_mutation, None | Some(0)) {
             let (outcome, spent) = self.conditions()?;
             cost += spent;
             match (outcome, self.invocation.on_error) {

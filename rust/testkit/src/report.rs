@@ -27,9 +27,9 @@ pub fn lines(report: &[u8]) -> Vec<String> {
             7 => format!("call {at} match {}", reader.number()),
             8 => format!("not converted {at} match {}", reader.number()),
             9 => {
-                let (_match, mutation, has_patch) = (reader.number(), reader.number(), reader.number());
-                let (namespace, name, patch) = (reader.text(), reader.text(), reader.text());
-                let patch = if has_patch == 1 { patch } else { "none" };
+                let [_match, mutation, result, _plain] = std::array::from_fn(|_| reader.number());
+                let (namespace, name, text) = (reader.text(), reader.text(), reader.text());
+                let patch = ["none", "", "failed: "][result as usize].to_owned() + text;
                 format!("mutation {at} number {mutation} param {namespace}/{name}: {patch}")
             }
             other => panic!("unknown entry {other}"),

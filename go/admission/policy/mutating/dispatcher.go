@@ -72,7 +72,8 @@ func (d *dispatcher) admit(ctx context.Context, a admission.Attributes, o admiss
 	plan.LoadParams(w.Work)
 	p := pass{dispatcher: d, plan: plan, work: w, ctx: ctx, objects: objects{attributes: a, interfaces: o}, evaluator: d.evaluator}
 	p.evaluator.Namespaces.Seen = &p.namespace
-	defer p.release()
+	p.record = p.encode()
+	defer func() { p.record.Put() }()
 	if err := p.evaluate(); err != nil {
 		return d.refuse(a, o, plan.View, err)
 	}

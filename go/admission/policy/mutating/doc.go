@@ -3,11 +3,13 @@
 //
 // One request takes these steps:
 //
-//   - The core evaluates all policies at once (dispatcher.go), and returns what applies as invocations (invocations.go).
-//   - Each invocation's patches are applied to the object in its version (object.go, patches.go).
-//   - If policies can read what has changed, the core evaluates the rest again.
-//   - What the core or the patches do not support is left to upstream's evaluator, policy by policy (upstream.go).
+//   - The core evaluates all policies at once (dispatcher.go), and reports the mutations that apply (outcome.go).
+//   - Each patch is applied to the object in its version (pass.go, object.go, patches.go).
+//   - If policies can read what has changed, the core evaluates the rest again, one mutation at a time (steps.go).
+//   - What the core or the patches do not support is left to upstream's evaluator, mutation by mutation (upstream.go).
 //
 // Policies with match conditions come first. Upstream's order is random, and its expressions see an object differently
 // before and after the first evaluation of match conditions.
+//
+// The package exports upstream's names, except NewDispatcher: the dispatcher needs the plugin's snapshots and params.
 package mutating

@@ -12,30 +12,30 @@ import (
 	admissionauthorizer "k8s.io/apiserver/pkg/admission/plugin/authorizer"
 	plugincel "k8s.io/apiserver/pkg/admission/plugin/cel"
 	"k8s.io/apiserver/pkg/admission/plugin/policy/mutating/patch"
-	"k8s.io/apiserver/pkg/authorization/authorizer"
+
+	"github.com/celgate/celgate/go/internal/wire"
 )
 
-// mutation is a mutation of a policy, with what it is evaluated for.
-type mutation struct {
-	hook     uint32
-	number   int
-	resource schema.GroupVersionResource
-	param    types.NamespacedName
-	patch    patchText
+// paramOf returns the param with which a mutation is evaluated. Its name is empty if there is none.
+func paramOf(m *wire.Entry) types.NamespacedName {
+	return types.NamespacedName{Namespace: m.ParamNamespace, Name: m.ParamName}
 }
 
 // mutate makes the change of a mutation. It reports whether the object may be another one than before.
-func (p *pass) mutate(m mutation, object *object) (changed bool, err error) {
+func (p *pass) mutate(m *wire.Entry, object *object) (changed bool, err error) {
 	if object.converter == nil {
 		object.converter = p.dispatcher.converters.GetTypeConverter(object.VersionedKind)
 	}
 	if object.converter == nil {
 		return false, apierrors.NewServiceUnavailable(fmt.Sprintf("Resource kind %s not found. There can be a delay between when CustomResourceDefinitions are created and when they are available.", object.VersionedKind))
 	}
-	policy := p.plan.Policies[m.hook]
-	if m.patch.known && p.isConvertible(object) {
-		patches := p.plan.States[m.hook].(*evaluator).patches
-		if change := patches[m.number].prepare(&policy.Spec.Mutations[m.number], m.patch.text, object); change != nil {
+	if m.Failed {
+		return false, errors.New(m.Text)
+	}
+	policy := p.plan.Policies[m.Hook]
+	if m.Patched && p.isConvertible(object) {
+		patches := p.plan.States[m.Hook].(*evaluator).patches
+		if change := patches[m.Mutation].prepare(&policy.Spec.Mutations[m.Mutation], m.Text, object); change != nil {
 			if changed, fits := object.apply(change); fits {
 				return changed, nil
 			}
@@ -51,19 +51,11 @@ func (p *pass) isConvertible(object *object) bool {
 	return custom || object.VersionedKind.GroupVersion() == object.GetKind().GroupVersion()
 }
 
-// upstreamInputs are what upstream's evaluator needs in a pass.
-type upstreamInputs struct {
-	authorizer authorizer.UnconditionalAuthorizer
-	// conditionsRead says that match conditions have been evaluated. From then on upstream's expressions see objects in
-	// another way.
-	conditionsRead bool
-}
-
 // mutateAsUpstream has upstream's evaluator make a change that the core or its patches do not support.
-func (p *pass) mutateAsUpstream(m mutation, object *object) error {
+func (p *pass) mutateAsUpstream(m *wire.Entry, object *object) error {
 	var err error
 	request := patch.Request{
-		MatchedResource:     m.resource,
+		MatchedResource:     p.plan.Matches[m.Match].Resource,
 		VersionedAttributes: object.VersionedAttributes,
 		ObjectInterfaces:    p.objects.interfaces,
 		TypeConverter:       object.converter,
@@ -71,20 +63,20 @@ func (p *pass) mutateAsUpstream(m mutation, object *object) error {
 	if request.Namespace, err = p.namespaceObject(); err != nil {
 		return err
 	}
-	if p.upstream.authorizer == nil {
-		p.upstream.authorizer = admissionauthorizer.NewCachingAuthorizer(p.dispatcher.evaluator.Authorizer)
+	if p.authorizer == nil {
+		p.authorizer = admissionauthorizer.NewCachingAuthorizer(p.dispatcher.evaluator.Authorizer)
 	}
-	request.OptionalVariables = plugincel.OptionalVariableBindings{Authorizer: p.upstream.authorizer}
-	if m.param.Name != "" {
-		if request.OptionalVariables.VersionedParams, err = p.plan.Param(p.work.Work, m.hook, m.param); err != nil {
+	request.OptionalVariables = plugincel.OptionalVariableBindings{Authorizer: p.authorizer}
+	if m.ParamName != "" {
+		if request.OptionalVariables.VersionedParams, err = p.plan.Param(p.work.Work, m.Hook, paramOf(m)); err != nil {
 			return err
 		}
 	}
-	if p.upstream.conditionsRead {
+	if !m.Plain {
 		//lint:ignore SA1019 upstream's match conditions set it, too
 		object.VersionedObject.UseSchemalessTypeRef, object.VersionedOldObject.UseSchemalessTypeRef = true, true
 	}
-	result, err := p.plan.States[m.hook].(*evaluator).patchAsUpstream(p.ctx, m.number, request)
+	result, err := p.plan.States[m.Hook].(*evaluator).patchAsUpstream(p.ctx, int(m.Mutation), request)
 	if err != nil {
 		return err
 	}

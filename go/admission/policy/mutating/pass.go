@@ -1,10 +1,8 @@
 package mutating
 
 import (
-	"bytes"
 	"context"
 	"errors"
-	"fmt"
 	"slices"
 	"time"
 
@@ -13,9 +11,8 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
-	"k8s.io/apimachinery/pkg/runtime/schema"
-	upstream "k8s.io/apiserver/pkg/admission/plugin/policy/mutating"
 	celmetrics "k8s.io/apiserver/pkg/admission/plugin/policy/mutating/metrics"
+	"k8s.io/apiserver/pkg/authorization/authorizer"
 
 	"github.com/celgate/celgate/go/internal/dispatch"
 	"github.com/celgate/celgate/go/internal/wire"
@@ -31,44 +28,12 @@ type pass struct {
 	// evaluator keeps the namespace that the pass has seen first.
 	evaluator dispatch.Evaluator
 	namespace dispatch.SeenNamespace
-	// record is what the core has evaluated last, and report its answer.
-	record *wire.Encoder
-	report []byte
+	evaluation
 	// observesAsUpstream is known once mutations begin.
 	observesAsUpstream bool
-	// elapsed is the time that the core took for each policy.
-	elapsed  time.Duration
-	refusals refusals
-	upstream upstreamInputs
-}
-
-func (p *pass) release() {
-	if p.record != nil {
-		p.record.Put()
-	}
-}
-
-// evaluate has the core evaluate all policies for the object as it is now, unless they would read the same as before.
-func (p *pass) evaluate() error {
-	if p.record != nil && !p.plan.Needs.Object {
-		return nil
-	}
-	record := p.plan.Encoder()
-	p.plan.EncodeChanged(record, &p.evaluator.Namespaces, p.objects.attributes, p.objects.interfaces, p.objects.current)
-	if p.record != nil && bytes.Equal(p.record.Bytes(), record.Bytes()) {
-		record.Put()
-		return nil
-	}
-	p.release()
-	p.record = record
-	start := time.Now()
-	report, evaluations, err := p.evaluator.Evaluate(p.ctx, &p.work.Work.Work, &p.plan.Plan, p.objects.attributes, record.Bytes(), p.work)
-	if err != nil {
-		return err
-	}
-	p.elapsed = time.Since(start) / time.Duration(max(evaluations, 1))
-	p.report = report
-	return nil
+	refusals           refusals
+	// authorizer remembers the checks of upstream's evaluator; nil before that is used.
+	authorizer authorizer.UnconditionalAuthorizer
 }
 
 // isExcluded reports whether match conditions exclude the request from all policies, without an error. It updates their
@@ -98,22 +63,17 @@ func (p *pass) run() error {
 	if p.work.outcome.lacksNamespace {
 		return missingNamespace(p.work.NamespaceError, a.GetNamespace())
 	}
-	if len(p.work.outcome.invocations) > 0 {
+	if len(p.work.outcome.steps) > 0 {
 		p.observesAsUpstream = observesAsUpstream(p.ctx)
 		reinvocations := reinvocationsOf(a)
 		reinvocations.begin(a)
 		defer reinvocations.end(a)
-		for i := range p.work.outcome.invocations {
-			err := p.invoke(i, reinvocations)
-			if failure := (*coreError)(nil); errors.As(err, &failure) {
-				if err := p.dispatcher.refuse(a, p.objects.interfaces, p.plan.View, failure.error); err != nil {
-					return err
-				}
-				break
-			}
-			if err != nil {
-				return err
-			}
+		err := p.invokeAll(reinvocations)
+		if failure, ok := errors.AsType[*coreError](err); ok {
+			err = p.dispatcher.refuse(a, p.objects.interfaces, p.plan.View, failure.error)
+		}
+		if err != nil {
+			return err
 		}
 		changed, err := p.objects.finish()
 		if changed {
@@ -126,34 +86,34 @@ func (p *pass) run() error {
 	return p.refusals.status(a)
 }
 
-// coreError is a failure of the core after an object has been changed.
-type coreError struct{ error }
-
-// invoke invokes a policy with one binding and param. An error ends the request; those that failurePolicy decides about are
-// among the refusals.
-func (p *pass) invoke(number int, reinvocations *reinvocations) error {
-	invocation := p.work.outcome.invocations[number]
-	policy, binding := p.plan.Policies[invocation.hook], p.plan.Bindings[invocation.binding]
-	if len(policy.Spec.MatchConditions) > 0 {
-		p.upstream.conditionsRead = true
-	}
-	if invocation.conditions != nil {
-		observer := p.plan.Conditions.Observer(p.ctx, p.objects.attributes.GetOperation(), p.elapsed)
-		observer.Observe(invocation.conditions)
-		if invocation.failure != "" {
-			p.refusals.add(p.plan, invocation.hook, invocation.binding, metav1.StatusReasonInvalid, errors.New(invocation.failure))
+// invokeAll takes all steps. An error ends the request; those that failurePolicy decides about are among the refusals.
+func (p *pass) invokeAll(reinvocations *reinvocations) error {
+	for {
+		step, err := p.next()
+		if step == nil {
+			return err
 		}
-		return nil
+		if step.Kind == wire.EntryMatchConditions {
+			observer := p.plan.Conditions.Observer(p.ctx, p.objects.attributes.GetOperation(), p.elapsed)
+			observer.Observe(step)
+			if step.Text != "" {
+				p.refusals.add(p.plan, step.Hook, step.Binding, metav1.StatusReasonInvalid, errors.New(step.Text))
+			}
+		} else if err := p.invoke(step, reinvocations); err != nil {
+			return err
+		}
 	}
-	key := reinvocationKey{policy: policy.Name, binding: binding.Name, param: invocation.param}
+}
+
+// invoke invokes a policy with one binding and param, from its first mutation on. If the pass skips the policy, it skips
+// this one step.
+func (p *pass) invoke(step *wire.Entry, reinvocations *reinvocations) error {
+	policy, binding := p.plan.Policies[step.Hook], p.plan.Bindings[step.Binding]
+	key := reinvocationKey{policy: policy.Name, binding: binding.Name, param: paramOf(step)}
 	if reinvocations.skips(key) {
 		return nil
 	}
-	if uint64(invocation.match) >= uint64(len(p.plan.Matches)) {
-		return apierrors.NewInternalError(errReport)
-	}
-	match := &p.plan.Matches[invocation.match]
-	object, err := p.objects.in(match.Kind)
+	object, err := p.objects.in(p.plan.Matches[step.Match].Kind)
 	if err != nil {
 		return apierrors.NewInternalError(err)
 	}
@@ -161,7 +121,7 @@ func (p *pass) invoke(number int, reinvocations *reinvocations) error {
 	if p.hasVersions() && object.VersionedObject.Object() != nil {
 		before = object.VersionedObject.Object().DeepCopyObject()
 	}
-	err = p.mutateAll(number, match.Resource, object)
+	err = p.mutateAll(step, object)
 	if before != nil && !apiequality.Semantic.DeepEqual(before, object.VersionedObject.Object()) {
 		reinvocations.changed()
 	}
@@ -177,64 +137,46 @@ func (p *pass) hasVersions() bool {
 	return slices.ContainsFunc(p.plan.Matches, func(match dispatch.Match) bool { return match.Kind != p.plan.Matches[0].Kind })
 }
 
-// mutateAll makes the mutations of a policy in their order.
-func (p *pass) mutateAll(number int, resource schema.GroupVersionResource, object *object) error {
-	invocation := p.work.outcome.invocations[number]
-	policy, binding := p.plan.Policies[invocation.hook], p.plan.Bindings[invocation.binding]
-	for i := range policy.Spec.Mutations {
-		p.objects.last = object
+// mutateAll makes the mutations of a policy in their order. step is the first.
+func (p *pass) mutateAll(step *wire.Entry, object *object) (err error) {
+	p.objects.last = object
+	binding := step.Binding
+	for i := range p.plan.Policies[step.Hook].Spec.Mutations {
+		if i > 0 {
+			if step, err = p.next(); err != nil {
+				return err
+			}
+		}
+		if step == nil || step.Binding != binding || int(step.Mutation) != i {
+			return &coreError{errReport}
+		}
 		if object.VersionedObject.Object() == nil {
 			continue
 		}
 		start := time.Now()
-		changed, err := p.mutate(mutation{hook: invocation.hook, number: i, resource: resource, param: invocation.param, patch: p.patch(number, i)}, object)
-		elapsed := time.Since(start) + p.elapsed
+		changed, err := p.mutate(step, object)
+		p.observe(step, time.Since(start)+p.elapsed, err)
+		if status, ok := errors.AsType[*apierrors.StatusError](err); ok {
+			return status
+		}
 		if err != nil {
-			celmetrics.Metrics.ObserveRejection(p.ctx, elapsed, policy.Name, binding.Name, upstream.ErrorType(err))
-			if status := (*apierrors.StatusError)(nil); errors.As(err, &status) {
-				return status
-			}
-			p.refusals.add(p.plan, invocation.hook, invocation.binding, metav1.StatusReasonInvalid, err)
-			continue
-		}
-		if p.observesAsUpstream {
-			celmetrics.Metrics.ObserveAdmission(p.ctx, elapsed, policy.Name, binding.Name, celmetrics.MutationNoError)
-		} else {
-			p.plan.States[invocation.hook].(*evaluator).made.observe(elapsed, policy.Name, binding.Name)
-		}
-		if changed {
-			if err := p.reevaluate(); err != nil {
-				return &coreError{err}
-			}
+			p.refusals.add(p.plan, step.Hook, step.Binding, metav1.StatusReasonInvalid, err)
+		} else if changed {
+			p.stale = true
 		}
 	}
 	return nil
 }
 
-// reevaluate has the core evaluate the changed object. The invocations stay the same, because what a policy matches does not
-// depend on changes.
-func (p *pass) reevaluate() error {
-	before, evaluated := len(p.work.outcome.invocations), p.record
-	if err := p.evaluate(); err != nil {
-		return err
+// observe updates upstream's metrics of a mutation.
+func (p *pass) observe(step *wire.Entry, elapsed time.Duration, err error) {
+	policy, binding := p.plan.Policies[step.Hook].Name, p.plan.Bindings[step.Binding].Name
+	switch {
+	case err != nil:
+		celmetrics.Metrics.ObserveRejection(p.ctx, elapsed, policy, binding, ErrorType(err))
+	case p.observesAsUpstream:
+		celmetrics.Metrics.ObserveAdmission(p.ctx, elapsed, policy, binding, celmetrics.MutationNoError)
+	default:
+		p.plan.States[step.Hook].(*evaluator).made.observe(elapsed, policy, binding)
 	}
-	if p.record == evaluated {
-		return nil
-	}
-	if err := p.work.outcome.read(p.report, p.plan); err != nil {
-		return err
-	}
-	if len(p.work.outcome.invocations) != before {
-		return fmt.Errorf("%w: %d invocations have become %d", errReport, before, len(p.work.outcome.invocations))
-	}
-	return nil
-}
-
-// patch returns what the core knows about a mutation. It knows nothing if an earlier mutation of the same policy has made
-// the match conditions false, which does not stop the policy.
-func (p *pass) patch(invocation, mutation int) patchText {
-	if known := p.work.outcome.invocations[invocation].patches; mutation < len(known) {
-		return known[mutation]
-	}
-	return patchText{}
 }

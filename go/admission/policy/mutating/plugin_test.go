@@ -4,6 +4,7 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 
@@ -124,7 +125,11 @@ func pod() *corev1.Pod {
 // admitted is the pod or the error after a plugin has seen it.
 func admitted(ctx context.Context, t *testing.T, plugin admission.MutationInterface) string {
 	t.Helper()
-	object := pod()
+	return admittedPod(ctx, t, plugin, pod())
+}
+
+func admittedPod(ctx context.Context, t *testing.T, plugin admission.MutationInterface, object runtime.Object) string {
+	t.Helper()
 	if err := plugin.Admit(ctx, create(object, "Pod", "pods"), objectInterfaces); err != nil {
 		return err.Error()
 	}
@@ -161,7 +166,25 @@ func TestAdmitsAsUpstream(t *testing.T) {
 	}
 }
 
-// BenchmarkAdmit is a Pod with policies that exclude it, add a label, or change nothing.
+// Upstream's order is random, so this has no oracle. Generated clusters compare such policies with upstream's in celgate's order.
+func TestPoliciesSeeEarlierChanges(t *testing.T) {
+	const count = "Object{metadata: Object.metadata{labels: {'%s': string(size(object.metadata.labels))}}}"
+	twice := policy("b", fmt.Sprintf(count, "b"), "'a' in object.metadata.labels", "!('b' in object.metadata.labels)")
+	spec := &twice[0].(*Policy).Spec
+	spec.Mutations = append(spec.Mutations, v1.Mutation{PatchType: v1.PatchTypeApplyConfiguration, ApplyConfiguration: &v1.ApplyConfiguration{Expression: fmt.Sprintf(count, "b2")}})
+	p := start(t, slices.Concat(
+		policy("a", fmt.Sprintf(count, "a"), "true"),
+		twice,
+		policy("c", fmt.Sprintf(count, "c"), "!('a' in object.metadata.labels)"),
+		policy("d", fmt.Sprintf(count, "d")),
+	)...)
+	const want = `"labels":{"a":"1","app":"a","b":"2","b2":"3","d":"4"}`
+	if got := admitted(t.Context(), t, p.celgate); !strings.Contains(got, want) {
+		t.Errorf("got %s\nwant %s", got, want)
+	}
+}
+
+// BenchmarkAdmit is a Pod with policies that exclude it, add a label, add one if it is missing, or change nothing.
 func BenchmarkAdmit(b *testing.B) {
 	for name, make := range map[string]func(i int) []runtime.Object{
 		"excluded": func(i int) []runtime.Object {
@@ -169,6 +192,9 @@ func BenchmarkAdmit(b *testing.B) {
 		},
 		"label": func(i int) []runtime.Object {
 			return policy(fmt.Sprint("p", i), fmt.Sprintf(addLabel, fmt.Sprint("l", i)))
+		},
+		"missing": func(i int) []runtime.Object {
+			return policy(fmt.Sprint("p", i), fmt.Sprintf(addLabel, fmt.Sprint("l", i)), fmt.Sprintf("!('l%d' in object.metadata.labels)", i))
 		},
 		"unchanged": func(i int) []runtime.Object {
 			return policy(fmt.Sprint("p", i), "Object{metadata: Object.metadata{labels: {'app': 'a'}}}")

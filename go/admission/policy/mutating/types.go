@@ -3,6 +3,7 @@ package mutating
 import (
 	v1 "k8s.io/api/admissionregistration/v1"
 	upstream "k8s.io/apiserver/pkg/admission/plugin/policy/mutating"
+	celmetrics "k8s.io/apiserver/pkg/admission/plugin/policy/mutating/metrics"
 
 	"github.com/celgate/celgate/go/internal/policies"
 )
@@ -21,6 +22,18 @@ type PolicyEvaluator = *policies.Evaluator
 
 // PolicyHook is a policy with its bindings, params and compiled form.
 type PolicyHook = policies.Hook[*Policy, *PolicyBinding]
+
+// Variable is a variable of a policy, for upstream's compiler.
+type Variable = upstream.Variable
+
+// Mutator is upstream's type of this name. Neither plugin uses it.
+type Mutator = upstream.Mutator
+
+// MutationEvaluationFunc is upstream's type of this name. Neither plugin uses it.
+type MutationEvaluationFunc = upstream.MutationEvaluationFunc
+
+// ErrorType returns the label that the error of a mutation has in metrics.
+func ErrorType(err error) celmetrics.MutationErrorType { return upstream.ErrorType(err) }
 
 type (
 	snapshot  = policies.Snapshot[*Policy, *PolicyBinding]

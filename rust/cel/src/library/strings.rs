@@ -192,6 +192,7 @@ fn replace<'a>(ctx: &EvalContext<'a>, args: &[Value<'a>]) -> Value<'a> {
 }
 
 fn too_long<'a>(ctx: &EvalContext<'a>, function: &str) -> Value<'a> {
+    ctx.note_limit();
     ctx.errorf(format_args!("{function}: result exceeds {MAX_RESULT_BYTES} bytes"))
 }
 

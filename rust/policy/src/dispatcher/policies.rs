@@ -45,7 +45,7 @@ impl<'a> Dispatcher<'_, 'a> {
             if last.is_some_and(Results::reports_nothing) && self.are_interchangeable(planned) {
                 break;
             }
-            self.progress.param = 0;
+            (self.progress.param, self.progress.mutation) = (0, 0);
             position += 1;
         }
         Ok(())
@@ -112,13 +112,31 @@ impl<'a> Dispatcher<'_, 'a> {
                 return Err(Pause::Full);
             }
             self.results.write(entry, subject, matched.number, param, &mut Report(&mut self.findings.report));
-            self.progress.param += 1;
+            if mutates {
+                self.add_checkpoints(planned, entry)?;
+            }
+            self.progress.next_param();
             if *self.cost >= STEP_BUDGET {
                 return Err(Pause::Yield);
             }
             last = Some(entry);
         }
         Ok(last)
+    }
+
+    /// Notes where the request continues after each mutation of an evaluation. The report of a rewound request ends with
+    /// its first mutation.
+    fn add_checkpoints(&mut self, planned: &PlannedPolicy, entry: u32) -> Result<(), Pause> {
+        let reported = self.results.mutations(entry);
+        let mut next = *self.progress;
+        for _ in 0..reported {
+            next.mutation += 1;
+            if next.mutation == planned.policy.program().mutations.len() {
+                next.next_param();
+            }
+            self.checkpoints.add(next, self.findings);
+        }
+        if reported > 0 && self.checkpoints.is_rewound() { Err(Pause::End) } else { Ok(()) }
     }
 
     /// The param set with this index, as the first call that had it saw it.
@@ -152,14 +170,15 @@ impl<'a> Dispatcher<'_, 'a> {
         param: Option<&'a Param>,
     ) -> Result<u32, Unanswered> {
         let policy = &*planned.policy;
-        self.findings.count(policy.counter().number(), 1);
+        self.findings.count(policy.counter().number(), (self.progress.mutation == 0).into());
         let on_error = policy.on_error();
         if !policy.program().conditions.is_empty() {
             self.findings.conditions_read(matched.version);
         }
         let reads_plain = !self.findings.have_conditions_read(matched.version);
         let matched = self.matched(matched)?;
-        let invocation = Invocation { program: policy.program(), on_error, matched, param, reads_plain };
+        let only_mutation = self.checkpoints.is_rewound().then_some(self.progress.mutation);
+        let invocation = Invocation { program: policy.program(), on_error, matched, param, reads_plain, only_mutation };
         let mut unfinished = self.results.begin();
         let evaluated =
             catch_unwind(AssertUnwindSafe(|| validator::evaluate_policy(&self.ctx, &invocation, &mut unfinished)));

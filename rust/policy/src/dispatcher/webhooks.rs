@@ -70,7 +70,14 @@ impl<'a> Dispatcher<'_, 'a> {
     fn evaluate_conditions(&mut self, program: &'a Program, matched: &'a Match) -> Result<Outcome<'a>, Unanswered> {
         self.findings.evaluations += 1;
         let matched = self.matched(matched)?;
-        let invocation = Invocation { program, on_error: Action::Deny, matched, param: None, reads_plain: false };
+        let invocation = Invocation {
+            program,
+            on_error: Action::Deny,
+            matched,
+            param: None,
+            reads_plain: false,
+            only_mutation: None,
+        };
         match catch_unwind(AssertUnwindSafe(|| validator::evaluate_conditions(&self.ctx, &invocation))) {
             Ok(evaluated) => {
                 let (outcome, cost) = evaluated?;

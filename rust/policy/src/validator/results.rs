@@ -5,7 +5,7 @@ use std::hash::{BuildHasherDefault, Hasher};
 use std::ops::Range;
 
 use crate::params::Param;
-use crate::report::{Action, Conditions, Evaluation, Report, Subject, cut};
+use crate::report::{Action, Conditions, Evaluation, Patch, Report, Subject, cut};
 
 /// The results of the current policy. Buffers are reused for later policies and requests.
 #[derive(Debug, Default)]
@@ -13,8 +13,7 @@ pub(crate) struct Results {
     entries: Vec<Entry>,
     decisions: Vec<Decision>,
     annotations: Vec<Annotation>,
-    /// The patches of mutations; `None` where upstream's evaluator must be used.
-    patches: Vec<Option<Range<u32>>>,
+    patches: Vec<Mutation>,
     texts: String,
     /// The evaluation without a param.
     without_param: Option<u32>,
@@ -50,6 +49,13 @@ struct Annotation {
     value: Range<u32>,
 }
 
+#[derive(Debug, Clone)]
+struct Mutation {
+    number: u32,
+    reads_plain: bool,
+    patch: Patch<Range<u32>>,
+}
+
 /// Identifies a param by its address, which does not change while a request is decided.
 fn address(param: &Param) -> usize {
     std::ptr::from_ref(param).addr()
@@ -82,6 +88,11 @@ impl Results {
     /// Whether an evaluation reports nothing.
     pub(crate) fn reports_nothing(entry: u32) -> bool {
         entry == NO_REPORT
+    }
+
+    /// How many mutations an evaluation reports.
+    pub(crate) fn mutations(&self, entry: u32) -> usize {
+        self.entries.get(entry as usize).map_or(0, |entry| entry.patches.len())
     }
 
     /// Begins an evaluation. Everything added until [`Unfinished::finish`] belongs to it.
@@ -132,9 +143,9 @@ impl Results {
             return;
         }
         let (namespace, name) = param.map(Param::identity).unwrap_or_default();
-        for (mutation, patch) in (0..).zip(patches) {
-            let patch = patch.as_ref().map(|patch| self.text(patch));
-            report.mutation(subject, matched, mutation, (&namespace, &name), patch);
+        for Mutation { number, reads_plain, patch } in patches {
+            let patch = patch.map(|text| self.text(text));
+            report.mutation(subject, matched, *number, *reads_plain, (&namespace, &name), &patch);
         }
     }
 
@@ -192,10 +203,10 @@ impl Unfinished<'_> {
         self.results.patches.truncate(self.entry.patches.start as usize);
     }
 
-    /// Adds the patch of the next mutation; `None` if upstream's evaluator must be used.
-    pub(crate) fn mutation(&mut self, patch: Option<&str>) {
-        let patch = patch.map(|patch| self.results.put(patch));
-        self.results.patches.push(patch);
+    /// Adds what a mutation has evaluated to.
+    pub(crate) fn mutation(&mut self, number: u32, reads_plain: bool, patch: &Patch<&str>) {
+        let patch = patch.map(|text| self.results.put(text));
+        self.results.patches.push(Mutation { number, reads_plain, patch });
     }
 
     /// Adds an audit annotation to publish, or the error of one that failed.

@@ -67,6 +67,7 @@ impl<'a> Variables<'a> {
         };
         let depth = self.depth.get();
         if depth >= MAX_DEPTH {
+            ctx.note_limit();
             return failed("variables read each other too deeply");
         }
         self.depth.set(depth.saturating_add(expression.depth()));
@@ -111,6 +112,7 @@ impl<'a> LazyMap<'a> for Variables<'a> {
         match slot.get() {
             Slot::Read(value) => value,
             Slot::Reading => {
+                ctx.note_limit();
                 let name = quote(self.key(index));
                 ctx.errorf(format_args!("composited variable {name} fails to evaluate: it reads itself"))
             }

@@ -5,12 +5,12 @@ use serde_json::{Value, json};
 
 use crate::{Binding, Engine, Hook, Outcome, Plan, Policy, Scratch};
 
-/// The report about a policy with these mutations, for a pod that is created.
-fn report(spec: Value) -> Vec<String> {
+/// The plan for pods that are created, with so many copies of a policy.
+fn plan(spec: Value, copies: usize) -> Plan {
     let mut policy = json!({"apiVersion": "admissionregistration.k8s.io/v1", "kind": "MutatingAdmissionPolicy", "metadata": {"name": "p"}, "spec": spec});
     policy["spec"]["matchConstraints"] = json!({"resourceRules": [
         {"apiGroups": [""], "apiVersions": ["v1"], "operations": ["CREATE"], "resources": ["pods"]}]});
-    let hook = Hook {
+    let hook = |_| Hook {
         policy: Arc::new(Policy::from_json(policy.to_string().as_bytes()).unwrap()),
         bindings: 0..1,
         params: None,
@@ -20,7 +20,13 @@ fn report(spec: Value) -> Vec<String> {
     let binding = Arc::new(Binding::from_json(br#"{"metadata": {"name": "b"}, "spec": {"policyName": "p"}}"#).unwrap());
     let key = json!({"operation": "CREATE", "namespaced": true, "resource": {"version": "v1", "resource": "pods"},
         "kind": {"version": "v1", "kind": "Pod"}});
-    let plan = Plan::new(Arc::new(Engine::new(vec![hook], vec![binding])), key.to_string().as_bytes()).unwrap();
+    Plan::new(Arc::new(Engine::new((0..copies).map(hook).collect(), vec![binding])), key.to_string().as_bytes())
+        .unwrap()
+}
+
+/// The report about a policy with these mutations, for a pod that is created.
+fn report(spec: Value) -> Vec<String> {
+    let plan = plan(spec, 1);
     let object = json!({"metadata": {"name": "web", "labels": {"a": "b"}}, "spec": {"containers": [{"name": "c1"}, {"name": "c2"}]}});
     let evaluate = || {
         let mut scratch = Scratch::new();
@@ -103,4 +109,33 @@ fn each_mutation_sees_variables() {
         ]
     );
     assert_eq!(report(spec("object.metadata.name == 'other'")), ["conditions 0/0 excluded, 0 errors, observed 1"]);
+}
+
+#[test]
+fn a_rewound_request_continues_with_one_mutation_at_a_time() {
+    let mutation =
+        json!({"patchType": "ApplyConfiguration", "applyConfiguration": {"expression": "Object{a: object.a}"}});
+    let spec =
+        json!({"matchConditions": [{"name": "c", "expression": "object.a > 0"}], "mutations": [mutation, mutation]});
+    let (plan, scratch) = (plan(spec, 4), &mut Scratch::new());
+    let evaluate = |scratch: &mut Scratch, a: i64| {
+        let request = Request::create(json!({"a": a})).encode();
+        assert_eq!(plan.evaluate(scratch, &request, &[], &[]).unwrap(), Outcome::Done);
+        report::lines(scratch.output())
+    };
+    assert!(scratch.rewind(0).is_err(), "there is no report yet");
+    assert_eq!(evaluate(scratch, 1).len(), 8);
+    assert!(scratch.rewind(8).is_err());
+
+    scratch.rewind(1).unwrap();
+    assert_eq!(evaluate(scratch, 2), [r#"mutation 1/0 number 0 param /: {"a":2}"#]);
+    assert_eq!(scratch.evaluations(), 1);
+    // A policy that has begun goes on, although its condition is false now.
+    scratch.rewind(0).unwrap();
+    assert_eq!(evaluate(scratch, 0), [r#"mutation 1/0 number 1 param /: {"a":0}"#]);
+    scratch.rewind(0).unwrap();
+    assert_eq!(evaluate(scratch, 0), [2, 3].map(|hook| format!("conditions {hook}/0 excluded, 0 errors, observed 1")));
+    assert!(scratch.rewind(0).is_err(), "the request is over");
+
+    assert_eq!(evaluate(scratch, 1).len(), 8, "the next request is evaluated whole");
 }
