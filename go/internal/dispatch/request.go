@@ -20,10 +20,11 @@ func (plan *Plan) Encode(e *wire.Encoder, namespaces *Namespaces, a admission.At
 	plan.EncodeChanged(e, namespaces, a, o, nil)
 }
 
-// EncodeChanged is Encode while policies change the object. Selectors still see the labels that it had. changed returns the
-// object in a version, or nil if it is the request's.
-func (plan *Plan) EncodeChanged(e *wire.Encoder, namespaces *Namespaces, a admission.Attributes, o admission.ObjectInterfaces,
-	changed func(schema.GroupVersionKind) runtime.Object) {
+// Changed returns object and oldObject in a version, nil for those that are the request's.
+type Changed func(schema.GroupVersionKind) (object, oldObject runtime.Object)
+
+// EncodeChanged is Encode while policies change the object. Selectors still see the labels that it had.
+func (plan *Plan) EncodeChanged(e *wire.Encoder, namespaces *Namespaces, a admission.Attributes, o admission.ObjectInterfaces, changed Changed) {
 	if plan.Needs.Request {
 		e.SetRequest(a, plan.read.Request)
 	}
@@ -52,23 +53,22 @@ func encodeLabels(e *wire.Encoder, root int, object runtime.Object) {
 
 // encodeVersion writes object and oldObject in the i-th version. Upstream converts both before it evaluates anything,
 // oldObject first. If one conversion fails, both are errors.
-func (plan *Plan) encodeVersion(e *wire.Encoder, i int, a admission.Attributes, o admission.ObjectInterfaces,
-	changed func(schema.GroupVersionKind) runtime.Object) {
+func (plan *Plan) encodeVersion(e *wire.Encoder, i int, a admission.Attributes, o admission.ObjectInterfaces, changed Changed) {
 	version := plan.versions[i]
-	var object, oldObject, current runtime.Object
+	var object, oldObject, current, currentOld runtime.Object
+	if changed != nil {
+		current, currentOld = changed(version.kind)
+	}
 	if plan.Needs.OldObject {
 		oldObject = a.GetOldObject()
 	}
 	if plan.Needs.Object {
 		object = a.GetObject()
-		if changed != nil {
-			current = changed(version.kind)
-		}
 	}
 	oldObject, oldTarget, err := version.convert(oldObject, o)
 	switch {
 	case err != nil:
-	case current != nil: // in the version already, whatever kind a policy may have written into it
+	case current != nil && plan.Needs.Object: // in the version already, whatever kind a policy may have written into it
 		encodeObject(e, wire.RootObject(i), current, plan.read.Object)
 	default:
 		var target *target
@@ -82,6 +82,9 @@ func (plan *Plan) encodeVersion(e *wire.Encoder, i int, a admission.Attributes, 
 		e.SetError(wire.RootObject(i), text)
 		e.SetError(wire.RootOldObject(i), text)
 		return
+	}
+	if currentOld != nil && plan.Needs.OldObject {
+		oldObject = currentOld
 	}
 	encodeObject(e, wire.RootOldObject(i), oldObject, plan.read.OldObject)
 	version.release(oldTarget)

@@ -9,7 +9,7 @@
 //   - What the core or the patches do not support is left to upstream's evaluator, mutation by mutation (upstream.go).
 //
 // Policies with match conditions come first. Upstream's order is random, and its expressions see an object differently
-// before and after the first evaluation of match conditions.
+// before and after the first evaluation of match conditions (plain.go).
 //
 // The package exports upstream's names, except NewDispatcher: the dispatcher needs the plugin's snapshots and params.
 package mutating

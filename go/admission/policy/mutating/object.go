@@ -30,13 +30,14 @@ type object struct {
 	interfaces admission.ObjectInterfaces
 	// converter knows the object's schema. It is nil before the first mutation.
 	converter managedfields.TypeConverter
-	// normal says that the object is as a round trip through structured values leaves it, and plain that it is as one
+	// normal says that the object is as a round trip through structured values leaves it, and asJSON that it is as one
 	// through JSON does.
-	normal, plain bool
+	normal, asJSON bool
+	views          plainViews
 }
 
 // isOwn reports whether the object is a copy, and has defaults. The first change makes it one.
-func (o *object) isOwn() bool { return o.normal || o.plain }
+func (o *object) isOwn() bool { return o.normal || o.asJSON }
 
 // in returns the object in a version.
 func (o *objects) in(kind schema.GroupVersionKind) (*object, error) {
@@ -61,12 +62,16 @@ func (o *objects) find(kind schema.GroupVersionKind) *object {
 	return nil
 }
 
-// current returns the object in a version if it has been changed there, otherwise nil.
-func (o *objects) current(kind schema.GroupVersionKind) runtime.Object {
-	if known := o.find(kind); known != nil && known.Dirty {
-		return known.VersionedObject.Object()
+// current returns object and oldObject as expressions read them in a version, nil for those that are the request's.
+func (o *objects) current(kind schema.GroupVersionKind) (object, oldObject runtime.Object) {
+	known := o.find(kind)
+	if known == nil {
+		return nil, nil
 	}
-	return nil
+	if known.Dirty && known.views.object == nil {
+		return known.VersionedObject.Object(), known.views.oldObject
+	}
+	return known.views.object, known.views.oldObject
 }
 
 // finish makes the last changed version the object of the request. It reports whether there is one.
@@ -93,7 +98,7 @@ func (o *object) apply(c change) (changed, fits bool) {
 	}
 	wasOwn := o.isOwn()
 	if _, viaJSON := c.(jsonChange); viaJSON {
-		o.normal, o.plain = o.normal && !changed, true
+		o.normal, o.asJSON = o.normal && !changed, true
 	} else {
 		o.normal = true
 	}
@@ -111,7 +116,7 @@ func (o *object) apply(c change) (changed, fits bool) {
 func (o *object) prepare(c change) (prepared runtime.Object, fits bool) {
 	prepared = o.VersionedObject.Object()
 	_, viaJSON := c.(jsonChange)
-	if viaJSON && o.plain || !viaJSON && o.normal {
+	if viaJSON && o.asJSON || !viaJSON && o.normal {
 		return prepared, true
 	}
 	if !o.isOwn() {
@@ -162,7 +167,7 @@ func (o *object) replace(result runtime.Object) error {
 		}
 	}
 	o.interfaces.GetObjectDefaulter().Default(result)
-	o.normal, o.plain = false, false
+	o.normal, o.asJSON = false, false
 	o.UpdateObject(result)
 	return nil
 }

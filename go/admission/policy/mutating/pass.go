@@ -29,9 +29,9 @@ type pass struct {
 	evaluator dispatch.Evaluator
 	namespace dispatch.SeenNamespace
 	evaluation
-	// observesAsUpstream is known once mutations begin.
-	observesAsUpstream bool
-	refusals           refusals
+	// observesAsUpstream and hasLateConditions are known once mutations begin.
+	observesAsUpstream, hasLateConditions bool
+	refusals                              refusals
 	// authorizer remembers the checks of upstream's evaluator; nil before that is used.
 	authorizer authorizer.UnconditionalAuthorizer
 }
@@ -65,6 +65,7 @@ func (p *pass) run() error {
 	}
 	if len(p.work.outcome.steps) > 0 {
 		p.observesAsUpstream = observesAsUpstream(p.ctx)
+		p.hasLateConditions = hasLateConditions(p.work.outcome.steps)
 		reinvocations := reinvocationsOf(a)
 		reinvocations.begin(a)
 		defer reinvocations.end(a)
@@ -162,6 +163,10 @@ func (p *pass) mutateAll(step *wire.Entry, object *object) (err error) {
 		if err != nil {
 			p.refusals.add(p.plan, step.Hook, step.Binding, metav1.StatusReasonInvalid, err)
 		} else if changed {
+			p.stale = true
+		}
+		if p.hasLateConditions {
+			object.keepViews(step, err != nil)
 			p.stale = true
 		}
 	}

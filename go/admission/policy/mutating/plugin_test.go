@@ -39,7 +39,7 @@ const addLabel = "Object{metadata: Object.metadata{labels: {'%s': 'b'}}}"
 func policy(name, configuration string, conditions ...string) []runtime.Object {
 	p := &v1.MutatingAdmissionPolicy{ObjectMeta: metav1.ObjectMeta{Name: name, UID: "1", ResourceVersion: "1"}, Spec: v1.MutatingAdmissionPolicySpec{
 		MatchConstraints: &v1.MatchResources{NamespaceSelector: &metav1.LabelSelector{}, ObjectSelector: &metav1.LabelSelector{}, ResourceRules: []v1.NamedRuleWithOperations{{RuleWithOperations: v1.RuleWithOperations{
-			Operations: []v1.OperationType{v1.Create},
+			Operations: []v1.OperationType{v1.Create, v1.Update},
 			Rule:       v1.Rule{APIGroups: []string{""}, APIVersions: []string{"v1"}, Resources: []string{"configmaps", "pods"}},
 		}}}},
 		Mutations:          []v1.Mutation{{PatchType: v1.PatchTypeApplyConfiguration, ApplyConfiguration: &v1.ApplyConfiguration{Expression: configuration}}},
@@ -61,6 +61,11 @@ type plugins struct {
 
 func start(t testing.TB, objects ...runtime.Object) *plugins {
 	t.Helper()
+	return startWithStatic(t, nil, objects)
+}
+
+func startWithStatic(t testing.TB, static, objects []runtime.Object) *plugins {
+	t.Helper()
 	objects = append(objects, &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: "default"}})
 	p := &plugins{client: fake.NewClientset(objects...)}
 	factory := informers.NewSharedInformerFactory(p.client, 0)
@@ -70,6 +75,9 @@ func start(t testing.TB, objects ...runtime.Object) *plugins {
 	}
 	if p.upstream, err = upstream.NewPlugin(nil); err != nil {
 		t.Fatal(err)
+	}
+	if static != nil {
+		p.useManifests(t.TempDir(), static)
 	}
 	p.celgate.SetEnabled(true)
 	p.upstream.SetEnabled(true)

@@ -68,7 +68,7 @@ func (p *pass) next() (*wire.Entry, error) {
 
 // updateRecord writes a stale record again, and reports whether policies would read something else than before.
 func (p *pass) updateRecord() bool {
-	if !p.stale || !p.plan.Needs.Object {
+	if !p.stale || !p.plan.Needs.Object && !p.plan.Needs.OldObject {
 		return false
 	}
 	before := p.record
