@@ -31,6 +31,8 @@ func Register(plugins *admission.Plugins) {
 type Plugin struct {
 	*upstream.Plugin
 	configurations admissionlisters.MutatingWebhookConfigurationLister
+	// hasSynced does not wait, unlike WaitForReady. Upstream admits reviews at once, even before it is ready.
+	hasSynced func() bool
 	// hasManifests says that there may be webhooks besides the API's.
 	hasManifests bool
 }
@@ -64,13 +66,16 @@ func NewMutatingWebhook(configFile io.Reader) (*Plugin, error) {
 
 // SetExternalKubeInformerFactory implements initializer.WantsExternalKubeInformerFactory.
 func (p *Plugin) SetExternalKubeInformerFactory(factory informers.SharedInformerFactory) {
-	p.configurations = factory.Admissionregistration().V1().MutatingWebhookConfigurations().Lister()
+	api := factory.Admissionregistration().V1().MutatingWebhookConfigurations()
+	configurations, namespaces := api.Informer(), factory.Core().V1().Namespaces().Informer()
+	p.configurations = api.Lister()
+	p.hasSynced = func() bool { return configurations.HasSynced() && namespaces.HasSynced() }
 	p.Plugin.SetExternalKubeInformerFactory(factory)
 }
 
 // Admit changes a request by the webhooks that match it.
 func (p *Plugin) Admit(ctx context.Context, a admission.Attributes, o admission.ObjectInterfaces) error {
-	if !p.hasManifests && p.WaitForReady() {
+	if !p.hasManifests && p.hasSynced() {
 		if all, err := p.configurations.List(labels.Everything()); err == nil && len(all) == 0 {
 			return nil
 		}

@@ -1,7 +1,9 @@
 package mutating
 
 import (
+	"fmt"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	v1 "k8s.io/api/admissionregistration/v1"
@@ -17,9 +19,9 @@ import (
 	"k8s.io/utils/ptr"
 )
 
-// TestWebhooksAreCalled has a webhook that cannot be reached, so that its failurePolicy denies.
-func TestWebhooksAreCalled(t *testing.T) {
-	client := fake.NewClientset(&corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: "default"}})
+// newPlugin returns a plugin whose informers have not been started.
+func newPlugin(t *testing.T, client *fake.Clientset) (*Plugin, informers.SharedInformerFactory) {
+	t.Helper()
 	factory := informers.NewSharedInformerFactory(client, 0)
 	p, err := NewMutatingWebhook(nil)
 	if err != nil {
@@ -32,6 +34,33 @@ func TestWebhooksAreCalled(t *testing.T) {
 	if err := p.ValidateInitialization(); err != nil {
 		t.Fatal(err)
 	}
+	return p, factory
+}
+
+// Before it is ready, upstream admits some resources at once, and refuses the others after a wait.
+func TestWaitsAsUpstream(t *testing.T) {
+	p, _ := newPlugin(t, fake.NewClientset())
+	for kind, resource := range map[string]schema.GroupVersionResource{
+		"ConfigMap":                    corev1.SchemeGroupVersion.WithResource("configmaps"),
+		"MutatingWebhookConfiguration": v1.SchemeGroupVersion.WithResource("mutatingwebhookconfigurations"),
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			answer := func(plugin admission.MutationInterface) string {
+				began := time.Now()
+				err := plugin.Admit(t.Context(), admission.NewAttributesRecord(nil, nil, resource.GroupVersion().WithKind(kind), "", "a", resource, "", admission.Delete, nil, false, nil), nil)
+				return fmt.Sprint(err, " after ", time.Since(began))
+			}
+			if ours, theirs := answer(p), answer(p.Plugin); ours != theirs {
+				t.Errorf("%s: celgate: %s, upstream: %s", kind, ours, theirs)
+			}
+		})
+	}
+}
+
+// TestWebhooksAreCalled has a webhook that cannot be reached, so that its failurePolicy denies.
+func TestWebhooksAreCalled(t *testing.T) {
+	client := fake.NewClientset(&corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: "default"}})
+	p, factory := newPlugin(t, client)
 	factory.Start(t.Context().Done())
 	factory.WaitForCacheSync(t.Context().Done())
 	objects := admission.NewObjectInterfacesFromScheme(scheme.Scheme)
