@@ -43,7 +43,7 @@ func TestEveryCaseIsListed(t *testing.T) {
 }
 
 func hasTest(t *testing.T, name string) bool {
-	for _, pattern := range []string{"*_test.go", filepath.Join("..", "..", "admission", "policy", "validating", "*_test.go")} {
+	for _, pattern := range []string{"*_test.go", filepath.Join("..", "..", "admission", "policy", "*", "*_test.go")} {
 		paths, err := filepath.Glob(pattern)
 		if err != nil {
 			t.Fatal(err)

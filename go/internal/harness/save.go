@@ -1,11 +1,15 @@
 package harness
 
 import (
+	"bytes"
 	"encoding/json"
 	"math"
 	"os"
+	"slices"
 	"strconv"
+	"time"
 
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
@@ -104,7 +108,27 @@ func encode(object runtime.Object) (json.RawMessage, error) {
 	if copied.GetObjectKind().GroupVersionKind() == (schema.GroupVersionKind{}) {
 		copied.GetObjectKind().SetGroupVersionKind(paramKind(object))
 	}
-	return json.Marshal(copied)
+	data, err := json.Marshal(copied)
+	if accessor, ok := object.(metav1.Object); ok {
+		data = withNanoseconds(data, accessor.GetManagedFields())
+	}
+	return data, err
+}
+
+// withNanoseconds completes the times of managedFields in an object's JSON. Kubernetes reads nanoseconds, but does not write
+// them. Decoding the JSON for this would reorder the keys of fieldsV1.
+func withNanoseconds(data []byte, entries []metav1.ManagedFieldsEntry) []byte {
+	var done []byte
+	for _, entry := range entries {
+		if entry.Time.IsZero() {
+			continue
+		}
+		field := func(layout string) []byte { return entry.Time.UTC().AppendFormat([]byte(`"time":"`), layout) }
+		if before, after, found := bytes.Cut(data, field(time.RFC3339)); found {
+			done, data = slices.Concat(done, before, field(time.RFC3339Nano)), after
+		}
+	}
+	return append(done, data...)
 }
 
 // withDoubles returns a value that becomes JSON in which 2.0 is not 2.

@@ -40,8 +40,8 @@ const (
 	flagShaped   = 32
 )
 
-// cell is 16 bytes of a record. head has the tag in its lowest byte, then flags, the number of a struct's Go type or of
-// a shape, and a 32-bit length; both words are written little-endian.
+// cell is 16 bytes of a record. head has the tag in its lowest byte, then flags, the number of a struct's Go type, of
+// a shape or of raw JSON, and a 32-bit length; both words are written little-endian.
 type cell struct {
 	head    uint64
 	payload uint64
@@ -70,6 +70,11 @@ func head(tag, flags uint8, n int) uint64 {
 
 func (c cell) tag() uint8  { return uint8(c.head) }
 func (c cell) length() int { return int(c.head >> 32) }
+
+func (c cell) number() uint16 { return uint16(c.head >> 16) }
+
+// withNumber is for a cell that has none yet.
+func (c cell) withNumber(number uint16) cell { return cell{c.head | uint64(number)<<16, c.payload} }
 
 func (c cell) isContainer() bool {
 	return c.tag() == tagList || c.tag() == tagMap || c.tag() == tagStruct

@@ -12,7 +12,7 @@
 // is what upstream reads too. A plan is a tree of nodes with byte offsets. Encoding (walk.go) follows it over the
 // object's memory with an explicit stack: the children of a container are consecutive cells, so a nested container is
 // deferred until its parent is complete. Values with their own conversion have it in scalars.go (quantities, times),
-// json.go (raw JSON) and plan.go (all others, through upstream's own code on a copy).
+// json.go (raw JSON) and converted.go (all others, through upstream's own code on a copy).
 //
 // Objects are only read, never written: a Quantity's text is formatted here, because its String method stores the text
 // in the object, which other goroutines may share. Encoding an object of a known type allocates nothing once the

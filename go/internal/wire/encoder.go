@@ -42,6 +42,9 @@ type Encoder struct {
 	names      []nameSlot
 	generation uint32
 
+	// raws has the numbers of raw JSON. Its keys share their memory with the objects.
+	raws map[string]uint16
+
 	json    jsonParser
 	digits  [64]byte
 	scratch map[*node]*mapScratch
@@ -108,6 +111,9 @@ func (e *Encoder) Reset(roots int) {
 func (e *Encoder) release() {
 	e.todo = e.todo[:0]
 	e.json.reset()
+	if len(e.raws) > 0 {
+		clear(e.raws)
+	}
 	e.clearRequest()
 	for _, s := range e.scratch {
 		s.release()

@@ -55,7 +55,7 @@ func (e *Encoder) plainMap(it *item) {
 	if n == 1 {
 		flags = flagSorted
 	}
-	e.close(it, tagMap, flags, n, first)
+	e.closePlain(it, tagMap, flags, n, first)
 }
 
 func (e *Encoder) plainList(it *item) {
@@ -63,7 +63,14 @@ func (e *Encoder) plainList(it *item) {
 	for _, v := range unsafe.Slice((*any)(it.ptr), int(it.n)) {
 		e.cells = append(e.cells, e.plain(v, len(e.cells), it.depth+1))
 	}
-	e.close(it, tagList, 0, int(it.n), first)
+	e.closePlain(it, tagList, 0, int(it.n), first)
+}
+
+// closePlain is close for a container that may have the number of its raw JSON already.
+func (e *Encoder) closePlain(it *item, tag, flags uint8, n, first int) {
+	number := e.cells[it.at].number()
+	e.close(it, tag, flags, n, first)
+	e.cells[it.at] = e.cells[it.at].withNumber(number)
 }
 
 // plainOther handles what no decoder puts into unstructured content, but Go code may.

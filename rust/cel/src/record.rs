@@ -1,6 +1,7 @@
 //! The record format, in which Go passes objects to Rust. Records are read in place. `docs/record-format.md` defines
 //! them.
 
+mod child;
 mod edit;
 mod owned;
 mod parse;
@@ -9,6 +10,7 @@ mod shapes;
 #[cfg(test)]
 mod tests;
 
+pub(crate) use child::Child;
 pub use edit::Edit;
 pub use owned::OwnedRecord;
 pub use parse::RecordError;
@@ -121,7 +123,7 @@ pub struct Record<'a> {
 pub(crate) struct Cell {
     pub(crate) tag: u8,
     flags: u8,
-    /// The number of the shape or, without one, that of the struct's Go type.
+    /// The number of the shape or, without one, that of the struct's Go type or of the value's raw JSON.
     number: u16,
     pub(crate) len: u32,
     pub(crate) payload: u64,
@@ -224,6 +226,15 @@ impl<'a> Record<'a> {
         let start = cell.payload as usize;
         // `Record::parse` has checked the range.
         self.heap.get(start..start.wrapping_add(cell.len as usize)).unwrap_or_default()
+    }
+
+    /// The nine digits that follow the text of a time. Empty for other cells.
+    fn nanoseconds(&self, cell: Cell) -> &'a str {
+        if cell.flags & flags::TIME == 0 {
+            return "";
+        }
+        let start = (cell.payload as usize).wrapping_add(cell.len as usize);
+        self.heap.get(start..start.wrapping_add(9)).unwrap_or_default()
     }
 
     /// The key at a position of a map or struct.
@@ -443,16 +454,6 @@ impl<'a> RecordRef<'a> {
         let mut order = bumpalo::collections::Vec::from_iter_in(present, arena);
         order.sort_unstable_by_key(|&i| self.record.key(header, i));
         Some(order.into_bump_slice())
-    }
-
-    /// The flags of the value at a position of a map or struct, or of an element of a list.
-    pub(crate) fn child_flags(&self, position: usize) -> u8 {
-        let header = self.header();
-        let index = match header.tag {
-            Tag::LIST => (header.payload as u32).wrapping_add(position as u32),
-            _ => header.value_index(position as u32),
-        };
-        self.record.cell(index).map_or(0, |cell| cell.flags)
     }
 
     #[inline]

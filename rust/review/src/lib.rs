@@ -79,7 +79,8 @@
 //! ```
 //!
 //! Params are the exception: one that is not among the objects does not exist, and `parameterNotFoundAction` decides.
-//! The server's time zone is taken to be UTC.
+//! The server's time zone is taken to be UTC. Whole structs compare their raw JSON, such as `fieldsV1`, by value, while
+//! the server compares its bytes.
 //!
 //! Webhooks, MutatingAdmissionPolicies and role-based access control are not part of this. [`Authorizer`] answers the
 //! authorization checks of policies.

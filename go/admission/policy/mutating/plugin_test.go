@@ -114,6 +114,11 @@ func create(object runtime.Object, kind, resource string) admission.Attributes {
 		schema.GroupVersionResource{Version: "v1", Resource: resource}, "", admission.Create, nil, false, &user.DefaultInfo{Name: "alice"})
 }
 
+func update(object, old *corev1.Pod) admission.Attributes {
+	return admission.NewAttributesRecord(object, old, object.GroupVersionKind(), "default", "a", corev1.SchemeGroupVersion.WithResource("pods"), "",
+		admission.Update, nil, false, &user.DefaultInfo{Name: "alice"})
+}
+
 // pod has some of the fields that most have.
 func pod() *corev1.Pod {
 	object := &corev1.Pod{TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: "Pod"}, ObjectMeta: metav1.ObjectMeta{Name: "a", Namespace: "default", Labels: map[string]string{"app": "a"}}}
@@ -189,6 +194,29 @@ func TestPoliciesSeeEarlierChanges(t *testing.T) {
 	const want = `"labels":{"a":"1","app":"a","b":"2","b2":"3","d":"4"}`
 	if got := admitted(t.Context(), t, p.celgate); !strings.Contains(got, want) {
 		t.Errorf("got %s\nwant %s", got, want)
+	}
+}
+
+// Whole structs compare raw JSON by its bytes, and other values by its content. A mutation sorts the keys of managedFields.
+func TestRawJSONComparesAsUpstream(t *testing.T) {
+	texts := []string{"", "null", "{}", `{"a":{},"b":{}}`, `{"b":{},"a":{}}`, `{"a":{}, "b":{}}`, `{"a":{},"a":{}}`, `{"a":{},"a": {}}`, `"a"`, `"\u0061"`, "{"}
+	with := func(text string) *corev1.Pod {
+		object := pod()
+		object.ManagedFields = []metav1.ManagedFieldsEntry{{FieldsV1: metav1.NewFieldsV1(text)}}
+		return object
+	}
+	for _, path := range []string{"metadata", "metadata.managedFields", "metadata.managedFields[0].fieldsV1"} {
+		p := start(t, policy("a", "nothing", fmt.Sprintf("object.%s == oldObject.%[1]s", path))...)
+		for _, text := range texts {
+			for _, old := range texts {
+				answer := func(plugin admission.MutationInterface) string {
+					return fmt.Sprint(plugin.Admit(t.Context(), update(with(text), with(old)), objectInterfaces))
+				}
+				if ours, theirs := answer(p.celgate), answer(p.upstream); ours != theirs {
+					t.Errorf("%s with %s and %s\ncelgate: %s\nupstream: %s", path, text, old, ours, theirs)
+				}
+			}
+		}
 	}
 }
 

@@ -12,7 +12,6 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apiserver/pkg/admission"
 	"k8s.io/apiserver/pkg/admission/initializer"
-	"k8s.io/apiserver/pkg/authentication/user"
 )
 
 // useManifests gives both plugins static policies with their bindings.
@@ -34,8 +33,7 @@ func updated(t *testing.T, plugin admission.MutationInterface) string {
 	t.Helper()
 	object, old := pod(), pod()
 	old.Spec.Containers[0].Resources.Limits[corev1.ResourceMemory] = resource.MustParse("67108864")
-	a := admission.NewAttributesRecord(object, old, object.GroupVersionKind(), "default", "a", corev1.SchemeGroupVersion.WithResource("pods"), "",
-		admission.Update, nil, false, &user.DefaultInfo{Name: "alice"})
+	a := update(object, old)
 	for range 2 {
 		if err := plugin.Admit(t.Context(), a, objectInterfaces); err != nil {
 			return err.Error()

@@ -2,12 +2,12 @@
 //! values.
 
 use crate::context::EvalContext;
-use crate::record::{RecordRef, Tag, flags};
+use crate::record::{Child, RecordRef, Tag, flags};
 use crate::time;
 use crate::value::Value;
 
-/// Whether two structs are equal. Quantities are compared by amount, and times by instant. A nil slice or map equals an
-/// empty one. The result means nothing if the context has halted.
+/// Whether two structs are equal. Quantities are compared by amount, times by instant, and raw JSON by its bytes. A nil
+/// slice or map equals an empty one. The result means nothing if the context has halted.
 pub(crate) fn deep_equal<'a>(ctx: &EvalContext<'a>, left: RecordRef<'a>, right: RecordRef<'a>) -> bool {
     let (left_type, right_type) = (left.go_type(), right.go_type());
     if left_type != right_type && left_type != 0 && right_type != 0 {
@@ -38,18 +38,18 @@ type Pending<'a> = bumpalo::collections::Vec<'a, (RecordRef<'a>, RecordRef<'a>)>
 
 fn lists<'a>(pending: &mut Pending<'a>, a: RecordRef<'a>, b: RecordRef<'a>) -> bool {
     let len = a.len();
-    len == b.len() && (0..len).all(|i| part(pending, a.element(i), b.element(i), a.child_flags(i)))
+    len == b.len() && (0..len).all(|i| part(pending, a.child(i), b.child(i)))
 }
 
 fn maps<'a>(pending: &mut Pending<'a>, a: RecordRef<'a>, b: RecordRef<'a>) -> bool {
     let stored = a.stored_len();
     let mut present = 0;
     for i in 0..stored {
-        let Some((key, value)) = a.entry(i) else {
+        let Some((key, _)) = a.entry(i) else {
             continue;
         };
         present += 1;
-        if !part(pending, Some(value), b.field(key), a.child_flags(i)) {
+        if !part(pending, a.child(i), b.child_named(key)) {
             return false;
         }
     }
@@ -57,11 +57,15 @@ fn maps<'a>(pending: &mut Pending<'a>, a: RecordRef<'a>, b: RecordRef<'a>) -> bo
 }
 
 /// Compares two parts. Containers are added to `pending`.
-fn part<'a>(pending: &mut Pending<'a>, a: Option<Value<'a>>, b: Option<Value<'a>>, mark: u8) -> bool {
+fn part<'a>(pending: &mut Pending<'a>, a: Option<Child<'a>>, b: Option<Child<'a>>) -> bool {
     let (Some(a), Some(b)) = (a, b) else {
         return false;
     };
-    match (a, b) {
+    if let Some(same) = a.has_raw_json_of(&b) {
+        return same;
+    }
+    let mark = a.flags();
+    match (a.value(), b.value()) {
         (Value::Record(a), Value::Record(b)) => {
             pending.push((a, b));
             true
@@ -76,7 +80,7 @@ fn part<'a>(pending: &mut Pending<'a>, a: Option<Value<'a>>, b: Option<Value<'a>
         (Value::Int(a), Value::Int(b)) => a == b,
         (Value::Uint(a), Value::Uint(b)) => a == b,
         (Value::Double(a), Value::Double(b)) => a == b,
-        (Value::String(a), Value::String(b)) => a == b || strings(a, b, mark),
+        (Value::String(x), Value::String(y)) => (x == y || strings(x, y, mark)) && a.nanoseconds() == b.nanoseconds(),
         _ => false,
     }
 }

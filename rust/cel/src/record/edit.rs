@@ -133,8 +133,9 @@ impl<'a> Copy<'a> {
         let Some(cell) = self.from.cell(next.from) else { return };
         let copied = match Tag::of(cell.tag) {
             Some(tag @ (Tag::String | Tag::Error)) => {
-                let text = self.from.text(cell);
-                self.string(tag, cell.flags, text)
+                let copied = self.string(tag, cell.flags, self.from.text(cell));
+                self.heap.push_str(self.from.nanoseconds(cell));
+                copied
             }
             Some(Tag::List) => {
                 let start = self.cells.len();

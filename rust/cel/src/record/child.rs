@@ -1,0 +1,59 @@
+//! What a record knows about a Go value besides its CEL value. Only the equality of whole structs reads it.
+
+use super::{Cell, Place, Record, RecordRef, Tag};
+use crate::value::Value;
+
+/// An element of a list, or a value in a map or struct.
+#[derive(Clone, Copy)]
+pub(crate) struct Child<'a> {
+    record: &'a Record<'a>,
+    cell: Cell,
+    index: u32,
+}
+
+impl<'a> RecordRef<'a> {
+    /// The child at a position below [`Self::stored_len`]. `None` for a field that is not set.
+    pub(crate) fn child(&self, position: usize) -> Option<Child<'a>> {
+        let header = self.header();
+        self.child_in(match header.tag {
+            Tag::LIST => (header.payload as u32).wrapping_add(position as u32),
+            _ => header.value_index(position as u32),
+        })
+    }
+
+    /// The child under a key of a map or struct.
+    pub(crate) fn child_named(&self, name: &str) -> Option<Child<'a>> {
+        let mut place = Place::of(*self);
+        if place.enter(name, &mut 0) { self.child_in(place.index()) } else { None }
+    }
+
+    fn child_in(&self, index: u32) -> Option<Child<'a>> {
+        let cell = self.record.cell(index).filter(|cell| cell.tag != Tag::ABSENT)?;
+        Some(Child { record: self.record, cell, index })
+    }
+}
+
+impl<'a> Child<'a> {
+    pub(crate) fn value(&self) -> Value<'a> {
+        self.record.present(self.cell, self.index)
+    }
+
+    pub(crate) fn flags(&self) -> u8 {
+        self.cell.flags
+    }
+
+    /// The part of a time that its text does not show. Empty for other values.
+    pub(crate) fn nanoseconds(&self) -> &'a str {
+        self.record.nanoseconds(self.cell)
+    }
+
+    /// Whether both were read from the same bytes of JSON. `None` if they were not read from JSON, or if the record does not
+    /// tell.
+    pub(crate) fn has_raw_json_of(&self, other: &Child<'a>) -> Option<bool> {
+        let number = |cell: Cell| if cell.tag == Tag::STRUCT || cell.is_shaped() { 0 } else { cell.number };
+        match (number(self.cell), number(other.cell)) {
+            (0, 0) | (u16::MAX, u16::MAX) => None,
+            (a, b) => std::ptr::eq(self.record.cells, other.record.cells).then_some(a == b),
+        }
+    }
+}
