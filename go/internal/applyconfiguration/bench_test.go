@@ -72,7 +72,7 @@ func BenchmarkNormalized(b *testing.B) {
 		b.Run(name, func(b *testing.B) {
 			b.ReportAllocs()
 			for b.Loop() {
-				if _, fits := Normalized(builtin(), object); !fits {
+				if !Normalize(builtin(), object) {
 					b.Fatal("does not fit")
 				}
 			}

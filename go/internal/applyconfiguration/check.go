@@ -74,7 +74,7 @@ func isStable(v reflect.Value, omitted bool) bool {
 // checkBuilder has the checks of all structs so far.
 type checkBuilder map[*node]*check
 
-// checkOfObject leaves out the managedFields, which Normalized puts right.
+// checkOfObject leaves out the managedFields, which Normalize puts right.
 func checkOfObject(root *node) *check {
 	b := checkBuilder{}
 	c := &check{shape: shapeStruct}

@@ -9,7 +9,7 @@
 //     have no Go type and merge by their schema alone (unstructured.go).
 //   - Apply first looks whether anything differs, and then copies the structs, maps and lists on the way to what does.
 //   - Upstream's round trip also has effects on the rest of an object: it sorts the keys of managedFields and refuses
-//     list elements without keys, for instance. Normalized takes care of these once per request (normalize.go,
+//     list elements without keys, for instance. Normalize takes care of these once per request (normalize.go,
 //     check.go for Go types and valid.go for custom resources).
 //
 // Whatever is not known to give upstream's result does not fit, and upstream's own code has to apply it.

@@ -2,52 +2,46 @@ package applyconfiguration
 
 import (
 	"reflect"
-	"slices"
 	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime"
 	"sigs.k8s.io/structured-merge-diff/v6/value"
 )
 
-// normalizedManagedFields returns the given entries if there is nothing to do. It reports false for fields that are not
-// a JSON object.
-func normalizedManagedFields(entries []metav1.ManagedFieldsEntry) ([]metav1.ManagedFieldsEntry, bool) {
-	result := entries
+// managedFieldsOf returns an object's own entries. It returns none for a custom resource, where they are plain JSON already.
+func managedFieldsOf(object runtime.Object) []metav1.ManagedFieldsEntry {
+	if accessor, ok := object.(metav1.ObjectMetaAccessor); ok {
+		return accessor.GetObjectMeta().GetManagedFields()
+	}
+	return nil
+}
+
+func needsSorting(entry metav1.ManagedFieldsEntry) bool {
+	return entry.FieldsV1 != nil && !isNormalized(entry.FieldsV1.GetRawBytes())
+}
+
+func hasUnreadableTime(entry metav1.ManagedFieldsEntry) bool {
+	return entry.Time != nil && !hasJSONYear(entry.Time.Time)
+}
+
+// NormalizeTimes cuts the times of an object's managedFields to whole seconds, as writing and reading them does. The entry
+// that the API server adds for a request has nanoseconds.
+func NormalizeTimes(object runtime.Object) (changed bool) {
+	entries := managedFieldsOf(object)
 	for i := range entries {
-		at, fields := entries[i].Time, entries[i].FieldsV1
-		if at != nil && !hasJSONYear(at.Time) {
-			return nil, false
-		}
-		timeOK := at == nil || !at.IsZero() && at.Nanosecond() == 0
-		fieldsOK := fields == nil || isNormalized(fields.GetRawBytes())
-		if timeOK && fieldsOK {
-			continue
-		}
-		if &result[0] == &entries[0] {
-			result = slices.Clone(entries)
-		}
-		if !timeOK {
-			result[i].Time = normalizedTime(at)
-		}
-		if !fieldsOK {
-			var ok bool
-			if result[i].FieldsV1, ok = normalizedFields(fields); !ok {
-				return nil, false
-			}
+		switch at := entries[i].Time; {
+		case at == nil:
+		case at.IsZero(): // written as null
+			entries[i].Time, changed = nil, true
+		case at.Nanosecond() != 0:
+			at.Time, changed = time.Unix(at.Unix(), 0), true
 		}
 	}
-	return result, true
+	return changed
 }
 
-// normalizedTime is nil for a zero time, as null says no more than that.
-func normalizedTime(t *metav1.Time) *metav1.Time {
-	if t.IsZero() {
-		return nil
-	}
-	return &metav1.Time{Time: time.Unix(t.Unix(), 0)}
-}
-
-// normalizedFields does what upstream does with all fields.
+// normalizedFields does what upstream does with all fields. It reports false for those that are not a JSON object.
 func normalizedFields(fields *metav1.FieldsV1) (*metav1.FieldsV1, bool) {
 	if len(fields.GetRawBytes()) == 0 {
 		return nil, true

@@ -2,6 +2,7 @@ package applyconfiguration
 
 import (
 	"reflect"
+	"slices"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
@@ -10,42 +11,46 @@ import (
 	"sigs.k8s.io/structured-merge-diff/v6/typed"
 )
 
-// Normalized returns the object as upstream's round trip through structured values leaves it even if a configuration
-// changes nothing: the managedFields have sorted keys and whole seconds. The given object stays as it is. fits is false
-// for objects that the round trip changes in other ways or refuses.
+// Normalize changes an object as upstream's round trip through structured values does even if a configuration changes
+// nothing: the managedFields get sorted keys and whole seconds. It reports false for objects that the round trip changes in
+// other ways or refuses. These may be changed in part.
 //
 // It is for the first configuration of a request. Applied ones leave a normalized object normalized.
-func Normalized(converter managedfields.TypeConverter, object runtime.Object) (result runtime.Object, fits bool) {
+func Normalize(converter managedfields.TypeConverter, object runtime.Object) bool {
+	if !isNormalizable(converter, object) {
+		return false
+	}
+	entries := managedFieldsOf(object)
+	for i := range entries {
+		if needsSorting(entries[i]) {
+			var ok bool
+			if entries[i].FieldsV1, ok = normalizedFields(entries[i].FieldsV1); !ok {
+				return false
+			}
+		}
+	}
+	NormalizeTimes(object)
+	return true
+}
+
+// IsNormalButForTimes reports whether Normalize would accept an object, and do no more than NormalizeTimes.
+func IsNormalButForTimes(converter managedfields.TypeConverter, object runtime.Object) bool {
+	return isNormalizable(converter, object) && !slices.ContainsFunc(managedFieldsOf(object), needsSorting)
+}
+
+// isNormalizable reports whether the round trip accepts an object, and changes at most its managedFields.
+func isNormalizable(converter managedfields.TypeConverter, object runtime.Object) bool {
 	k := kindOf(converter, object)
 	if k == nil {
-		return object, false
+		return false
 	}
 	if custom, ok := object.(*unstructured.Unstructured); ok {
 		if k.isValid(k.typeRef, custom.Object) {
-			return object, true
+			return true
 		}
 		_, err := converter.ObjectToTyped(object, typed.AllowDuplicates)
-		return object, err == nil
+		return err == nil
 	}
-	v := reflect.ValueOf(object).Elem()
-	if !k.check.holds(v) {
-		return object, false
-	}
-	accessor, ok := object.(metav1.ObjectMetaAccessor)
-	if !ok {
-		return object, false
-	}
-	before := accessor.GetObjectMeta().GetManagedFields()
-	after, ok := normalizedManagedFields(before)
-	if !ok {
-		return object, false
-	}
-	if len(before) == 0 || &before[0] == &after[0] {
-		return object, true
-	}
-	changed := reflect.New(v.Type())
-	changed.Elem().Set(v)
-	changedObject := changed.Interface().(runtime.Object)
-	changedObject.(metav1.ObjectMetaAccessor).GetObjectMeta().SetManagedFields(after)
-	return changedObject, true
+	_, hasMetadata := object.(metav1.ObjectMetaAccessor)
+	return hasMetadata && k.check.holds(reflect.ValueOf(object).Elem()) && !slices.ContainsFunc(managedFieldsOf(object), hasUnreadableTime)
 }

@@ -132,7 +132,8 @@ func compareWith(t testing.TB, converter managedfields.TypeConverter, object run
 		return fmt.Sprintf("%T\nobject %s\nconfiguration %s", object, given, text)
 	}
 	unchanged, err := upstream(converter, object.DeepCopyObject(), nil)
-	normalized, fits := Normalized(converter, object)
+	normalized := object.DeepCopyObject()
+	fits := Normalize(converter, normalized)
 	if fits {
 		if err != nil {
 			t.Fatalf("upstream refuses a normalized object: %v\n%s", err, describe())
@@ -164,7 +165,7 @@ func compareWith(t testing.TB, converter managedfields.TypeConverter, object run
 	if changed == (difference(normalized, unchanged) == "" && difference(got, unchanged) == "") || changed == (got == normalized) {
 		t.Fatalf("changed is %t\n%s", changed, describe())
 	}
-	if !reflect.DeepEqual(before, object) || !reflect.DeepEqual(frozen, normalized) {
+	if !reflect.DeepEqual(frozen, normalized) {
 		t.Fatalf("the object has changed\n%s", describe())
 	}
 	own := frozen

@@ -60,6 +60,14 @@ func (v *Evaluator) Evaluate(ctx context.Context, w *Work, plan *Plan, a admissi
 	return nil, 0, errors.New("celgate: internal error: evaluation does not end")
 }
 
+// AuthorizerOf returns the authorizer that remembers the checks of a request.
+func (v *Evaluator) AuthorizerOf(w *Work) authorizer.UnconditionalAuthorizer {
+	if w.authorizer == nil {
+		w.authorizer = admissionauthorizer.NewCachingAuthorizer(v.Authorizer)
+	}
+	return w.authorizer
+}
+
 // answer answers all questions of one call into w.Answers.
 func (v *Evaluator) answer(ctx context.Context, w *Work, a admission.Attributes, params ParamAnswerer, data []byte) error {
 	questions, err := parseQuestions(data)
@@ -70,10 +78,7 @@ func (v *Evaluator) answer(ctx context.Context, w *Work, a admission.Attributes,
 		q := &questions[i]
 		switch {
 		case q.Kind == askAuthorize:
-			if w.authorizer == nil {
-				w.authorizer = admissionauthorizer.NewCachingAuthorizer(v.Authorizer)
-			}
-			data, err := q.Check.Answer(w.authorizer, a.GetUserInfo())
+			data, err := q.Check.Answer(v.AuthorizerOf(w), a.GetUserInfo())
 			if err != nil {
 				return fmt.Errorf("celgate: internal error: authorization: %w", err)
 			}

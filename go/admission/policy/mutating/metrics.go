@@ -2,7 +2,6 @@ package mutating
 
 import (
 	"context"
-	"maps"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -58,11 +57,14 @@ type madeMetrics struct{ atomic.Pointer[boundMetrics] }
 
 type boundMetrics struct {
 	// resets are the dispatch.Resets before which the metrics were looked up.
-	resets    uint64
-	byBinding map[string]made
+	resets uint64
+	// first is for the binding that was seen first, as most policies have one. others has a *made by the name of the others.
+	first  made
+	others sync.Map
 }
 
 type made struct {
+	binding string
 	checks  metrics.CounterMetric
 	seconds metrics.ObserverMetric
 }
@@ -80,19 +82,23 @@ func (m *madeMetrics) observe(elapsed time.Duration, policy, binding string) {
 	found.seconds.Observe(elapsed.Seconds())
 }
 
-func (m *madeMetrics) of(policy, binding string) made {
+func (m *madeMetrics) of(policy, binding string) *made {
 	resets, known := dispatch.Resets(), m.Load()
-	if known != nil && known.resets == resets {
-		if found, ok := known.byBinding[binding]; ok {
-			return found
-		}
+	if known == nil || known.resets != resets {
+		known = &boundMetrics{resets: resets, first: lookUpMade(policy, binding)}
+		m.Store(known)
 	}
+	if known.first.binding == binding {
+		return &known.first
+	}
+	found, ok := known.others.Load(binding)
+	if !ok {
+		found, _ = known.others.LoadOrStore(binding, new(lookUpMade(policy, binding)))
+	}
+	return found.(*made)
+}
+
+func lookUpMade(policy, binding string) made {
 	vectors, kind := upstreamVectors(), string(celmetrics.MutationNoError)
-	found := made{checks: vectors.checks.WithLabelValues(policy, binding, kind), seconds: vectors.seconds.WithLabelValues(policy, binding, kind)}
-	next := &boundMetrics{resets: resets, byBinding: map[string]made{binding: found}}
-	if known != nil && known.resets == resets {
-		maps.Copy(next.byBinding, known.byBinding)
-	}
-	m.Store(next)
-	return found
+	return made{binding: binding, checks: vectors.checks.WithLabelValues(policy, binding, kind), seconds: vectors.seconds.WithLabelValues(policy, binding, kind)}
 }

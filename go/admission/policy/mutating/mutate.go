@@ -9,7 +9,6 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/types"
-	admissionauthorizer "k8s.io/apiserver/pkg/admission/plugin/authorizer"
 	plugincel "k8s.io/apiserver/pkg/admission/plugin/cel"
 	"k8s.io/apiserver/pkg/admission/plugin/policy/mutating/patch"
 
@@ -32,10 +31,8 @@ func (p *pass) mutate(m *wire.Entry, object *object) (changed bool, err error) {
 	if m.Failed {
 		return false, errors.New(m.Text)
 	}
-	policy := p.plan.Policies[m.Hook]
 	if m.Patched && p.isConvertible(object) {
-		patches := p.plan.States[m.Hook].(*evaluator).patches
-		if change := patches[m.Mutation].prepare(&policy.Spec.Mutations[m.Mutation], m.Text, object); change != nil {
+		if change := evaluatorOf(p.plan, m).patches[m.Mutation].prepare(m.Text, object); change != nil {
 			if changed, fits := object.apply(change); fits {
 				return changed, nil
 			}
@@ -63,10 +60,7 @@ func (p *pass) mutateAsUpstream(m *wire.Entry, object *object) error {
 	if request.Namespace, err = p.namespaceObject(); err != nil {
 		return err
 	}
-	if p.authorizer == nil {
-		p.authorizer = admissionauthorizer.NewCachingAuthorizer(p.dispatcher.evaluator.Authorizer)
-	}
-	request.OptionalVariables = plugincel.OptionalVariableBindings{Authorizer: p.authorizer}
+	request.OptionalVariables = plugincel.OptionalVariableBindings{Authorizer: p.evaluator.AuthorizerOf(&p.work.Work.Work)}
 	if m.ParamName != "" {
 		if request.OptionalVariables.VersionedParams, err = p.plan.Param(p.work.Work, m.Hook, paramOf(m)); err != nil {
 			return err
@@ -76,7 +70,7 @@ func (p *pass) mutateAsUpstream(m *wire.Entry, object *object) error {
 		//lint:ignore SA1019 upstream's match conditions set it, too
 		object.VersionedObject.UseSchemalessTypeRef, object.VersionedOldObject.UseSchemalessTypeRef = true, true
 	}
-	result, err := p.plan.States[m.Hook].(*evaluator).patchAsUpstream(p.ctx, int(m.Mutation), request)
+	result, err := evaluatorOf(p.plan, m).patchAsUpstream(p.ctx, int(m.Mutation), request)
 	if err != nil {
 		return err
 	}

@@ -31,7 +31,7 @@ type object struct {
 	// converter knows the object's schema. It is nil before the first mutation.
 	converter managedfields.TypeConverter
 	// normal says that the object is as a round trip through structured values leaves it, and asJSON that it is as one
-	// through JSON does.
+	// through JSON does, but for the times of managedFields.
 	normal, asJSON bool
 	views          plainViews
 }
@@ -96,7 +96,7 @@ func (o *object) apply(c change) (changed, fits bool) {
 	if !fits {
 		return false, false
 	}
-	wasOwn := o.isOwn()
+	wasOwn, isCopy := o.isOwn(), before != o.VersionedObject.Object()
 	if _, viaJSON := c.(jsonChange); viaJSON {
 		o.normal, o.asJSON = o.normal && !changed, true
 	} else {
@@ -107,7 +107,7 @@ func (o *object) apply(c change) (changed, fits bool) {
 		o.interfaces.GetObjectDefaulter().Default(result)
 	}
 	o.UpdateObject(result)
-	return changed || !wasOwn, true
+	return changed || isCopy, true
 }
 
 // prepare returns the object as upstream's change leaves it, except for the change itself and defaults. Upstream copies the
@@ -119,14 +119,11 @@ func (o *object) prepare(c change) (prepared runtime.Object, fits bool) {
 	if viaJSON && o.asJSON || !viaJSON && o.normal {
 		return prepared, true
 	}
-	if !o.isOwn() {
-		prepared = prepared.DeepCopyObject()
+	prepared = prepared.DeepCopyObject()
+	if viaJSON {
+		return prepared, applyconfiguration.IsNormalButForTimes(o.converter, prepared) && !changesAsJSON(prepared)
 	}
-	normal, fits := applyconfiguration.Normalized(o.converter, prepared)
-	if viaJSON && (normal != prepared || changesAsJSON(prepared)) {
-		return nil, false
-	}
-	return normal, fits
+	return prepared, applyconfiguration.Normalize(o.converter, prepared)
 }
 
 // changesAsJSON reports whether a custom resource has a value that becomes another one if it is written as JSON and read

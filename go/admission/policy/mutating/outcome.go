@@ -77,7 +77,7 @@ func (o *outcome) add(entry *wire.Entry, plan *plan) error {
 		}
 		last.Text = entry.Text
 	case wire.EntryMutation:
-		if uint64(entry.Match) >= uint64(len(plan.Matches)) || uint64(entry.Mutation) >= uint64(len(plan.Policies[entry.Hook].Spec.Mutations)) {
+		if uint64(entry.Match) >= uint64(len(plan.Matches)) || uint64(entry.Mutation) >= uint64(len(evaluatorOf(plan, entry).patches)) {
 			return errReport
 		}
 		o.steps = append(o.steps, *entry)

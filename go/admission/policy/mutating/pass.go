@@ -6,13 +6,11 @@ import (
 	"slices"
 	"time"
 
-	v1 "k8s.io/api/admissionregistration/v1"
 	apiequality "k8s.io/apimachinery/pkg/api/equality"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 	celmetrics "k8s.io/apiserver/pkg/admission/plugin/policy/mutating/metrics"
-	"k8s.io/apiserver/pkg/authorization/authorizer"
 
 	"github.com/celgate/celgate/go/internal/dispatch"
 	"github.com/celgate/celgate/go/internal/wire"
@@ -32,8 +30,6 @@ type pass struct {
 	// observesAsUpstream and hasLateConditions are known once mutations begin.
 	observesAsUpstream, hasLateConditions bool
 	refusals                              refusals
-	// authorizer remembers the checks of upstream's evaluator; nil before that is used.
-	authorizer authorizer.UnconditionalAuthorizer
 }
 
 // isExcluded reports whether match conditions exclude the request from all policies, without an error. It updates their
@@ -109,8 +105,8 @@ func (p *pass) invokeAll(reinvocations *reinvocations) error {
 // invoke invokes a policy with one binding and param, from its first mutation on. If the pass skips the policy, it skips
 // this one step.
 func (p *pass) invoke(step *wire.Entry, reinvocations *reinvocations) error {
-	policy, binding := p.plan.Policies[step.Hook], p.plan.Bindings[step.Binding]
-	key := reinvocationKey{policy: policy.Name, binding: binding.Name, param: paramOf(step)}
+	policy, binding := evaluatorOf(p.plan, step), p.plan.Bindings[step.Binding]
+	key := reinvocationKey{policy: policy.name, binding: binding.Name, param: paramOf(step)}
 	if reinvocations.skips(key) {
 		return nil
 	}
@@ -126,7 +122,7 @@ func (p *pass) invoke(step *wire.Entry, reinvocations *reinvocations) error {
 	if before != nil && !apiequality.Semantic.DeepEqual(before, object.VersionedObject.Object()) {
 		reinvocations.changed()
 	}
-	if policy.Spec.ReinvocationPolicy == v1.IfNeededReinvocationPolicy {
+	if policy.reinvoked {
 		reinvocations.wait(key)
 	}
 	return err
@@ -142,7 +138,7 @@ func (p *pass) hasVersions() bool {
 func (p *pass) mutateAll(step *wire.Entry, object *object) (err error) {
 	p.objects.last = object
 	binding := step.Binding
-	for i := range p.plan.Policies[step.Hook].Spec.Mutations {
+	for i := range evaluatorOf(p.plan, step).patches {
 		if i > 0 {
 			if step, err = p.next(); err != nil {
 				return err
@@ -175,13 +171,13 @@ func (p *pass) mutateAll(step *wire.Entry, object *object) (err error) {
 
 // observe updates upstream's metrics of a mutation.
 func (p *pass) observe(step *wire.Entry, elapsed time.Duration, err error) {
-	policy, binding := p.plan.Policies[step.Hook].Name, p.plan.Bindings[step.Binding].Name
+	policy, binding := evaluatorOf(p.plan, step), p.plan.Bindings[step.Binding].Name
 	switch {
 	case err != nil:
-		celmetrics.Metrics.ObserveRejection(p.ctx, elapsed, policy, binding, ErrorType(err))
+		celmetrics.Metrics.ObserveRejection(p.ctx, elapsed, policy.name, binding, ErrorType(err))
 	case p.observesAsUpstream:
-		celmetrics.Metrics.ObserveAdmission(p.ctx, elapsed, policy, binding, celmetrics.MutationNoError)
+		celmetrics.Metrics.ObserveAdmission(p.ctx, elapsed, policy.name, binding, celmetrics.MutationNoError)
 	default:
-		p.plan.States[step.Hook].(*evaluator).made.observe(elapsed, policy, binding)
+		policy.made.observe(elapsed, policy.name, binding)
 	}
 }

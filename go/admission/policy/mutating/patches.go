@@ -44,11 +44,18 @@ func (jsonChange) keepsDefaults() bool { return false }
 
 func (c jsonChange) apply(object runtime.Object) (result runtime.Object, changed, fits bool) {
 	result, outcome := c.Apply(object)
-	return result, outcome == jsonpatch.Changed, outcome != jsonpatch.Unfit
+	if outcome == jsonpatch.Unfit || outcome == jsonpatch.TestFailed {
+		return result, false, outcome == jsonpatch.TestFailed
+	}
+	hadFractions := applyconfiguration.NormalizeTimes(result)
+	return result, hadFractions || outcome == jsonpatch.Changed, true
 }
 
 // lastPatch is the patch that a mutation last evaluated to. Most expressions always give the same one.
-type lastPatch struct{ atomic.Pointer[preparedPatch] }
+type lastPatch struct {
+	atomic.Pointer[preparedPatch]
+	patchType v1.PatchType
+}
 
 // preparedPatch is a patch prepared for objects of one kind.
 type preparedPatch struct {
@@ -60,11 +67,11 @@ type preparedPatch struct {
 }
 
 // prepare returns the change that a patch makes to objects like this one, nil if upstream's evaluator must make it.
-func (l *lastPatch) prepare(mutation *v1.Mutation, text string, o *object) change {
+func (l *lastPatch) prepare(text string, o *object) change {
 	last := l.Load()
 	if last == nil || last.text != text || last.kind != o.VersionedKind || last.converter != o.converter {
 		last = &preparedPatch{text: text, kind: o.VersionedKind, converter: o.converter}
-		if mutation.PatchType == v1.PatchTypeApplyConfiguration {
+		if l.patchType == v1.PatchTypeApplyConfiguration {
 			last.change = newConfigurationChange(text, o.VersionedObject.Object(), o.converter)
 		} else {
 			last.change = newJSONChange(text, o.VersionedObject.Object())

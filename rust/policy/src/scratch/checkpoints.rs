@@ -43,7 +43,7 @@ impl Scratch {
     /// `mutation` is its index among the mutations of the last report. The request keeps its answers.
     ///
     /// The next report ends with the next mutation that applies. The caller rewinds to that one in turn, until a report has
-    /// none. So no expression is evaluated more than twice, however often the object changes.
+    /// none. So changes of the object, however many, add at most one evaluation of each expression.
     pub fn rewind(&mut self, mutation: usize) -> Result<(), InvalidRequest> {
         let checkpoint = self.checkpoints.after_mutations.get(mutation).filter(|_| self.output == Output::Report);
         let Some(&Checkpoint { progress, read_by_conditions }) = checkpoint else {
