@@ -5,6 +5,7 @@ import (
 
 	v1 "k8s.io/api/admissionregistration/v1"
 	"k8s.io/apimachinery/pkg/api/meta"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
@@ -28,6 +29,7 @@ func NewMutatingGenerator(g *Generator) *MutatingGenerator { return &MutatingGen
 
 // Script returns a cluster with requests and changes.
 func (g *MutatingGenerator) Script(requests int) *harness.Script {
+	g.scripted = true
 	script := &harness.Script{Cluster: g.Cluster()}
 	for range requests {
 		step := harness.Step{}
@@ -60,14 +62,29 @@ func (g *MutatingGenerator) Mutating(cluster *harness.ClusterSpec) *harness.Clus
 	for _, binding := range cluster.Bindings {
 		made.MutatingBindings = append(made.MutatingBindings, g.binding(binding))
 	}
-	made.Policies, made.Bindings = nil, nil
+	made.Policies, made.Bindings, made.Static = nil, nil, g.manifestsLike(cluster.Static)
 	return &made
+}
+
+// manifestsLike makes the policies of manifests mutating ones. like may be nil.
+func (g *MutatingGenerator) manifestsLike(like *harness.Static) *harness.Static {
+	if like == nil {
+		return nil
+	}
+	made := &harness.Static{Broken: like.Broken}
+	for _, policy := range like.Policies {
+		made.Mutating = append(made.Mutating, g.policy(policy))
+	}
+	for _, binding := range like.Bindings {
+		made.MutatingBindings = append(made.MutatingBindings, g.binding(binding))
+	}
+	return made
 }
 
 // Change returns a random change that the API server would accept.
 func (g *MutatingGenerator) Change() harness.Change {
 	change := g.Generator.Change()
-	change.Apply, change.Delete = g.Like(change.Apply), g.Like(change.Delete)
+	change.Apply, change.Delete, change.Static = g.Like(change.Apply), g.Like(change.Delete), g.manifestsLike(change.Static)
 	return change
 }
 
@@ -190,5 +207,21 @@ func fromSchema(g *Generator, r *harness.Request) runtime.Object {
 		panic(string(data) + err.Error())
 	}
 	harness.Default(object)
+	object.(metav1.Object).SetManagedFields(g.managedFields(r))
 	return object
+}
+
+// managedFields returns entries as admission sees them. Stored ones have whole seconds, and the request's own has
+// nanoseconds. The API server sorts ports by their number, and not as text.
+func (g *Generator) managedFields(r *harness.Request) (entries []metav1.ManagedFieldsEntry) {
+	const usual = `{"f:metadata":{"f:labels":{".":{},"f:app":{}}}}`
+	const ports = `{"f:spec":{"f:ports":{"k:{\"port\":80}":{},"k:{\"port\":443}":{}}}}`
+	for _, manager := range some(g, 2, []string{"kubectl", "controller"}) {
+		entries = append(entries, metav1.ManagedFieldsEntry{
+			Manager: manager, Operation: metav1.ManagedFieldsOperationUpdate, APIVersion: r.Kind.GroupVersion().String(),
+			Time:       pick(g, nil, new(metav1.Unix(1e9, 0)), new(metav1.Unix(1e9, 5e8)), new(metav1.Unix(1e9, 1))),
+			FieldsType: "FieldsV1", FieldsV1: metav1.NewFieldsV1(pick(g, usual, usual, usual, usual, ports, `{"f:data":{"f:a<b":{}}}`)),
+		})
+	}
+	return entries
 }

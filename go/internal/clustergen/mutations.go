@@ -207,6 +207,8 @@ var mutationPool = []string{
 	"Object{metadata: Object.metadata{?labels: object.metadata.?labels.team.hasValue() ? optional.none() : optional.of({'team': 'none'})}}",
 	"Object{metadata: Object.metadata{labels: object.metadata.labels}}",
 	"Object{metadata: Object.metadata{labels: params.data}}",
+	"Object{metadata: Object.metadata{annotations: {'managed': string(object.metadata.?managedFields[0].?time.orValue('never'))}}}",
+	"Object{metadata: Object.metadata{annotations: {'same': string(oldObject != null && object.metadata.?managedFields == oldObject.metadata.?managedFields)}}}",
 	"Object{metadata: Object.metadata{labels: namespaceObject.metadata.labels}}",
 	"Object{metadata: Object.metadata{annotations: {'old': oldObject == null ? 'none' : string(oldObject.metadata.?labels.app.orValue('none'))}}}",
 	"Object{metadata: Object.metadata{annotations: {'allowed': string(authorizer.group('').resource('secrets').check('allow').allowed())}}}",

@@ -247,7 +247,7 @@ func staticEdits(static *harness.Static, get func(*harness.Script) *harness.Stat
 	for i := range static.Bindings {
 		all = append(all, bindingEdits(func(s *harness.Script) runtime.Object { return get(s).Bindings[i] })...)
 	}
-	return all
+	return append(all, staticMutatingEdits(static, get)...)
 }
 
 func bindingEdits(get func(*harness.Script) runtime.Object) []edit {

@@ -37,6 +37,21 @@ func mutatingBindingEdits(get func(*harness.Script) runtime.Object) []edit {
 	}, matchEdits(func(s *harness.Script) *v1.MatchResources { return spec(s).MatchResources })...)
 }
 
+// staticMutatingEdits returns edits of the MutatingAdmissionPolicies in the manifests that get finds in a script.
+func staticMutatingEdits(static *harness.Static, get func(*harness.Script) *harness.Static) (all []edit) {
+	removing(&all, len(static.Mutating), func(s *harness.Script, i int) { get(s).Mutating = slices.Delete(get(s).Mutating, i, i+1) })
+	removing(&all, len(static.MutatingBindings), func(s *harness.Script, i int) {
+		get(s).MutatingBindings = slices.Delete(get(s).MutatingBindings, i, i+1)
+	})
+	for i, policy := range static.Mutating {
+		all = append(all, mutatingEdits(policy, func(s *harness.Script) runtime.Object { return get(s).Mutating[i] })...)
+	}
+	for i := range static.MutatingBindings {
+		all = append(all, mutatingBindingEdits(func(s *harness.Script) runtime.Object { return get(s).MutatingBindings[i] })...)
+	}
+	return all
+}
+
 // objectEdits returns edits that remove a field each of a request's object, such as spec.containers.
 func objectEdits(i int, object runtime.Object) (all []edit) {
 	content, err := runtime.DefaultUnstructuredConverter.ToUnstructured(object)

@@ -89,8 +89,10 @@ func objectText(object runtime.Object) string {
 // first.
 type MutatingOracle struct {
 	dispatcher generic.Dispatcher[upstream.PolicyHook]
-	hooks      []upstream.PolicyHook
-	source     *orderedSource[*v1.MutatingAdmissionPolicy, *v1.MutatingAdmissionPolicyBinding, upstream.PolicyEvaluator]
+	// hooks begin with the static ones, which are made of manifests.
+	hooks, static []upstream.PolicyHook
+	manifests     *Static
+	source        *orderedSource[*v1.MutatingAdmissionPolicy, *v1.MutatingAdmissionPolicyBinding, upstream.PolicyEvaluator]
 }
 
 // NewMutatingOracleOf returns the oracle of a state. Requests may run concurrently, but not during a change or a refresh.
@@ -110,18 +112,22 @@ var mutatingKind = &policyKind[*v1.MutatingAdmissionPolicy, *v1.MutatingAdmissio
 	isFirst: ordered.IsFirst,
 }
 
-// Refresh reads the policies and bindings of now.
+// Refresh reads the policies, bindings and manifests of now.
 func (o *MutatingOracle) Refresh(context.Context) (err error) {
-	o.hooks, err = o.source.hooks()
+	if now := o.source.state.static; now != o.manifests {
+		if o.static, err = mutatingKind.staticHooks(now.Mutating, now.MutatingBindings); err != nil {
+			return err
+		}
+		o.manifests = now
+	}
+	hooks, err := o.source.hooks()
+	o.hooks = slices.Concat(o.static, hooks)
 	return err
 }
 
 // Admit implements Mutator.
 func (o *MutatingOracle) Admit(ctx context.Context, a admission.Attributes, objects admission.ObjectInterfaces) error {
-	if resource := a.GetResource().GroupResource(); slices.Contains(excluded, resource) || resource.Group == v1.GroupName && slices.Contains(admissionResources, resource.Resource) {
-		return nil
-	}
-	return o.dispatcher.Dispatch(ctx, a, objects, o.hooks)
+	return dispatch(ctx, a, objects, o.dispatcher, o.static, o.hooks)
 }
 
 // typeConverters has the schemas that are read already.
@@ -152,6 +158,11 @@ func NewMutatingCelgateOf(ctx context.Context, state *State) (*MutatingCelgate, 
 	}
 	plugin.SetEnabled(true)
 	state.attach(ctx, plugin)
+	if state.manifests != nil {
+		if err := state.manifests.attach(ctx, plugin); err != nil {
+			return nil, err
+		}
+	}
 	if err := plugin.ValidateInitialization(); err != nil {
 		return nil, err
 	}

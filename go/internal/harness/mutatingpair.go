@@ -1,6 +1,7 @@
 package harness
 
 import (
+	"cmp"
 	"context"
 	"errors"
 
@@ -17,7 +18,7 @@ type MutatingPair struct {
 
 // NewMutatingPair returns both in a cluster without policies. They end with ctx.
 func NewMutatingPair(ctx context.Context) (*MutatingPair, error) {
-	state, err := NewState(&ClusterSpec{Authorize: AuthorizeByVerb})
+	state, err := NewState(&ClusterSpec{Authorize: AuthorizeByVerb, Static: &Static{}})
 	if err != nil {
 		return nil, err
 	}
@@ -43,6 +44,9 @@ type Mutated struct {
 // begin with prefix. seen, which may be nil, gets all requests.
 func (p *MutatingPair) Compare(ctx context.Context, script *Script, prefix string, seen func(*Mutated)) (*Difference, error) {
 	if err := p.State.Become(script.Cluster); err != nil {
+		return nil, err
+	}
+	if err := p.State.Apply(Change{Static: cmp.Or(script.Cluster.Static, &Static{})}); err != nil {
 		return nil, err
 	}
 	if err := p.refresh(ctx); err != nil {

@@ -87,19 +87,18 @@ func (o *Oracle) Refresh(context.Context) error {
 
 // Validate implements Validator.
 func (o *Oracle) Validate(ctx context.Context, a admission.Attributes, objects admission.ObjectInterfaces) error {
-	return dispatch(ctx, a, objects, o.dispatcher, &o.static, o.hooks)
+	return dispatch(ctx, a, objects, o.dispatcher, o.static.Hooks(), o.hooks)
 }
 
 // dispatch does what upstream's plugin does before it calls its dispatcher: it removes the policies that do not apply
 // to some resources.
-func dispatch(ctx context.Context, a admission.Attributes, objects admission.ObjectInterfaces, dispatcher generic.Dispatcher[upstream.PolicyHook],
-	static *manualSource, hooks []upstream.PolicyHook) error {
+func dispatch[H generic.Hook](ctx context.Context, a admission.Attributes, objects admission.ObjectInterfaces, dispatcher generic.Dispatcher[H], static, hooks []H) error {
 	resource := a.GetResource().GroupResource()
 	if slices.Contains(excluded, resource) {
 		return nil
 	}
 	if resource.Group == v1.GroupName && slices.Contains(admissionResources, resource.Resource) {
-		hooks = static.Hooks()
+		hooks = static
 	}
 	return dispatcher.Dispatch(ctx, a, objects, hooks)
 }

@@ -93,7 +93,7 @@ func (o *ownOrder) refresh(ctx context.Context, counter *countingIndexer) error 
 
 // Validate implements Validator.
 func (o *ownOrder) Validate(ctx context.Context, a admission.Attributes, objects admission.ObjectInterfaces) error {
-	return dispatch(ctx, a, objects, o.dispatcher, &o.static, o.source.Hooks())
+	return dispatch(ctx, a, objects, o.dispatcher, o.static.Hooks(), o.source.Hooks())
 }
 
 // CompareOwnOrder runs a script with celgate's plugin, and with upstream's own source and dispatcher. Each outcome of

@@ -12,15 +12,19 @@ import (
 
 	v1 "k8s.io/api/admissionregistration/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apiserver/pkg/admission"
 	"k8s.io/apiserver/pkg/admission/initializer"
+	"k8s.io/apiserver/pkg/admission/plugin/policy/generic"
 	"k8s.io/apiserver/pkg/admission/plugin/policy/manifest/source"
 	upstream "k8s.io/apiserver/pkg/admission/plugin/policy/validating"
 )
 
 // Static has the policies and bindings of manifests, as a loader returns them. Such policies have no params.
 type Static struct {
-	Policies []*v1.ValidatingAdmissionPolicy        `json:"policies,omitempty"`
-	Bindings []*v1.ValidatingAdmissionPolicyBinding `json:"bindings,omitempty"`
+	Policies         []*v1.ValidatingAdmissionPolicy        `json:"policies,omitempty"`
+	Bindings         []*v1.ValidatingAdmissionPolicyBinding `json:"bindings,omitempty"`
+	Mutating         []*v1.MutatingAdmissionPolicy          `json:"mutating,omitempty"`
+	MutatingBindings []*v1.MutatingAdmissionPolicyBinding   `json:"mutatingBindings,omitempty"`
 	// Broken makes loading fail. Then the previous manifests stay in force.
 	Broken bool `json:"broken,omitempty"`
 }
@@ -35,20 +39,25 @@ func (s *Static) Default() {
 	}
 	slices.SortFunc(s.Policies, byName)
 	slices.SortFunc(s.Bindings, byName)
+	slices.SortFunc(s.Mutating, byName)
+	slices.SortFunc(s.MutatingBindings, byName)
 }
 
 func byName[O metav1.Object](a, b O) int { return cmp.Compare(a.GetName(), b.GetName()) }
 
 // DeepCopy returns a deep copy.
 func (s *Static) DeepCopy() *Static {
-	copied := &Static{Broken: s.Broken}
-	for _, policy := range s.Policies {
-		copied.Policies = append(copied.Policies, policy.DeepCopy())
+	return &Static{
+		Policies: deepCopies(s.Policies), Bindings: deepCopies(s.Bindings),
+		Mutating: deepCopies(s.Mutating), MutatingBindings: deepCopies(s.MutatingBindings), Broken: s.Broken,
 	}
-	for _, binding := range s.Bindings {
-		copied.Bindings = append(copied.Bindings, binding.DeepCopy())
+}
+
+func deepCopies[O interface{ DeepCopy() O }](objects []O) (copies []O) {
+	for _, object := range objects {
+		copies = append(copies, object.DeepCopy())
 	}
-	return copied
+	return copies
 }
 
 // loader is the manifest loader of one plugin.
@@ -112,13 +121,21 @@ func (m *manifests) load(string) ([]*v1.ValidatingAdmissionPolicy, []*v1.Validat
 	return static.Policies, static.Bindings, version, nil
 }
 
+func (m *manifests) loadMutating(string) ([]*v1.MutatingAdmissionPolicy, []*v1.MutatingAdmissionPolicyBinding, string, error) {
+	static, version := m.next()
+	if static.Broken {
+		return nil, nil, version, errBroken
+	}
+	return static.Mutating, static.MutatingBindings, version, nil
+}
+
 // reloadInterval is how often plugins load their manifests.
 const reloadInterval = time.Millisecond
 
 var quickReloads = sync.OnceFunc(func() { source.SetReloadIntervalForTests(reloadInterval) })
 
 // attach gives a plugin its manifests until ctx ends. The plugin also watches a directory, which stays empty.
-func (m *manifests) attach(ctx context.Context, plugin Plugin) error {
+func (m *manifests) attach(ctx context.Context, plugin admission.InitializationValidator) error {
 	static, ok := plugin.(interface {
 		initializer.WantsManifestLoaders
 		SetStaticManifestsDir(dir string)
@@ -135,21 +152,21 @@ func (m *manifests) attach(ctx context.Context, plugin Plugin) error {
 	// An error would only leave an empty directory behind.
 	context.AfterFunc(ctx, func() { _ = os.RemoveAll(dir) })
 	static.SetStaticManifestsDir(dir)
-	static.SetManifestLoaders(&initializer.ManifestLoaders{LoadValidatingPolicyManifests: m.load})
+	static.SetManifestLoaders(&initializer.ManifestLoaders{LoadValidatingPolicyManifests: m.load, LoadMutatingPolicyManifests: m.loadMutating})
 	return nil
 }
 
 // staticHooks returns the hooks that upstream's source makes of manifests.
-func staticHooks(static *Static) ([]upstream.PolicyHook, error) {
-	var hooks []upstream.PolicyHook
-	for _, policy := range static.Policies {
-		evaluator, err := compileUpstream(policy)
+func (k *policyKind[P, B, E]) staticHooks(policies []P, bindings []B) ([]generic.PolicyHook[P, B, E], error) {
+	var hooks []generic.PolicyHook[P, B, E]
+	for _, policy := range policies {
+		evaluator, err := k.compile(policy)
 		if err != nil {
 			return nil, err
 		}
-		hook := upstream.PolicyHook{Policy: policy, Evaluator: evaluator}
-		for _, binding := range static.Bindings {
-			if binding.Spec.PolicyName == policy.Name {
+		hook := generic.PolicyHook[P, B, E]{Policy: policy, Evaluator: evaluator}
+		for _, binding := range bindings {
+			if k.bindingAccessor(binding).GetPolicyName().Name == policy.GetName() {
 				hook.Bindings = append(hook.Bindings, binding)
 			}
 		}
@@ -182,7 +199,7 @@ func (s *manualSource) refresh(static *Static) error {
 	if static == nil || static == s.made {
 		return nil
 	}
-	hooks, err := staticHooks(static)
+	hooks, err := validatingKind.staticHooks(static.Policies, static.Bindings)
 	if err == nil {
 		s.hooks, s.made = hooks, static
 	}
