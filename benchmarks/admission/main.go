@@ -86,18 +86,18 @@ func run(out, filter string, p pace, older *olderUpstream, cores bool, policies 
 
 // measureWorkloads measures each workload with all engines, and prints the results.
 func (r *report) measureWorkloads(chosen []*workloads.Workload, p pace, older *olderUpstream) error {
-	fmt.Printf("%-32s %14s %12s %12s %10s %10s %10s\n", "workload", olderEngine, "upstream", "celgate", "ratio", "allocs", "allocs")
+	fmt.Printf("%-40s %14s %12s %12s %10s %10s %10s\n", "workload", olderEngine, "upstream", "celgate", "ratio", "allocs", "allocs")
 	for _, w := range chosen {
 		results, err := measure(w, p, older)
 		if err != nil {
 			return fmt.Errorf("%s: %w", w.Name, err)
 		}
 		if results == nil {
-			fmt.Printf("%-32s skipped: CELGATE_CORPUS is not set to a directory of policies\n", w.Name)
+			fmt.Printf("%-40s skipped: CELGATE_CORPUS is not set to a directory of policies\n", w.Name)
 			continue
 		}
 		r.add(results)
-		fmt.Printf("%-32s %14s %12s %12s %10.1f %10.0f %10.1f\n", w.Name, r.olderTime(w.Name), measurement.FormatTime(results[0].NsPerOp.Median), measurement.FormatTime(results[1].NsPerOp.Median),
+		fmt.Printf("%-40s %14s %12s %12s %10.1f %10.0f %10.1f\n", w.Name, r.olderTime(w.Name), measurement.FormatTime(results[0].NsPerOp.Median), measurement.FormatTime(results[1].NsPerOp.Median),
 			results[1].Ratio.Median, results[0].AllocsPerOp.Median, results[1].AllocsPerOp.Median)
 	}
 	r.OlderVersions = older.versions
