@@ -50,7 +50,8 @@ test-install: server
 		$(GO) test -vet=off -count=1 -v $(server_build_flags) -run='^TestSampleServer$$' ./internal/e2e
 
 # Puts celgate into a Kubernetes tree that is made of released modules, builds kube-apiserver there, and runs the demo on
-# it. The first run compiles all of kube-apiserver. Later ones take a minute or two.
+# it. The first run compiles all of kube-apiserver. Later ones take a minute or two. TREE_VERSION=v1.37.2 chooses another
+# release of Kubernetes.
 .PHONY: test-kubernetes-tree
 test-kubernetes-tree: lib demo-program etcd
-	GO_MOD=$(go_mod) tests/install/kubernetes-tree
+	GO_MOD=$(go_mod) tests/install/kubernetes-tree $(TREE_VERSION)
