@@ -24,7 +24,7 @@ func TestMain(m *testing.M) {
 
 // short returns options for a run of a few seconds.
 func short(wrap func(harness.Engine) harness.Engine) Options {
-	return Options{Duration: 2 * time.Second, Interval: 500 * time.Millisecond, End: time.Second, Seed: 1, Workers: 2, Pace: 5, Requests: 8, Changes: 20, Progress: io.Discard, wrap: wrap}
+	return Options{Duration: 2 * time.Second, Interval: 500 * time.Millisecond, Rounds: 1, End: time.Second, Seed: 1, Workers: 2, Pace: 5, Requests: 8, Changes: 20, Progress: io.Discard, wrap: wrap}
 }
 
 func TestSoak(t *testing.T) {
@@ -142,8 +142,12 @@ func TestFaultsAreFound(t *testing.T) {
 				fault.Engine, fault.held = e, &held{}
 				return &fault
 			})
-			if c.want == "Go's heap grows" {
+			switch c.want {
+			case "Go's heap grows":
 				options.Rounds = 5
+			case "wrong answers":
+				// A fault shows only if a request meets it, and how many do in a second depends on the machine.
+				options.First, options.Duration, options.Rounds = true, 0, 100
 			}
 			report, err := Run(context.Background(), options)
 			if err != nil {
