@@ -73,7 +73,7 @@ const (
 	wakeUp = 500 * time.Millisecond
 	// turnsPerRound is the number of turns that each of two servers has in a round. Turns are short, so that other load
 	// on the machine slows both servers equally.
-	turnsPerRound = 5
+	turnsPerRound = 25
 )
 
 // measureRound measures one round of two servers that take turns, and adds it to their results.
