@@ -1,6 +1,9 @@
 package applyconfiguration
 
-import "reflect"
+import (
+	"reflect"
+	"slices"
+)
 
 // compile turns a part of a configuration into a change of the node's type. It reports false where upstream returns an
 // error, for atomic lists, maps and structs in particular, and where its result is not certain. omitted says that JSON
@@ -73,9 +76,21 @@ func (n *node) compileStruct(configuration map[string]any, isObject bool) (chang
 		if !ok {
 			return nil, false
 		}
-		result = append(result, fieldChange{f.index, part})
+		result = result.with(f.index, part)
 	}
 	return result, true
+}
+
+// with adds the change of a field. Those of an inner struct become its own, which saves a step for each object.
+func (c structChange) with(index []int, part change) structChange {
+	inner, ok := part.(structChange)
+	if !ok {
+		return append(c, fieldChange{index, part})
+	}
+	for _, f := range inner {
+		c = append(c, fieldChange{slices.Concat(index, f.index), f.change})
+	}
+	return c
 }
 
 func (n *node) compileMap(configuration map[string]any, omitted bool) (change, bool) {

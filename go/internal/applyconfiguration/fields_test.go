@@ -3,6 +3,8 @@ package applyconfiguration
 import (
 	"encoding/json"
 	"testing"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
 
 func TestNormalizedFieldsAreWhatJSONWrites(t *testing.T) {
@@ -43,4 +45,16 @@ func FuzzNormalizedFieldsAreWhatJSONWrites(f *testing.F) {
 			t.Errorf("%s counts as normalized, JSON is %s (%v)", text, written, err)
 		}
 	})
+}
+
+// What a kind remembers must not change with the object that it came from.
+func TestOnlySortedFieldsAreRemembered(t *testing.T) {
+	const sorted, unsorted = `{"f:a":{},"f:b":{}}`, `{"f:b":{},"f:a":{}}`
+	k, entries := &kind{}, []metav1.ManagedFieldsEntry{{FieldsV1: metav1.NewFieldsV1(sorted)}}
+	for i, text := range []string{sorted, sorted, unsorted, unsorted, sorted} {
+		copy(entries[0].FieldsV1.GetRawBytes(), text)
+		if got := k.needsSorting(entries, 0); got != (text == unsorted) {
+			t.Errorf("%d: %s needs sorting: %t", i, text, got)
+		}
+	}
 }

@@ -3,6 +3,7 @@ package applyconfiguration
 import (
 	"reflect"
 	"sync"
+	"sync/atomic"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime"
@@ -25,6 +26,8 @@ type kind struct {
 	// root and check are nil for custom resources.
 	root  *node
 	check *check
+	// sorted are the fields of the entry of managedFields that was last found to be normalized.
+	sorted atomic.Pointer[string]
 }
 
 // kindKey has no converter, so that a kind's new schema replaces its old one.

@@ -17,8 +17,26 @@ func managedFieldsOf(object runtime.Object) []metav1.ManagedFieldsEntry {
 	return nil
 }
 
-func needsSorting(entry metav1.ManagedFieldsEntry) bool {
-	return entry.FieldsV1 != nil && !isNormalized(entry.FieldsV1.GetRawBytes())
+// maxSortedBytes bounds the fields that a kind remembers.
+const maxSortedBytes = 16 << 10
+
+// needsSorting reports whether the i-th entry's fields are not normalized. Objects that a controller creates have one
+// entry, and the same fields in it. Comparing them is much faster than reading them.
+func (k *kind) needsSorting(entries []metav1.ManagedFieldsEntry, i int) bool {
+	if entries[i].FieldsV1 == nil {
+		return false
+	}
+	raw := entries[i].FieldsV1.GetRawBytes()
+	if last := k.sorted.Load(); last != nil && *last == string(raw) {
+		return false
+	}
+	if !isNormalized(raw) {
+		return true
+	}
+	if len(entries) == 1 && len(raw) <= maxSortedBytes {
+		k.sorted.Store(new(string(raw)))
+	}
+	return false
 }
 
 func hasUnreadableTime(entry metav1.ManagedFieldsEntry) bool {

@@ -17,12 +17,13 @@ import (
 //
 // It is for the first configuration of a request. Applied ones leave a normalized object normalized.
 func Normalize(converter managedfields.TypeConverter, object runtime.Object) bool {
-	if !isNormalizable(converter, object) {
+	k := kindOf(converter, object)
+	if k == nil || !k.isNormalizable(object) {
 		return false
 	}
 	entries := managedFieldsOf(object)
 	for i := range entries {
-		if needsSorting(entries[i]) {
+		if k.needsSorting(entries, i) {
 			var ok bool
 			if entries[i].FieldsV1, ok = normalizedFields(entries[i].FieldsV1); !ok {
 				return false
@@ -35,20 +36,26 @@ func Normalize(converter managedfields.TypeConverter, object runtime.Object) boo
 
 // IsNormalButForTimes reports whether Normalize would accept an object, and do no more than NormalizeTimes.
 func IsNormalButForTimes(converter managedfields.TypeConverter, object runtime.Object) bool {
-	return isNormalizable(converter, object) && !slices.ContainsFunc(managedFieldsOf(object), needsSorting)
+	k := kindOf(converter, object)
+	if k == nil || !k.isNormalizable(object) {
+		return false
+	}
+	entries := managedFieldsOf(object)
+	for i := range entries {
+		if k.needsSorting(entries, i) {
+			return false
+		}
+	}
+	return true
 }
 
 // isNormalizable reports whether the round trip accepts an object, and changes at most its managedFields.
-func isNormalizable(converter managedfields.TypeConverter, object runtime.Object) bool {
-	k := kindOf(converter, object)
-	if k == nil {
-		return false
-	}
+func (k *kind) isNormalizable(object runtime.Object) bool {
 	if custom, ok := object.(*unstructured.Unstructured); ok {
 		if k.isValid(k.typeRef, custom.Object) {
 			return true
 		}
-		_, err := converter.ObjectToTyped(object, typed.AllowDuplicates)
+		_, err := k.converter.ObjectToTyped(object, typed.AllowDuplicates)
 		return err == nil
 	}
 	_, hasMetadata := object.(metav1.ObjectMetaAccessor)

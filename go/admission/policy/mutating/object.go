@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
@@ -119,11 +120,34 @@ func (o *object) prepare(c change) (prepared runtime.Object, fits bool) {
 	if viaJSON && o.asJSON || !viaJSON && o.normal {
 		return prepared, true
 	}
-	prepared = prepared.DeepCopyObject()
+	prepared = o.copy()
 	if viaJSON {
 		return prepared, applyconfiguration.IsNormalButForTimes(o.converter, prepared) && !changesAsJSON(prepared)
 	}
 	return prepared, applyconfiguration.Normalize(o.converter, prepared)
+}
+
+// copy returns a copy of the object that changes and defaults may write to. It shares the fields of managedFields, often the
+// largest part, as these are only ever replaced.
+func (o *object) copy() runtime.Object {
+	source := o.VersionedObject.Object()
+	typed, ok := source.(metav1.ObjectMetaAccessor)
+	// The entries are taken out for a moment, which must not happen to the request's own object.
+	if !ok || source == o.Attributes.GetObject() {
+		return source.DeepCopyObject()
+	}
+	metadata := typed.GetObjectMeta()
+	entries := metadata.GetManagedFields()
+	metadata.SetManagedFields(nil)
+	made := source.DeepCopyObject()
+	metadata.SetManagedFields(entries)
+
+	entries = slices.Clone(entries)
+	for i := range entries {
+		entries[i].Time = entries[i].Time.DeepCopy()
+	}
+	made.(metav1.ObjectMetaAccessor).GetObjectMeta().SetManagedFields(entries)
+	return made
 }
 
 // changesAsJSON reports whether a custom resource has a value that becomes another one if it is written as JSON and read
