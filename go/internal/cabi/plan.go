@@ -64,8 +64,8 @@ type Scratch struct {
 	evaluations uint64
 	// undecided is whether the next call continues a request: after NeedsInput, Yield or Rewind.
 	undecided bool
-	// allowedAtOnce is whether the request's first call decided it with an empty report.
-	allowedAtOnce bool
+	// clean is whether the core holds nothing of a request: after Reset, or a first call that gave an empty report.
+	clean bool
 }
 
 // NewScratch makes a scratch for any number of requests, one after the other.
@@ -97,11 +97,11 @@ func (s *Scratch) Reset() {
 	if s.request.began.Load() != 0 {
 		s.request.began.Store(0)
 	}
-	if s.allowedAtOnce {
+	if s.clean {
 		// The core resets the scratch itself when the next request begins. Until then it holds no params or answers.
 		return
 	}
-	s.undecided = false
+	s.undecided, s.clean = false, true
 	C.celgate_scratch_reset(s.ptr)
 	runtime.KeepAlive(s)
 }
@@ -149,7 +149,7 @@ func (p *Plan) Evaluate(scratch *Scratch, request []byte, params []*Params, answ
 		status = Status(C.celgate_scratch_result(scratch.ptr, pointer(scratch.out), C.size_t(len(scratch.out)), &written))
 		length = int(written)
 	}
-	scratch.allowedAtOnce = status == OK && length == 0 && !scratch.undecided
+	scratch.clean = status == OK && length == 0 && !scratch.undecided
 	scratch.undecided = status == NeedsInput || status == Yield
 	runtime.KeepAlive(p)
 	runtime.KeepAlive(scratch)

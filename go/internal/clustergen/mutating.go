@@ -2,6 +2,8 @@ package clustergen
 
 import (
 	"encoding/json"
+	"regexp"
+	"slices"
 
 	v1 "k8s.io/api/admissionregistration/v1"
 	"k8s.io/apimachinery/pkg/api/meta"
@@ -22,6 +24,8 @@ type MutatingGenerator struct {
 	focus []*target
 	// made has the mutations of policies by name.
 	made map[string][]v1.Mutation
+	// fixed says that expressions read only the namespace and params, so that different requests give the same record.
+	fixed bool
 }
 
 // NewMutatingGenerator returns a generator.
@@ -51,7 +55,7 @@ func (g *MutatingGenerator) Cluster() *harness.ClusterSpec {
 // Mutating makes the policies of a cluster mutating ones.
 func (g *MutatingGenerator) Mutating(cluster *harness.ClusterSpec) *harness.ClusterSpec {
 	g.made = map[string][]v1.Mutation{}
-	g.focus = nil
+	g.focus, g.fixed = nil, g.oneIn(5)
 	for range 2 {
 		g.focus = append(g.focus, pick(g.Generator, mutableTargets...))
 	}
@@ -115,8 +119,15 @@ func (g *MutatingGenerator) policy(like *v1.ValidatingAdmissionPolicy) *v1.Mutat
 	if g.oneIn(2) {
 		policy.Spec.MatchConditions = nil
 	}
+	if g.fixed {
+		policy.Spec.Variables = nil
+		policy.Spec.MatchConditions = slices.DeleteFunc(policy.Spec.MatchConditions, func(c v1.MatchCondition) bool { return ofRequest.MatchString(c.Expression) })
+	}
 	if g.made[like.Name] == nil || g.oneIn(2) {
 		g.made[like.Name] = g.mutations(&policy.Spec, about.kindOf())
+		for g.fixed && slices.ContainsFunc(g.made[like.Name], readsRequest) {
+			g.made[like.Name] = g.mutations(&policy.Spec, about.kindOf())
+		}
 	}
 	policy.Spec.Mutations = g.made[like.Name]
 	g.mostlyValid(policy.Spec.MatchConstraints)
@@ -125,6 +136,16 @@ func (g *MutatingGenerator) policy(like *v1.ValidatingAdmissionPolicy) *v1.Mutat
 		match.ResourceRules = []v1.NamedRuleWithOperations{{RuleWithOperations: v1.RuleWithOperations{Operations: []v1.OperationType{v1.OperationAll}, Rule: rule}}}
 	}
 	return policy
+}
+
+// ofRequest finds the variables that differ from request to request.
+var ofRequest = regexp.MustCompile(`\b(object|oldObject|request|authorizer)\b`)
+
+func readsRequest(mutation v1.Mutation) bool {
+	if mutation.JSONPatch != nil {
+		return ofRequest.MatchString(mutation.JSONPatch.Expression)
+	}
+	return ofRequest.MatchString(mutation.ApplyConfiguration.Expression)
 }
 
 // mostlyValid removes most invalid selectors. Policies with them change nothing.

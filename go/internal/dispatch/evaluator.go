@@ -47,6 +47,7 @@ func (v *Evaluator) Evaluate(ctx context.Context, w *Work, plan *Plan, a admissi
 		case cabi.OK:
 			return out, evaluations, nil
 		case cabi.NeedsInput:
+			w.Asked = true
 			if err := v.answer(ctx, w, a, params, out); err != nil {
 				return nil, 0, err
 			}

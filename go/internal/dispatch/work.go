@@ -15,6 +15,8 @@ type Work struct {
 	// Params are the current param sets by number; nil where a set has not synced or the plan does not use it.
 	Params  []*cabi.Params
 	Answers wire.Answers
+	// Asked says that the core has had questions.
+	Asked bool
 	// NamespaceError is why the request's namespace could not be looked up.
 	NamespaceError error
 
@@ -43,7 +45,7 @@ func (w *Work) Reset() {
 	w.Answers.Reset()
 	clear(w.Params)
 	w.Params = w.Params[:0]
-	w.authorizer, w.NamespaceError = nil, nil
+	w.authorizer, w.NamespaceError, w.Asked = nil, nil, false
 }
 
 // SameSlice reports whether two slices are the same memory. Sources give another slice whenever something has changed.

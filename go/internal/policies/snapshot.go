@@ -35,6 +35,8 @@ type Numbers[P, B Object] struct {
 	Policies []P
 	// Bindings are those of all policies.
 	Bindings []B
+	// BindingNames repeat them. Their objects are seldom in the processor's cache when a request comes.
+	BindingNames []string
 	// States are what the plugin keeps for the policies.
 	States []any
 	// Conditions are upstream's metrics of match conditions.
@@ -76,7 +78,7 @@ func newSnapshot[P, B Object](kind *Kind[P, B], exempt *Exemptions, hooks []Hook
 				err = fmt.Errorf("failed to read binding %q: %w", binding.GetName(), bindingErr)
 				continue
 			}
-			s.Bindings = append(s.Bindings, binding)
+			s.Bindings, s.BindingNames = append(s.Bindings, binding), append(s.BindingNames, binding.GetName())
 			rawBindings = append(rawBindings, made)
 		}
 		raw.Bindings = uint32(len(s.Bindings)) - raw.FirstBinding

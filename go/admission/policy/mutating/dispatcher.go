@@ -74,14 +74,19 @@ func (d *dispatcher) admit(ctx context.Context, a admission.Attributes, o admiss
 	p.evaluator.Namespaces.Seen = &p.namespace
 	p.record = p.encode()
 	defer func() { p.record.Put() }()
+	if p.outcome = p.recall(); p.outcome != nil {
+		return p.run()
+	}
 	if err := p.evaluate(); err != nil {
 		return d.refuse(a, o, plan.View, err)
 	}
 	if p.isExcluded() {
 		return nil
 	}
-	if err := w.outcome.read(p.report, plan); err != nil {
+	p.outcome = &w.outcome
+	if err := p.outcome.read(p.report, plan); err != nil {
 		return d.refuse(a, o, plan.View, err)
 	}
+	p.remember()
 	return p.run()
 }

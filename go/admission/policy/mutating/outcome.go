@@ -26,6 +26,10 @@ func (o *outcome) reset() {
 	*o = outcome{steps: o.steps[:0], misconfigured: o.misconfigured[:0]}
 }
 
+func (o *outcome) clone() outcome {
+	return outcome{steps: slices.Clone(o.steps), misconfigured: slices.Clone(o.misconfigured), lacksNamespace: o.lacksNamespace}
+}
+
 // read takes the first report of a pass apart.
 func (o *outcome) read(report []byte, plan *plan) error {
 	reader := wire.NewReport(report)

@@ -52,16 +52,16 @@ func (p *pass) isExcluded() bool {
 // run invokes the policies that apply, in their order, and returns why the request is denied, if it is.
 func (p *pass) run() error {
 	a := p.objects.attributes
-	for i := range p.work.outcome.misconfigured {
-		entry := &p.work.outcome.misconfigured[i]
+	for i := range p.outcome.misconfigured {
+		entry := &p.outcome.misconfigured[i]
 		p.refusals.add(p.plan, entry.Hook, entry.Binding, "", errors.New(entry.Text))
 	}
-	if p.work.outcome.lacksNamespace {
+	if p.outcome.lacksNamespace {
 		return missingNamespace(p.work.NamespaceError, a.GetNamespace())
 	}
-	if len(p.work.outcome.steps) > 0 {
+	if len(p.outcome.steps) > 0 {
 		p.observesAsUpstream = observesAsUpstream(p.ctx)
-		p.hasLateConditions = hasLateConditions(p.work.outcome.steps)
+		p.hasLateConditions = hasLateConditions(p.outcome.steps)
 		reinvocations := reinvocationsOf(a)
 		reinvocations.begin(a)
 		defer reinvocations.end(a)
@@ -105,8 +105,8 @@ func (p *pass) invokeAll(reinvocations *reinvocations) error {
 // invoke invokes a policy with one binding and param, from its first mutation on. If the pass skips the policy, it skips
 // this one step.
 func (p *pass) invoke(step *wire.Entry, reinvocations *reinvocations) error {
-	policy, binding := evaluatorOf(p.plan, step), p.plan.Bindings[step.Binding]
-	key := reinvocationKey{policy: policy.name, binding: binding.Name, param: paramOf(step)}
+	policy, binding := evaluatorOf(p.plan, step), p.plan.BindingNames[step.Binding]
+	key := reinvocationKey{policy: policy.name, binding: binding, param: paramOf(step)}
 	if reinvocations.skips(key) {
 		return nil
 	}
@@ -171,7 +171,7 @@ func (p *pass) mutateAll(step *wire.Entry, object *object) (err error) {
 
 // observe updates upstream's metrics of a mutation.
 func (p *pass) observe(step *wire.Entry, elapsed time.Duration, err error) {
-	policy, binding := evaluatorOf(p.plan, step), p.plan.Bindings[step.Binding].Name
+	policy, binding := evaluatorOf(p.plan, step), p.plan.BindingNames[step.Binding]
 	switch {
 	case err != nil:
 		celmetrics.Metrics.ObserveRejection(p.ctx, elapsed, policy.name, binding, ErrorType(err))

@@ -15,6 +15,8 @@ type evaluation struct {
 	// record is what the core has evaluated last, and report its answer.
 	record *wire.Encoder
 	report []byte
+	// outcome is the report in parts, or that of a memo.
+	outcome *outcome
 	// elapsed is the time that the core took for each policy.
 	elapsed time.Duration
 	// taken is the number of the report's steps that the pass has taken, and mutations that of the mutations among them.
@@ -31,6 +33,9 @@ type coreError struct{ error }
 // encode writes a record with the object as it is now.
 func (p *pass) encode() *wire.Encoder {
 	record := p.plan.Encoder()
+	if canRepeat(p.plan) {
+		record.SortLabels()
+	}
 	p.plan.EncodeChanged(record, &p.evaluator.Namespaces, p.objects.attributes, p.objects.interfaces, p.objects.current)
 	return record
 }
@@ -45,7 +50,7 @@ func (p *pass) evaluate() error {
 
 // next returns the next step for the object as it is now, nil after the last. The step is valid until the next call.
 func (p *pass) next() (*wire.Entry, error) {
-	outcome := &p.work.outcome
+	outcome := p.outcome
 	hasMore := p.taken < len(outcome.steps)
 	hasStopped := p.rewound && p.mutations > 0
 	if hasMore || hasStopped {
@@ -86,5 +91,5 @@ func (p *pass) rewind() error {
 	if err := p.evaluate(); err != nil {
 		return err
 	}
-	return p.work.outcome.readNext(p.report, p.plan)
+	return p.outcome.readNext(p.report, p.plan)
 }
