@@ -52,7 +52,9 @@ func TestOnlySortedFieldsAreRemembered(t *testing.T) {
 	const sorted, unsorted = `{"f:a":{},"f:b":{}}`, `{"f:b":{},"f:a":{}}`
 	k, entries := &kind{}, []metav1.ManagedFieldsEntry{{FieldsV1: metav1.NewFieldsV1(sorted)}}
 	for i, text := range []string{sorted, sorted, unsorted, unsorted, sorted} {
-		copy(entries[0].FieldsV1.GetRawBytes(), text)
+		raw := entries[0].FieldsV1.GetRawBytes() // a copy from Kubernetes 1.38 on
+		copy(raw, text)
+		entries[0].FieldsV1.SetRawBytes(raw)
 		if got := k.needsSorting(entries, 0); got != (text == unsorted) {
 			t.Errorf("%d: %s needs sorting: %t", i, text, got)
 		}
