@@ -1,7 +1,7 @@
 # The Kubernetes versions that celgate follows: the version of k8s.io/* and that of k8s.io/kubernetes. After a change here,
 # `make go-mod` writes them into all go.mod files.
 upstream_1.37 := v0.37.4 v1.37.3
-upstream_1.38 := v0.38.0-rc.0 v1.38.0-rc.0
+upstream_1.38 := v0.38.0 v1.38.0-rc.0
 next_kubernetes := 1.38
 
 # KUBERNETES=1.38 selects the version that all targets build, test and compare with.
