@@ -3,5 +3,4 @@ s|"github.com/google/cel-go|"cel.dev/cel-go|g
 s|"k8s.io/kubernetes/test/utils/ktesting"|"k8s.io/ktesting"|
 /SetupSignalContext\|RequestShutdown/ s|"k8s.io/apiserver/pkg/server"|"k8s.io/apiserver/pkg/server/signals"|
 s|"gopkg.in/go-jose/go-jose.v2/jwt"|"github.com/go-jose/go-jose/v4/jwt"|g
-/managedfields/ s|"sigs.k8s.io/structured-merge-diff/v6/typed"|"sigs.k8s.io/structured-merge-diff/v7/typed"|g
-/\npackage applyconfiguration\|^package applyconfiguration/ s|"sigs.k8s.io/structured-merge-diff/v6/|"sigs.k8s.io/structured-merge-diff/v7/|g
+/^package \(apiserver\|harness\)\n/ s|"sigs.k8s.io/structured-merge-diff/v6/|"sigs.k8s.io/structured-merge-diff/v7/|g

@@ -63,7 +63,7 @@ func BenchmarkCompile(b *testing.B) {
 	}
 }
 
-func BenchmarkNormalized(b *testing.B) {
+func BenchmarkAccepts(b *testing.B) {
 	content, err := runtime.DefaultUnstructuredConverter.ToUnstructured(pod())
 	if err != nil {
 		b.Fatal(err)
@@ -72,7 +72,7 @@ func BenchmarkNormalized(b *testing.B) {
 		b.Run(name, func(b *testing.B) {
 			b.ReportAllocs()
 			for b.Loop() {
-				if !Normalize(builtin(), object) {
+				if !Accepts(builtin(), object) {
 					b.Fatal("does not fit")
 				}
 			}

@@ -68,18 +68,18 @@ func TestCases(t *testing.T) {
 		{"managed fields as a server stamps them", podWith(func(p *corev1.Pod) { p.ManagedFields[0].Time = &metav1.Time{Time: time.Now().UTC()} }), label, true},
 		{"managed fields without fields or time", podWith(func(p *corev1.Pod) {
 			p.ManagedFields[0].Time, p.ManagedFields[0].FieldsV1 = &metav1.Time{}, &metav1.FieldsV1{}
-		}), label, true},
+		}), label, false},
 		{"managed fields that are no object", podWith(func(p *corev1.Pod) { p.ManagedFields[0].FieldsV1 = metav1.NewFieldsV1(`1`) }), label, false},
-		{"a creation time with nanoseconds", podWith(func(p *corev1.Pod) { p.CreationTimestamp = metav1.Unix(1, 1) }), label, false},
+		{"a creation time with nanoseconds", podWith(func(p *corev1.Pod) { p.CreationTimestamp = metav1.Unix(1, 1) }), label, true},
 		{"a time beyond JSON", podWith(func(p *corev1.Pod) { p.CreationTimestamp = metav1.Unix(1e15, 0) }), label, false},
 		{"an address whose key is empty by default", podWith(func(p *corev1.Pod) { p.Status.PodIPs = []corev1.PodIP{{}} }), label, true},
 		{"a port that is both number and text", podWith(func(p *corev1.Pod) {
 			p.Spec.Containers[0].LivenessProbe.HTTPGet.Port = intstr.IntOrString{IntVal: 1, StrVal: "http"}
 		}), label, false},
 		{"a field that the schema lacks", podWith(func(p *corev1.Pod) { p.Spec.Resources = &corev1.ResourceRequirements{} }), label, false},
-		{"an empty CA bundle", webhooks([]byte{}), label, false},
+		{"an empty CA bundle", webhooks([]byte{}), label, true},
 		{"a CA bundle", webhooks([]byte("a")), `{"webhooks":[{"name":"a","clientConfig":{"caBundle":"YWI="}}]}`, true},
-		{"a CA bundle that becomes empty", webhooks(nil), `{"webhooks":[{"name":"a","clientConfig":{"caBundle":""}}]}`, false},
+		{"a CA bundle that becomes empty", webhooks(nil), `{"webhooks":[{"name":"a","clientConfig":{"caBundle":""}}]}`, true},
 		{"a CA bundle that is no base64", webhooks(nil), `{"webhooks":[{"name":"a","clientConfig":{"caBundle":"?"}}]}`, false},
 		{"a time", lease, `{"spec":{"renewTime":"2026-01-02T03:04:05.000006Z"}}`, true},
 		{"a time that is too precise", lease, `{"spec":{"renewTime":"2026-01-02T03:04:05.000006007Z"}}`, false},
@@ -89,7 +89,7 @@ func TestCases(t *testing.T) {
 		{"a list that is empty", &rbacv1.Role{TypeMeta: role, Rules: []rbacv1.PolicyRule{}}, label, true},
 		{"a list whose default depends on nil", &autoscalingv2.HorizontalPodAutoscaler{TypeMeta: metav1.TypeMeta{APIVersion: "autoscaling/v2", Kind: "HorizontalPodAutoscaler"},
 			Spec: autoscalingv2.HorizontalPodAutoscalerSpec{Behavior: &autoscalingv2.HorizontalPodAutoscalerBehavior{
-				ScaleUp: &autoscalingv2.HPAScalingRules{Policies: []autoscalingv2.HPAScalingPolicy{}}}}}, label, false},
+				ScaleUp: &autoscalingv2.HPAScalingRules{Policies: []autoscalingv2.HPAScalingPolicy{}}}}}, label, true},
 		{"a pointer to the zero value", podWith(func(p *corev1.Pod) { p.Spec.Priority = ptr.To[int32](1) }), `{"spec":{"priority":0}}`, true},
 	} {
 		t.Run(test.name, func(t *testing.T) {

@@ -45,7 +45,7 @@ func Compile(converter managedfields.TypeConverter, object runtime.Object, confi
 
 // Apply returns the changed object, or the given object and false if nothing changes. The given object stays as it is,
 // and the result shares all memory with it that the changes do not concern. fits is false if upstream's way has to apply
-// the configuration to this object. The object must have been normalized.
+// the configuration to this object. The object must pass Accepts, and be as roundtrip.Structured leaves it.
 //
 // Defaulting the result may write to shared memory: hostNetwork sets the ports of all containers, for instance.
 func (c *Change) Apply(object runtime.Object) (result runtime.Object, changed, fits bool) {

@@ -6,18 +6,14 @@ import (
 )
 
 // compile turns a part of a configuration into a change of the node's type. It reports false where upstream returns an
-// error, for atomic lists, maps and structs in particular, and where its result is not certain. omitted says that JSON
-// leaves out empty values of this place.
-func (n *node) compile(configuration any, omitted bool) (change, bool) {
+// error, for atomic lists, maps and structs in particular, and where its result is not certain.
+func (n *node) compile(configuration any) (change, bool) {
 	switch n.shape {
 	case shapePointer:
 		return n.compilePointer(configuration)
 	case shapeScalar:
 		to, ok := scalarOf(n.typ, configuration)
-		if !ok || !isStable(to, omitted) {
-			return nil, false
-		}
-		return scalarChange{to}, true
+		return scalarChange{to}, ok
 	case shapeStruct, shapeMap, shapeList:
 		if configuration == nil {
 			return n.compileNull()
@@ -32,11 +28,11 @@ func (n *node) compile(configuration any, omitted bool) (change, bool) {
 			return n.compileStruct(configuration, false)
 		}
 		if n.shape == shapeMap {
-			return n.compileMap(configuration, omitted)
+			return n.compileMap(configuration)
 		}
 	case []any:
 		if n.shape == shapeList {
-			return n.compileList(configuration, omitted)
+			return n.compileList(configuration)
 		}
 	}
 	return nil, false
@@ -57,7 +53,7 @@ func (n *node) compilePointer(configuration any) (change, bool) {
 		}
 		return nil, false
 	}
-	elem, ok := n.elem.compile(configuration, false)
+	elem, ok := n.elem.compile(configuration)
 	return pointerChange{elem, n.elem.typ}, ok
 }
 
@@ -69,10 +65,10 @@ func (n *node) compileStruct(configuration map[string]any, isObject bool) (chang
 			continue
 		}
 		f := n.fields[name]
-		if f == nil || f.undeclared || f.nilMatters {
+		if f == nil || f.undeclared {
 			return nil, false
 		}
-		part, ok := f.node.compile(value, f.omits())
+		part, ok := f.node.compile(value)
 		if !ok {
 			return nil, false
 		}
@@ -93,9 +89,9 @@ func (c structChange) with(index []int, part change) structChange {
 	return c
 }
 
-func (n *node) compileMap(configuration map[string]any, omitted bool) (change, bool) {
+func (n *node) compileMap(configuration map[string]any) (change, bool) {
 	if len(configuration) == 0 {
-		return compileEmpty(omitted), true
+		return emptyChange{}, true
 	}
 	if n.typ == reflect.TypeFor[map[string]string]() && n.elem.shape == shapeScalar {
 		result := make(labelsChange, 0, len(configuration))
@@ -110,18 +106,11 @@ func (n *node) compileMap(configuration map[string]any, omitted bool) (change, b
 	}
 	result := make(mapChange, 0, len(configuration))
 	for key, value := range configuration {
-		part, ok := n.elem.compile(value, false)
+		part, ok := n.elem.compile(value)
 		if !ok {
 			return nil, false
 		}
 		result = append(result, entryChange{reflect.ValueOf(key).Convert(n.typ.Key()), part})
 	}
 	return result, true
-}
-
-func compileEmpty(omitted bool) change {
-	if omitted {
-		return noChange{}
-	}
-	return emptyChange{}
 }

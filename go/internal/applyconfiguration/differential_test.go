@@ -13,6 +13,8 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 	runtimeschema "k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/client-go/kubernetes/scheme"
+
+	"github.com/celgate/celgate/go/internal/objecttest"
 )
 
 // builtinKinds are all kinds that have metadata and a schema, in a fixed order.
@@ -162,5 +164,7 @@ func (g *generator) object(t testing.TB, gvk runtimeschema.GroupVersionKind) run
 	if g.wild {
 		return object
 	}
-	return received(t, object)
+	object = received(t, object)
+	objecttest.Roughen(g.Intn, object)
+	return object
 }

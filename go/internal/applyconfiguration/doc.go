@@ -8,12 +8,9 @@
 //   - Compile turns a configuration into a tree of changes with Go values ready to set (compile.go). Custom resources
 //     have no Go type and merge by their schema alone (unstructured.go).
 //   - Apply first looks whether anything differs, and then copies the structs, maps and lists on the way to what does.
-//   - Upstream's round trip also has effects on the rest of an object: it sorts the keys of managedFields and refuses
-//     list elements without keys, for instance. Normalize takes care of these once per request (normalize.go,
-//     check.go for Go types and valid.go for custom resources).
+//   - Upstream validates the whole object, and refuses list elements without keys, for instance. Accepts looks for these
+//     (check.go for Go types, valid.go for custom resources).
 //
-// Whatever is not known to give upstream's result does not fit, and upstream's own code has to apply it.
-//
-// Empty lists and maps that JSON omits stay empty, while upstream leaves nil. Neither serialization nor
-// equality.Semantic tells these apart, and of Kubernetes' defaults only those of the fields in defaultedIfNil do.
+// Whatever is not known to give upstream's result does not fit, and upstream's own code has to apply it. What upstream does
+// to the rest of the object is left to package roundtrip.
 package applyconfiguration

@@ -32,7 +32,7 @@ var (
 func pick[T any](g *generator, from []T) T { return from[g.Intn(len(from))] }
 
 func (g *generator) time(precision time.Duration) time.Time {
-	if g.Intn(4) == 0 {
+	if g.Intn(4) == 0 && (!g.wild || g.Intn(10) == 0) {
 		return time.Time{}
 	}
 	t := time.Unix(g.Int63n(4e9), g.Int63n(1e9)/int64(precision)*int64(precision))

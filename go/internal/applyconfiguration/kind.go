@@ -3,7 +3,6 @@ package applyconfiguration
 import (
 	"reflect"
 	"sync"
-	"sync/atomic"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime"
@@ -26,8 +25,6 @@ type kind struct {
 	// root and check are nil for custom resources.
 	root  *node
 	check *check
-	// sorted are the fields of the entry of managedFields that was last found to be normalized.
-	sorted atomic.Pointer[string]
 }
 
 // kindKey has no converter, so that a kind's new schema replaces its old one.
@@ -74,7 +71,10 @@ func newKind(converter managedfields.TypeConverter, key kindKey) *kind {
 	if err != nil {
 		return nil
 	}
-	k := &kind{converter: converter, gvk: key.gvk, apiVersion: key.gvk.GroupVersion().String(), schema: value.Schema(), typeRef: value.TypeRef()}
+	k := &kind{converter: converter, gvk: key.gvk, apiVersion: key.gvk.GroupVersion().String(), typeRef: toV6[schema.TypeRef](value.TypeRef())}
+	if k.schema = knownSchema(converter); k.schema == nil {
+		k.schema = toV6[*schema.Schema](value.Schema())
+	}
 	if key.typ == reflect.TypeFor[*unstructured.Unstructured]() {
 		return k
 	}
@@ -86,6 +86,18 @@ func newKind(converter managedfields.TypeConverter, key kindKey) *kind {
 	if k.root.shape != shapeStruct || k.root.atomic {
 		return nil
 	}
-	k.check = checkOfObject(k.root)
+	k.check = checkBuilder{}.of(k.root)
 	return k
+}
+
+// knownSchema returns the schema of another kind of the converter, so that all kinds of an API group share one copy.
+func knownSchema(converter managedfields.TypeConverter) *schema.Schema {
+	kindsLock.RLock()
+	defer kindsLock.RUnlock()
+	for _, known := range kinds {
+		if known.converter == converter {
+			return known.schema
+		}
+	}
+	return nil
 }

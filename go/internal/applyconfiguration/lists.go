@@ -55,16 +55,16 @@ type listItem struct {
 	change change
 }
 
-func (n *node) compileList(configuration []any, omitted bool) (change, bool) {
+func (n *node) compileList(configuration []any) (change, bool) {
 	if len(configuration) == 0 {
-		return compileEmpty(omitted), true
+		return emptyChange{}, true
 	}
 	c := &listChange{keys: n.keys}
 	for _, element := range configuration {
 		if element == nil {
 			return nil, false
 		}
-		part, ok := n.elem.compile(element, false)
+		part, ok := n.elem.compile(element)
 		if !ok {
 			return nil, false
 		}

@@ -72,7 +72,7 @@ func (c mapChange) apply(v reflect.Value) {
 	v.Set(changed)
 }
 
-// emptyChange is an empty list or map in the configuration. Only null differs from it.
+// emptyChange is an empty list or map in the configuration. It replaces nil, even where JSON omits both.
 type emptyChange struct{}
 
 func (emptyChange) effect(v reflect.Value) effect {
@@ -91,9 +91,3 @@ func (c emptyChange) apply(v reflect.Value) {
 		v.Set(reflect.MakeSlice(v.Type(), 0, 0))
 	}
 }
-
-// noChange is what nothing can come of.
-type noChange struct{}
-
-func (noChange) effect(reflect.Value) effect { return none }
-func (noChange) apply(reflect.Value)         {}

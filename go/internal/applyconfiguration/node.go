@@ -4,9 +4,6 @@ import (
 	"reflect"
 	"strings"
 
-	autoscalingv2 "k8s.io/api/autoscaling/v2"
-	certificatesv1beta1 "k8s.io/api/certificates/v1beta1"
-	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/util/intstr"
@@ -44,8 +41,6 @@ type field struct {
 	name      string
 	index     []int
 	omitEmpty bool
-	// nilMatters is set for fields in defaultedIfNil.
-	nilMatters bool
 	// undeclared fields are unknown to the schema.
 	undeclared bool
 	// def is the schema's default, which stands in for a list key that an element omits.
@@ -73,14 +68,6 @@ var (
 		timeType: true, microTimeType: true, intOrStringType: true, quantityType: true, reflect.TypeFor[metav1.Duration](): true,
 	}
 )
-
-// defaultedIfNil has the lists and maps that JSON omits if they are empty, but that Kubernetes sets to a default only if
-// they are nil. Upstream's round trip makes them nil.
-var defaultedIfNil = map[reflect.Type]string{
-	reflect.TypeFor[autoscalingv2.HPAScalingRules]():                     "policies",
-	reflect.TypeFor[certificatesv1beta1.CertificateSigningRequestSpec](): "usages",
-	reflect.TypeFor[corev1.NodeStatus]():                                 "allocatable",
-}
 
 // nodeKey identifies a type that the schema names. Types may contain themselves through such names only.
 type nodeKey struct {
@@ -188,7 +175,7 @@ func (b *nodeBuilder) addFields(n *node, t reflect.Type, index []int, m *schema.
 		if name == "" {
 			return false
 		}
-		made := &field{name: name, index: at, omitEmpty: strings.Contains(options, "omitempty"), nilMatters: defaultedIfNil[t] == name}
+		made := &field{name: name, index: at, omitEmpty: strings.Contains(options, "omitempty")}
 		declared, ok := m.FindField(name)
 		ref := declared.Type
 		if !ok {

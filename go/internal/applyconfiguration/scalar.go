@@ -5,8 +5,6 @@ import (
 	"encoding/base64"
 	"reflect"
 
-	"k8s.io/apimachinery/pkg/api/resource"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/structured-merge-diff/v6/schema"
 	"sigs.k8s.io/structured-merge-diff/v6/value"
 )
@@ -85,31 +83,13 @@ func scalarOf(t reflect.Type, from any) (reflect.Value, bool) {
 	return to, false
 }
 
-// equal reports whether two scalars of the same type have the same JSON.
+// equal reports whether two scalars of the same type are the same Go value. Quantities with the same text can differ.
 func equal(a, b reflect.Value) bool {
 	switch a.Kind() {
-	case reflect.String:
-		return a.String() == b.String()
-	case reflect.Bool:
-		return a.Bool() == b.Bool()
-	case reflect.Int, reflect.Int8, reflect.Int16, reflect.Int32, reflect.Int64:
-		return a.Int() == b.Int()
-	case reflect.Float64:
-		return a.Float() == b.Float()
 	case reflect.Slice:
 		return a.IsNil() == b.IsNil() && bytes.Equal(a.Bytes(), b.Bytes())
-	}
-	switch a.Type() {
-	case quantityType:
-		// String stores its result in these copies only.
-		a, b := as[resource.Quantity](a), as[resource.Quantity](b)
-		return a == b || a.String() == b.String()
-	case timeType:
-		a, b := as[metav1.Time](a), as[metav1.Time](b)
-		return a.Equal(&b)
-	case microTimeType:
-		a, b := as[metav1.MicroTime](a), as[metav1.MicroTime](b)
-		return a.Equal(&b)
+	case reflect.Struct:
+		return a.Equal(b) || reflect.DeepEqual(a.Interface(), b.Interface())
 	}
 	return a.Equal(b)
 }

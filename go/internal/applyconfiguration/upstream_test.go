@@ -1,14 +1,12 @@
 package applyconfiguration
 
 import (
-	"bytes"
 	"encoding/json"
 	"fmt"
 	"reflect"
 	"sync"
 	"testing"
 
-	"k8s.io/apimachinery/pkg/api/equality"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/util/managedfields"
@@ -17,6 +15,9 @@ import (
 	"k8s.io/client-go/kubernetes/scheme"
 	"k8s.io/client-go/openapi/openapitest"
 	"k8s.io/kube-openapi/pkg/spec3"
+
+	"github.com/celgate/celgate/go/internal/objecttest"
+	"github.com/celgate/celgate/go/internal/roundtrip"
 )
 
 // published returns the converters that upstream makes from what a server publishes, by API group and version.
@@ -78,35 +79,6 @@ func upstream(converter managedfields.TypeConverter, object runtime.Object, conf
 	return result, nil
 }
 
-// difference compares two objects by all means that tell them apart later.
-func difference(got, want runtime.Object) string {
-	// Quantities keep their text once they are marshalled.
-	got, want = got.DeepCopyObject(), want.DeepCopyObject()
-	gotText, err := json.Marshal(got)
-	if err != nil {
-		return err.Error()
-	}
-	wantText, err := json.Marshal(want)
-	if err != nil {
-		return err.Error()
-	}
-	if !bytes.Equal(gotText, wantText) {
-		return fmt.Sprintf("got  %s\nwant %s", gotText, wantText)
-	}
-	type protobuf interface{ Marshal() ([]byte, error) }
-	if got, ok := got.(protobuf); ok {
-		gotBytes, gotErr := got.Marshal()
-		wantBytes, wantErr := want.(protobuf).Marshal()
-		if gotErr != nil || wantErr != nil || !bytes.Equal(gotBytes, wantBytes) {
-			return fmt.Sprintf("protobuf differs (%v, %v) though JSON does not: %s", gotErr, wantErr, gotText)
-		}
-	}
-	if !equality.Semantic.DeepEqual(got, want) {
-		return fmt.Sprintf("only semantic equality differs: %s", gotText)
-	}
-	return ""
-}
-
 // outcome of comparing one configuration with upstream.
 type outcome struct {
 	// refused says that upstream returns an error.
@@ -127,18 +99,18 @@ func compareWith(t testing.TB, converter managedfields.TypeConverter, object run
 	t.Helper()
 	before := object.DeepCopyObject()
 	describe := func() string {
-		given, _ := json.Marshal(before)
+		given, _ := objecttest.Marshal(before)
 		text, _ := json.Marshal(configuration)
 		return fmt.Sprintf("%T\nobject %s\nconfiguration %s", object, given, text)
 	}
 	unchanged, err := upstream(converter, object.DeepCopyObject(), nil)
 	normalized := object.DeepCopyObject()
-	fits := Normalize(converter, normalized)
+	fits := roundtrip.Structured.Apply(normalized) && Accepts(converter, normalized)
 	if fits {
 		if err != nil {
 			t.Fatalf("upstream refuses a normalized object: %v\n%s", err, describe())
 		}
-		if d := difference(normalized, unchanged); d != "" {
+		if d := objecttest.Diff(normalized, unchanged); d != "" {
 			t.Fatalf("normalized\n%s\n%s", d, describe())
 		}
 	}
@@ -159,10 +131,10 @@ func compareWith(t testing.TB, converter managedfields.TypeConverter, object run
 	if err != nil {
 		t.Fatalf("upstream refuses: %v\n%s", err, describe())
 	}
-	if d := difference(got, want); d != "" {
+	if d := objecttest.Diff(got, want); d != "" {
 		t.Fatalf("%s\n%s", d, describe())
 	}
-	if changed == (difference(normalized, unchanged) == "" && difference(got, unchanged) == "") || changed == (got == normalized) {
+	if changed == (objecttest.Diff(normalized, unchanged) == "" && objecttest.Diff(got, unchanged) == "") || changed == (got == normalized) {
 		t.Fatalf("changed is %t\n%s", changed, describe())
 	}
 	if !reflect.DeepEqual(frozen, normalized) {
@@ -172,7 +144,7 @@ func compareWith(t testing.TB, converter managedfields.TypeConverter, object run
 	if alsoChanged, alsoFits := compiled.ApplyTo(own); alsoChanged != changed || !alsoFits {
 		t.Fatalf("in place: changed is %t, fits is %t\n%s", alsoChanged, alsoFits, describe())
 	}
-	if d := difference(own, got); d != "" {
+	if d := objecttest.Diff(own, got); d != "" {
 		t.Fatalf("in place\n%s\n%s", d, describe())
 	}
 	return outcome{fits: true, next: got}

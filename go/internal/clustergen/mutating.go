@@ -2,8 +2,11 @@ package clustergen
 
 import (
 	"encoding/json"
+	"maps"
 	"regexp"
 	"slices"
+	"strings"
+	"sync"
 
 	v1 "k8s.io/api/admissionregistration/v1"
 	"k8s.io/apimachinery/pkg/api/meta"
@@ -14,6 +17,7 @@ import (
 	"k8s.io/apiserver/pkg/admission"
 
 	"github.com/celgate/celgate/go/internal/harness"
+	"github.com/celgate/celgate/go/internal/objecttest"
 )
 
 // MutatingGenerator generates random clusters of MutatingAdmissionPolicies with requests and changes. It makes them of
@@ -57,7 +61,7 @@ func (g *MutatingGenerator) Mutating(cluster *harness.ClusterSpec) *harness.Clus
 	g.made = map[string][]v1.Mutation{}
 	g.focus, g.fixed = nil, g.oneIn(5)
 	for range 2 {
-		g.focus = append(g.focus, pick(g.Generator, mutableTargets...))
+		g.focus = append(g.focus, pick(g.Generator, pick(g.Generator, mutableTargets, builtinTargets())...))
 	}
 	made := *cluster
 	for _, policy := range cluster.Policies {
@@ -191,13 +195,25 @@ func (t *target) kindOf() schema.GroupVersionKind {
 	return schema.GroupVersionKind{Group: t.group, Version: t.version, Kind: t.kind}
 }
 
-// mutableTargets are resources whose schemas an API server publishes.
-var mutableTargets = func() (all []*target) {
+// builtinTargets have each built-in kind once, in each version. Their scope does not matter to mutations.
+var builtinTargets = sync.OnceValue(func() (all []*target) {
+	for _, kind := range slices.SortedFunc(maps.Keys(kindSchemas()), func(a, b schema.GroupVersionKind) int { return strings.Compare(a.String(), b.String()) }) {
+		all = append(all, schemaTarget(kind, false))
+	}
+	return all
+})
+
+func schemaTarget(kind schema.GroupVersionKind, cluster bool) *target {
+	resource, _ := meta.UnsafeGuessKindToResource(kind)
 	changes := []admission.Operation{admission.Create, admission.Create, admission.Update}
+	return &target{group: resource.Group, version: resource.Version, kind: kind.Kind, resource: resource.Resource, cluster: cluster, operations: changes, build: fromSchema}
+}
+
+// mutableTargets are the resources that most policies are about.
+var mutableTargets = func() (all []*target) {
 	add := func(apiVersion string, cluster bool, kinds ...string) {
 		for _, kind := range kinds {
-			resource, _ := meta.UnsafeGuessKindToResource(schema.FromAPIVersionAndKind(apiVersion, kind))
-			all = append(all, &target{group: resource.Group, version: resource.Version, kind: kind, resource: resource.Resource, cluster: cluster, operations: changes, build: fromSchema})
+			all = append(all, schemaTarget(schema.FromAPIVersionAndKind(apiVersion, kind), cluster))
 		}
 	}
 	add("v1", false, "Pod", "Pod", "Pod", "Pod", "ConfigMap", "Secret", "Service", "Service", "ServiceAccount", "PersistentVolumeClaim", "ReplicationController", "ResourceQuota", "LimitRange", "Endpoints", "Namespace")
@@ -227,7 +243,8 @@ func fromSchema(g *Generator, r *harness.Request) runtime.Object {
 	if err != nil {
 		panic(string(data) + err.Error())
 	}
-	harness.Default(object)
+	objecttest.Roughen(g.random.IntN, object)
+	harness.Defaulter.Default(object)
 	object.(metav1.Object).SetManagedFields(g.managedFields(r))
 	return object
 }

@@ -96,14 +96,16 @@ func (f *filler) known(expressions ...string) string {
 func (f *filler) value(s *spec.Schema, field string, depth int) any {
 	resolved, definition := f.resolve(s)
 	switch {
-	case strings.HasSuffix(definition, ".Quantity"):
-		return pick[any](f.Generator, "100m", "1", "0.5", "64Mi", "1Gi", "1500m", "1024")
+	case strings.Contains(definition, "Quantity") && len(resolved.Properties) == 0:
+		return pick[any](f.Generator, "100m", "1", "0.5", "64Mi", "1Gi", "1500m", "1024", "1000m", "1.5Gi", "0.0001")
 	case resolved.Format == "int-or-string" || resolved.Extensions["x-kubernetes-int-or-string"] == true:
 		return pick[any](f.Generator, int64(80), "http", "50%")
-	case strings.HasSuffix(definition, ".MicroTime"):
+	case strings.Contains(definition, "MicroTime"):
 		return "2020-01-02T03:04:05.000000Z"
 	case resolved.Format == "date-time":
-		return "2020-01-02T03:04:05Z"
+		return pick(f.Generator, "2020-01-02T03:04:05Z", "2020-01-02T03:04:05.5+01:00")
+	case resolved.Format == "duration":
+		return "90s"
 	case resolved.Format == "byte":
 		return pick(f.Generator, "YWJj", "")
 	case resolved.Type.Contains("string"):

@@ -9,8 +9,10 @@ import (
 	"k8s.io/apimachinery/pkg/api/equality"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/apimachinery/pkg/util/json"
 
 	"github.com/celgate/celgate/go/internal/harness"
+	"github.com/celgate/celgate/go/internal/objecttest"
 )
 
 // mutatingEdits returns edits of the MutatingAdmissionPolicy that get finds in a script.
@@ -77,8 +79,12 @@ func objectEdits(i int, object runtime.Object) (all []edit) {
 
 // withoutField returns a copy of an object without a field.
 func withoutField(object runtime.Object, path ...string) (runtime.Object, error) {
-	content, err := runtime.DefaultUnstructuredConverter.ToUnstructured(object.DeepCopyObject())
+	text, err := objecttest.Marshal(object)
 	if err != nil {
+		return nil, err
+	}
+	var content map[string]any
+	if err := json.Unmarshal(text, &content); err != nil {
 		return nil, err
 	}
 	unstructured.RemoveNestedField(content, path...)

@@ -45,7 +45,7 @@ func Objects(widgets ...string) admission.ObjectInterfaces {
 	return &admission.RuntimeObjectInterfaces{
 		ObjectCreater:            &creater{scheme}, // a pointer, as in an API server, because then conversion reuses objects
 		ObjectTyper:              scheme,
-		ObjectDefaulter:          defaulter{},
+		ObjectDefaulter:          Defaulter,
 		ObjectConvertor:          convertor{scheme},
 		EquivalentResourceMapper: equivalents,
 	}

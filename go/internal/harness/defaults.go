@@ -2,10 +2,15 @@ package harness
 
 import (
 	appsv1 "k8s.io/api/apps/v1"
+	batchv1 "k8s.io/api/batch/v1"
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/util/intstr"
 )
+
+// Defaulter sets the defaults of objects. Programs that contain Kubernetes' own defaults may replace it before they use this
+// package.
+var Defaulter runtime.ObjectDefaulter = defaulter{}
 
 // defaulter sets some of the defaults that an API server sets.
 type defaulter struct{}
@@ -19,6 +24,14 @@ func (defaulter) Default(object runtime.Object) {
 		setDefault(&object.Spec.Replicas, pointer(int32(1)))
 		setDefault(&object.Spec.Strategy.Type, appsv1.RollingUpdateDeploymentStrategyType)
 		defaultPodSpec(&object.Spec.Template.Spec)
+	case *corev1.ConfigMap:
+		if object.Data == nil {
+			object.Data = map[string]string{}
+		}
+	case *batchv1.Job:
+		if labels := object.Spec.Template.Labels; labels != nil && len(object.Labels) == 0 {
+			object.Labels = labels
+		}
 	case *corev1.Service:
 		setDefault(&object.Spec.Type, corev1.ServiceTypeClusterIP)
 		for i := range object.Spec.Ports {
@@ -28,9 +41,6 @@ func (defaulter) Default(object runtime.Object) {
 		}
 	}
 }
-
-// Default sets the same defaults, as an API server does when it reads a request.
-func Default(object runtime.Object) { defaulter{}.Default(object) }
 
 func defaultPodSpec(spec *corev1.PodSpec) {
 	setDefault(&spec.RestartPolicy, corev1.RestartPolicyAlways)

@@ -2,7 +2,6 @@ package harness
 
 import (
 	"context"
-	"encoding/json"
 	"errors"
 	"slices"
 	"strings"
@@ -71,18 +70,10 @@ func Mutate(ctx context.Context, mutator Mutator, request *Request, objects admi
 		err = mutator.Admit(ctx, attributes, objects)
 	}
 	outcome := Outcome{Status: answer.Status(err), Annotations: attributes.annotations}
-	if err == nil && request.Object != nil {
-		outcome.Object = objectText(request.Object)
+	if err == nil {
+		outcome.Object = request.Object
 	}
 	return outcome
-}
-
-func objectText(object runtime.Object) string {
-	data, err := json.Marshal(object)
-	if err != nil {
-		return err.Error()
-	}
-	return string(data)
 }
 
 // MutatingOracle is the Oracle for MutatingAdmissionPolicies. Their order is celgate's: those with match conditions come

@@ -4,16 +4,18 @@ import (
 	"context"
 	"encoding/json"
 	"maps"
+	"reflect"
 	"slices"
 	"sync"
 
+	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apiserver/pkg/admission"
 	"k8s.io/apiserver/pkg/warning"
 
 	"github.com/celgate/celgate/go/internal/answer"
 )
 
-// Outcome is what users see of a request. Two outcomes are equal if their texts are.
+// Outcome is what users see of a request.
 type Outcome struct {
 	// Status is the error that the client gets, "" if the request is allowed.
 	Status string
@@ -21,9 +23,9 @@ type Outcome struct {
 	Warnings []string
 	// Annotations are the audit annotations.
 	Annotations map[string]string
-	// Object is the request's object as JSON after a plugin has changed it. It is empty for denied requests, and for
-	// plugins that change nothing.
-	Object string `json:",omitempty"`
+	// Object is the request's object after a plugin has changed it. It is nil for denied requests, and for plugins that change
+	// nothing. Later stages of a server tell nil from empty, so outcomes are only equal if the Go values are.
+	Object runtime.Object `json:",omitempty"`
 }
 
 func (o Outcome) String() string {
@@ -36,7 +38,7 @@ func (o Outcome) String() string {
 
 // Equal compares outcomes without making their texts.
 func (o *Outcome) Equal(other *Outcome) bool {
-	return o.Status == other.Status && slices.Equal(o.Warnings, other.Warnings) && maps.Equal(o.Annotations, other.Annotations) && o.Object == other.Object
+	return o.Status == other.Status && slices.Equal(o.Warnings, other.Warnings) && maps.Equal(o.Annotations, other.Annotations) && reflect.DeepEqual(o.Object, other.Object)
 }
 
 // Do sends a request to the plugin.

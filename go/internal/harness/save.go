@@ -1,19 +1,14 @@
 package harness
 
 import (
-	"bytes"
 	"encoding/json"
-	"math"
 	"os"
-	"slices"
-	"strconv"
-	"time"
 
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apiserver/pkg/authentication/user"
+
+	"github.com/celgate/celgate/go/internal/objecttest"
 )
 
 // FromScript returns a script as a case. The script's authorizer must be AuthorizeByVerb.
@@ -96,60 +91,15 @@ func caseRequest(step *Step) (CaseRequest, error) {
 	return made, nil
 }
 
-// encode returns an object as JSON with its kind, and with doubles that stay doubles.
+// encode returns an object as JSON with its kind.
 func encode(object runtime.Object) (json.RawMessage, error) {
 	if object == nil {
 		return nil, nil
 	}
-	if custom, ok := object.(*unstructured.Unstructured); ok {
-		return json.Marshal(withDoubles(custom.Object))
+	if _, custom := object.(runtime.Unstructured); !custom && object.GetObjectKind().GroupVersionKind() == (schema.GroupVersionKind{}) {
+		kind := paramKind(object)
+		object = object.DeepCopyObject()
+		object.GetObjectKind().SetGroupVersionKind(kind)
 	}
-	copied := object.DeepCopyObject()
-	if copied.GetObjectKind().GroupVersionKind() == (schema.GroupVersionKind{}) {
-		copied.GetObjectKind().SetGroupVersionKind(paramKind(object))
-	}
-	data, err := json.Marshal(copied)
-	if accessor, ok := object.(metav1.Object); ok {
-		data = withNanoseconds(data, accessor.GetManagedFields())
-	}
-	return data, err
-}
-
-// withNanoseconds completes the times of managedFields in an object's JSON. Kubernetes reads nanoseconds, but does not write
-// them. Decoding the JSON for this would reorder the keys of fieldsV1.
-func withNanoseconds(data []byte, entries []metav1.ManagedFieldsEntry) []byte {
-	var done []byte
-	for _, entry := range entries {
-		if entry.Time.IsZero() {
-			continue
-		}
-		field := func(layout string) []byte { return entry.Time.UTC().AppendFormat([]byte(`"time":"`), layout) }
-		if before, after, found := bytes.Cut(data, field(time.RFC3339)); found {
-			done, data = slices.Concat(done, before, field(time.RFC3339Nano)), after
-		}
-	}
-	return append(done, data...)
-}
-
-// withDoubles returns a value that becomes JSON in which 2.0 is not 2.
-func withDoubles(value any) any {
-	switch value := value.(type) {
-	case map[string]any:
-		made := map[string]any{}
-		for key, value := range value {
-			made[key] = withDoubles(value)
-		}
-		return made
-	case []any:
-		made := make([]any, len(value))
-		for i := range value {
-			made[i] = withDoubles(value[i])
-		}
-		return made
-	case float64:
-		if value == math.Trunc(value) && math.Abs(value) < 1e15 {
-			return json.Number(strconv.FormatFloat(value, 'f', 1, 64))
-		}
-	}
-	return value
+	return objecttest.Marshal(object)
 }

@@ -11,7 +11,6 @@ import (
 	"k8s.io/apimachinery/pkg/util/managedfields"
 	"k8s.io/client-go/discovery"
 	"k8s.io/client-go/openapi"
-	"k8s.io/client-go/openapi/openapitest"
 	"k8s.io/kube-openapi/pkg/spec3"
 	"k8s.io/kube-openapi/pkg/validation/spec"
 )
@@ -24,81 +23,45 @@ type Schemas struct {
 	converter   managedfields.TypeConverter
 }
 
-// AllSchemas returns the schemas of some built-in kinds and of Widgets. They are read once.
+// AllSchemas returns the schemas of all built-in kinds and of Widgets.
 var AllSchemas = sync.OnceValue(func() map[schema.GroupVersion]*Schemas {
-	texts, err := schemaTexts()
-	if err != nil {
-		panic(err) // only the file that client-go contains can be wrong
+	definitions := builtinDefinitions()
+	for _, version := range []string{"v1", "v2"} {
+		definitions[schema.GroupVersion{Group: "example.com", Version: version}] = widgetDefinitions(definitions[schema.GroupVersion{Version: "v1"}], version)
 	}
 	all := map[schema.GroupVersion]*Schemas{}
-	for version, text := range texts {
-		made := &Schemas{text: []byte(text)}
-		var parsed spec3.OpenAPI
-		if err := json.Unmarshal(made.text, &parsed); err != nil {
-			panic(err)
+	for version := range definitions {
+		var err error
+		if all[version], err = newSchemas(definitions[version]); err != nil {
+			panic(err) // the definitions do not depend on any input
 		}
-		made.Definitions = parsed.Components.Schemas
-		if made.converter, err = managedfields.NewTypeConverter(made.Definitions, false); err != nil {
-			panic(err)
-		}
-		all[version] = made
 	}
 	return all
 })
 
-// schemaTexts returns the documents of all group versions, without the paths, which take long to read.
-func schemaTexts() (map[schema.GroupVersion]string, error) {
-	files, err := openapitest.NewEmbeddedFileClient().Paths()
+func newSchemas(definitions map[string]jsonSchema) (*Schemas, error) {
+	text, err := json.Marshal(map[string]any{"openapi": "3.0.0", "components": map[string]any{"schemas": definitions}})
 	if err != nil {
 		return nil, err
 	}
-	texts := map[schema.GroupVersion]string{}
-	for path, file := range files {
-		version, err := schema.ParseGroupVersion(strings.TrimPrefix(strings.TrimPrefix(path, "apis/"), "api/"))
-		if err != nil {
-			return nil, err
-		}
-		data, err := file.Schema("application/json")
-		if err != nil {
-			return nil, err
-		}
-		var document struct {
-			Components struct {
-				Schemas map[string]json.RawMessage `json:"schemas"`
-			} `json:"components"`
-		}
-		if err := json.Unmarshal(data, &document); err != nil {
-			return nil, err
-		}
-		if version.String() == "v1" {
-			for _, widgets := range []string{"v1", "v2"} {
-				texts[schema.GroupVersion{Group: "example.com", Version: widgets}] = widgetDocument(document.Components.Schemas, widgets)
-			}
-		}
-		text, err := json.Marshal(map[string]any{"openapi": "3.0.0", "components": document.Components})
-		if err != nil {
-			return nil, err
-		}
-		texts[version] = string(text)
+	var parsed spec3.OpenAPI
+	if err := json.Unmarshal(text, &parsed); err != nil {
+		return nil, err
 	}
-	// The older version of Deployments has the same fields.
-	texts[schema.GroupVersion{Group: "apps", Version: "v1beta1"}] = strings.NewReplacer(
-		"io.k8s.api.apps.v1.", "io.k8s.api.apps.v1beta1.",
-		`"group":"apps","kind":"Deployment","version":"v1"`, `"group":"apps","kind":"Deployment","version":"v1beta1"`,
-	).Replace(texts[schema.GroupVersion{Group: "apps", Version: "v1"}])
-	return texts, nil
+	converter, err := managedfields.NewTypeConverter(parsed.Components.Schemas, false)
+	return &Schemas{Definitions: parsed.Components.Schemas, text: text, converter: converter}, err
 }
 
-// widgetDocument returns the schemas of a version of Widgets. It takes the schema of metadata from core kinds.
-func widgetDocument(core map[string]json.RawMessage, version string) string {
+// widgetDefinitions returns the schemas of a version of Widgets. It takes the schema of metadata from core kinds.
+func widgetDefinitions(core map[string]jsonSchema, version string) map[string]jsonSchema {
 	definitions := maps.Clone(core)
-	maps.DeleteFunc(definitions, func(name string, _ json.RawMessage) bool { return !strings.HasPrefix(name, "io.k8s.apimachinery.") })
-	definitions["com.example."+version+"."+WidgetKind] = json.RawMessage(strings.ReplaceAll(widgetSchema, "VERSION", version))
-	text, err := json.Marshal(map[string]any{"openapi": "3.0.0", "components": map[string]any{"schemas": definitions}})
-	if err != nil {
+	maps.DeleteFunc(definitions, func(name string, _ jsonSchema) bool { return !strings.HasPrefix(name, "io.k8s.apimachinery.") })
+	var widget jsonSchema
+	if err := json.Unmarshal([]byte(strings.ReplaceAll(widgetSchema, "VERSION", version)), &widget); err != nil {
 		panic(err) // the text is a constant
 	}
-	return string(text)
+	definitions["com.example."+version+"."+WidgetKind] = widget
+	return definitions
 }
 
 // widgetSchema has each kind of list and map, and fields without a type.

@@ -10,6 +10,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 
 	"github.com/celgate/celgate/go/admission/policy/validating"
+	"github.com/celgate/celgate/go/internal/objecttest"
 )
 
 // Script is a cluster with the changes and requests that happen in it.
@@ -176,12 +177,13 @@ func Compare(want, got *Played) *Difference {
 		if !maps.Equal(a.Annotations, b.Annotations) {
 			what = append(what, "annotations")
 		}
-		if a.Object != b.Object {
+		objects := objecttest.Diff(b.Object, a.Object)
+		if objects != "" {
 			what = append(what, "object")
 		}
 		if len(what) > 0 {
 			_, text := compare(*a, *b)
-			return &Difference{Step: i, What: strings.Join(what, " "), Text: text}
+			return &Difference{Step: i, What: strings.Join(what, " "), Text: strings.TrimSpace(objects + "\n" + text)}
 		}
 	}
 	return CompareCounts(want.Counts, got.Counts)

@@ -10,15 +10,6 @@
 // operation of the same patch wrote are applied to that operation's value by Compile, where JSON tells what exists.
 // The content of an *unstructured.Unstructured is JSON already.
 //
-// Upstream's round trip through JSON also changes what no operation touches. That is left to the caller:
-//
-//   - metav1.Time loses fractions of seconds and becomes local time, metav1.MicroTime loses nanoseconds.
-//   - Empty slices and maps become nil where the field has omitempty. Protobuf shows it for []byte.
-//   - Quantities are read back from their canonical text.
-//   - Raw JSON (RawExtension, FieldsV1) is compacted, with <, > and & escaped; a RawExtension's Object becomes Raw.
-//   - Invalid UTF-8 becomes U+FFFD.
-//   - Whole float64 numbers of unstructured content become int64.
-//   - Fields without a JSON name are gone.
-//
-// None of this happens if a test operation fails: upstream then returns the given object.
+// What upstream's round trip through JSON does to the rest of the object is left to package roundtrip. None of that happens
+// if a test operation fails: upstream then returns the given object.
 package jsonpatch

@@ -1,13 +1,13 @@
 package jsonpatch
 
 import (
-	"encoding"
-	"encoding/json"
 	"reflect"
 	"strings"
 	"sync"
 
 	"sigs.k8s.io/structured-merge-diff/v6/value"
+
+	"github.com/celgate/celgate/go/internal/roundtrip"
 )
 
 // field is a JSON field of a struct, those of embedded structs included.
@@ -99,13 +99,6 @@ func isEmpty(v reflect.Value) bool {
 	return false
 }
 
-var (
-	marshalerType       = reflect.TypeFor[json.Marshaler]()
-	unmarshalerType     = reflect.TypeFor[json.Unmarshaler]()
-	textMarshalerType   = reflect.TypeFor[encoding.TextMarshaler]()
-	textUnmarshalerType = reflect.TypeFor[encoding.TextUnmarshaler]()
-)
-
 // converters has whether a type converts itself: bool by reflect.Type.
 var converters sync.Map
 
@@ -114,9 +107,7 @@ func convertsItself(t reflect.Type) bool {
 	if known, ok := converters.Load(t); ok {
 		return known.(bool)
 	}
-	p := reflect.PointerTo(t)
-	result := p.Implements(marshalerType) || p.Implements(unmarshalerType) || p.Implements(textMarshalerType) ||
-		p.Implements(textUnmarshalerType)
+	result := roundtrip.HasOwnJSON(t)
 	converters.Store(t, result)
 	return result
 }

@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"maps"
 	"math/rand"
-	"reflect"
 	"slices"
 	"strings"
 
@@ -18,6 +17,8 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/serializer"
 	kjson "sigs.k8s.io/json"
 	"sigs.k8s.io/randfill"
+
+	"github.com/celgate/celgate/go/internal/objecttest"
 )
 
 // generator makes random objects and patches for them.
@@ -49,8 +50,7 @@ func newGenerator(seed int64) *generator {
 	return g
 }
 
-// object returns an object of a kind as it is after a round trip through JSON, but some of its empty lists and maps are
-// not nil.
+// object returns an object of a kind as a server may decode it.
 func (g *generator) object(kind schema.GroupVersionKind) (runtime.Object, error) {
 	object, err := scheme.New(kind)
 	if err != nil {
@@ -70,36 +70,8 @@ func (g *generator) object(kind schema.GroupVersionKind) (runtime.Object, error)
 			return nil, fmt.Errorf("%v %v", err, strict)
 		}
 	}
-	g.makeEmpty(reflect.ValueOf(object).Elem())
+	objecttest.Roughen(g.random.Intn, object)
 	return object, nil
-}
-
-func (g *generator) makeEmpty(v reflect.Value) {
-	if convertsItself(v.Type()) {
-		return
-	}
-	switch v.Kind() {
-	case reflect.Pointer:
-		if !v.IsNil() {
-			g.makeEmpty(v.Elem())
-		}
-	case reflect.Struct:
-		for i := range v.NumField() {
-			g.makeEmpty(v.Field(i))
-		}
-	case reflect.Slice:
-		// Protobuf has empty bytes, so the round trip is visible in them.
-		if v.IsNil() && v.Type().Elem().Kind() != reflect.Uint8 && g.oneIn(4) {
-			v.Set(reflect.MakeSlice(v.Type(), 0, 0))
-		}
-		for i := range v.Len() {
-			g.makeEmpty(v.Index(i))
-		}
-	case reflect.Map:
-		if v.IsNil() && g.oneIn(4) {
-			v.Set(reflect.MakeMap(v.Type()))
-		}
-	}
 }
 
 // content is an object's JSON.

@@ -10,7 +10,6 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
-	"k8s.io/apimachinery/pkg/runtime/serializer/protobuf"
 	utilruntime "k8s.io/apimachinery/pkg/util/runtime"
 	"k8s.io/apiserver/pkg/admission"
 	plugincel "k8s.io/apiserver/pkg/admission/plugin/cel"
@@ -18,8 +17,7 @@ import (
 	"k8s.io/apiserver/pkg/cel/mutation"
 	clientgoscheme "k8s.io/client-go/kubernetes/scheme"
 
-	"github.com/google/cel-go/common/types"
-	"github.com/google/cel-go/common/types/ref"
+	"github.com/celgate/celgate/go/internal/celgo"
 )
 
 // scheme has the built-in types and some of their defaults, whose functions are not in client-go.
@@ -49,15 +47,15 @@ func (p patchOf) CompilationErrors() []error { return nil }
 
 func (p patchOf) ForInput(context.Context, *admission.VersionedAttributes, *admissionv1.AdmissionRequest,
 	plugincel.OptionalVariableBindings, *corev1.Namespace, int64) (plugincel.EvaluationResult, int64, error) {
-	list := make([]ref.Val, len(p))
+	list := make([]celgo.Val, len(p))
 	for i, o := range p {
 		v := &mutation.JSONPatchVal{Op: o.Op, Path: o.Path, From: o.From}
 		if o.HasValue {
-			v.Val = types.DefaultTypeAdapter.NativeToValue(o.Value)
+			v.Val = celgo.ValueOf(o.Value)
 		}
 		list[i] = v
 	}
-	return plugincel.EvaluationResult{EvalResult: types.NewRefValList(types.DefaultTypeAdapter, list)}, 0, nil
+	return plugincel.EvaluationResult{EvalResult: celgo.ValueOf(list)}, 0, nil
 }
 
 // upstream is upstream's own patcher. It turns panics into errors.
@@ -87,5 +85,3 @@ func finish(t testing.TB, object runtime.Object, kind schema.GroupVersionKind) r
 	scheme.Default(object)
 	return object
 }
-
-var protobufSerializer = protobuf.NewSerializer(scheme, scheme)

@@ -8,9 +8,10 @@ import (
 	"testing"
 	"time"
 
-	"github.com/google/cel-go/common/types"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apiserver/pkg/admission"
+
+	"github.com/celgate/celgate/go/internal/celgo"
 )
 
 func compareUnstructured(t testing.TB, content map[string]any) {
@@ -51,7 +52,7 @@ func TestUnstructuredIsUpstreamsValue(t *testing.T) {
 func TestUnstructuredWithoutRecordForm(t *testing.T) {
 	for _, v := range []any{[]byte("a"), time.Second, time.Time{}, map[int]string{1: "a"}} {
 		got := encodeObject(t, &unstructured.Unstructured{Object: map[string]any{"v": v}}).(mapping).Entries["v"]
-		if want := failure(types.UnsupportedRefValConversionErr(v).(*types.Err).String()); got != want {
+		if want := failure(celgo.UnsupportedConversion(v)); got != want {
 			t.Errorf("%T is %v, want %v", v, got, want)
 		}
 	}

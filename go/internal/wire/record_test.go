@@ -9,9 +9,7 @@ import (
 	"testing"
 	"unicode/utf8"
 
-	"github.com/google/cel-go/common/types"
-	"github.com/google/cel-go/common/types/ref"
-	"github.com/google/cel-go/common/types/traits"
+	"github.com/celgate/celgate/go/internal/celgo"
 )
 
 // Decoded records and CEL values have the same form: nil, bool, int64, uint64, float64, string, failure, list or mapping.
@@ -150,35 +148,35 @@ func (d *decoder) fields(out mapping, names []string, first, n int) {
 }
 
 // fromCEL reads a CEL value completely.
-func fromCEL(v ref.Val) any {
+func fromCEL(v celgo.Val) any {
 	typed := strings.Contains(reflect.TypeOf(v).String(), "reflectSchemalessTyped")
 	switch v := v.(type) {
-	case types.Null:
+	case celgo.Null:
 		return nil
-	case types.Bool:
+	case celgo.Bool:
 		return bool(v)
-	case types.Int:
+	case celgo.Int:
 		return int64(v)
-	case types.Uint:
+	case celgo.Uint:
 		return uint64(v)
-	case types.Double:
+	case celgo.Double:
 		return float64(v)
-	case types.String:
+	case celgo.String:
 		return validUTF8(string(v))
-	case *types.Err:
+	case *celgo.Err:
 		return failure(validUTF8(v.String()))
-	case traits.Mapper:
+	case celgo.Mapper:
 		out := mapping{Typed: typed, Entries: map[string]any{}}
 		out.Struct = strings.HasSuffix(reflect.TypeOf(v).String(), "reflectSchemalessTypedStruct")
-		for it := v.Iterator(); it.HasNext() == types.True; {
+		for it := v.Iterator(); it.HasNext() == celgo.Bool(true); {
 			key := it.Next()
-			out.Entries[validUTF8(string(key.(types.String)))] = fromCEL(v.Get(key))
+			out.Entries[validUTF8(string(key.(celgo.String)))] = fromCEL(v.Get(key))
 		}
 		return out
-	case traits.Lister:
+	case celgo.Lister:
 		out := list{Typed: typed, Items: []any{}}
-		for i := range int64(v.Size().(types.Int)) {
-			out.Items = append(out.Items, fromCEL(v.Get(types.Int(i))))
+		for i := range int64(v.Size().(celgo.Int)) {
+			out.Items = append(out.Items, fromCEL(v.Get(celgo.Int(i))))
 		}
 		return out
 	}

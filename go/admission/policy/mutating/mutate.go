@@ -20,7 +20,7 @@ func paramOf(m *wire.Entry) types.NamespacedName {
 	return types.NamespacedName{Namespace: m.ParamNamespace, Name: m.ParamName}
 }
 
-// mutate makes the change of a mutation. It reports whether the object may be another one than before.
+// mutate makes the change of a mutation. It reports whether the object may have changed.
 func (p *pass) mutate(m *wire.Entry, object *object) (changed bool, err error) {
 	if object.converter == nil {
 		object.converter = p.dispatcher.converters.GetTypeConverter(object.VersionedKind)
@@ -77,7 +77,7 @@ func (p *pass) mutateAsUpstream(m *wire.Entry, object *object) error {
 	return object.replace(result)
 }
 
-// namespaceObject returns the request's namespace, nil if it has none. A Namespace is not in itself.
+// namespaceObject returns the request's namespace, nil if it has none. It returns nil for Namespace requests.
 func (p *pass) namespaceObject() (*corev1.Namespace, error) {
 	a := p.objects.attributes
 	name := a.GetNamespace()

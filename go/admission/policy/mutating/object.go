@@ -2,7 +2,6 @@ package mutating
 
 import (
 	"fmt"
-	"math"
 	"slices"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
@@ -14,6 +13,8 @@ import (
 	"k8s.io/apiserver/pkg/admission"
 
 	"github.com/celgate/celgate/go/internal/applyconfiguration"
+	"github.com/celgate/celgate/go/internal/jsonpatch"
+	"github.com/celgate/celgate/go/internal/roundtrip"
 )
 
 // objects are the request's object in the versions in which policies change it. As upstream, each version starts from the
@@ -31,14 +32,23 @@ type object struct {
 	interfaces admission.ObjectInterfaces
 	// converter knows the object's schema. It is nil before the first mutation.
 	converter managedfields.TypeConverter
-	// normal says that the object is as a round trip through structured values leaves it, and asJSON that it is as one
-	// through JSON does, but for the times of managedFields.
-	normal, asJSON bool
-	views          plainViews
+	// trips is what is known about the effect of each round trip on the object.
+	trips [roundtrip.Count]tripState
+	// accepted says that the object is known to fit its schema.
+	accepted bool
+	views    plainViews
 }
 
-// isOwn reports whether the object is a copy, and has defaults. The first change makes it one.
-func (o *object) isOwn() bool { return o.normal || o.asJSON }
+type tripState uint8
+
+const (
+	untried tripState = iota
+	// applied says that the object is a copy with defaults, and that the trip has been applied to it. Patches and defaults
+	// may have added something since that the trip would change.
+	applied
+	// stable says that they have not.
+	stable
+)
 
 // in returns the object in a version.
 func (o *objects) in(kind schema.GroupVersionKind) (*object, error) {
@@ -86,45 +96,47 @@ func (o *objects) finish() (bool, error) {
 	return true, nil
 }
 
-// apply makes a change. It reports whether the object is another one than before. fits is false if upstream's evaluator
-// must make the change.
+// apply makes a change. It reports whether the object may have changed. fits is false if upstream's evaluator must make the
+// change.
+//
+// For each mutation, upstream takes the whole object on a round trip, patches it and sets its defaults. This leaves out the
+// steps that are known to have no effect.
 func (o *object) apply(c change) (changed, fits bool) {
-	before, fits := o.prepare(c)
+	trip := c.trip()
+	prepared, fits := o.afterTrip(trip)
 	if !fits {
 		return false, false
 	}
-	result, changed, fits := c.apply(before)
-	if !fits {
+	isCopy := prepared != o.VersionedObject.Object()
+	result, outcome := c.apply(prepared)
+	switch {
+	case outcome == jsonpatch.Unfit:
 		return false, false
+	case outcome == jsonpatch.TestFailed && isCopy:
+		result = o.copy() // there is no trip, but there are defaults
+	default:
+		o.trips[trip] = stable
+		o.accepted = trip == roundtrip.Structured || o.accepted && outcome != jsonpatch.Changed
 	}
-	wasOwn, isCopy := o.isOwn(), before != o.VersionedObject.Object()
-	if _, viaJSON := c.(jsonChange); viaJSON {
-		o.normal, o.asJSON = o.normal && !changed, true
-	} else {
-		o.normal = true
-	}
-	// Upstream gives the object defaults even if nothing changes.
-	if !wasOwn || changed && !c.keepsDefaults() {
+	if isCopy || outcome == jsonpatch.Changed && !c.isInert() {
 		o.interfaces.GetObjectDefaulter().Default(result)
+		for i := range o.trips {
+			o.trips[i] = min(o.trips[i], applied)
+		}
 	}
 	o.UpdateObject(result)
-	return changed || isCopy, true
+	return isCopy || outcome == jsonpatch.Changed, true
 }
 
-// prepare returns the object as upstream's change leaves it, except for the change itself and defaults. Upstream copies the
-// whole object by a round trip through structured values or JSON. That can fail, and it can change what the patch does not
-// name. It matters once for each kind of patch, and again after JSON patches, which can add what a schema refuses.
-func (o *object) prepare(c change) (prepared runtime.Object, fits bool) {
-	prepared = o.VersionedObject.Object()
-	_, viaJSON := c.(jsonChange)
-	if viaJSON && o.asJSON || !viaJSON && o.normal {
-		return prepared, true
+// afterTrip returns the object as a round trip leaves it. That is a copy unless the trip is known to have no effect.
+func (o *object) afterTrip(trip roundtrip.Trip) (result runtime.Object, fits bool) {
+	result = o.VersionedObject.Object()
+	if state := o.trips[trip]; state == untried || state == applied && !trip.Keeps(result) {
+		if result = o.copy(); !trip.Apply(result) {
+			return nil, false
+		}
 	}
-	prepared = o.copy()
-	if viaJSON {
-		return prepared, applyconfiguration.IsNormalButForTimes(o.converter, prepared) && !changesAsJSON(prepared)
-	}
-	return prepared, applyconfiguration.Normalize(o.converter, prepared)
+	return result, trip == roundtrip.JSON || o.accepted || applyconfiguration.Accepts(o.converter, result)
 }
 
 // copy returns a copy of the object that changes and defaults may write to. It shares the fields of managedFields, often the
@@ -150,35 +162,6 @@ func (o *object) copy() runtime.Object {
 	return made
 }
 
-// changesAsJSON reports whether a custom resource has a value that becomes another one if it is written as JSON and read
-// again: a whole float64 becomes an int64, and a nil list or map becomes null.
-func changesAsJSON(object runtime.Object) bool {
-	custom, ok := object.(*unstructured.Unstructured)
-	if !ok {
-		return false
-	}
-	var inside func(value any) bool
-	inside = func(value any) bool {
-		switch value := value.(type) {
-		case float64:
-			return value == math.Trunc(value)
-		case []any:
-			return value == nil || slices.ContainsFunc(value, inside)
-		case map[string]any:
-			if value == nil {
-				return true
-			}
-			for _, value := range value {
-				if inside(value) {
-					return true
-				}
-			}
-		}
-		return false
-	}
-	return inside(custom.Object)
-}
-
 // replace takes over what upstream's evaluator returned.
 func (o *object) replace(result runtime.Object) error {
 	if _, custom := o.VersionedObject.Object().(*unstructured.Unstructured); !custom {
@@ -188,7 +171,7 @@ func (o *object) replace(result runtime.Object) error {
 		}
 	}
 	o.interfaces.GetObjectDefaulter().Default(result)
-	o.normal, o.asJSON = false, false
+	o.trips, o.accepted = [roundtrip.Count]tripState{}, false
 	o.UpdateObject(result)
 	return nil
 }

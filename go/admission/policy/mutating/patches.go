@@ -14,41 +14,48 @@ import (
 
 	"github.com/celgate/celgate/go/internal/applyconfiguration"
 	"github.com/celgate/celgate/go/internal/jsonpatch"
+	"github.com/celgate/celgate/go/internal/roundtrip"
 )
 
 // change is a patch that is ready to be applied.
 type change interface {
-	// apply returns the changed object, and whether it differs. The given object, which belongs to the caller with all memory
-	// that it refers to, may have become that object. fits is false if upstream's evaluator must make the change.
-	apply(object runtime.Object) (result runtime.Object, changed, fits bool)
-	// keepsDefaults reports whether an object that has defaults still has them after the change.
-	keepsDefaults() bool
+	// trip is the form in which upstream applies the patch.
+	trip() roundtrip.Trip
+	// apply returns the changed object. The given object, which belongs to the caller with all memory that it refers to, may
+	// have become that object. It stays as it is unless the outcome is Changed.
+	apply(object runtime.Object) (runtime.Object, jsonpatch.Outcome)
+	// isInert reports whether the change gives neither defaults nor round trips anything to do.
+	isInert() bool
 }
 
 type configurationChange struct {
 	*applyconfiguration.Change
-	ofPodMetadata bool
+	ofPodLabels bool
 }
 
-// keepsDefaults implements change. The defaults of Pods depend on their spec only.
-func (c configurationChange) keepsDefaults() bool { return c.ofPodMetadata }
+func (configurationChange) trip() roundtrip.Trip { return roundtrip.Structured }
 
-func (c configurationChange) apply(object runtime.Object) (result runtime.Object, changed, fits bool) {
-	changed, fits = c.ApplyTo(object)
-	return object, changed, fits
+// isInert implements change. The defaults of Pods depend on their spec only.
+func (c configurationChange) isInert() bool { return c.ofPodLabels }
+
+func (c configurationChange) apply(object runtime.Object) (runtime.Object, jsonpatch.Outcome) {
+	switch changed, fits := c.ApplyTo(object); {
+	case !fits:
+		return object, jsonpatch.Unfit
+	case changed:
+		return object, jsonpatch.Changed
+	}
+	return object, jsonpatch.Unchanged
 }
 
 type jsonChange struct{ *jsonpatch.Patch }
 
-func (jsonChange) keepsDefaults() bool { return false }
+func (jsonChange) trip() roundtrip.Trip { return roundtrip.JSON }
 
-func (c jsonChange) apply(object runtime.Object) (result runtime.Object, changed, fits bool) {
-	result, outcome := c.Apply(object)
-	if outcome == jsonpatch.Unfit || outcome == jsonpatch.TestFailed {
-		return result, false, outcome == jsonpatch.TestFailed
-	}
-	hadFractions := applyconfiguration.NormalizeTimes(result)
-	return result, hadFractions || outcome == jsonpatch.Changed, true
+func (jsonChange) isInert() bool { return false }
+
+func (c jsonChange) apply(object runtime.Object) (runtime.Object, jsonpatch.Outcome) {
+	return c.Apply(object)
 }
 
 // lastPatch is the patch that a mutation last evaluated to. Most expressions always give the same one.
@@ -88,10 +95,20 @@ func newConfigurationChange(text string, object runtime.Object, converter manage
 	}
 	if made := applyconfiguration.Compile(converter, object, configuration); made != nil {
 		_, isPod := object.(*corev1.Pod)
-		_, hasMetadata := configuration["metadata"]
-		return configurationChange{Change: made, ofPodMetadata: isPod && hasMetadata && len(configuration) == 1}
+		return configurationChange{Change: made, ofPodLabels: isPod && setsOnlyLabels(configuration)}
 	}
 	return nil
+}
+
+// setsOnlyLabels reports whether a configuration does no more than set some labels or annotations.
+func setsOnlyLabels(configuration map[string]any) bool {
+	metadata, _ := configuration["metadata"].(map[string]any)
+	for name, value := range metadata {
+		if entries, _ := value.(map[string]any); len(entries) == 0 || name != "labels" && name != "annotations" {
+			return false
+		}
+	}
+	return metadata != nil && len(configuration) == 1
 }
 
 // hasEmptyList reports whether a configuration has an empty list. Upstream converts it to one that is nil, and so can write
@@ -120,7 +137,7 @@ func newJSONChange(text string, object runtime.Object) change {
 		text := func(name string) string { text, _ := operation[name].(string); return text }
 		patch[i] = jsonpatch.Operation{Op: text("op"), Path: text("path"), From: text("from")}
 		patch[i].Value, patch[i].HasValue = operation["value"]
-		// Later configurations rely on the form that managedFields have.
+		// Later round trips do not read managedFields again.
 		if patch[i].Path == "" || patch[i].Path == "/metadata" || strings.HasPrefix(patch[i].Path, "/metadata/managedFields") {
 			return nil
 		}

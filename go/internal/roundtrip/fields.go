@@ -1,13 +1,43 @@
-package applyconfiguration
+package roundtrip
 
-import "strings"
+import (
+	"encoding/json"
+	"reflect"
+	"strings"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"sigs.k8s.io/structured-merge-diff/v6/value"
+)
+
+// fieldsStep is for a *metav1.FieldsV1. It replaces the pointer, as other objects may share the fields.
+func (t Trip) fieldsStep(w *walk, v reflect.Value) {
+	fields := at[*metav1.FieldsV1](v)
+	if !w.write || *fields == nil || isNormalized((*fields).GetRawBytes(), t == Structured) {
+		return
+	}
+	text, err := t.marshalFields(*fields)
+	if w.require(err == nil && text[0] == '{') && w.change() {
+		*fields = metav1.NewFieldsV1(string(text))
+	}
+}
+
+func (t Trip) marshalFields(fields *metav1.FieldsV1) ([]byte, error) {
+	if t == JSON {
+		return json.Marshal(fields)
+	}
+	content, err := value.TypeReflectEntryOf(reflect.TypeOf(fields)).ToUnstructured(reflect.ValueOf(fields))
+	if err != nil {
+		return nil, err
+	}
+	return json.Marshal(content)
+}
 
 // maxFieldsDepth bounds what isNormalized looks at. Fields are as deep as the schema of their kind.
 const maxFieldsDepth = 32
 
-// isNormalized reports whether encoding/json would write the fields just so: no space, keys in order and no needless
-// escapes. Anything but nested objects, and any rare character, counts as not normalized.
-func isNormalized(raw []byte) bool {
+// isNormalized reports whether encoding/json would write the fields just so: no space, no needless escapes and, if
+// sorted is set, keys in order. Anything but nested objects, and any rare character, counts as not normalized.
+func isNormalized(raw []byte, sorted bool) bool {
 	// previous has the last key at each depth so far, from its first byte to its closing quote.
 	var previous [maxFieldsDepth]struct{ start, end int }
 	depth := 0
@@ -39,7 +69,7 @@ func isNormalized(raw []byte) bool {
 		if end < 0 || end+1 >= len(raw) || raw[end+1] != ':' {
 			return false
 		}
-		if last := previous[depth]; last.end > 0 && !isLess(raw[last.start:last.end], raw[start:end]) {
+		if last := previous[depth]; sorted && last.end > 0 && !isLess(raw[last.start:last.end], raw[start:end]) {
 			return false
 		}
 		previous[depth].start, previous[depth].end = start, end

@@ -1,0 +1,134 @@
+package roundtrip
+
+import (
+	"math"
+	"reflect"
+	"time"
+	"unicode/utf8"
+
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/resource"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/apimachinery/pkg/util/intstr"
+)
+
+// scalarSteps are for the types with their own JSON form. Both trips take these through JSON.
+var scalarSteps = map[reflect.Type]step{
+	reflect.TypeFor[metav1.Time]():          func(w *walk, v reflect.Value) { w.truncate(&at[metav1.Time](v).Time, time.Second) },
+	reflect.TypeFor[metav1.MicroTime]():     func(w *walk, v reflect.Value) { w.truncate(&at[metav1.MicroTime](v).Time, time.Microsecond) },
+	reflect.TypeFor[resource.Quantity]():    func(w *walk, v reflect.Value) { w.reparse(at[resource.Quantity](v)) },
+	reflect.TypeFor[intstr.IntOrString]():   intOrStringStep,
+	reflect.TypeFor[metav1.Duration]():      nil,
+	reflect.TypeFor[runtime.RawExtension](): supportedIfZero,
+}
+
+func at[T any](v reflect.Value) *T { return v.Addr().Interface().(*T) }
+
+// nullTest returns the function that reports whether a value is null in JSON, nil if no value of the type is.
+func nullTest(t reflect.Type) func(reflect.Value) bool {
+	switch t {
+	case reflect.TypeFor[metav1.Time]():
+		return func(v reflect.Value) bool { return at[metav1.Time](v).IsZero() }
+	case reflect.TypeFor[metav1.MicroTime]():
+		return func(v reflect.Value) bool { return at[metav1.MicroTime](v).IsZero() }
+	case reflect.TypeFor[runtime.RawExtension]():
+		return reflect.Value.IsZero
+	}
+	switch t.Kind() {
+	case reflect.Pointer, reflect.Slice, reflect.Map, reflect.Interface:
+		return reflect.Value.IsNil
+	}
+	return nil
+}
+
+// RFC 3339 has the years 1 to 9999. Their first second is the zero time, which is written as null.
+const firstSecond, lastSecond = -62135596800, 253402300799
+
+func (w *walk) truncate(t *time.Time, precision time.Duration) {
+	var parsed time.Time
+	if !t.IsZero() {
+		w.require(firstSecond < t.Unix() && t.Unix() <= lastSecond)
+		parsed = time.Unix(t.Unix(), int64(time.Duration(t.Nanosecond()).Truncate(precision)))
+	}
+	// Unlike Equal, this also compares the location and the monotonic reading.
+	if parsed != *t && w.change() {
+		*t = parsed
+	}
+}
+
+// reparse reports whether it has changed the quantity.
+func (w *walk) reparse(q *resource.Quantity) bool {
+	text := textOf(*q)
+	parsed, err := resource.ParseQuantity(text)
+	if !w.require(err == nil) || parsed == *q {
+		return false
+	}
+	// Large and precise values are behind a pointer.
+	if reflect.DeepEqual(parsed, *q) || !w.require(textOf(parsed) == text) || !w.change() {
+		return false
+	}
+	*q = parsed
+	return true
+}
+
+// textOf takes a copy, in which String caches its result.
+func textOf(q resource.Quantity) string { return q.String() }
+
+func resourceListStep(w *walk, v reflect.Value) {
+	list := *at[corev1.ResourceList](v)
+	for name, q := range list {
+		w.require(utf8.ValidString(string(name)))
+		if w.reparse(&q) {
+			list[name] = q
+		}
+	}
+}
+
+func intOrStringStep(w *walk, v reflect.Value) {
+	i := at[intstr.IntOrString](v)
+	w.require(i.Type == intstr.Int && i.StrVal == "" || i.Type == intstr.String && i.IntVal == 0 && utf8.ValidString(i.StrVal))
+}
+
+// floatStep also refuses -0, which omitempty makes 0.
+func floatStep(w *walk, v reflect.Value) {
+	f := v.Float()
+	w.require(!math.IsNaN(f) && !math.IsInf(f, 0) && (f != 0 || !math.Signbit(f)))
+}
+
+// stringStep refuses invalid UTF-8, which a client can send in protobuf.
+func stringStep(w *walk, v reflect.Value) { w.require(utf8.ValidString(v.String())) }
+
+func stringMapStep(w *walk, v reflect.Value) {
+	for key, value := range *at[map[string]string](v) {
+		w.require(utf8.ValidString(key) && utf8.ValidString(value))
+	}
+}
+
+// survivesJSON reports whether the content of a custom resource is the same after it has been written as JSON and read again.
+// A whole float64 becomes an int64, and a nil list or map becomes null.
+func survivesJSON(content any) bool {
+	switch content := content.(type) {
+	case nil, bool, int64:
+		return true
+	case string:
+		return utf8.ValidString(content)
+	case float64:
+		return content != math.Trunc(content) && !math.IsNaN(content)
+	case []any:
+		for _, element := range content {
+			if !survivesJSON(element) {
+				return false
+			}
+		}
+		return content != nil
+	case map[string]any:
+		for key, value := range content {
+			if !utf8.ValidString(key) || !survivesJSON(value) {
+				return false
+			}
+		}
+		return content != nil
+	}
+	return false
+}

@@ -1,0 +1,73 @@
+package roundtrip
+
+import (
+	"reflect"
+	"slices"
+
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/runtime"
+)
+
+// Trip is the form in which upstream patches an object.
+type Trip uint8
+
+const (
+	// Structured is the trip of an apply configuration, through the values of structured-merge-diff.
+	Structured Trip = iota
+	// JSON is the trip of a JSON patch.
+	JSON
+	// Count is the number of trips.
+	Count
+)
+
+// Apply makes an object what the trip would return. The object must be a deep copy, except that it may share the FieldsV1 of
+// its managedFields. Apply reports false if the object is unsupported; it may then be changed in part.
+func (t Trip) Apply(object runtime.Object) bool {
+	w := walk{write: true}
+	t.run(&w, object)
+	return !w.unsupported
+}
+
+// Keeps reports whether the trip would return an object as it is. The object must have been through Apply with its present
+// managedFields. Their FieldsV1, often the largest part of an object, are not read again.
+func (t Trip) Keeps(object runtime.Object) bool {
+	w := walk{}
+	w.maps = w.buffer[:0]
+	t.run(&w, object)
+	slices.Sort(w.maps)
+	return !w.unsupported && w.changes == 0 && len(slices.Compact(w.maps)) == len(w.maps)
+}
+
+func (t Trip) run(w *walk, object runtime.Object) {
+	if custom, ok := object.(*unstructured.Unstructured); ok {
+		w.require(t == Structured || survivesJSON(custom.Object))
+		return
+	}
+	v := reflect.ValueOf(object)
+	if w.require(v.Kind() == reflect.Pointer && !v.IsNil()) {
+		t.planOf(v.Type().Elem())(w, v.Elem())
+	}
+}
+
+// walk is the state of one visit of an object.
+type walk struct {
+	// write is false if the object is only read.
+	write       bool
+	unsupported bool
+	changes     int
+	// maps are the addresses of the object's maps. Only a walk that reads collects them.
+	maps   []uintptr
+	buffer [16]uintptr
+}
+
+// change counts a value that the trip changes, and reports whether to write it.
+func (w *walk) change() bool {
+	w.changes++
+	return w.write
+}
+
+// require marks the object as unsupported unless the condition holds, and returns the condition.
+func (w *walk) require(condition bool) bool {
+	w.unsupported = w.unsupported || !condition
+	return condition
+}
