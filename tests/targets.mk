@@ -3,7 +3,7 @@
 staticcheck := honnef.co/go/tools/cmd/staticcheck@v0.8.2
 
 .PHONY: test
-test: prerequisites lint test-rust test-fuzz test-c test-go conformance test-differential test-server test-restarts test-server-nocgo lint-celgate test-celgate test-install test-examples
+test: prerequisites lint test-rust test-fuzz test-c test-go conformance test-differential test-server test-restarts test-two-servers test-verify-mode test-server-nocgo lint-celgate test-celgate test-install test-examples
 
 .PHONY: lint
 lint:

@@ -5,6 +5,8 @@
 #   make run             starts a server with an embedded etcd in build/run; RUN_FLAGS adds flags
 #   make test-server     tests the server's own packages and the built binary
 #   make test-restarts   kills etcd and the server under load; both engines must answer as before
+#   make test-two-servers   sends SERVER_REQUESTS requests to a server with each engine, under mutating policies
+#   make test-verify-mode   runs verify mode under load for TIME while policies and params change
 #   make test-server-nocgo   builds without cgo; that server must refuse to start without an engine
 #   make test-upstream   runs upstream's integration tests with celgate's plugin; SUITE_FLAGS adds flags
 #   make test-upstream-sabotage   the same with an engine that allows everything; the tests must fail
@@ -47,7 +49,7 @@ compile_imports = $(if $(wildcard bin/kube-apiserver),,@$(library_placeholder); 
 
 .PHONY: server server-packages kubectl etcd run patched-apiserver static-libc \
 	demo-program demo-packages first-verdicts progress \
-	test-server test-restarts test-server-nocgo test-upstream test-upstream-sabotage
+	test-server test-restarts test-two-servers test-verify-mode test-server-nocgo test-upstream test-upstream-sabotage
 
 # The committed go.mod files name the released k8s.io/apiserver, so that a fresh checkout opens in an editor. Builds use
 # these copies, in which the patched module replaces it. Go resolves relative paths from the committed file's directory.
@@ -108,9 +110,19 @@ test-server: server
 	cd $(server_dir) && CELGATE_KUBE_APISERVER="$(CURDIR)/bin/kube-apiserver" \
 		$(GO) test -vet=off -count=1 $(server_build_flags) ./...
 
+# Runs the test $(1), which needs an etcd of its own, with the flags $(2).
+test_with_etcd = cd $(server_dir) && CELGATE_KUBE_APISERVER="$(CURDIR)/bin/kube-apiserver" CELGATE_ETCD="$(CURDIR)/bin/etcd" \
+	$(GO) test -vet=off -count=1 -v -timeout=1h $(server_build_flags) -run='^$(1)$$' ./internal/e2e $(2)
+
 test-restarts: server etcd
-	cd $(server_dir) && CELGATE_KUBE_APISERVER="$(CURDIR)/bin/kube-apiserver" CELGATE_ETCD="$(CURDIR)/bin/etcd" \
-		$(GO) test -vet=off -count=1 -v -timeout=20m $(server_build_flags) -run='^TestRestarts$$' ./internal/e2e
+	$(call test_with_etcd,TestRestarts)
+
+SERVER_REQUESTS ?= 5000
+test-two-servers: server etcd
+	$(call test_with_etcd,TestTwoServers,-requests=$(SERVER_REQUESTS) -seed=$(SEED))
+
+test-verify-mode: server etcd
+	$(call test_with_etcd,TestVerifyModeWhilePoliciesChange,-verify-time=$(or $(TIME),30s) -seed=$(SEED))
 
 test-server-nocgo: patched-apiserver
 	export CGO_ENABLED=0 && $(server_build) -o "$(CURDIR)/build/kube-apiserver-nocgo" .

@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"regexp"
 	"sync"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
@@ -27,6 +28,13 @@ func Status(err error) string {
 	}
 	return string(text)
 }
+
+// fieldLists match the errors of a patch that list fields, until their message ends, which is a JSON string.
+var fieldLists = regexp.MustCompile(`(to typed object:|failed to merge patch:|atomic arrays, maps or structs:|type mismatch: unexpected type name)(?:[^"\\]|\\.)*`)
+
+// WithoutFieldLists returns a status without the fields that upstream's patches complain about. These come in the random order of
+// Go's maps, and a list can end with any unknown field. In celgate, too, such errors come from upstream's code.
+func WithoutFieldLists(status string) string { return fieldLists.ReplaceAllString(status, "$1") }
 
 // Warnings records warnings. It is a warning.Recorder.
 type Warnings struct {

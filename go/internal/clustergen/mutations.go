@@ -13,23 +13,33 @@ import (
 	"k8s.io/kube-openapi/pkg/validation/spec"
 )
 
+// Mutations returns mutations for objects of a kind, for a policy without params and variables. It returns none for kinds that
+// package harness has no schema for.
+func (g *Generator) Mutations(kind schema.GroupVersionKind) []v1.Mutation {
+	if kindSchemas()[kind] == nil {
+		return nil
+	}
+	return g.mutations(&v1.MutatingAdmissionPolicySpec{}, kind)
+}
+
 // mutations returns mutations of a policy for objects of a kind.
 func (g *Generator) mutations(policy *v1.MutatingAdmissionPolicySpec, kind schema.GroupVersionKind) (all []v1.Mutation) {
 	for range pick(g, 1, 1, 1, 2, 3) {
 		f := &filler{Generator: g, kindSchema: kindSchemas()[kind], mutation: true, policy: policy}
 		switch g.random.IntN(5) {
 		case 0:
-			all = append(all, newMutation(f.known(mutationPool...)))
+			all = append(all, NewMutation(f.known(mutationPool...)))
 		case 1, 2:
-			all = append(all, newMutation(f.patch()))
+			all = append(all, NewMutation(f.patch()))
 		default:
-			all = append(all, newMutation(f.configuration()))
+			all = append(all, NewMutation(f.configuration()))
 		}
 	}
 	return all
 }
 
-func newMutation(expression string) v1.Mutation {
+// NewMutation returns the mutation of the type that an expression has.
+func NewMutation(expression string) v1.Mutation {
 	if strings.Contains(expression, "JSONPatch") || expression == "[]" {
 		return v1.Mutation{PatchType: v1.PatchTypeJSONPatch, JSONPatch: &v1.JSONPatch{Expression: expression}}
 	}

@@ -2,7 +2,6 @@ package harness
 
 import (
 	"encoding/json"
-	"regexp"
 	"slices"
 	"strings"
 
@@ -65,9 +64,3 @@ func canDeny(status string, again func() string) bool {
 	}
 	return false
 }
-
-// ComparableError returns an error of upstream's without the fields that it lists in random order.
-func ComparableError(status string) string { return listedFields.ReplaceAllString(status, "$1") }
-
-// listedFields matches such a list until its message ends, which is a JSON string.
-var listedFields = regexp.MustCompile(`(typed object|atomic arrays, maps or structs): (?:[^"\\]|\\.)*`)

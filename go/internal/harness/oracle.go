@@ -12,8 +12,8 @@ import (
 	plugincel "k8s.io/apiserver/pkg/admission/plugin/cel"
 	"k8s.io/apiserver/pkg/admission/plugin/policy/generic"
 	upstream "k8s.io/apiserver/pkg/admission/plugin/policy/validating"
-	"k8s.io/apiserver/pkg/admission/plugin/webhook/matchconditions"
-	"k8s.io/apiserver/pkg/cel/environment"
+
+	"github.com/celgate/celgate/go/internal/reference"
 )
 
 // Oracle is upstream's dispatcher with policies in a fixed order. Upstream's own source returns policies, bindings and
@@ -113,18 +113,14 @@ var compilerPool = sync.Pool{}
 // compilerFor returns a compiler for a policy. It may be used until done is called.
 func compilerFor(policy *v1.ValidatingAdmissionPolicy) (compiler *plugincel.CompositedCompiler, done func(), err error) {
 	if len(policy.Spec.Variables) > 0 {
-		compiler, err = newCompiler()
+		compiler, err = reference.NewCompiler()
 		return compiler, func() {}, err
 	}
 	compiler, _ = compilerPool.Get().(*plugincel.CompositedCompiler)
 	if compiler == nil {
-		compiler, err = newCompiler()
+		compiler, err = reference.NewCompiler()
 	}
 	return compiler, func() { compilerPool.Put(compiler) }, err
-}
-
-func newCompiler() (*plugincel.CompositedCompiler, error) {
-	return plugincel.NewCompositedCompiler(environment.MustBaseEnvSet(environment.DefaultCompatibilityVersion()))
 }
 
 // compileUpstream compiles a policy as upstream's plugin does.
@@ -134,34 +130,5 @@ func compileUpstream(policy *v1.ValidatingAdmissionPolicy) (upstream.Validator, 
 		return nil, err
 	}
 	defer done()
-	full := plugincel.OptionalVariableDeclarations{HasParams: policy.Spec.ParamKind != nil, HasAuthorizer: true}
-	forMessages := plugincel.OptionalVariableDeclarations{HasParams: full.HasParams}
-	var variables []plugincel.NamedExpressionAccessor
-	for _, variable := range policy.Spec.Variables {
-		variables = append(variables, &upstream.Variable{Name: variable.Name, Expression: variable.Expression})
-	}
-	compiler.CompileAndStoreVariables(variables, full, environment.StoredExpressions)
-	var conditions, validations, messages, annotations []plugincel.ExpressionAccessor
-	for i := range policy.Spec.MatchConditions {
-		conditions = append(conditions, (*matchconditions.MatchCondition)(&policy.Spec.MatchConditions[i]))
-	}
-	for _, v := range policy.Spec.Validations {
-		validations = append(validations, &upstream.ValidationCondition{Expression: v.Expression, Message: v.Message, Reason: v.Reason})
-		if v.MessageExpression == "" {
-			messages = append(messages, nil)
-			continue
-		}
-		messages = append(messages, &upstream.MessageExpressionCondition{MessageExpression: v.MessageExpression})
-	}
-	for _, annotation := range policy.Spec.AuditAnnotations {
-		annotations = append(annotations, &upstream.AuditAnnotationCondition{Key: annotation.Key, ValueExpression: annotation.ValueExpression})
-	}
-	compile := func(expressions []plugincel.ExpressionAccessor, options plugincel.OptionalVariableDeclarations) plugincel.ConditionEvaluator {
-		return compiler.CompileCondition(expressions, options, environment.StoredExpressions)
-	}
-	var matcher matchconditions.Matcher
-	if len(conditions) > 0 {
-		matcher = matchconditions.NewMatcher(compile(conditions, full), policy.Spec.FailurePolicy, "policy", "validate", policy.Name)
-	}
-	return upstream.NewValidator(compile(validations, full), matcher, compile(annotations, full), compile(messages, forMessages), policy.Spec.FailurePolicy, nil), nil
+	return reference.CompileValidatingWith(compiler, policy), nil
 }

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"k8s.io/apimachinery/pkg/api/resource"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 
@@ -15,7 +16,7 @@ import (
 )
 
 // Marshal returns an object as JSON that keeps what json.Marshal loses and decoding accepts: empty lists and maps, the
-// nanoseconds of a metav1.Time, and the difference between 2.0 and 2.
+// nanoseconds of a metav1.Time, the scale of a decimal quantity, and the difference between 2.0 and 2.
 func Marshal(object runtime.Object) ([]byte, error) {
 	if custom, ok := object.(runtime.Unstructured); ok {
 		return json.Marshal(content(reflect.ValueOf(custom.UnstructuredContent())))
@@ -32,6 +33,9 @@ func content(v reflect.Value) any {
 	}
 	if t, ok := v.Interface().(metav1.Time); ok && !t.IsZero() {
 		return t.UTC().Format(time.RFC3339Nano)
+	}
+	if q, ok := v.Interface().(resource.Quantity); ok && q.Format == resource.DecimalSI {
+		return q.AsDec().String()
 	}
 	switch kind := v.Kind(); {
 	case kind == reflect.Pointer || kind == reflect.Interface:

@@ -36,8 +36,13 @@ func (l namespaceLister) List(selector labels.Selector) ([]runtime.Object, error
 }
 
 func sorted(objects []runtime.Object, err error) ([]runtime.Object, error) {
+	return Sorted(objects), err
+}
+
+// Sorted sorts objects by namespace and name, and returns them.
+func Sorted(objects []runtime.Object) []runtime.Object {
 	slices.SortFunc(objects, func(a, b runtime.Object) int { return cmp.Compare(name(a), name(b)) })
-	return objects, err
+	return objects
 }
 
 func name(object runtime.Object) string {

@@ -33,8 +33,6 @@ type Kind[P, B Object] struct {
 	IsFirst func(P) bool
 	// NewState makes what the plugin keeps for each version of a policy. It may be nil.
 	NewState func(P) any
-	// ReadsParams says that the plugin reads params itself, besides the core.
-	ReadsParams bool
 
 	// Published observes a published snapshot, for metrics. It may be nil.
 	Published func(published *Snapshot[P, B])

@@ -87,6 +87,7 @@ func Decide[P, B Object](l *Lifecycle[P, B], a admission.Attributes, decide func
 		if s == nil {
 			return err
 		}
+		recordHooks(a, s)
 		if err := decide(s); err != dispatch.ErrReplaced {
 			return err
 		}

@@ -28,8 +28,6 @@ type paramRegistry struct {
 	factory    informers.SharedInformerFactory
 	client     dynamic.Interface
 	restMapper meta.RESTMapper
-	// keepsObjects is that of the sets.
-	keepsObjects bool
 
 	lock sync.Mutex
 	sets map[schema.GroupVersionKind]*paramSet
@@ -45,8 +43,8 @@ type paramRegistry struct {
 // every 30 seconds.
 const maxLooks = 30
 
-func newParamRegistry(factory informers.SharedInformerFactory, client dynamic.Interface, restMapper meta.RESTMapper, keepsObjects bool) *paramRegistry {
-	return &paramRegistry{factory: factory, client: client, restMapper: restMapper, keepsObjects: keepsObjects, sets: map[schema.GroupVersionKind]*paramSet{}, lookedFor: map[schema.GroupVersionKind]int{}, missing: map[schema.GroupVersionKind]error{}}
+func newParamRegistry(factory informers.SharedInformerFactory, client dynamic.Interface, restMapper meta.RESTMapper) *paramRegistry {
+	return &paramRegistry{factory: factory, client: client, restMapper: restMapper, sets: map[schema.GroupVersionKind]*paramSet{}, lookedFor: map[schema.GroupVersionKind]int{}, missing: map[schema.GroupVersionKind]error{}}
 }
 
 // beginRefresh allows one more reset of discovery.
@@ -94,14 +92,13 @@ func (r *paramRegistry) get(ctx context.Context, kind schema.GroupVersionKind) (
 	}
 	setContext, cancel := context.WithCancel(ctx)
 	set := &paramSet{
-		kind:         kind,
-		scope:        mapping.Scope,
-		client:       r.client,
-		restMapper:   r.restMapper,
-		keepsObjects: r.keepsObjects,
-		cancel:       cancel,
-		ready:        make(chan struct{}),
-		wake:         make(chan struct{}, 1),
+		kind:       kind,
+		scope:      mapping.Scope,
+		client:     r.client,
+		restMapper: r.restMapper,
+		cancel:     cancel,
+		ready:      make(chan struct{}),
+		wake:       make(chan struct{}, 1),
 	}
 	if shared, err := r.factory.ForResource(mapping.Resource); err == nil {
 		set.GenericInformer = shared

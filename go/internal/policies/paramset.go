@@ -28,8 +28,6 @@ type paramSet struct {
 	scope      meta.RESTScope
 	client     dynamic.Interface
 	restMapper meta.RESTMapper
-	// keepsObjects says that versions have the params as Go objects, too.
-	keepsObjects bool
 
 	// current is what evaluations use. It is nil until the set has synced.
 	current atomic.Pointer[paramVersion]
@@ -52,7 +50,7 @@ type paramSet struct {
 // paramVersion is one version of the params.
 type paramVersion struct {
 	params *cabi.Params
-	// objects are the same params for upstream's expressions. They are nil if the set does not keep them.
+	// objects are the same params for upstream's expressions and for verify mode. The informer has them, too.
 	objects *btree.BTree[paramChange]
 }
 
@@ -217,11 +215,7 @@ func (s *paramSet) apply(previous *paramVersion, changes []paramChange) (*paramV
 		batch.Put(change.namespace, change.name, record)
 	}
 	params, err := cabi.NewParams(before, batch.Bytes())
-	version := &paramVersion{params: params}
-	if s.keepsObjects {
-		version.objects = objectsAfter(previous, changes)
-	}
-	return version, err
+	return &paramVersion{params: params, objects: objectsAfter(previous, changes)}, err
 }
 
 // objectsAfter returns the objects of the version that follows previous, which may be nil.

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"sync/atomic"
 
+	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apiserver/pkg/admission"
 
 	"github.com/celgate/celgate/go/internal/dispatch"
@@ -51,17 +52,20 @@ func (s *Snapshot[P, B]) Plan(a admission.Attributes, o admission.ObjectInterfac
 	return found, nil
 }
 
-func (s *Snapshot[P, B]) newPlan(key dispatch.Key) (*Plan[P, B], error) {
-	view := s
+// viewFor returns the snapshot whose policies may intercept a resource, nil if none may.
+func (s *Snapshot[P, B]) viewFor(resource schema.GroupResource) *Snapshot[P, B] {
 	switch {
-	case s.exempt.FromAll(key.Resource.GroupResource()):
-		return nothing[P, B](), nil
-	case s.exempt.FromAPI(key.Resource.GroupResource()):
-		if s.static != nil { // nil in the static snapshot itself
-			view = s.static
-		}
+	case s.exempt.FromAll(resource):
+		return nil
+	case s.exempt.FromAPI(resource) && s.static != nil: // nil in the static snapshot itself
+		return s.static
 	}
-	if view.engine == nil {
+	return s
+}
+
+func (s *Snapshot[P, B]) newPlan(key dispatch.Key) (*Plan[P, B], error) {
+	view := s.viewFor(key.Resource.GroupResource())
+	if view == nil || view.engine == nil {
 		return nothing[P, B](), nil
 	}
 	made, err := dispatch.MakePlan(view.engine, &key)

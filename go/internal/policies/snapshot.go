@@ -46,8 +46,7 @@ type Numbers[P, B Object] struct {
 	params []uint32
 }
 
-// Param returns a param of a policy that a request's evaluation has read, as upstream's expressions read it. The kind must have
-// ReadsParams.
+// Param returns a param of a policy that a request's evaluation has read, as upstream's expressions read it.
 func (n *Numbers[P, B]) Param(w *Work, policy uint32, param types.NamespacedName) (runtime.Object, error) {
 	set := n.params[policy]
 	if set == cabi.None {

@@ -57,7 +57,7 @@ var _ generic.Source[Hook[*v1.ValidatingAdmissionPolicy, *v1.ValidatingAdmission
 func NewSource[P, B Object](kind *Kind[P, B], factory informers.SharedInformerFactory, client dynamic.Interface, restMapper meta.RESTMapper, publish func([]Hook[P, B]) error) *Source[P, B] {
 	s := &Source[P, B]{
 		kind:          kind,
-		params:        newParamRegistry(factory, client, restMapper, kind.ReadsParams),
+		params:        newParamRegistry(factory, client, restMapper),
 		dynamicClient: client,
 		restMapper:    restMapper,
 		publish:       publish,

@@ -33,9 +33,7 @@ func TestParamsStayForARequest(t *testing.T) {
 	kind := schema.GroupVersionKind{Version: "v1", Kind: "ConfigMap"}
 	mapper := meta.NewDefaultRESTMapper(nil)
 	mapper.Add(kind, meta.RESTScopeNamespace)
-	reading := *validatingKind
-	reading.ReadsParams = true
-	c := startCluster(t, &reading, mapper, policy, binding, param)
+	c := startCluster(t, validatingKind, mapper, policy, binding, param)
 	set, err := c.source.params.get(t.Context(), kind)
 	if err != nil {
 		t.Fatal(err)

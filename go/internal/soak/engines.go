@@ -6,6 +6,7 @@ import (
 
 	"k8s.io/apiserver/pkg/admission"
 
+	"github.com/celgate/celgate/go/internal/answer"
 	"github.com/celgate/celgate/go/internal/harness"
 )
 
@@ -26,7 +27,7 @@ type request struct {
 func (e *engines) ask(ctx context.Context, r *request, objects admission.ObjectInterfaces) harness.Outcome {
 	if r.mutating {
 		outcome := harness.Mutate(ctx, e.mutating, r.Copy(), objects)
-		outcome.Status = harness.ComparableError(outcome.Status)
+		outcome.Status = answer.WithoutFieldLists(outcome.Status)
 		return outcome
 	}
 	return harness.Observe(ctx, e.validating, r.Copy(), objects)

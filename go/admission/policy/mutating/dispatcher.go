@@ -70,6 +70,7 @@ func (d *dispatcher) admit(ctx context.Context, a admission.Attributes, o admiss
 		return err
 	}
 	plan.LoadParams(w.Work)
+	defer plan.RecordParams(w.Work, a)
 	p := pass{dispatcher: d, plan: plan, work: w, ctx: ctx, objects: objects{attributes: a, interfaces: o}, evaluator: d.evaluator}
 	p.evaluator.Namespaces.Seen = &p.namespace
 	p.record = p.encode()

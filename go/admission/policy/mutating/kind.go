@@ -27,9 +27,8 @@ var policyKind = &policies.Kind[*Policy, *PolicyBinding]{
 		informer := factory.Admissionregistration().V1().MutatingAdmissionPolicyBindings()
 		return informer.Informer(), informer.Lister()
 	},
-	IsFirst:     ordered.IsFirst,
-	NewState:    newEvaluator,
-	ReadsParams: true,
+	IsFirst:  ordered.IsFirst,
+	NewState: newEvaluator,
 
 	Published: observeSnapshot,
 }

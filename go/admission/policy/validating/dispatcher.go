@@ -66,7 +66,9 @@ func (d *dispatcher) decide(ctx context.Context, a admission.Attributes, o admis
 	e := p.Encoder()
 	defer e.Put()
 	p.Encode(e, &d.evaluator.Namespaces, a, o)
-	return d.evaluate(ctx, a, o, p, w, e.Bytes())
+	err = d.evaluate(ctx, a, o, p, w, e.Bytes())
+	p.RecordParams(w, a)
+	return err
 }
 
 // evaluate has the core decide a request, and turns its report into the outcome.

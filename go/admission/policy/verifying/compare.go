@@ -32,15 +32,16 @@ func differencesOf(theirs, ours *observed) []string {
 		differences = append(differences, "annotations")
 	}
 	if theirs.change != nil && ours.change != nil {
-		differences = append(differences, theirs.change.differencesTo(ours.change, theirs.GetKind())...)
+		differences = append(differences, theirs.change.differencesTo(ours.change)...)
 	}
 	return differences
 }
 
 // couldBe reports whether the error is the one that was returned, or another denial of the same request.
 func couldBe(err error, ours *observed) bool {
-	text := answer.Status(err)
-	return text == answer.Status(ours.err) || slices.ContainsFunc(ours.denials, func(denial error) bool { return answer.Status(denial) == text })
+	text := answer.WithoutFieldLists(answer.Status(err))
+	isSame := func(other error) bool { return answer.WithoutFieldLists(answer.Status(other)) == text }
+	return isSame(ours.err) || slices.ContainsFunc(ours.denials, isSame)
 }
 
 func sameAnnotations(theirs, ours map[string]string) bool {

@@ -3,6 +3,8 @@ package verifying
 import (
 	"context"
 	"runtime"
+	"slices"
+	"sync"
 	"time"
 
 	"k8s.io/apiserver/pkg/admission"
@@ -11,11 +13,17 @@ import (
 // patience is how long a comparison may take. After that it has failed.
 const patience = 30 * time.Second
 
+// maxReplays bounds the replays of a request that differs. Go iterates over a map with two entries in the rarer order one time in
+// eight, so that this many replays miss it in two of a million cases.
+const maxReplays = 100
+
 // comparisons has celgate's engine decide requests after upstream's engine, and compares both answers.
 type comparisons struct {
 	results *results
 	// free limits the comparisons that run at the same time. Requests beyond the limit are not compared.
 	free chan struct{}
+	// replaying keeps requests that really differ from taking more than one processor.
+	replaying sync.Mutex
 }
 
 func newComparisons(results *results) comparisons {
@@ -25,14 +33,32 @@ func newComparisons(results *results) comparisons {
 
 // comparison is a request that upstream's engine has decided.
 type comparison struct {
-	// request is a copy, as the API server may change its objects once it is answered.
-	request admission.Attributes
-	theirs  *observed
-	// ours returns celgate's answer.
-	ours func(context.Context) *observed
-	// ordered returns the answer of upstream's engine with the policies in celgate's order. It is nil if their order does
-	// not matter.
-	ordered func(context.Context) *observed
+	// passes has one element for validations.
+	passes     passes
+	interfaces admission.ObjectInterfaces
+	// theirs is upstream's answer in the last pass.
+	theirs *observed
+	// celgate is celgate's engine.
+	celgate decide
+}
+
+// request is a copy of the request in the last pass, as the API server may change its objects once it is answered.
+func (c *comparison) request() admission.Attributes { return c.passes[len(c.passes)-1].request }
+
+// replay returns the last answer of upstream's engine with the recorded inputs in celgate's order.
+func (c *comparison) replay(ctx context.Context) *observed {
+	answers := c.passes.repeat(ctx, func(r recording) decide { return r.replay }, c.interfaces)
+	return answers[len(answers)-1]
+}
+
+// inSync reports whether both engines had the same inputs in all passes that celgate's has answered.
+func (c *comparison) inSync(answers []*observed) bool {
+	for i, ours := range answers {
+		if pass := c.passes[i]; !pass.theirs.agreesWith(&ours.inputs, pass.request, c.interfaces) {
+			return false
+		}
+	}
+	return true
 }
 
 // reserve reports whether a request that upstream has decided is to be compared. If it is, start must follow.
@@ -49,50 +75,69 @@ func (c *comparisons) reserve(ctx context.Context) bool {
 }
 
 // start compares in another goroutine.
-func (c *comparisons) start(ctx context.Context, next comparison) {
+func (c *comparisons) start(ctx context.Context, next *comparison) {
 	go func() {
 		defer func() { <-c.free }()
 		c.results.count(c.compare(context.WithoutCancel(ctx), next))
 	}()
 }
 
-func (c *comparisons) compare(ctx context.Context, next comparison) (result result) {
+func (c *comparisons) compare(ctx context.Context, next *comparison) (result result) {
 	defer func() {
 		if reason := recover(); reason != nil {
-			logFailure(next.request, reason)
+			logFailure(next.request(), reason)
 			result = failed
 		}
 	}()
 	ctx, cancel := context.WithTimeout(ctx, patience)
 	defer cancel()
-	theirs, ours := next.theirs, next.ours(ctx)
+	answers := next.passes.repeat(ctx, func(recording) decide { return next.celgate }, next.interfaces)
+	theirs, ours := next.theirs, answers[len(answers)-1]
 	c.results.observe(theirs.elapsed, ours.elapsed)
 	if ctx.Err() != nil {
-		logFailure(next.request, ctx.Err())
+		logFailure(next.request(), ctx.Err())
 		return failed
 	}
 	if isNotReady(ours.err) || isNotReady(theirs.err) {
 		// Either may know its policies a moment before the other does.
 		return notReady
 	}
-	differences := differencesOf(theirs, ours)
-	if len(differences) == 0 {
+	if len(differencesOf(theirs, ours)) == 0 {
 		return same
 	}
 	if lacksSchema(ours.err) != lacksSchema(theirs.err) {
 		return notReady
 	}
-	if next.ordered != nil {
-		theirs = next.ordered(ctx)
-		if ctx.Err() != nil || isNotReady(theirs.err) || lacksSchema(theirs.err) {
-			return notReady
-		}
-		if differences = differencesOf(theirs, ours); len(differences) == 0 {
-			return order
-		}
+	if !next.inSync(answers) {
+		return outOfSync
 	}
-	logDifference(next.request, theirs, ours, differences)
+	theirs, differences := c.differencesInOrder(ctx, next, ours)
+	switch {
+	case ctx.Err() != nil:
+		return skipped
+	case !next.inSync(answers): // the namespace may have changed meanwhile
+		return outOfSync
+	case len(differences) == 0:
+		return order
+	}
+	logDifference(next.request(), theirs, ours, differences)
 	return different
+}
+
+// differencesInOrder returns upstream's answer in celgate's order, and those of its differences to celgate's answer that do not
+// vary from replay to replay.
+func (c *comparisons) differencesInOrder(ctx context.Context, next *comparison, ours *observed) (theirs *observed, differences []string) {
+	theirs = next.replay(ctx)
+	if differences = differencesOf(theirs, ours); len(differences) == 0 {
+		return theirs, nil
+	}
+	c.replaying.Lock()
+	defer c.replaying.Unlock()
+	for i := 1; i < maxReplays && len(differences) > 0 && ctx.Err() == nil; i++ {
+		varying := differencesOf(next.replay(ctx), theirs)
+		differences = slices.DeleteFunc(differences, func(part string) bool { return slices.Contains(varying, part) })
+	}
+	return theirs, differences
 }
 
 // Wait waits for all running comparisons. Requests that come meanwhile may not be compared.

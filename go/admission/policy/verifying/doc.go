@@ -6,8 +6,14 @@
 // (comparisons.go), and both answers are compared (compare.go, change.go). Each comparison is counted. A difference is
 // logged without any part of the object (metrics.go).
 //
-// The metrics of seconds measure from a plugin's call to its return. That includes waiting for the authorizer, for
-// fetched params and for a processor. For celgate it also includes making the plan for the first request of a kind.
+// # Differences that are no faults
+//
+// Each engine takes over changes of policies and params at its own time. So both record what they decide a request by
+// (upstream.go, inputs.go, params.go). If the answers differ and so do these inputs, the result is "out_of_sync".
+//
+// Upstream takes policies, params and the entries of maps in a random order, and celgate's order is fixed. So upstream's
+// dispatcher replays a request that differs, with its recorded inputs in celgate's order. The result is "order" if it then
+// gives celgate's answer, or if its own answers vary in just the parts that differ.
 //
 // # Passes of mutations
 //
@@ -16,11 +22,4 @@
 // then also depends on its first pass. The request keeps a copy of the first input, and the second comparison repeats the
 // first pass (passes.go). So no comparison waits for another one, and celgate never sees the request's own
 // ReinvocationContext.
-//
-// # Order of mutations
-//
-// Upstream takes policies and params in a random order. celgate's order is fixed. If policies depend on each other, both
-// engines can be right and still differ. So upstream's engine decides a copy again if there is a difference, now in celgate's
-// order (package ordered). The result is "order" if that answer is celgate's, otherwise "different". The additional engine
-// starts with the first difference, and costs nothing before.
 package verifying

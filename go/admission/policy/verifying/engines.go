@@ -29,7 +29,7 @@ type engine interface {
 // engines passes on to each engine what the API server provides.
 type engines []engine
 
-// SetEnabled switches all on or off.
+// SetEnabled switches both on or off.
 func (e engines) SetEnabled(enabled bool) {
 	for _, engine := range e {
 		engine.SetEnabled(enabled)
@@ -78,7 +78,7 @@ func (e engines) SetDrainedNotification(stop <-chan struct{}) {
 	}
 }
 
-// SetUnconditionalAuthorizer sets the authorizer, which all engines ask.
+// SetUnconditionalAuthorizer sets the authorizer, which both engines ask.
 func (e engines) SetUnconditionalAuthorizer(authorizer authorizer.UnconditionalAuthorizer) {
 	for _, engine := range e {
 		engine.SetUnconditionalAuthorizer(authorizer)
@@ -99,7 +99,7 @@ func (e engines) SetManifestLoaders(loaders *initializer.ManifestLoaders) {
 	}
 }
 
-// ValidateInitialization starts all.
+// ValidateInitialization starts both.
 func (e engines) ValidateInitialization() error {
 	for _, engine := range e {
 		if err := engine.ValidateInitialization(); err != nil {

@@ -20,8 +20,10 @@ type result string
 const (
 	same      result = "same"
 	different result = "different"
-	// order means that the answers differ, but not if upstream takes the policies in celgate's order.
+	// order means that the answers differ, but only by the random order of upstream's policies, params or maps.
 	order result = "order"
+	// outOfSync means that the answers differ, and so did the policies, params or namespace that the engines had.
+	outOfSync result = "out_of_sync"
 	// notReady means that one of the plugins did not know its policies yet.
 	notReady result = "not_ready"
 	// skipped means that too many comparisons were running, or that the request's context had ended.
@@ -39,14 +41,14 @@ type results struct {
 
 // Existing programs read the metrics of validations, so mutations have metrics of their own.
 var (
-	validations = newResults("celgate_verify", "Requests by how celgate's answer compares with upstream's: same, different, not_ready, skipped (too many at once, or the client was gone), failed (panic or too slow).",
-		same, different, notReady, skipped, failed)
-	mutations = newResults("celgate_verify_mutating", "Requests in MutatingAdmissionPolicy, by how celgate's answer compares with upstream's: same, order (the same if both take the policies in one order), different, not_ready, skipped, failed. "+
-		"A request counts twice if it has been changed, as it then passes admission twice.",
-		same, order, different, notReady, skipped, failed)
+	validations = newResults("celgate_verify", "Requests"+byResult)
+	mutations   = newResults("celgate_verify_mutating", "Requests in MutatingAdmissionPolicy,"+byResult+" A request counts twice if it has been changed, as it then passes admission twice.")
 )
 
-func newResults(prefix, help string, all ...result) *results {
+const byResult = " by how celgate's answer compares with upstream's: same, order (upstream's answer depends on its random order), " +
+	"out_of_sync (the engines had different policies or params), different, not_ready, skipped (too many at once, or the client was gone), failed (panic or too slow)."
+
+func newResults(prefix, help string) *results {
 	r := &results{
 		requests: metrics.NewCounterVec(&metrics.CounterOpts{Name: prefix + "_requests_total", Help: help, StabilityLevel: metrics.ALPHA}, []string{"result"}),
 		seconds: metrics.NewHistogramVec(&metrics.HistogramOpts{
@@ -58,7 +60,7 @@ func newResults(prefix, help string, all ...result) *results {
 	}
 	r.register = sync.OnceFunc(func() {
 		legacyregistry.MustRegister(r.requests, r.seconds)
-		for _, each := range all {
+		for _, each := range []result{same, order, outOfSync, different, notReady, skipped, failed} {
 			r.requests.WithLabelValues(string(each))
 		}
 	})

@@ -3,16 +3,23 @@ package verifying
 import (
 	"context"
 	"io"
-	"time"
 
 	"k8s.io/apiserver/pkg/admission"
 	"k8s.io/apiserver/pkg/admission/initializer"
+	"k8s.io/apiserver/pkg/admission/plugin/policy/generic"
+	"k8s.io/apiserver/pkg/admission/plugin/policy/matching"
 	upstream "k8s.io/apiserver/pkg/admission/plugin/policy/mutating"
+	"k8s.io/apiserver/pkg/admission/plugin/policy/mutating/patch"
+	"k8s.io/apiserver/pkg/authorization/authorizer"
 	"k8s.io/apiserver/pkg/features"
+	"k8s.io/client-go/informers"
+	"k8s.io/client-go/kubernetes"
+	"k8s.io/client-go/tools/cache"
 	"k8s.io/component-base/featuregate"
 
 	"github.com/celgate/celgate/go/admission/policy/mutating"
 	"github.com/celgate/celgate/go/internal/ordered"
+	"github.com/celgate/celgate/go/internal/reference"
 )
 
 // MutatingPluginName is the name of MutatingPlugin. It replaces upstream's plugin of the same name.
@@ -23,8 +30,8 @@ type MutatingPlugin struct {
 	*upstream.Plugin
 	engines
 	comparisons
-	// admit is celgate's answer, and ordered that of upstream's engine with the policies in celgate's order.
-	admit, ordered decide
+	// admit is celgate's answer.
+	admit decide
 }
 
 var (
@@ -35,26 +42,33 @@ var (
 	_ initializer.WantsManifestLoaders            = &MutatingPlugin{}
 )
 
+var mutatingEngine = &upstreamEngine[*upstream.Policy, *upstream.PolicyBinding, upstream.PolicyEvaluator]{
+	informers: func(factory informers.SharedInformerFactory) (policies, bindings cache.SharedIndexInformer) {
+		api := factory.Admissionregistration().V1()
+		return api.MutatingAdmissionPolicies().Informer(), api.MutatingAdmissionPolicyBindings().Informer()
+	},
+	policyAccessor:  upstream.NewMutatingAdmissionPolicyAccessor,
+	bindingAccessor: upstream.NewMutatingAdmissionPolicyBindingAccessor,
+	compile:         reference.CompileMutating,
+	newDispatcher: func(authz authorizer.UnconditionalAuthorizer, matcher *matching.Matcher, client kubernetes.Interface) generic.Dispatcher[upstream.PolicyHook] {
+		return upstream.NewDispatcher(authz, matcher, patch.NewTypeConverterManager(nil, client.Discovery().OpenAPIV3()))
+	},
+	sort: func(hooks []upstream.PolicyHook) []upstream.PolicyHook { return ordered.Hooks(hooks, ordered.IsFirst) },
+}
+
 // NewMutatingPlugin makes the plugin from its configuration, which may be nil and applies to both engines. It fails if the
 // binary does not contain celgate's engine.
 func NewMutatingPlugin(configFile io.Reader) (*MutatingPlugin, error) {
-	forUpstream, forCelgate, err := twice(configFile)
+	celgate, err := mutating.NewPlugin(configFile)
 	if err != nil {
 		return nil, err
 	}
-	celgate, err := mutating.NewPlugin(forCelgate)
-	if err != nil {
-		return nil, err
-	}
-	decides, err := upstream.NewPlugin(forUpstream)
-	if err != nil {
-		return nil, err
-	}
-	inOrder := ordered.NewPlugin(decides.GetStaticManifestsDir())
-	return &MutatingPlugin{Plugin: decides, engines: engines{decides, celgate, inOrder}, comparisons: newComparisons(mutations), admit: celgate.Admit, ordered: inOrder.Admit}, nil
+	operations := admission.NewHandler(admission.Create, admission.Update, admission.Connect)
+	decides := &upstream.Plugin{Plugin: mutatingEngine.newPlugin(operations, celgate.GetStaticManifestsDir())}
+	return &MutatingPlugin{Plugin: decides, engines: engines{decides, celgate}, comparisons: newComparisons(mutations), admit: celgate.Admit}, nil
 }
 
-// InspectFeatureGates switches all engines on if the server has the feature.
+// InspectFeatureGates switches both engines on if the server has the feature.
 func (p *MutatingPlugin) InspectFeatureGates(gates featuregate.FeatureGate) {
 	p.SetEnabled(gates.Enabled(features.MutatingAdmissionPolicy))
 }
@@ -66,34 +80,21 @@ func (p *MutatingPlugin) SetManifestLoaders(loaders *initializer.ManifestLoaders
 
 // Admit changes the request as upstream does. What celgate makes of a copy is compared with it later.
 func (p *MutatingPlugin) Admit(ctx context.Context, a admission.Attributes, o admission.ObjectInterfaces) error {
-	inputs := passesOf(a)
+	input := copyOf(a)
 	theirs := observeFor(ctx, a)
 	request := &pass{observed: theirs, context: reinvocation{ReinvocationContext: a.GetReinvocationContext()}}
 	err := theirs.ask(ctx, func(ctx context.Context) error { return p.Plugin.Admit(ctx, request, o) })
+	passes := addPass(a, recordedPass{input, theirs.recording})
 	if !p.reserve(ctx) {
 		return err
 	}
-	input := inputs[len(inputs)-1]
 	if err == nil {
 		result := input.GetObject()
 		if request.context.asked {
 			result = copyObject(a.GetObject())
 		}
-		theirs.change = request.change(result, o)
+		theirs.change = request.change(result)
 	}
-	p.start(ctx, comparison{
-		request: input,
-		theirs:  theirs,
-		ours:    func(ctx context.Context) *observed { return inputs.repeat(ctx, p.admit, o) },
-		ordered: func(ctx context.Context) *observed {
-			for {
-				answer := inputs.repeat(ctx, p.ordered, o)
-				if !isNotReady(answer.err) && !lacksSchema(answer.err) || ctx.Err() != nil {
-					return answer
-				}
-				time.Sleep(100 * time.Millisecond)
-			}
-		},
-	})
+	p.start(ctx, &comparison{passes: passes, interfaces: o, theirs: theirs, celgate: p.admit})
 	return err
 }

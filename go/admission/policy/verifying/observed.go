@@ -9,6 +9,7 @@ import (
 
 	"github.com/celgate/celgate/go/admission/policy/validating"
 	"github.com/celgate/celgate/go/internal/answer"
+	"github.com/celgate/celgate/go/internal/policies"
 )
 
 // observed is a request with a plugin's answer.
@@ -22,7 +23,17 @@ type observed struct {
 	elapsed time.Duration
 	// change is nil for validations, and for requests that are denied.
 	change *change
+	// recording is what upstream's engine has decided by, and inputs what celgate's has.
+	recording recording
+	inputs    policies.Inputs
 }
+
+var _ policies.InputRecorder = &observed{}
+
+// Inputs implements policies.InputRecorder.
+func (o *observed) Inputs() *policies.Inputs { return &o.inputs }
+
+func (o *observed) keep(r recording) { o.recording = r }
 
 // observe returns a request that records a plugin's answer.
 func observe(a admission.Attributes) *observed {
@@ -31,7 +42,7 @@ func observe(a admission.Attributes) *observed {
 
 // observeFor does the same, and the client with this context gets the warnings.
 func observeFor(client context.Context, a admission.Attributes) *observed {
-	return &observed{Attributes: a, warnings: &answer.Warnings{To: client}}
+	return &observed{Attributes: a, warnings: &answer.Warnings{To: client}, recording: noPolicies{}}
 }
 
 // ask has a plugin decide the request, and returns its error.

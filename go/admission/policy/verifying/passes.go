@@ -8,41 +8,46 @@ import (
 	"k8s.io/apiserver/pkg/admission"
 )
 
-// passes are what the plugin gets in each pass of one request, as copies that nobody changes. There is a second pass if a
-// plugin has changed the object in the first one.
-type passes []admission.Attributes
+// passes are the passes of one request through the plugin. There is a second one if a plugin has changed the object in the first.
+type passes []recordedPass
+
+// recordedPass is a copy of the request before upstream's engine got it, which nobody changes, and what decided it.
+type recordedPass struct {
+	request admission.Attributes
+	theirs  recording
+}
 
 // passesKey is the name of the passes among the values that a request keeps for plugins.
 const passesKey = MutatingPluginName + "/verify"
 
-// passesOf returns the passes so far with the current one. The next one finds them in the request.
-func passesOf(a admission.Attributes) passes {
+// addPass returns the passes of a request so far with the current one. The next one finds them in the request.
+func addPass(a admission.Attributes, current recordedPass) passes {
 	values := a.GetReinvocationContext()
 	earlier, _ := values.Value(passesKey).(passes)
-	all := append(slices.Clip(earlier), copyOf(a))
+	all := append(slices.Clip(earlier), current)
 	values.SetValue(passesKey, all)
 	return all
 }
 
-// repeat has a plugin go through all passes, and returns its answer in the last one.
-func (p passes) repeat(ctx context.Context, admit decide, o admission.ObjectInterfaces) *observed {
-	var answer *observed
+// repeat has an engine go through the passes until it denies one, and returns its answers.
+func (p passes) repeat(ctx context.Context, engine func(recording) decide, o admission.ObjectInterfaces) (answers []*observed) {
 	var shared admission.ReinvocationContext
 	for i, input := range p {
-		request := copyOf(input)
+		request := copyOf(input.request)
 		if i == 0 {
 			shared = request.GetReinvocationContext()
 		} else {
 			shared.SetIsReinvoke()
 		}
-		answer = observe(request)
+		answer := observe(request)
+		answers = append(answers, answer)
 		pass := &pass{observed: answer, context: reinvocation{ReinvocationContext: shared}}
-		if err := answer.ask(ctx, func(ctx context.Context) error { return admit(ctx, pass, o) }); err != nil {
+		if err := answer.ask(ctx, func(ctx context.Context) error { return engine(input.theirs)(ctx, pass, o) }); err != nil {
 			break
 		}
-		answer.change = pass.change(request.GetObject(), o)
+		answer.change = pass.change(request.GetObject())
 	}
-	return answer
+	return answers
 }
 
 // pass is the request for a plugin in one pass.
@@ -54,8 +59,8 @@ type pass struct {
 // GetReinvocationContext implements admission.Attributes.
 func (p *pass) GetReinvocationContext() admission.ReinvocationContext { return &p.context }
 
-func (p *pass) change(object runtime.Object, o admission.ObjectInterfaces) *change {
-	return &change{object: object, interfaces: o, again: p.context.asked && !p.context.IsReinvoke()}
+func (p *pass) change(object runtime.Object) *change {
+	return &change{object: object, again: p.context.asked && !p.context.IsReinvoke()}
 }
 
 // reinvocation records whether a plugin asks for another pass. A plugin must ask if it has changed the object.

@@ -6,9 +6,17 @@ import (
 
 	"k8s.io/apiserver/pkg/admission"
 	"k8s.io/apiserver/pkg/admission/initializer"
+	"k8s.io/apiserver/pkg/admission/plugin/policy/generic"
+	"k8s.io/apiserver/pkg/admission/plugin/policy/matching"
 	upstream "k8s.io/apiserver/pkg/admission/plugin/policy/validating"
+	"k8s.io/apiserver/pkg/authorization/authorizer"
+	"k8s.io/client-go/informers"
+	"k8s.io/client-go/kubernetes"
+	"k8s.io/client-go/tools/cache"
 
 	"github.com/celgate/celgate/go/admission/policy/validating"
+	"github.com/celgate/celgate/go/internal/ordered"
+	"github.com/celgate/celgate/go/internal/reference"
 )
 
 // PluginName is the name of Plugin. It replaces upstream's plugin of the same name.
@@ -40,21 +48,30 @@ var (
 	_ initializer.WantsManifestLoaders            = &Plugin{}
 )
 
+var validatingEngine = &upstreamEngine[*upstream.Policy, *upstream.PolicyBinding, upstream.Validator]{
+	informers: func(factory informers.SharedInformerFactory) (policies, bindings cache.SharedIndexInformer) {
+		api := factory.Admissionregistration().V1()
+		return api.ValidatingAdmissionPolicies().Informer(), api.ValidatingAdmissionPolicyBindings().Informer()
+	},
+	policyAccessor:  upstream.NewValidatingAdmissionPolicyAccessor,
+	bindingAccessor: upstream.NewValidatingAdmissionPolicyBindingAccessor,
+	compile:         reference.CompileValidating,
+	newDispatcher: func(authz authorizer.UnconditionalAuthorizer, matcher *matching.Matcher, _ kubernetes.Interface) generic.Dispatcher[upstream.PolicyHook] {
+		return upstream.NewDispatcher(authz, generic.NewPolicyMatcher(matcher))
+	},
+	sort: func(hooks []upstream.PolicyHook) []upstream.PolicyHook { return ordered.Hooks(hooks, nil) },
+}
+
 // NewPlugin makes the plugin from its configuration, which may be nil and applies to both engines. It fails if the
 // binary does not contain celgate's engine.
 func NewPlugin(configFile io.Reader) (*Plugin, error) {
-	forUpstream, forCelgate, err := twice(configFile)
+	celgate, err := validating.NewPlugin(configFile)
 	if err != nil {
 		return nil, err
 	}
-	celgate, err := validating.NewPlugin(forCelgate)
-	if err != nil {
-		return nil, err
-	}
-	decides, err := upstream.NewPlugin(forUpstream)
-	if err != nil {
-		return nil, err
-	}
+	operations := admission.NewHandler(admission.Connect, admission.Create, admission.Delete, admission.Update)
+	decides := &upstream.Plugin{Plugin: validatingEngine.newPlugin(operations, celgate.GetStaticManifestsDir())}
+	decides.SetEnabled(true)
 	return &Plugin{Plugin: decides, engines: engines{decides, celgate}, comparisons: newComparisons(validations), celgate: celgate, decide: celgate.Validate}, nil
 }
 
@@ -70,11 +87,9 @@ func (p *Plugin) Validate(ctx context.Context, a admission.Attributes, o admissi
 	if !p.reserve(ctx) {
 		return err
 	}
-	request := copyOf(a)
-	p.start(ctx, comparison{request: request, theirs: theirs, ours: func(ctx context.Context) *observed {
-		ours := observe(request)
-		_ = ours.ask(ctx, func(ctx context.Context) error { return p.decide(ctx, witness{ours}, o) })
-		return ours
-	}})
+	celgate := func(ctx context.Context, a admission.Attributes, o admission.ObjectInterfaces) error {
+		return p.decide(ctx, witness{a.(*pass).observed}, o)
+	}
+	p.start(ctx, &comparison{passes: passes{{copyOf(a), theirs.recording}}, interfaces: o, theirs: theirs, celgate: celgate})
 	return err
 }

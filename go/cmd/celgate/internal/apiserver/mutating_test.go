@@ -13,19 +13,30 @@ import (
 	"testing"
 	"time"
 
+	"k8s.io/apimachinery/pkg/api/equality"
+	"k8s.io/apimachinery/pkg/api/meta"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apiserver/pkg/admission"
 	"k8s.io/apiserver/pkg/admission/initializer"
+	"k8s.io/apiserver/pkg/admission/plugin/policy/generic"
+	"k8s.io/apiserver/pkg/admission/plugin/policy/matching"
+	upstream "k8s.io/apiserver/pkg/admission/plugin/policy/mutating"
+	"k8s.io/apiserver/pkg/admission/plugin/policy/mutating/patch"
 	"k8s.io/apiserver/pkg/authentication/user"
+	"k8s.io/apiserver/pkg/authorization/authorizer"
 	"k8s.io/apiserver/pkg/util/compatibility"
 	utilfeature "k8s.io/apiserver/pkg/util/feature"
+	"k8s.io/client-go/dynamic"
+	"k8s.io/client-go/informers"
+	"k8s.io/client-go/kubernetes"
 	basecompatibility "k8s.io/component-base/compatibility"
 	controlplaneadmission "k8s.io/kubernetes/pkg/controlplane/apiserver/admission"
 	"k8s.io/kubernetes/pkg/kubeapiserver/admission/exclusion"
 
 	"github.com/celgate/celgate/go/admission/policy/mutating"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/manifests"
+	"github.com/celgate/celgate/go/internal/objecttest"
 	"github.com/celgate/celgate/go/internal/ordered"
 )
 
@@ -119,18 +130,19 @@ func TestMutatingPluginChangesAsUpstream(t *testing.T) {
 			object.SetNamespace(pick(g, "open", "open", "shop", "missing"))
 			name := pick(g, "alice", "bob")
 			update := g.IntN(3) == 0
-			theirs, theirErr := pair.admit(t, pair.upstream, object, update, name)
-			ours, ourErr := pair.admit(t, pair.celgate, object, update, name)
-			if theirs != ours || sortedWords(theirErr) != sortedWords(ourErr) {
+			request := pair.request(t, object, update, name)
+			theirs, theirErr := pair.admit(pair.upstream, request)
+			ours, ourErr := pair.admit(pair.celgate, request)
+			if difference := objecttest.Diff(ours, theirs); difference != "" || sortedWords(theirErr) != sortedWords(ourErr) {
 				for _, policy := range policies {
 					text, _ := json.Marshal(policy)
 					t.Logf("%s", text)
 				}
-				t.Fatalf("seed %d: %s %s as %s, update %t:\n%s\n%s\nupstream:\n%s\n%s", seed+cluster, object.GetKind(), object.GetName(), name, update, ourErr, ours, theirErr, theirs)
+				t.Fatalf("seed %d: %s %s as %s, update %t: %s\n%s\nupstream:\n%s", seed+cluster, object.GetKind(), object.GetName(), name, update, difference, ourErr, theirErr)
 			}
 			if theirErr != "" {
 				failed++
-			} else if before, _ := pair.admit(t, nil, object, update, name); before != theirs {
+			} else if !equality.Semantic.DeepEqual(request.GetObject(), theirs) {
 				changed++
 			}
 		}
@@ -204,10 +216,27 @@ func newPair(t *testing.T, policies []*unstructured.Unstructured) *pair {
 	}
 	p := &pair{server: server, interfaces: all.interfaces}
 	p.celgate = p.start(t)
-	ordered := ordered.NewPlugin("") // upstream's own order is random
-	p.initialize(t, ordered)
-	p.upstream = ordered
+	p.upstream = &upstream.Plugin{Plugin: generic.NewPlugin(admission.NewHandler(admission.Create, admission.Update, admission.Connect), newOrderedSource,
+		func(authz authorizer.UnconditionalAuthorizer, matcher *matching.Matcher, client kubernetes.Interface) generic.Dispatcher[upstream.PolicyHook] {
+			return upstream.NewDispatcher(authz, matcher, patch.NewTypeConverterManager(nil, client.Discovery().OpenAPIV3()))
+		})}
+	p.initialize(t, p.upstream)
 	return p
+}
+
+// orderedSource is upstream's source with celgate's order, as its own is random.
+type orderedSource struct {
+	generic.Source[upstream.PolicyHook]
+}
+
+func newOrderedSource(factory informers.SharedInformerFactory, _ kubernetes.Interface, client dynamic.Interface, mapper meta.RESTMapper) generic.Source[upstream.PolicyHook] {
+	api := factory.Admissionregistration().V1()
+	return orderedSource{generic.NewPolicySource(api.MutatingAdmissionPolicies().Informer(), api.MutatingAdmissionPolicyBindings().Informer(),
+		upstream.NewMutatingAdmissionPolicyAccessor, upstream.NewMutatingAdmissionPolicyBindingAccessor, ordered.Compile, factory, client, mapper)}
+}
+
+func (s orderedSource) Hooks() []upstream.PolicyHook {
+	return ordered.Hooks(s.Source.Hooks(), ordered.IsFirst)
 }
 
 func (p *pair) start(t *testing.T) *mutating.Plugin {
@@ -230,8 +259,7 @@ func (p *pair) initialize(t *testing.T, plugin admission.Interface) {
 	}
 }
 
-// admit returns the object after a plugin has seen it, or the plugin's error.
-func (p *pair) admit(t *testing.T, plugin admission.MutationInterface, object *unstructured.Unstructured, update bool, name string) (result, problem string) {
+func (p *pair) request(t *testing.T, object *unstructured.Unstructured, update bool, name string) admission.Attributes {
 	t.Helper()
 	mapping, err := p.server.Find(object.GroupVersionKind())
 	if err != nil {
@@ -245,28 +273,25 @@ func (p *pair) admit(t *testing.T, plugin admission.MutationInterface, object *u
 	if update {
 		operation, old = admission.Update, decoded.DeepCopyObject()
 	}
-	attributes := admission.NewAttributesRecord(decoded, old, object.GroupVersionKind(), object.GetNamespace(), object.GetName(), mapping.Resource, "", operation, nil, false, &user.DefaultInfo{Name: name})
-	_, custom := decoded.(runtime.Unstructured)
-	if plugin != nil {
-		err = plugin.Admit(context.Background(), attributes, p.interfaces[!custom])
-		for tries := 0; err != nil && strings.Contains(err.Error(), "There can be a delay") && tries < 100; tries++ {
-			time.Sleep(20 * time.Millisecond) // upstream's plugin still reads schemas
-			err = plugin.Admit(context.Background(), attributes, p.interfaces[!custom])
-		}
-		if again := attributes.GetReinvocationContext(); err == nil && again.ShouldReinvoke() {
-			again.SetIsReinvoke()
-			err = plugin.Admit(context.Background(), attributes, p.interfaces[!custom])
-		}
-	}
-	if err != nil {
-		return "", err.Error()
-	}
-	text, err := json.Marshal(decoded)
-	if err != nil {
-		t.Fatal(err)
-	}
-	return transition.ReplaceAllString(string(text), ""), ""
+	return admission.NewAttributesRecord(decoded, old, object.GroupVersionKind(), object.GetNamespace(), object.GetName(), mapping.Resource, "", operation, nil, false, &user.DefaultInfo{Name: name})
 }
 
-// transition is a time that our server gives each definition of custom resources anew.
-var transition = regexp.MustCompile(`"LastTransitionTime":"[^"]*"`)
+// admit returns a copy of the request's object after a plugin has seen it, or the plugin's error.
+func (p *pair) admit(plugin admission.MutationInterface, r admission.Attributes) (result runtime.Object, problem string) {
+	result = r.GetObject().DeepCopyObject()
+	attributes := admission.NewAttributesRecord(result, r.GetOldObject(), r.GetKind(), r.GetNamespace(), r.GetName(), r.GetResource(), "", r.GetOperation(), nil, false, r.GetUserInfo())
+	_, custom := result.(runtime.Unstructured)
+	err := plugin.Admit(context.Background(), attributes, p.interfaces[!custom])
+	for tries := 0; err != nil && strings.Contains(err.Error(), "There can be a delay") && tries < 100; tries++ {
+		time.Sleep(20 * time.Millisecond) // upstream's plugin still reads schemas
+		err = plugin.Admit(context.Background(), attributes, p.interfaces[!custom])
+	}
+	if again := attributes.GetReinvocationContext(); err == nil && again.ShouldReinvoke() {
+		again.SetIsReinvoke()
+		err = plugin.Admit(context.Background(), attributes, p.interfaces[!custom])
+	}
+	if err != nil {
+		return nil, err.Error()
+	}
+	return result, ""
+}
