@@ -25,13 +25,14 @@ type Compiled struct {
 	// counting cost, which must give the same results.
 	Ours, tracked *expression.Expression
 	projections   projections
+	engines       *Engines
 	// The verdicts are the static type, or the compile error.
 	UpstreamVerdict, OurVerdict string
 }
 
 // Compile compiles an expression with both engines. The caller must free it.
 func (e *Engines) Compile(source string) (*Compiled, error) {
-	c := &Compiled{Source: source}
+	c := &Compiled{Source: source, engines: e}
 	var err error
 	if c.AST, c.Program, err = compileUpstream(e.upstream, source); err != nil {
 		c.UpstreamVerdict = err.Error()
@@ -162,6 +163,9 @@ func (c *Compiled) compareResults(in *input, upstream, ours string) outcome {
 	// Texts may show several values, each in its own random order.
 	if len(results) > 1 && slices.ContainsFunc(results, func(result string) bool { return sameParts(result, ours) || sameClass(result, ours) }) {
 		return varying
+	}
+	if c.hidesKnown(in) {
+		return known
 	}
 	return different
 }

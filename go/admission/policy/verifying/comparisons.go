@@ -93,7 +93,11 @@ func (c *comparisons) compare(ctx context.Context, next *comparison) (result res
 	defer cancel()
 	answers := next.passes.repeat(ctx, func(recording) decide { return next.celgate }, next.interfaces)
 	theirs, ours := next.theirs, answers[len(answers)-1]
-	c.results.observe(theirs.elapsed, ours.elapsed)
+	defer func() {
+		if result != outOfSync { // the engines have done different work
+			c.results.observe(theirs.elapsed, ours.elapsed)
+		}
+	}()
 	if ctx.Err() != nil {
 		logFailure(next.request(), ctx.Err())
 		return failed

@@ -56,14 +56,19 @@ type schemas struct{ discovery.DiscoveryInterfaces }
 
 func (schemas) OpenAPIV3() openapi.Client { return openapitest.NewEmbeddedFileClient() }
 
-// startMutating starts the plugin with policies, and waits until both engines have decided a request.
+// startMutating starts the plugin with policies, and waits until both engines have decided a request. Policies with params get
+// the ConfigMap "param".
 func startMutating(t *testing.T, policies ...*v1.MutatingAdmissionPolicy) (*MutatingPlugin, *fake.Clientset) {
 	t.Helper()
 	t.Cleanup(generic.SetPolicyRefreshIntervalForTests(time.Millisecond))
-	objects := []runtime.Object{&corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: "ns"}}}
+	objects := []runtime.Object{&corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: "ns", ResourceVersion: "1"}}}
+	param := &corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{Name: "param", Namespace: "ns", ResourceVersion: "1"}, Data: map[string]string{"value": "old"}}
+	objects = append(objects, param)
+	mapper := meta.NewDefaultRESTMapper(nil)
+	mapper.Add(corev1.SchemeGroupVersion.WithKind("ConfigMap"), meta.RESTScopeNamespace)
 	for _, policy := range policies {
 		objects = append(objects, policy, &v1.MutatingAdmissionPolicyBinding{
-			ObjectMeta: metav1.ObjectMeta{Name: policy.Name, ResourceVersion: "1"}, Spec: v1.MutatingAdmissionPolicyBindingSpec{PolicyName: policy.Name},
+			ObjectMeta: metav1.ObjectMeta{Name: policy.Name, ResourceVersion: "1"}, Spec: v1.MutatingAdmissionPolicyBindingSpec{PolicyName: policy.Name, ParamRef: &v1.ParamRef{Name: param.Name}},
 		})
 	}
 	client := fake.NewClientset(objects...)
@@ -73,7 +78,7 @@ func startMutating(t *testing.T, policies ...*v1.MutatingAdmissionPolicy) (*Muta
 	}
 	factory := informers.NewSharedInformerFactory(client, 0)
 	initializer.New(withSchemas{client}, dynamicfake.NewSimpleDynamicClient(scheme.Scheme), factory, authorizerfactory.NewAlwaysAllowAuthorizer(), utilfeature.DefaultFeatureGate, nil, t.Context().Done(),
-		meta.NewDefaultRESTMapper(nil)).Initialize(plugin)
+		mapper).Initialize(plugin)
 	if err := plugin.ValidateInitialization(); err != nil {
 		t.Fatal(err)
 	}
@@ -167,6 +172,11 @@ func TestDifferentMutations(t *testing.T) {
 		{"another value", func(ctx context.Context, a admission.Attributes, o admission.ObjectInterfaces) error {
 			err := celgate(ctx, a, o)
 			a.GetObject().(*corev1.Pod).Labels["a"] = "secret-result"
+			return err
+		}, 2, `differs=["object"]`},
+		{"an empty map instead of nil", func(ctx context.Context, a admission.Attributes, o admission.ObjectInterfaces) error {
+			err := celgate(ctx, a, o)
+			a.GetObject().(*corev1.Pod).Spec.Overhead = corev1.ResourceList{}
 			return err
 		}, 2, `differs=["object"]`},
 		// The second pass has nothing left to change.
