@@ -42,10 +42,14 @@ release-server: export CC = $(release_cc)
 release-server:
 	$(server_build) -o "$(CURDIR)/bin/kube-apiserver-linux-$(GOARCH)" -ldflags "-s -w -buildid= $(server_link_flags) $(server_version_flags)" .
 
-# Follows docs/install.md with a release of this commit, and runs the server that results beside ours.
+# Builds and runs the programs of docs/install.md in modules outside the checkout, with a release of the last commit.
+.PHONY: test-outside-module
+test-outside-module: lib
+	GO="$(GO)" BUILD_FLAGS="$(shared_build_flags)" tests/install/run $(firstword $(upstream_$(KUBERNETES)))
+
+# Also runs the server that results beside ours.
 .PHONY: test-install
-test-install: server
-	GO="$(GO)" BUILD_FLAGS="$(shared_build_flags)" tests/install/run
+test-install: server test-outside-module
 	cd $(server_dir) && CELGATE_KUBE_APISERVER="$(CURDIR)/bin/kube-apiserver" CELGATE_SAMPLE_APISERVER="$(CURDIR)/build/install/sample/sample-apiserver" \
 		$(GO) test -vet=off -count=1 -v $(server_build_flags) -run='^TestSampleServer$$' ./internal/e2e
 

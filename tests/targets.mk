@@ -2,6 +2,10 @@
 
 staticcheck := honnef.co/go/tools/cmd/staticcheck@v0.8.2
 
+# These compile Kubernetes' libraries with the server's flags, and so share its build cache.
+lint test-go test-plugins conformance differential differential-cases differential-frontend differential-admission differential-webhooks soak: \
+	export GOFLAGS := $(or $(GOFLAGS),$(shell $(GO) env GOFLAGS)) $(shared_build_flags)
+
 .PHONY: test
 test: prerequisites lint test-rust test-fuzz test-c test-go conformance test-differential test-server test-restarts test-two-servers test-verify-mode test-server-nocgo lint-celgate test-celgate test-install test-examples
 
@@ -12,6 +16,7 @@ lint:
 	$(CARGO) clippy --workspace --all-targets --locked -- -D warnings
 	@unformatted=$$(gofmt -l go tests benchmarks 2>/dev/null); if [ -n "$$unformatted" ]; then echo "gofmt: $$unformatted" >&2; exit 1; fi
 	tests/house-rules
+	tests/install/overlay $(next_kubernetes)
 	@$(library_placeholder)
 	cd go && $(GO) run $(staticcheck) ./...
 
@@ -45,12 +50,12 @@ test-plugins: lib
 	cd go && $(GO) test -vet=off -count=1 . ./admission/... ./internal/...
 
 # Tests the plugins with the next minor version of Kubernetes, and compares them and the core with upstream's. It compares
-# few cases and builds no server, so that CI has time for it.
+# few cases and builds no kube-apiserver, so that CI has time for it.
 .PHONY: test-next
 test-next:
 	$(MAKE) KUBERNETES=$(next_kubernetes) CASES=20000 CLUSTERS=200 \
 		differential-cases differential differential-admission differential-webhooks test-plugins
-	$(MAKE) KUBERNETES=$(next_kubernetes) differential-mutating
+	$(MAKE) KUBERNETES=$(next_kubernetes) differential-mutating test-outside-module
 
 # Builds the core with the bugs of tests/mutants, which programs can plant one at a time, from a changed copy of the
 # sources. Warnings are off, as the changes leave needless parentheses.
