@@ -17,7 +17,7 @@ import (
 var scalarSteps = map[reflect.Type]step{
 	reflect.TypeFor[metav1.Time]():          func(w *walk, v reflect.Value) { w.truncate(&at[metav1.Time](v).Time, time.Second) },
 	reflect.TypeFor[metav1.MicroTime]():     func(w *walk, v reflect.Value) { w.truncate(&at[metav1.MicroTime](v).Time, time.Microsecond) },
-	reflect.TypeFor[resource.Quantity]():    func(w *walk, v reflect.Value) { w.reparse(at[resource.Quantity](v)) },
+	reflect.TypeFor[resource.Quantity]():    quantityStep,
 	reflect.TypeFor[intstr.IntOrString]():   intOrStringStep,
 	reflect.TypeFor[metav1.Duration]():      nil,
 	reflect.TypeFor[runtime.RawExtension](): supportedIfZero,
@@ -57,19 +57,22 @@ func (w *walk) truncate(t *time.Time, precision time.Duration) {
 	}
 }
 
-// reparse reports whether it has changed the quantity.
-func (w *walk) reparse(q *resource.Quantity) bool {
-	text := textOf(*q)
+// reparse returns a quantity as it is parsed from its text, and whether to write that.
+func (w *walk) reparse(q resource.Quantity) (parsed resource.Quantity, write bool) {
+	text := textOf(q)
 	parsed, err := resource.ParseQuantity(text)
-	if !w.require(err == nil) || parsed == *q {
-		return false
+	// Large and precise values are behind a pointer, so == is not enough.
+	if !w.require(err == nil) || parsed == q || reflect.DeepEqual(parsed, q) {
+		return q, false
 	}
-	// Large and precise values are behind a pointer.
-	if reflect.DeepEqual(parsed, *q) || !w.require(textOf(parsed) == text) || !w.change() {
-		return false
+	return parsed, w.require(textOf(parsed) == text) && w.change()
+}
+
+func quantityStep(w *walk, v reflect.Value) {
+	q := at[resource.Quantity](v)
+	if parsed, write := w.reparse(*q); write {
+		*q = parsed
 	}
-	*q = parsed
-	return true
 }
 
 // textOf takes a copy, in which String caches its result.
@@ -79,8 +82,8 @@ func resourceListStep(w *walk, v reflect.Value) {
 	list := *at[corev1.ResourceList](v)
 	for name, q := range list {
 		w.require(utf8.ValidString(string(name)))
-		if w.reparse(&q) {
-			list[name] = q
+		if parsed, write := w.reparse(q); write {
+			list[name] = parsed
 		}
 	}
 }

@@ -24,7 +24,8 @@ type change interface {
 	// apply returns the changed object. The given object, which belongs to the caller with all memory that it refers to, may
 	// have become that object. It stays as it is unless the outcome is Changed.
 	apply(object runtime.Object) (runtime.Object, jsonpatch.Outcome)
-	// isInert reports whether the change gives neither defaults nor round trips anything to do.
+	// isInert reports whether the change gives neither defaults nor round trips anything to do. That holds for setting labels
+	// and annotations of Pods, whose defaults depend on their spec only.
 	isInert() bool
 }
 
@@ -35,7 +36,6 @@ type configurationChange struct {
 
 func (configurationChange) trip() roundtrip.Trip { return roundtrip.Structured }
 
-// isInert implements change. The defaults of Pods depend on their spec only.
 func (c configurationChange) isInert() bool { return c.ofPodLabels }
 
 func (c configurationChange) apply(object runtime.Object) (runtime.Object, jsonpatch.Outcome) {
@@ -48,11 +48,14 @@ func (c configurationChange) apply(object runtime.Object) (runtime.Object, jsonp
 	return object, jsonpatch.Unchanged
 }
 
-type jsonChange struct{ *jsonpatch.Patch }
+type jsonChange struct {
+	*jsonpatch.Patch
+	ofPodLabels bool
+}
 
 func (jsonChange) trip() roundtrip.Trip { return roundtrip.JSON }
 
-func (jsonChange) isInert() bool { return false }
+func (c jsonChange) isInert() bool { return c.ofPodLabels }
 
 func (c jsonChange) apply(object runtime.Object) (runtime.Object, jsonpatch.Outcome) {
 	return c.Apply(object)
@@ -143,7 +146,14 @@ func newJSONChange(text string, object runtime.Object) change {
 		}
 	}
 	if made := jsonpatch.Compile(object, patch); made != nil {
-		return jsonChange{made}
+		_, isPod := object.(*corev1.Pod)
+		return jsonChange{Patch: made, ofPodLabels: isPod && !slices.ContainsFunc(patch, isMoreThanLabel)}
 	}
 	return nil
+}
+
+// isMoreThanLabel reports whether an operation changes anything else than the value of one label or annotation.
+func isMoreThanLabel(o jsonpatch.Operation) bool {
+	isLabel := strings.HasPrefix(o.Path, "/metadata/labels/") || strings.HasPrefix(o.Path, "/metadata/annotations/")
+	return o.Op != "test" && (o.Op == "remove" || !isLabel)
 }
