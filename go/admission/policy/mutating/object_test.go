@@ -3,13 +3,18 @@ package mutating
 import (
 	"fmt"
 	"reflect"
+	"strings"
 	"testing"
 
+	v1 "k8s.io/api/admissionregistration/v1"
 	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/resource"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/conversion"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apiserver/pkg/admission"
+
+	"github.com/celgate/celgate/go/internal/objecttest"
 )
 
 // An object can share memory with oldObject or with an informer's cache, and so does its conversion.
@@ -39,5 +44,74 @@ func TestSharedMemoryStaysAsItIs(t *testing.T) {
 	}
 	if !reflect.DeepEqual(shared, before) {
 		t.Errorf("shared memory has changed: %v", shared.ObjectMeta)
+	}
+}
+
+// Later stages of a server see the Go value, so it must be upstream's after any sequence of patches and defaults.
+func TestObjectsAreUpstreamsGoValues(t *testing.T) {
+	// Kubernetes' defaults do both: those of ConfigMaps make an empty map, and those of Jobs share one.
+	defaults := runtime.NewScheme()
+	defaults.AddKnownTypes(corev1.SchemeGroupVersion, &corev1.Pod{})
+	defaults.AddTypeDefaultingFunc(&corev1.Pod{}, func(object any) {
+		pod := object.(*corev1.Pod)
+		if pod.Spec.NodeSelector == nil && pod.Spec.Hostname == "share" {
+			pod.Spec.NodeSelector = pod.Labels
+		}
+		if pod.Annotations == nil {
+			pod.Annotations = map[string]string{}
+		}
+	})
+	if err := defaults.AddConversionFunc(&corev1.Pod{}, &corev1.Pod{}, func(in, out any, _ conversion.Scope) error {
+		*out.(*corev1.Pod) = *in.(*corev1.Pod)
+		return nil
+	}); err != nil {
+		t.Fatal(err)
+	}
+	const (
+		label       = "Object{metadata: Object.metadata{labels: {'a': 'b'}}}"
+		patchLabel  = "[JSONPatch{op: 'add', path: '/metadata/labels/c', value: 'd'}]"
+		failingTest = "[JSONPatch{op: 'test', path: '/metadata/name', value: 'other'}]"
+		removeLabel = "[JSONPatch{op: 'remove', path: '/metadata/labels/app'}]"
+		share       = "Object{spec: Object.spec{hostname: 'share'}}"
+		quantity    = "Object{spec: Object.spec{overhead: {'cpu': '1000m'}}}"
+		copyName    = "Object{spec: Object.spec{hostname: object.spec.subdomain}}"
+	)
+	for _, expressions := range [][]string{
+		{label}, {patchLabel}, {failingTest}, {failingTest, label}, {label, failingTest}, {removeLabel}, {removeLabel, "[]"}, {removeLabel, "Object{}"},
+		{share}, {share, label}, {share, "Object{}"}, {share, failingTest}, {quantity}, {quantity, label}, {quantity, quantity}, {copyName},
+	} {
+		t.Run(strings.Join(expressions, " "), func(t *testing.T) {
+			t.Parallel()
+			objects := policy("a", "")
+			spec := &objects[0].(*Policy).Spec
+			spec.Mutations = nil
+			for _, expression := range expressions {
+				mutation := v1.Mutation{PatchType: v1.PatchTypeApplyConfiguration, ApplyConfiguration: &v1.ApplyConfiguration{Expression: expression}}
+				if expression[0] == '[' {
+					mutation = v1.Mutation{PatchType: v1.PatchTypeJSONPatch, JSONPatch: &v1.JSONPatch{Expression: expression}}
+				}
+				spec.Mutations = append(spec.Mutations, mutation)
+			}
+			admit := func(plugin admission.MutationInterface) *corev1.Pod {
+				object := pod()
+				object.CreationTimestamp, object.Spec.Overhead = metav1.Unix(1e9, 5), corev1.ResourceList{}
+				object.Spec.SecurityContext = &corev1.PodSecurityContext{SupplementalGroups: []int64{}}
+				object.Spec.Containers[0].Resources.Limits["cpu"] = resource.MustParse("2000m")
+				if expressions[0] == copyName {
+					object.Spec.Subdomain = "\xff"
+				}
+				if err := plugin.Admit(t.Context(), create(object, "Pod", "pods"), admission.NewObjectInterfacesFromScheme(defaults)); err != nil {
+					t.Fatal(err)
+				}
+				if object.Labels != nil {
+					object.Labels["by a later stage"] = "yes"
+				}
+				return object
+			}
+			p := start(t, objects...)
+			if difference := objecttest.Diff(admit(p.celgate), admit(p.upstream)); difference != "" {
+				t.Error(difference)
+			}
+		})
 	}
 }

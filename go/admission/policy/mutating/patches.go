@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 	"sync/atomic"
+	"unicode/utf8"
 
 	v1 "k8s.io/api/admissionregistration/v1"
 	corev1 "k8s.io/api/core/v1"
@@ -92,6 +93,9 @@ func (l *lastPatch) prepare(text string, o *object) change {
 }
 
 func newConfigurationChange(text string, object runtime.Object, converter managedfields.TypeConverter) change {
+	if strings.ContainsRune(text, utf8.RuneError) {
+		return nil // it may stand for invalid UTF-8 in an object, whose bytes upstream copies
+	}
 	var configuration map[string]any
 	if json.UnmarshalCaseSensitivePreserveInts([]byte(text), &configuration) != nil || hasEmptyList(configuration) {
 		return nil
