@@ -6,7 +6,6 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
-	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/types"
 	plugincel "k8s.io/apiserver/pkg/admission/plugin/cel"
@@ -24,6 +23,7 @@ func paramOf(m *wire.Entry) types.NamespacedName {
 func (p *pass) mutate(m *wire.Entry, object *object) (changed bool, err error) {
 	if object.converter == nil {
 		object.converter = p.dispatcher.converters.GetTypeConverter(object.VersionedKind)
+		object.convertible = object.isConvertible()
 	}
 	if object.converter == nil {
 		return false, apierrors.NewServiceUnavailable(fmt.Sprintf("Resource kind %s not found. There can be a delay between when CustomResourceDefinitions are created and when they are available.", object.VersionedKind))
@@ -31,7 +31,7 @@ func (p *pass) mutate(m *wire.Entry, object *object) (changed bool, err error) {
 	if m.Failed {
 		return false, errors.New(m.Text)
 	}
-	if m.Patched && p.isConvertible(object) {
+	if m.Patched && object.convertible {
 		if change := evaluatorOf(p.plan, m).patches[m.Mutation].prepare(m.Text, object); change != nil {
 			if changed, fits := object.apply(change); fits {
 				return changed, nil
@@ -39,13 +39,6 @@ func (p *pass) mutate(m *wire.Entry, object *object) (changed bool, err error) {
 		}
 	}
 	return true, p.mutateAsUpstream(m, object)
-}
-
-// isConvertible reports whether upstream can convert a changed object to the version of the request, which it tries for all
-// but custom resources. It fails if the policy matches in another version.
-func (p *pass) isConvertible(object *object) bool {
-	_, custom := object.VersionedObject.Object().(*unstructured.Unstructured)
-	return custom || object.VersionedKind.GroupVersion() == object.GetKind().GroupVersion()
 }
 
 // mutateAsUpstream has upstream's evaluator make a change that the core or its patches do not support.

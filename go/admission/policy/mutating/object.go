@@ -2,6 +2,7 @@ package mutating
 
 import (
 	"fmt"
+	"reflect"
 	"slices"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
@@ -32,6 +33,8 @@ type object struct {
 	interfaces admission.ObjectInterfaces
 	// converter knows the object's schema. It is nil before the first mutation.
 	converter managedfields.TypeConverter
+	// convertible is the result of isConvertible, from the first mutation on.
+	convertible bool
 	// trips is what is known about the effect of each round trip on the object.
 	trips [roundtrip.Count]tripState
 	// accepted says that the object is known to fit its schema.
@@ -94,6 +97,18 @@ func (o *objects) finish() (bool, error) {
 		return true, apierrors.NewInternalError(fmt.Errorf("failed to convert object: %w", err))
 	}
 	return true, nil
+}
+
+// isConvertible reports whether upstream can convert a patched object back to its Go type, which it tries for all but custom
+// resources. It fails if the policy matches in another version, and if the request's scheme does not have the type, as for the
+// Scale of a custom resource.
+func (o *object) isConvertible() bool {
+	current := o.VersionedObject.Object()
+	if _, custom := current.(*unstructured.Unstructured); custom {
+		return true
+	}
+	empty, err := o.interfaces.GetObjectCreater().New(o.VersionedKind)
+	return err == nil && reflect.TypeOf(empty) == reflect.TypeOf(current) && o.VersionedKind.GroupVersion() == o.GetKind().GroupVersion()
 }
 
 // apply makes a change. It reports whether the object may have changed. fits is false if upstream's evaluator must make the

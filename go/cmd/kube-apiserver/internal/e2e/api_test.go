@@ -106,7 +106,7 @@ func mutatingPolicy(name string, objects []string, mutations ...v1.Mutation) (*v
 	all := []string{"*"}
 	policy := &v1.MutatingAdmissionPolicy{ObjectMeta: metav1.ObjectMeta{Name: name}, Spec: v1.MutatingAdmissionPolicySpec{
 		MatchConstraints: &v1.MatchResources{ResourceRules: []v1.NamedRuleWithOperations{{ResourceNames: objects, RuleWithOperations: v1.RuleWithOperations{
-			Operations: []v1.OperationType{v1.Create, v1.Update}, Rule: v1.Rule{APIGroups: all, APIVersions: all, Resources: []string{"*/*"}},
+			Operations: []v1.OperationType{v1.Create, v1.Update, v1.Connect}, Rule: v1.Rule{APIGroups: all, APIVersions: all, Resources: []string{"*/*"}},
 		}}}},
 		Mutations: mutations, ReinvocationPolicy: v1.NeverReinvocationPolicy,
 	}}

@@ -1,6 +1,7 @@
 package e2e
 
 import (
+	"bytes"
 	"encoding/json"
 	"flag"
 	"fmt"
@@ -41,6 +42,7 @@ var harmless = []string{
 	"Object{}",
 	"has(object.metadata.labels) ? [JSONPatch{op: 'add', path: '/metadata/labels/patched', value: 'yes'}] : []",
 	"[JSONPatch{op: 'add', path: '/metadata/annotations', value: {'user': request.userInfo.username}}]",
+	"has(object.metadata) ? [] : [JSONPatch{op: 'add', path: '/container', value: 'other'}]",
 	"[JSONPatch{op: 'test', path: '/metadata/name', value: 'other'}]",
 }
 
@@ -129,8 +131,7 @@ func (s *twoServers) generatePolicy(name string) (policy *v1.MutatingAdmissionPo
 	}
 	var names []string
 	for i := range objectsPerPolicy {
-		object := oneOf(s.random, from).DeepCopy()
-		object.SetName(fmt.Sprintf("%s-%d", name, i))
+		object := named(oneOf(s.random, from), fmt.Sprintf("%s-%d", name, i))
 		objects, names = append(objects, object), append(names, object.GetName())
 	}
 	if public != nil {
@@ -162,6 +163,17 @@ func (s *twoServers) generateMutations(object *unstructured.Unstructured) (mutat
 	})
 }
 
+// named returns a copy of an object with another name.
+func named(object *unstructured.Unstructured, name string) *unstructured.Unstructured {
+	text, _ := object.MarshalJSON()
+	renamed := &unstructured.Unstructured{}
+	_ = renamed.UnmarshalJSON(bytes.ReplaceAll(text, []byte("placeholder"), []byte(name)))
+	if !strings.Contains(renamed.GetName(), name) {
+		renamed.SetName(name)
+	}
+	return renamed
+}
+
 func oneOf[T any](random *rand.Rand, from []T) T { return from[random.IntN(len(from))] }
 
 // exercise creates an object, and updates it if both servers have stored it.
@@ -173,9 +185,12 @@ func (s *twoServers) exercise(target target) {
 		return s.compare(target, http.MethodPatch, path+"?fieldManager=applier&force=true", applyPatch, s.roughen(manifests))
 	}
 	var stored [2]string
-	if s.random.IntN(3) == 0 {
+	switch kind := target.object.GetKind(); {
+	case kind == "CustomResourceDefinition" || kind == "APIService": // the server itself changes stored ones
+		s.compare(target, http.MethodPost, pathOf(target.object)+"?dryRun=All", runtime.ContentTypeJSON, s.roughen(manifests))
+	case s.random.IntN(3) == 0:
 		stored = apply()
-	} else {
+	default:
 		stored = s.compare(target, http.MethodPost, pathOf(target.object), runtime.ContentTypeJSON, s.roughen(manifests))
 	}
 	for i := 0; i < updatesPerObject && stored[0] != "" && !s.t.Failed(); i++ {
@@ -194,6 +209,27 @@ func (s *twoServers) exercise(target target) {
 			s.generations++
 		}
 	}
+	if requests := subresources[target.object.GetKind()]; requests != nil && stored[0] != "" {
+		r := oneOf(s.random, requests)
+		body := strings.ReplaceAll(r.body, "NAME", target.object.GetName())
+		s.compare(target, r.method, path+r.path, runtime.ContentTypeJSON, [2][]byte{[]byte(body), []byte(body)})
+	}
+}
+
+type subresourceRequest struct{ method, path, body string }
+
+const subresourceMetadata = `"metadata":{"name":"NAME","namespace":"shop","labels":{"app":"web"},"finalizers":[]}`
+
+var scale = []subresourceRequest{{http.MethodPut, "/scale", `{"apiVersion":"autoscaling/v1","kind":"Scale",` + subresourceMetadata + `,"spec":{"replicas":2}}`}}
+
+// subresources are those whose objects have another kind than the resource's.
+var subresources = map[string][]subresourceRequest{
+	"Deployment": scale, "StatefulSet": scale, "ReplicationController": scale, "Widget": scale,
+	"Pod": {
+		{http.MethodPost, "/binding", `{"apiVersion":"v1","kind":"Binding",` + subresourceMetadata + `,"target":{"name":"node"}}`},
+		{http.MethodPost, "/eviction", `{"apiVersion":"policy/v1","kind":"Eviction",` + subresourceMetadata + `,"deleteOptions":{"dryRun":[]}}`},
+		{http.MethodPost, "/exec?command=sh&stdout=true", ""}, // fails after admission, as the Pod has no node
+	},
 }
 
 var generation = regexp.MustCompile(`"generation":\d+`)
