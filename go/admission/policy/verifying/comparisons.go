@@ -40,14 +40,21 @@ type comparison struct {
 	theirs *observed
 	// celgate is celgate's engine.
 	celgate decide
+	// mutates says that the objects are part of the answers.
+	mutates bool
 }
 
 // request is a copy of the request in the last pass, as the API server may change its objects once it is answered.
 func (c *comparison) request() admission.Attributes { return c.passes[len(c.passes)-1].request }
 
+// policyNames returns the policies that match the request in the last pass.
+func (c *comparison) policyNames() []string {
+	return c.theirs.recording.policyNames(c.request(), c.interfaces)
+}
+
 // replay returns the last answer of upstream's engine with the recorded inputs in celgate's order.
 func (c *comparison) replay(ctx context.Context) *observed {
-	answers := c.passes.repeat(ctx, func(r recording) decide { return r.replay }, c.interfaces)
+	answers := c.repeat(ctx, func(r recording) decide { return r.replay })
 	return answers[len(answers)-1]
 }
 
@@ -91,7 +98,7 @@ func (c *comparisons) compare(ctx context.Context, next *comparison) (result res
 	}()
 	ctx, cancel := context.WithTimeout(ctx, patience)
 	defer cancel()
-	answers := next.passes.repeat(ctx, func(recording) decide { return next.celgate }, next.interfaces)
+	answers := next.repeat(ctx, func(recording) decide { return next.celgate })
 	theirs, ours := next.theirs, answers[len(answers)-1]
 	defer func() {
 		if result != outOfSync { // the engines have done different work
@@ -122,9 +129,10 @@ func (c *comparisons) compare(ctx context.Context, next *comparison) (result res
 	case !next.inSync(answers): // the namespace may have changed meanwhile
 		return outOfSync
 	case len(differences) == 0:
+		logOrder(next)
 		return order
 	}
-	logDifference(next.request(), theirs, ours, differences)
+	logDifference(next, theirs, ours, differences)
 	return different
 }
 

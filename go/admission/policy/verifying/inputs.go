@@ -3,6 +3,7 @@ package verifying
 import (
 	"context"
 	"fmt"
+	"maps"
 	"reflect"
 	"slices"
 
@@ -19,6 +20,8 @@ type recording interface {
 	replay(ctx context.Context, a admission.Attributes, o admission.ObjectInterfaces) error
 	// agreesWith reports whether celgate's engine had the same versions of all that can concern the request.
 	agreesWith(ours *policies.Inputs, a admission.Attributes, o admission.ObjectInterfaces) bool
+	// policyNames returns the policies whose constraints match the request.
+	policyNames(a admission.Attributes, o admission.ObjectInterfaces) []string
 }
 
 // noPolicies is the recording of a request that upstream's plugin has not dispatched.
@@ -31,6 +34,8 @@ func (noPolicies) replay(context.Context, admission.Attributes, admission.Object
 func (noPolicies) agreesWith(*policies.Inputs, admission.Attributes, admission.ObjectInterfaces) bool {
 	return true
 }
+
+func (noPolicies) policyNames(admission.Attributes, admission.ObjectInterfaces) []string { return nil }
 
 // upstreamInputs is the recording of a dispatched request.
 type upstreamInputs[P, B policies.Object, E any] struct {
@@ -71,6 +76,10 @@ func (u *upstreamInputs[P, B, E]) agreesWith(ours *policies.Inputs, a admission.
 	}
 	hooks, dispatched := ours.Hooks.([]policies.Hook[P, B])
 	return u.namespace == u.namespaceVersion(a) && (!dispatched || reflect.DeepEqual(matchingPolicies(u.recorder, u.hooks, a, o), matchingPolicies(u.recorder, hooks, a, o)))
+}
+
+func (u *upstreamInputs[P, B, E]) policyNames(a admission.Attributes, o admission.ObjectInterfaces) []string {
+	return slices.Sorted(maps.Keys(matchingPolicies(u.recorder, u.hooks, a, o)))
 }
 
 // heldPolicy is all of a hook that decisions depend on.

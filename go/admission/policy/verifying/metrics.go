@@ -75,10 +75,19 @@ func (r *results) observe(theirs, ours time.Duration) {
 }
 
 // logDifference logs what differs, but nothing of the object: neither its name nor the texts of expressions.
-func logDifference(request admission.Attributes, theirs, ours *observed, differences []string) {
+func logDifference(c *comparison, theirs, ours *observed, differences []string) {
+	request := c.request()
 	klog.ErrorS(nil, "celgate decides otherwise than upstream", "differs", differences, "resource", request.GetResource(), "subresource", request.GetSubresource(),
 		"operation", request.GetOperation(), "namespace", request.GetNamespace(), "upstream", theirs.verdict(), "celgate", ours.verdict(),
-		"upstreamWarnings", len(theirs.warnings.Texts()), "celgateWarnings", len(ours.warnings.Texts()))
+		"upstreamWarnings", len(theirs.warnings.Texts()), "celgateWarnings", len(ours.warnings.Texts()), "policies", c.policyNames())
+}
+
+// logOrder helps to find the policies whose effect depends on the order.
+func logOrder(c *comparison) {
+	if log, request := klog.V(2), c.request(); log.Enabled() {
+		log.InfoS("Upstream's answer depends on its random order", "resource", request.GetResource(), "subresource", request.GetSubresource(),
+			"operation", request.GetOperation(), "namespace", request.GetNamespace(), "policies", c.policyNames())
+	}
 }
 
 // logFailure logs why there is no answer. Of errors other than the runtime's and the context's it logs only the type:

@@ -95,6 +95,6 @@ func (p *MutatingPlugin) Admit(ctx context.Context, a admission.Attributes, o ad
 		}
 		theirs.change = request.change(result)
 	}
-	p.start(ctx, &comparison{passes: passes, interfaces: o, theirs: theirs, celgate: p.admit})
+	p.start(ctx, &comparison{passes: passes, interfaces: o, theirs: theirs, celgate: p.admit, mutates: true})
 	return err
 }

@@ -197,7 +197,7 @@ func TestDifferentMutations(t *testing.T) {
 				t.Errorf("%d passes are different instead of %d", n, test.passes)
 			}
 			klog.Flush()
-			if text := log.String(); !strings.Contains(text, test.want) || strings.Contains(text, "secret") {
+			if text := log.String(); !strings.Contains(text, test.want) || !strings.Contains(text, `policies=["a"]`) || strings.Contains(text, "secret") {
 				t.Errorf("the log is %s", text)
 			}
 		})

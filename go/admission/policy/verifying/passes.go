@@ -30,9 +30,9 @@ func addPass(a admission.Attributes, current recordedPass) passes {
 }
 
 // repeat has an engine go through the passes until it denies one, and returns its answers.
-func (p passes) repeat(ctx context.Context, engine func(recording) decide, o admission.ObjectInterfaces) (answers []*observed) {
+func (c *comparison) repeat(ctx context.Context, engine func(recording) decide) (answers []*observed) {
 	var shared admission.ReinvocationContext
-	for i, input := range p {
+	for i, input := range c.passes {
 		request := copyOf(input.request)
 		if i == 0 {
 			shared = request.GetReinvocationContext()
@@ -42,10 +42,12 @@ func (p passes) repeat(ctx context.Context, engine func(recording) decide, o adm
 		answer := observe(request)
 		answers = append(answers, answer)
 		pass := &pass{observed: answer, context: reinvocation{ReinvocationContext: shared}}
-		if err := answer.ask(ctx, func(ctx context.Context) error { return engine(input.theirs)(ctx, pass, o) }); err != nil {
+		if err := answer.ask(ctx, func(ctx context.Context) error { return engine(input.theirs)(ctx, pass, c.interfaces) }); err != nil {
 			break
 		}
-		answer.change = pass.change(request.GetObject())
+		if c.mutates {
+			answer.change = pass.change(request.GetObject())
+		}
 	}
 	return answers
 }
