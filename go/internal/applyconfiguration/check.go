@@ -8,7 +8,8 @@ import (
 	"k8s.io/apimachinery/pkg/util/managedfields"
 )
 
-// Accepts reports whether upstream is certain to accept an object by its schema. Configurations keep it so.
+// Accepts reports whether upstream is certain to accept an object by its schema. A configuration can end that: it can set the
+// only key of a list element to a value that JSON omits.
 func Accepts(converter managedfields.TypeConverter, object runtime.Object) bool {
 	k := kindOf(converter, object)
 	if k == nil {

@@ -37,9 +37,7 @@ type object struct {
 	convertible bool
 	// trips is what is known about the effect of each round trip on the object.
 	trips [roundtrip.Count]tripState
-	// accepted says that the object is known to fit its schema.
-	accepted bool
-	views    plainViews
+	views plainViews
 }
 
 type tripState uint8
@@ -49,7 +47,7 @@ const (
 	// applied says that the object is a copy with defaults, and that the trip has been applied to it. Patches and defaults
 	// may have added something since that the trip would change.
 	applied
-	// stable says that they have not.
+	// stable says that they have not. For the structured trip, the object also fits its schema.
 	stable
 )
 
@@ -131,7 +129,6 @@ func (o *object) apply(c change) (changed, fits bool) {
 		result = o.copy() // there is no trip, but there are defaults
 	default:
 		o.trips[trip] = stable
-		o.accepted = trip == roundtrip.Structured || o.accepted && outcome != jsonpatch.Changed
 	}
 	if isCopy || outcome == jsonpatch.Changed && !c.isInert() {
 		o.interfaces.GetObjectDefaulter().Default(result)
@@ -146,12 +143,15 @@ func (o *object) apply(c change) (changed, fits bool) {
 // afterTrip returns the object as a round trip leaves it. That is a copy unless the trip is known to have no effect.
 func (o *object) afterTrip(trip roundtrip.Trip) (result runtime.Object, fits bool) {
 	result = o.VersionedObject.Object()
-	if state := o.trips[trip]; state == untried || state == applied && !trip.Keeps(result) {
+	if o.trips[trip] == stable {
+		return result, true
+	}
+	if o.trips[trip] == untried || !trip.Keeps(result) {
 		if result = o.copy(); !trip.Apply(result) {
 			return nil, false
 		}
 	}
-	return result, trip == roundtrip.JSON || o.accepted || applyconfiguration.Accepts(o.converter, result)
+	return result, trip == roundtrip.JSON || applyconfiguration.Accepts(o.converter, result)
 }
 
 // copy returns a copy of the object that changes and defaults may write to. It shares the fields of managedFields, often the
@@ -186,7 +186,7 @@ func (o *object) replace(result runtime.Object) error {
 		}
 	}
 	o.interfaces.GetObjectDefaulter().Default(result)
-	o.trips, o.accepted = [roundtrip.Count]tripState{}, false
+	clear(o.trips[:])
 	o.UpdateObject(result)
 	return nil
 }
