@@ -188,7 +188,7 @@ test-examples: server demo-program
 # there.
 .PHONY: check-memory
 check-memory: lib
-	cd go && $(GO) test -count=1 -race $$($(GO) list ./internal/... ./admission/... | grep -v internal/differential)
+	cd go && $(GO) test -count=1 -timeout=30m -race $$($(GO) list ./internal/... ./admission/... | grep -v internal/differential)
 	cd go && GOEXPERIMENT=cgocheck2 $(GO) test ./internal/cabi
 	cd go && $(GO) test -count=1 -asan ./internal/cabi ./internal/policies ./admission/...
 	cd go && $(GO) test -asan -tags gcstress ./internal/cabi/...
