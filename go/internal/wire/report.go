@@ -27,6 +27,11 @@ const (
 	EntryNotConverted EntryKind = 8
 	// EntryMutation is a mutation of a policy that applies.
 	EntryMutation EntryKind = 9
+	// EntryEvaluation begins the entries of one evaluation. Only traces have it.
+	EntryEvaluation EntryKind = 10
+	// EntrySkipped is an ignored configuration error, or without a text a binding that selects no params. Only traces
+	// have it.
+	EntrySkipped EntryKind = 11
 )
 
 // NoBinding is the binding of an entry that has none.
@@ -38,7 +43,7 @@ type Entry struct {
 	// Hook and Binding are indexes into the engine's hooks and bindings.
 	Hook, Binding uint32
 
-	// Expression is the index of a decision's validation.
+	// Expression is the index of a decision's validation, or of an evaluation's false match condition if Excluded is set.
 	Expression uint32
 	// Deny says that a decision denies, otherwise it is an admitted error.
 	Deny bool
@@ -65,7 +70,7 @@ type Entry struct {
 	Patched  bool
 	// Plain says that no match condition has read the object in a mutation's version yet.
 	Plain bool
-	// ParamNamespace and ParamName identify a mutation's param. The name is empty if there is none.
+	// ParamNamespace and ParamName identify the param of a mutation or evaluation. The name is empty if there is none.
 	ParamNamespace, ParamName string
 	// Observed says that upstream observes the evaluation time of these match conditions.
 	Observed bool
@@ -100,7 +105,7 @@ func (r *Report) Next(entry *Entry) bool {
 	case EntryAnnotation, EntryAnnotationError:
 		entry.Key = r.text()
 		entry.Text = r.text()
-	case EntryConfigurationError:
+	case EntryConfigurationError, EntrySkipped:
 		entry.Text = r.text()
 	case EntryMatchConditions:
 		// If many webhooks exclude a request, the report has only these entries.
@@ -121,6 +126,10 @@ func (r *Report) Next(entry *Entry) bool {
 		r.within(number(told, 3), 0, 1)
 		entry.Patched, entry.Failed, entry.Plain = number(told, 2) == 1, number(told, 2) == 2, number(told, 3) == 1
 		entry.ParamNamespace, entry.ParamName, entry.Text = r.text(), r.text(), r.text()
+	case EntryEvaluation:
+		entry.Match, entry.Expression = r.u32(), r.u32()
+		entry.Excluded = entry.Expression != ^uint32(0)
+		entry.ParamNamespace, entry.ParamName = r.text(), r.text()
 	default:
 		r.fail("unknown kind %d", uint32(entry.Kind))
 	}

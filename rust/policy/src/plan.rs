@@ -30,13 +30,15 @@ pub struct Plan {
     pub(crate) kind: RequestKind,
     /// Whether the caller answers questions about the time zones of its machine.
     pub(crate) asks_for_time_zones: bool,
+    /// Whether reports also have the evaluations that change nothing in the answer.
+    pub(crate) traces: bool,
     pub(crate) candidates: Candidates,
     /// The inputs that any of the expressions reads. The others are not prepared.
     pub(crate) reads: Reads,
     /// The shapes of the objects and the request in the record.
     pub(crate) shapes: Shapes,
     info: Info,
-    /// `None` for webhooks, and if it could not decide any policy.
+    /// `None` for webhooks, for traces, and if it could not decide any policy.
     pub(crate) policy_prefilter: Option<PolicyPrefilter>,
     /// `None` for policies, and if it could not decide any webhook.
     pub(crate) webhook_prefilter: Option<WebhookPrefilter>,
@@ -52,6 +54,8 @@ const _: () = {
 struct Caller {
     #[serde(default)]
     answers: Vec<String>,
+    #[serde(default)]
+    trace: bool,
 }
 
 impl Plan {
@@ -75,9 +79,14 @@ impl Plan {
         let shapes = projections.shapes();
         let kind = RequestKind::new(key, matches, !candidates.policies().is_empty());
         Ok(Plan {
-            policy_prefilter: PolicyPrefilter::new(&kind, candidates.policies(), true),
+            policy_prefilter: if caller.trace {
+                None
+            } else {
+                PolicyPrefilter::new(&kind, candidates.policies(), true)
+            },
+            traces: caller.trace,
             webhook_prefilter: WebhookPrefilter::new(&kind, candidates.webhooks()),
-            info: Info::new(&kind, &candidates, versions, reads, projections),
+            info: Info::new(&kind, &candidates, versions, reads, projections, caller.trace),
             asks_for_time_zones: answers::has_time_zones(&caller.answers),
             kind,
             candidates,
@@ -90,7 +99,9 @@ impl Plan {
     /// are the same. This is for benchmarks.
     #[must_use]
     pub fn without_sharing(mut self) -> Plan {
-        self.policy_prefilter = PolicyPrefilter::new(&self.kind, self.candidates.policies(), false);
+        if !self.traces {
+            self.policy_prefilter = PolicyPrefilter::new(&self.kind, self.candidates.policies(), false);
+        }
         self
     }
 

@@ -2,7 +2,7 @@
 
 use crate::api::FailurePolicy;
 
-/// Stands for "no binding" in the report.
+/// Stands for a missing index in the report.
 const NONE: u32 = u32::MAX;
 
 /// What a failed or false expression does to the request.
@@ -173,6 +173,26 @@ impl Report<'_> {
         self.text(param.0);
         self.text(param.1);
         self.text(text);
+    }
+
+    /// In a trace, begins the entries of an evaluation with the param of this namespace and name.
+    pub(crate) fn evaluation(
+        &mut self,
+        subject: Subject,
+        matched: u32,
+        false_condition: Option<u32>,
+        param: (&str, &str),
+    ) {
+        self.numbers([10, subject.hook, subject.binding(), matched, false_condition.unwrap_or(NONE)]);
+        self.text(param.0);
+        self.text(param.1);
+    }
+
+    /// In a trace, a policy or binding that matches but is not evaluated. The error is a configuration error under
+    /// failurePolicy Ignore, and empty for a binding that selects no params.
+    pub(crate) fn skipped(&mut self, subject: Subject, error: &str) {
+        self.begin(11, subject);
+        self.text(error);
     }
 
     fn begin(&mut self, kind: u32, subject: Subject) {

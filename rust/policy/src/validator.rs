@@ -200,8 +200,8 @@ impl<'p, 'a> Evaluator<'p, 'a> {
             cost += spent;
             match (outcome, self.invocation.on_error) {
                 (match_conditions::Outcome::Match, _) => {}
-                (match_conditions::Outcome::Excluded { errors }, _) => {
-                    results.conditions(Conditions::Excluded, errors);
+                (match_conditions::Outcome::Excluded { index, errors }, _) => {
+                    results.exclude(index, errors);
                     return Ok(cost);
                 }
                 (match_conditions::Outcome::Failed { errors, .. }, Action::Admit) => {

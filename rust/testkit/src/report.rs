@@ -32,6 +32,13 @@ pub fn lines(report: &[u8]) -> Vec<String> {
                 let patch = ["none", "", "failed: "][result as usize].to_owned() + text;
                 format!("mutation {at} number {mutation} param {namespace}/{name}: {patch}")
             }
+            10 => {
+                let (_match, condition) = (reader.number(), reader.number());
+                let excluded =
+                    if condition == u32::MAX { String::new() } else { format!(", condition {condition} is false") };
+                format!("evaluation {at} param {}/{}{excluded}", reader.text(), reader.text())
+            }
+            11 => format!("skipped {at}: {}", reader.text()),
             other => panic!("unknown entry {other}"),
         });
     }

@@ -54,6 +54,7 @@ impl<'a> Dispatcher<'_, 'a> {
     /// Whether one evaluation without a result decides all bindings of a policy.
     fn are_interchangeable(&self, planned: &PlannedPolicy) -> bool {
         planned.bindings_are_interchangeable
+            && !self.plan.traces
             && (!planned.bindings_read_namespace || self.request.has_namespace_labels())
     }
 
@@ -89,6 +90,7 @@ impl<'a> Dispatcher<'_, 'a> {
             Err(error) => return Ok(self.binding_error(planned, subject, error)),
         };
         if mutates && params.is_empty() {
+            self.trace_skipped(subject, "");
             return Ok(None);
         }
         if !params.is_empty()
@@ -100,6 +102,9 @@ impl<'a> Dispatcher<'_, 'a> {
             Report(&mut self.findings.report).namespace_failed(subject);
             return Err(Pause::End);
         }
+        if params.is_empty() {
+            self.trace_skipped(subject, "");
+        }
         let before = used(self.arena);
         let mut last = None;
         while let Some(&param) = params.get(self.progress.param) {
@@ -110,6 +115,9 @@ impl<'a> Dispatcher<'_, 'a> {
             if used(self.arena).saturating_sub(before) > MAX_ARENA_BYTES {
                 // The result is kept. After the pause it is found instead of evaluated again.
                 return Err(Pause::Full);
+            }
+            if self.plan.traces {
+                self.trace_evaluation(entry, subject, matched, param);
             }
             self.results.write(entry, subject, matched.number, param, &mut Report(&mut self.findings.report));
             if mutates {
@@ -158,6 +166,24 @@ impl<'a> Dispatcher<'_, 'a> {
     fn configuration_error(&mut self, planned: &PlannedPolicy, subject: Subject, prefix: &str, error: &str) {
         if !planned.policy.ignores_errors() {
             Report(&mut self.findings.report).configuration(subject, prefix, error);
+        } else if self.plan.traces {
+            self.trace_skipped(subject, &format!("{prefix}{error}"));
+        }
+    }
+
+    fn trace_skipped(&mut self, subject: Subject, error: &str) {
+        if self.plan.traces {
+            Report(&mut self.findings.report).skipped(subject, error);
+        }
+    }
+
+    /// Reports the beginning of an evaluation, unless a rewound request continues it.
+    #[cold]
+    fn trace_evaluation(&mut self, entry: u32, subject: Subject, matched: &Match, param: Option<&Param>) {
+        if self.progress.mutation == 0 {
+            let (namespace, name) = param.map(Param::identity).unwrap_or_default();
+            let false_condition = self.results.false_condition(entry);
+            Report(&mut self.findings.report).evaluation(subject, matched.number, false_condition, (&namespace, &name));
         }
     }
 

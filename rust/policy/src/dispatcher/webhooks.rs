@@ -39,13 +39,13 @@ impl<'a> Dispatcher<'_, 'a> {
         }
         let outcome = match self.prefiltered_conditions() {
             Some(true) => Outcome::Match,
-            Some(false) => Outcome::Excluded { errors: 0 },
+            Some(false) => Outcome::Excluded { index: 0, errors: 0 },
             None => self.evaluate_conditions(program, matched)?,
         };
         let mut report = Report(&mut self.findings.report);
         match (outcome, planned.webhook.on_error()) {
             (Outcome::Match, _) => report.call(subject, number),
-            (Outcome::Excluded { errors }, _) => report.conditions(subject, Conditions::Excluded, errors),
+            (Outcome::Excluded { errors, .. }, _) => report.conditions(subject, Conditions::Excluded, errors),
             (Outcome::Failed { errors, .. }, Action::Admit) => report.conditions(subject, Conditions::Ignored, errors),
             (Outcome::Failed { errors, message }, Action::Deny) => {
                 report.conditions(subject, Conditions::Failed, errors);

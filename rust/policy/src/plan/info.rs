@@ -47,6 +47,7 @@ impl Info {
         versions: Vec<Kind>,
         reads: Reads,
         projections: Projections,
+        traces: bool,
     ) -> Info {
         // The record must show whether the objects can be converted. Conversion to the requested version is not
         // expected to fail.
@@ -61,7 +62,7 @@ impl Info {
             params: param_sets(candidates.policies()),
             needs: Needs::new(candidates, reads, converts),
             projections,
-            matches: if !candidates.webhooks().is_empty() || mutates {
+            matches: if !candidates.webhooks().is_empty() || mutates || traces {
                 kind.matches.iter().map(called_for).collect()
             } else {
                 Vec::new()

@@ -16,8 +16,8 @@ pub(crate) const BUDGET: u64 = 2_500_000;
 pub(crate) enum Outcome<'a> {
     /// All are true.
     Match,
-    /// One is false. `errors` counts those that failed before it.
-    Excluded { errors: u32 },
+    /// The one with this index is the first that is false. `errors` counts those that failed before it.
+    Excluded { index: u32, errors: u32 },
     /// None is false, but some failed or the budget is used up. `errors` is 0 if the budget is used up.
     Failed { errors: u32, message: &'a str },
 }
@@ -30,7 +30,7 @@ pub(crate) fn evaluate<'a>(
     let arena = evaluation.arena();
     let mut errors: Vec<'a, &'a str> = Vec::new_in(arena);
     let mut excluded = None;
-    for condition in conditions {
+    for (index, condition) in (0..).zip(conditions) {
         match evaluation.evaluate(condition) {
             Err(Stop::Unanswered) => return Err(Unanswered),
             Err(Stop::Budget) => return Ok(Outcome::Failed { errors: 0, message: OUT_OF_BUDGET }),
@@ -38,13 +38,13 @@ pub(crate) fn evaluate<'a>(
             _ if excluded.is_some() => {}
             Ok(Evaluated::Error(error)) => errors.push(error),
             Ok(Evaluated::Value(Value::Bool(false))) => {
-                excluded = Some(errors.len() as u32);
+                excluded = Some(Outcome::Excluded { index, errors: errors.len() as u32 });
             }
             Ok(Evaluated::Value(_)) => {}
         }
     }
-    if let Some(errors) = excluded {
-        return Ok(Outcome::Excluded { errors });
+    if let Some(excluded) = excluded {
+        return Ok(excluded);
     }
     if errors.is_empty() {
         return Ok(Outcome::Match);

@@ -28,6 +28,8 @@ const NO_REPORT: u32 = u32::MAX;
 #[derive(Debug, Clone)]
 struct Entry {
     conditions: Option<(Conditions, u32)>,
+    /// The index of the match condition that is false.
+    false_condition: Option<u32>,
     decisions: Range<u32>,
     annotations: Range<u32>,
     patches: Range<u32>,
@@ -90,6 +92,11 @@ impl Results {
         entry == NO_REPORT
     }
 
+    /// The index of the match condition that has excluded the policy in an evaluation.
+    pub(crate) fn false_condition(&self, entry: u32) -> Option<u32> {
+        self.entries.get(entry as usize)?.false_condition
+    }
+
     /// How many mutations an evaluation reports.
     pub(crate) fn mutations(&self, entry: u32) -> usize {
         self.entries.get(entry as usize).map_or(0, |entry| entry.patches.len())
@@ -99,6 +106,7 @@ impl Results {
     pub(crate) fn begin(&mut self) -> Unfinished<'_> {
         let entry = Entry {
             conditions: None,
+            false_condition: None,
             decisions: self.decisions.len() as u32..0,
             annotations: self.annotations.len() as u32..0,
             patches: self.patches.len() as u32..0,
@@ -177,6 +185,12 @@ impl Unfinished<'_> {
         self.entry.conditions = Some((outcome, errors));
     }
 
+    /// Adds that the match condition with this index is false.
+    pub(crate) fn exclude(&mut self, index: u32, errors: u32) {
+        self.conditions(Conditions::Excluded, errors);
+        self.entry.false_condition = Some(index);
+    }
+
     /// Adds a decision.
     pub(crate) fn decision(
         &mut self,
@@ -193,7 +207,7 @@ impl Unfinished<'_> {
     /// Removes all results.
     pub(crate) fn restart(&mut self) {
         self.retract();
-        self.entry.conditions = None;
+        (self.entry.conditions, self.entry.false_condition) = (None, None);
     }
 
     /// Removes the decisions and annotations, but not the outcome of match conditions.
