@@ -6,6 +6,8 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apiserver/pkg/admission"
+
+	"github.com/celgate/celgate/go/internal/trace"
 )
 
 // Key is the kind of a request. A plan depends on it and on the snapshot.
@@ -15,6 +17,8 @@ type Key struct {
 	Subresource string
 	Operation   admission.Operation
 	Namespaced  bool
+	// Traced says that the request records a trace.
+	Traced bool
 	// Mapper returns the request's equivalent resources. It is a pointer or nil. Several API servers in one process
 	// have different ones.
 	Mapper runtime.EquivalentResourceMapper
@@ -28,6 +32,7 @@ func KeyOf(a admission.Attributes, o admission.ObjectInterfaces) (key Key, cache
 		Subresource: a.GetSubresource(),
 		Operation:   a.GetOperation(),
 		Namespaced:  a.GetNamespace() != "",
+		Traced:      trace.Of(a) != nil,
 	}
 	if o == nil {
 		return key, true
@@ -85,6 +90,7 @@ type keyRef struct {
 	Namespaced  bool            `json:"namespaced"`
 	Equivalents []equivalentRef `json:"equivalents"`
 	Answers     []string        `json:"answers"`
+	Trace       bool            `json:"trace,omitempty"`
 }
 
 // ref returns the key as the core reads it, with the equivalent resources in the mapper's order.
@@ -97,6 +103,7 @@ func (k *Key) ref() keyRef {
 		Namespaced:  k.Namespaced,
 		Equivalents: []equivalentRef{},
 		Answers:     answers,
+		Trace:       k.Traced,
 	}
 	if k.Mapper == nil {
 		return ref

@@ -18,7 +18,7 @@ type Plan struct {
 	// Params are the indexes of the param sets that it uses.
 	Params []uint32
 	Needs  Needs
-	// Matches are the resources and kinds under which webhooks are called.
+	// Matches are the resources and kinds under which webhooks are called, and policies mutate or are traced.
 	Matches []Match
 
 	// versions are those in which the core reads object and oldObject, in its order.

@@ -22,19 +22,32 @@ func NewCompiler() (*plugincel.CompositedCompiler, error) {
 
 // CompileValidating compiles a ValidatingAdmissionPolicy.
 func CompileValidating(policy *validating.Policy) validating.Validator {
+	return CompileObserved(policy, nil)
+}
+
+// CompileObserved is CompileValidating with a function that wraps the matcher of the match conditions, if there are any.
+// observe may be nil.
+func CompileObserved(policy *validating.Policy, observe func(matchconditions.Matcher) matchconditions.Matcher) validating.Validator {
 	compiler, err := NewCompiler()
 	if err != nil {
 		return validating.NewValidator(nil, nil, nil, nil, policy.Spec.FailurePolicy, err)
 	}
-	return CompileValidatingWith(compiler, policy)
+	return compileValidating(compiler, policy, observe)
 }
 
 // CompileValidatingWith is CompileValidating with a compiler that has no variables yet.
 func CompileValidatingWith(compiler *plugincel.CompositedCompiler, policy *validating.Policy) validating.Validator {
+	return compileValidating(compiler, policy, nil)
+}
+
+func compileValidating(compiler *plugincel.CompositedCompiler, policy *validating.Policy, observe func(matchconditions.Matcher) matchconditions.Matcher) validating.Validator {
 	spec := &policy.Spec
 	options := plugincel.OptionalVariableDeclarations{HasParams: spec.ParamKind != nil, HasAuthorizer: true}
 	storeVariables(compiler, spec.Variables, options)
 	matcher := compileConditions(compiler, spec.MatchConditions, options, spec.FailurePolicy, policy.Name)
+	if matcher != nil && observe != nil {
+		matcher = observe(matcher)
+	}
 
 	validations := make([]plugincel.ExpressionAccessor, len(spec.Validations))
 	messages := make([]plugincel.ExpressionAccessor, len(spec.Validations))

@@ -8,6 +8,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"syscall"
 	"time"
 
@@ -21,6 +22,8 @@ type Server struct {
 	command *exec.Cmd
 	exited  chan error
 	dir     string
+	// etcd is nil if it is embedded.
+	etcd *exec.Cmd
 }
 
 const auditPolicy = `apiVersion: audit.k8s.io/v1
@@ -42,6 +45,10 @@ type Options struct {
 	Port string
 	// Audit enables an audit log of all requests.
 	Audit bool
+	// Etcd is the path of etcd. With it the server runs no controllers, so that objects stay as requests leave them.
+	Etcd string
+	// Flags are further flags of the server.
+	Flags []string
 }
 
 // Start starts a server and waits until it is ready.
@@ -63,7 +70,13 @@ func Start(ctx context.Context, o Options) (*Server, error) {
 	}
 	defer log.Close()
 	s := &Server{dir: dir, exited: make(chan error, 1)}
-	args := []string{"--embedded-etcd", "--admission-engine=" + o.Engine, "--data-dir=" + filepath.Join(dir, "data"), "--secure-port=" + o.Port}
+	args := []string{"--embedded-etcd", "--data-dir=" + filepath.Join(dir, "data")}
+	if o.Etcd != "" {
+		if args, err = s.startEtcd(o, log); err != nil {
+			return nil, err
+		}
+	}
+	args = slices.Concat(args, []string{"--admission-engine=" + o.Engine, "--secure-port=" + o.Port}, o.Flags)
 	if o.Audit {
 		policy := filepath.Join(dir, "audit-policy.yaml")
 		if err := os.WriteFile(policy, []byte(auditPolicy), 0o644); err != nil {
@@ -74,6 +87,7 @@ func Start(ctx context.Context, o Options) (*Server, error) {
 	s.command = exec.Command(binary, args...)
 	s.command.Stdout, s.command.Stderr = log, log
 	if err := s.command.Start(); err != nil {
+		s.stopEtcd()
 		return nil, fmt.Errorf("cannot start %s: %w", o.Binary, err)
 	}
 	go func() { s.exited <- s.command.Wait() }()
@@ -87,9 +101,12 @@ func Start(ctx context.Context, o Options) (*Server, error) {
 // AuditLog returns the path of the audit log.
 func (s *Server) AuditLog() string { return filepath.Join(s.dir, "audit.log") }
 
+// Kubeconfig returns the path of the server's kubeconfig.
+func (s *Server) Kubeconfig() string { return filepath.Join(s.dir, "data", "kubeconfig") }
+
 // Config returns a client configuration for a user of the server's kubeconfig.
 func (s *Server) Config(user string) (*rest.Config, error) {
-	rules := &clientcmd.ClientConfigLoadingRules{ExplicitPath: filepath.Join(s.dir, "data", "kubeconfig")}
+	rules := &clientcmd.ClientConfigLoadingRules{ExplicitPath: s.Kubeconfig()}
 	config, err := clientcmd.NewNonInteractiveDeferredLoadingClientConfig(rules, &clientcmd.ConfigOverrides{CurrentContext: user}).ClientConfig()
 	if err != nil {
 		return nil, err
@@ -126,6 +143,7 @@ func (s *Server) waitReady(ctx context.Context) error {
 
 // Stop stops the server, and kills it after 30 seconds.
 func (s *Server) Stop() {
+	defer s.stopEtcd()
 	_ = s.command.Process.Signal(syscall.SIGTERM)
 	select {
 	case <-s.exited:

@@ -10,6 +10,7 @@ import (
 
 	"github.com/celgate/celgate/go/internal/dispatch"
 	"github.com/celgate/celgate/go/internal/policies"
+	"github.com/celgate/celgate/go/internal/trace"
 )
 
 // dispatcher changes requests by the policies of a snapshot.
@@ -72,6 +73,7 @@ func (d *dispatcher) admit(ctx context.Context, a admission.Attributes, o admiss
 	plan.LoadParams(w.Work)
 	defer plan.RecordParams(w.Work, a)
 	p := pass{dispatcher: d, plan: plan, work: w, ctx: ctx, objects: objects{attributes: a, interfaces: o}, evaluator: d.evaluator}
+	p.trace = trace.Of(a)
 	p.evaluator.Namespaces.Seen = &p.namespace
 	p.record = p.encode()
 	defer func() { p.record.Put() }()

@@ -38,6 +38,8 @@ type object struct {
 	// trips is what is known about the effect of each round trip on the object.
 	trips [roundtrip.Count]tripState
 	views plainViews
+	// snapshot is a copy of the object for a trace.
+	snapshot runtime.Object
 }
 
 type tripState uint8

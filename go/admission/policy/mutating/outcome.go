@@ -11,9 +11,9 @@ import (
 // outcome is a report in parts. Its memory is reused.
 type outcome struct {
 	// steps are mutations, and match conditions that do not hold, in upstream's order. The text of such conditions is their
-	// error under failurePolicy Fail.
+	// error under failurePolicy Fail. In a trace, the beginning of each evaluation is a step, too.
 	steps []wire.Entry
-	// misconfigured are policies and bindings that cannot be used, under failurePolicy Fail.
+	// misconfigured are policies and bindings that cannot be used, under failurePolicy Fail. A trace also has the skipped ones.
 	misconfigured []wire.Entry
 	// lacksNamespace says that the request's namespace could not be looked up.
 	lacksNamespace bool
@@ -36,7 +36,7 @@ func (o *outcome) read(report []byte, plan *plan) error {
 	var entry wire.Entry
 	for reader.Next(&entry) {
 		hasBinding := uint64(entry.Binding) < uint64(len(plan.Bindings))
-		if uint64(entry.Hook) >= uint64(len(plan.Policies)) || !hasBinding && (entry.Binding != wire.NoBinding || entry.Kind != wire.EntryConfigurationError) {
+		if uint64(entry.Hook) >= uint64(len(plan.Policies)) || !hasBinding && (entry.Binding != wire.NoBinding || entry.Kind != wire.EntryConfigurationError && entry.Kind != wire.EntrySkipped) {
 			return errReport
 		}
 		if err := o.add(&entry, plan); err != nil {
@@ -65,11 +65,11 @@ func (o *outcome) readNext(report []byte, plan *plan) error {
 
 func (o *outcome) add(entry *wire.Entry, plan *plan) error {
 	switch entry.Kind {
-	case wire.EntryConfigurationError:
+	case wire.EntryConfigurationError, wire.EntrySkipped:
 		o.misconfigured = append(o.misconfigured, *entry)
 	case wire.EntryNamespaceError:
 		o.lacksNamespace = true
-	case wire.EntryMatchConditions:
+	case wire.EntryMatchConditions, wire.EntryEvaluation:
 		o.steps = append(o.steps, *entry)
 	case wire.EntryDecision:
 		if len(o.steps) == 0 {

@@ -13,6 +13,7 @@ import (
 	celmetrics "k8s.io/apiserver/pkg/admission/plugin/policy/mutating/metrics"
 
 	"github.com/celgate/celgate/go/internal/dispatch"
+	"github.com/celgate/celgate/go/internal/trace"
 	"github.com/celgate/celgate/go/internal/wire"
 )
 
@@ -30,6 +31,9 @@ type pass struct {
 	// observesAsUpstream and hasLateConditions are known once mutations begin.
 	observesAsUpstream, hasLateConditions bool
 	refusals                              refusals
+	// trace is nil unless the request records one. traced is the evaluation that the current step belongs to.
+	trace  *trace.Trace
+	traced *trace.Evaluation
 }
 
 // isExcluded reports whether match conditions exclude the request from all policies, without an error. It updates their
@@ -54,7 +58,14 @@ func (p *pass) run() error {
 	a := p.objects.attributes
 	for i := range p.outcome.misconfigured {
 		entry := &p.outcome.misconfigured[i]
-		p.refusals.add(p.plan, entry.Hook, entry.Binding, "", errors.New(entry.Text))
+		if entry.Kind == wire.EntryConfigurationError {
+			p.refusals.add(p.plan, entry.Hook, entry.Binding, "", errors.New(entry.Text))
+		}
+		if p.trace != nil {
+			if err := p.beginTrace(entry); err != nil {
+				return err
+			}
+		}
 	}
 	if p.outcome.lacksNamespace {
 		return missingNamespace(p.work.NamespaceError, a.GetNamespace())
@@ -90,15 +101,29 @@ func (p *pass) invokeAll(reinvocations *reinvocations) error {
 		if step == nil {
 			return err
 		}
-		if step.Kind == wire.EntryMatchConditions {
-			observer := p.plan.Conditions.Observer(p.ctx, p.objects.attributes.GetOperation(), p.elapsed)
-			observer.Observe(step)
-			if step.Text != "" {
-				p.refusals.add(p.plan, step.Hook, step.Binding, metav1.StatusReasonInvalid, errors.New(step.Text))
-			}
-		} else if err := p.invoke(step, reinvocations); err != nil {
+		switch step.Kind {
+		case wire.EntryEvaluation:
+			err = p.beginTrace(step)
+		case wire.EntryMatchConditions:
+			p.exclude(step)
+		default:
+			err = p.invoke(step, reinvocations)
+		}
+		if err != nil {
 			return err
 		}
+	}
+}
+
+// exclude handles match conditions that are false or have failed.
+func (p *pass) exclude(step *wire.Entry) {
+	observer := p.plan.Conditions.Observer(p.ctx, p.objects.attributes.GetOperation(), p.elapsed)
+	observer.Observe(step)
+	if step.Text != "" {
+		p.refusals.add(p.plan, step.Hook, step.Binding, metav1.StatusReasonInvalid, errors.New(step.Text))
+	}
+	if p.trace != nil && !step.Excluded {
+		p.traced.FailConditions(step.Text, trace.Deny)
 	}
 }
 
@@ -153,6 +178,9 @@ func (p *pass) mutateAll(step *wire.Entry, object *object) (err error) {
 		start := time.Now()
 		changed, err := p.mutate(step, object)
 		p.observe(step, time.Since(start)+p.elapsed, err)
+		if p.trace != nil {
+			p.traceMutation(step, object, err)
+		}
 		if status, ok := errors.AsType[*apierrors.StatusError](err); ok {
 			return status
 		}

@@ -3,9 +3,10 @@ package validating
 import (
 	"fmt"
 
-	"github.com/celgate/celgate/go/internal/policies"
 	utilruntime "k8s.io/apimachinery/pkg/util/runtime"
 	"k8s.io/apiserver/pkg/admission"
+
+	"github.com/celgate/celgate/go/internal/policies"
 )
 
 // refuse answers a request that the core could not decide, by the failurePolicy of its policies. The first matching

@@ -17,6 +17,7 @@ import (
 	"k8s.io/apiserver/pkg/warning"
 
 	"github.com/celgate/celgate/go/internal/policies"
+	"github.com/celgate/celgate/go/internal/trace"
 	"github.com/celgate/celgate/go/internal/wire"
 )
 
@@ -27,7 +28,9 @@ type outcome struct {
 	attributes admission.Attributes
 	// witness is the attributes if they implement Witness.
 	witness Witness
-	plan    *plan
+	// uncounted says that upstream's metrics leave the request out: it has a witness or a trace.
+	uncounted bool
+	plan      *plan
 	// elapsed is the time taken per evaluated policy.
 	elapsed time.Duration
 
@@ -58,6 +61,8 @@ type denial struct {
 func (d *dispatcher) replay(ctx context.Context, a admission.Attributes, o admission.ObjectInterfaces, p *plan, w *policies.Work, report []byte, elapsed time.Duration) error {
 	out := outcome{ctx: ctx, attributes: a, plan: p, elapsed: elapsed}
 	out.witness, _ = a.(Witness)
+	traced := trace.Of(a)
+	out.uncounted = out.witness != nil || traced != nil
 	reader := wire.NewReport(report)
 	var entry wire.Entry
 	for reader.Next(&entry) {
@@ -70,6 +75,11 @@ func (d *dispatcher) replay(ctx context.Context, a admission.Attributes, o admis
 		}
 		if err := out.add(&entry); err != nil {
 			return d.refuse(a, o, p.View, err)
+		}
+		if traced != nil {
+			if err := record(traced, p, w, &entry); err != nil {
+				return d.refuse(a, o, p.View, err)
+			}
 		}
 	}
 	if err := reader.Err(); err != nil {
@@ -95,6 +105,8 @@ func (out *outcome) add(entry *wire.Entry) error {
 		return nil
 	case wire.EntryMatchConditions:
 		out.matchConditions(policy, entry)
+		return nil
+	case wire.EntrySkipped:
 		return nil
 	}
 	if binding == nil {
@@ -163,13 +175,13 @@ var (
 
 func (out *outcome) count(observe func(*celmetrics.ValidatingAdmissionPolicyMetrics, context.Context, time.Duration, string, string, celmetrics.ValidationErrorType),
 	policy *Policy, binding *PolicyBinding, kind celmetrics.ValidationErrorType) {
-	if out.witness == nil {
+	if !out.uncounted {
 		observe(celmetrics.Metrics, out.ctx, out.elapsed, policy.Name, binding.Name, kind)
 	}
 }
 
 func (out *outcome) matchConditions(policy *Policy, entry *wire.Entry) {
-	if out.witness != nil {
+	if out.uncounted {
 		return
 	}
 	const kind, step = "policy", "validate"
