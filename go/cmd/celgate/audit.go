@@ -21,14 +21,15 @@ func newAuditCommand() *cobra.Command {
 	command := &cobra.Command{
 		Use:   "audit [-p POLICIES]",
 		Short: "Check the objects of a cluster against policies",
-		Long: `Checks the objects that exist in a cluster against its ValidatingAdmissionPolicies, or against those in files before they
+		Long: `Checks the objects that exist in a cluster against its admission policies, or against those in files before they
 are deployed. It only reads: no request changes the cluster, and none is a dry run.
 
 An object violates a policy if an update that changes nothing would fail. If the policy matches only the creation of
 objects, it is whether the object could be created again. Objects are listed even if the action of a binding is Warn or
-Audit, as Deny would deny them. Messages about Secrets are left out, as they may quote them.
+Audit, as Deny would deny them. What mutating policies would change in the same requests is listed, too. Messages and
+values about Secrets are left out.
 
-The exit status is 0 if no object violates a policy that denies, 1 if one does, and 2 if something could not be read.`,
+The exit status is 0 if no object violates a policy that denies, 1 if one does, and 2 if something could not be checked.`,
 		Example: `  celgate audit
   celgate audit -p policies/ --context staging
   celgate audit -n shop --kinds deployments.apps,pods
@@ -46,7 +47,7 @@ The exit status is 0 if no object violates a policy that denies, 1 if one does, 
 				return err
 			}
 			stderr := command.ErrOrStderr()
-			fmt.Fprintf(stderr, "Reading cluster %s. Nothing is written to it.\n", cluster.Name)
+			fmt.Fprintf(stderr, "Reading cluster %s. Nothing is written to it.\n", report.Printable(cluster.Name))
 			result, err := audit.Run(command.Context(), cluster, options, report.NewProgress(stderr, stderrIsTerminal()))
 			if err != nil {
 				return err
@@ -55,7 +56,7 @@ The exit status is 0 if no object violates a policy that denies, 1 if one does, 
 				return err
 			}
 			for _, problem := range result.Problems {
-				fmt.Fprintln(stderr, "celgate:", problem)
+				fmt.Fprintln(stderr, "celgate:", report.Printable(problem))
 			}
 			switch {
 			case len(result.Problems) > 0:

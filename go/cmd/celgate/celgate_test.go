@@ -1,6 +1,10 @@
 package main
 
 import (
+	"errors"
+	"flag"
+	"os/exec"
+	"strconv"
 	"testing"
 
 	"github.com/rogpeppe/go-internal/testscript"
@@ -12,5 +16,22 @@ func TestMain(m *testing.M) {
 
 // TestCommands runs the scripts of testdata. Each has its files, its commands and what they print.
 func TestCommands(t *testing.T) {
-	testscript.Run(t, testscript.Params{Dir: "testdata", RequireExplicitExec: true})
+	testscript.Run(t, testscript.Params{Dir: "testdata", RequireExplicitExec: true, UpdateScripts: *update, Cmds: map[string]func(*testscript.TestScript, bool, []string){"status": status}})
+}
+
+var update = flag.Bool("update", false, "write what the scripts' commands print into their files")
+
+// status runs celgate with the arguments after the first, which is the exit status that it must have.
+func status(ts *testscript.TestScript, _ bool, args []string) {
+	code := 0
+	if err := ts.Exec("celgate", args[1:]...); err != nil {
+		exited, ok := errors.AsType[*exec.ExitError](err)
+		if !ok {
+			ts.Fatalf("%s", err)
+		}
+		code = exited.ExitCode()
+	}
+	if strconv.Itoa(code) != args[0] {
+		ts.Fatalf("exit status %d, want %s", code, args[0])
+	}
 }

@@ -20,7 +20,7 @@ const (
 	exitUndecided = 2
 )
 
-// exitStatus ends the program. What there was to say is written.
+// exitStatus ends the program. The output has already been printed.
 type exitStatus int
 
 func (s exitStatus) Error() string { return fmt.Sprintf("exit status %d", int(s)) }
@@ -28,19 +28,21 @@ func (s exitStatus) Error() string { return fmt.Sprintf("exit status %d", int(s)
 func newCheckCommand() *cobra.Command {
 	cluster, request, objects := &verdict.Cluster{}, &verdict.Request{}, &files{}
 	var output, failOn string
+	var all bool
 	command := &cobra.Command{
 		Use:   "check [-p POLICIES] FILE...",
-		Short: "Say what the API server would say to objects in files",
-		Long: `Says what the API server would say to the objects in files, folders, or a pipe ("-").
+		Short: "Check manifests as the API server would",
+		Long: `Checks the objects in files, folders, or a pipe ("-") as kubectl apply and the API server would.
 
-Objects are decoded, defaulted, validated and admitted as on a server, with the server's own code. Policies, namespaces
-and definitions of custom resources may be in the same files.
+kubectl's own code sends each object, and the server's own code decodes, defaults, validates and admits it. Policies,
+namespaces and definitions of custom resources may be in the same files.
 
 The exit status is 0 if all objects are admitted, 1 if one is denied, and 2 if one cannot be decided.`,
 		Example: `  celgate check -p policies/ web.yaml
   helm template chart | celgate check -p policies/ -
   celgate check -p policies/ --as alice --as-group developers web.yaml
   celgate check -p policies/ --old before.yaml after.yaml
+  celgate check -p cluster --server-side --force-conflicts --all manifests/
   celgate check -p policies/ -o sarif manifests/ >celgate.sarif`,
 		RunE: func(command *cobra.Command, args []string) error {
 			paths, err := objects.paths(args)
@@ -55,9 +57,12 @@ The exit status is 0 if all objects are admitted, 1 if one is denied, and 2 if o
 			if err != nil {
 				return err
 			}
-			summary, err := check(command, cluster, request, paths, out)
+			summary, err := check(command, cluster, request, paths, all, out)
+			if err == nil && (output == "junit" || output == "sarif") { // these formats have no summary
+				fmt.Fprint(command.ErrOrStderr(), summary.Notes())
+			}
 			if err == nil && output == "text" && summary.Changed > 0 {
-				_, err = fmt.Fprintf(command.OutOrStdout(), "Policies change %s. `celgate explain` shows what.\n", count(summary.Changed, "object", "objects"))
+				_, err = fmt.Fprintf(command.OutOrStdout(), "Policies change %s. `celgate explain` shows what.\n", report.Count(summary.Changed, "object", "objects"))
 			}
 			switch {
 			case err != nil:
@@ -75,12 +80,16 @@ The exit status is 0 if all objects are admitted, 1 if one is denied, and 2 if o
 	addClusterFlags(flags, cluster)
 	addRequestFlags(flags, cluster, request)
 	flags.StringVarP(&output, "output", "o", "text", "format: text, json, junit, sarif or github")
+	flags.BoolVar(&all, "all", false, "list every violation of an object. The server tells only the first that denies")
 	flags.StringVar(&failOn, "fail-on", "deny", "exit with status 1 if an object is denied (deny), or also if there are warnings (warn)")
 	return command
 }
 
 // check writes the verdicts on all objects.
-func check(command *cobra.Command, cluster *verdict.Cluster, request *verdict.Request, files []string, out report.Writer) (*verdict.Summary, error) {
+func check(command *cobra.Command, cluster *verdict.Cluster, request *verdict.Request, files []string, all bool, out report.Writer) (*verdict.Summary, error) {
+	if err := request.Validate(); err != nil {
+		return nil, err
+	}
 	sources, err := manifests.Find(files, cluster.Stdin)
 	if err != nil {
 		return nil, err
@@ -89,6 +98,7 @@ func check(command *cobra.Command, cluster *verdict.Cluster, request *verdict.Re
 	if err != nil {
 		return nil, err
 	}
+	defer checker.Close()
 	summary, progress := &verdict.Summary{}, report.NewProgress(command.ErrOrStderr(), stderrIsTerminal())
 	defer progress.End()
 	for _, source := range sources {
@@ -96,6 +106,9 @@ func check(command *cobra.Command, cluster *verdict.Cluster, request *verdict.Re
 			v, err := decide(command, checker, document, request, err)
 			if err != nil {
 				return nil, err
+			}
+			if all {
+				v.ListViolations()
 			}
 			summary.Add(v)
 			result := v.Result()
@@ -112,6 +125,7 @@ func check(command *cobra.Command, cluster *verdict.Cluster, request *verdict.Re
 		return nil, fmt.Errorf("no objects in %s", strings.Join(files, ", "))
 	}
 	progress.End()
+	summary.Finish(checker, manifests.Skipped(sources))
 	return summary, out.Close(summary)
 }
 

@@ -3,7 +3,6 @@ package main
 import (
 	"encoding/json"
 	"fmt"
-	"io"
 	"slices"
 	"strings"
 
@@ -18,9 +17,15 @@ import (
 func newExplainCommand() *cobra.Command {
 	cluster, request, objects := &verdict.Cluster{}, &verdict.Request{}, &files{}
 	var output, policy string
+	var full bool
 	command := &cobra.Command{
 		Use:   "explain [-p POLICIES] FILE...",
-		Short: "Say why: which policies match an object, the value of each part of their expressions, and what they change",
+		Short: "Show which policies match an object, why they fail, and what they change",
+		Long: `Shows which policies match an object, the values of the parts of their expressions, and what they change.
+
+Violated policies come first. Of a long policy only the parts that decide are shown, unless --full is given.
+
+The exit status is 0 if all objects have a verdict, even if they are denied, and 2 otherwise.`,
 		Example: `  celgate explain -p policies/ web.yaml
   celgate explain -p policies/ --policy replica-limit --as alice web.yaml`,
 		RunE: func(command *cobra.Command, args []string) error {
@@ -29,6 +34,9 @@ func newExplainCommand() *cobra.Command {
 			}
 			paths, err := objects.paths(args)
 			if err != nil {
+				return err
+			}
+			if err := request.Validate(); err != nil {
 				return err
 			}
 			cluster.Stdin = command.InOrStdin()
@@ -40,22 +48,32 @@ func newExplainCommand() *cobra.Command {
 			if err != nil {
 				return err
 			}
-			if known := checker.Server().PolicyNames(); policy != "" && !slices.Contains(known, policy) {
+			defer checker.Close()
+			if known := checker.Server().Policies().Names(); policy != "" && !slices.Contains(known, policy) {
 				return fmt.Errorf("--policy=%s must be one of %s", policy, strings.Join(known, ", "))
 			}
 			explainer := explain.New(checker.Server())
+			explainer.Only, explainer.Full = policy, full || output == "json"
+			summary := &verdict.Summary{}
 			for _, source := range sources {
 				for document, err := range source.Documents(nil) {
-					explainer.Reset()
 					v, err := decide(command, checker, document, request, err)
 					if err != nil {
 						return err
 					}
-					explainer.Keep(policy)
-					if err := writeExplanation(command.OutOrStdout(), output, v, explainer); err != nil {
+					summary.Add(v)
+					if err := writeExplanation(command, output, v, explainer); err != nil {
 						return err
 					}
 				}
+			}
+			summary.Finish(checker, nil)
+			fmt.Fprint(command.ErrOrStderr(), summary.Notes())
+			switch {
+			case summary.Total() == 0:
+				return fmt.Errorf("no objects in %s", strings.Join(paths, ", "))
+			case summary.Undecided > 0:
+				return exitStatus(exitUndecided)
 			}
 			return nil
 		},
@@ -65,26 +83,27 @@ func newExplainCommand() *cobra.Command {
 	addClusterFlags(flags, cluster)
 	addRequestFlags(flags, cluster, request)
 	flags.StringVar(&policy, "policy", "", "explain only this policy")
+	flags.BoolVar(&full, "full", false, "show all policies, and all parts of their expressions at full length")
 	flags.StringVarP(&output, "output", "o", "text", "format: text or json")
 	return command
 }
 
-func writeExplanation(out io.Writer, output string, v *verdict.Verdict, explained *explain.Explainer) error {
-	if output == "json" {
-		return json.NewEncoder(out).Encode(struct {
-			*verdict.Verdict
-			Mutating []*explain.Policy `json:"mutatingPolicies,omitempty"`
-			Policies []*explain.Policy `json:"policies"`
-		}{v, explained.Mutating, explained.Policies})
-	}
-	r := v.Result()
-	if _, err := fmt.Fprintf(out, "%s  %s  %s\n%s\n", r.Place, report.Printable(r.Title), r.Outcome, report.Lines(r.Text)); err != nil {
+func writeExplanation(command *cobra.Command, output string, v *verdict.Verdict, explainer *explain.Explainer) error {
+	explanation, err := explainer.Explain(command.Context(), &v.Evaluated)
+	if err != nil {
 		return err
 	}
-	for _, policy := range slices.Concat(explained.Mutating, explained.Policies) {
-		if _, err := fmt.Fprintf(out, "%s\n\n", report.Lines(policy.String())); err != nil {
-			return err
-		}
+	if output == "json" {
+		return json.NewEncoder(command.OutOrStdout()).Encode(struct {
+			*verdict.Verdict
+			*explain.Explanation
+		}{v, explanation})
 	}
-	return nil
+	r := v.Result()
+	if !explainer.Full {
+		r.Text = explain.ShortenMessage(r.Text)
+	}
+	_, err = fmt.Fprintf(command.OutOrStdout(), "%s  %s  %s\n%s\n%s",
+		report.Printable(r.Place.String()), report.Printable(r.Title), r.Outcome, report.Lines(r.Text), explanation.Text(explainer.Full))
+	return err
 }

@@ -15,17 +15,21 @@ func addClusterFlags(flags *pflag.FlagSet, cluster *verdict.Cluster) {
 	flags.StringArrayVarP(&cluster.With, "with", "w", nil, "file or folder with other objects that exist: namespaces, roles, definitions of custom resources. \"cluster\" has all but its policies")
 	cluster.Connection.AddFlags(flags)
 	flags.BoolVar(&cluster.Complete, "complete", false, "answer as a server that has no other objects, instead of saying what is missing")
-	flags.StringVarP(&cluster.Namespace, "namespace", "n", "default", "namespace of objects that name none")
+	flags.StringVarP(&cluster.Namespace, "namespace", "n", "", "namespace of objects that name none. By default that of the cluster's context, or default")
 }
 
 // addRequestFlags adds the flags that say what is done with the objects, and by whom.
 func addRequestFlags(flags *pflag.FlagSet, cluster *verdict.Cluster, request *verdict.Request) {
 	flags.StringVar(&request.User, "as", "", "user that sends the requests. By default an administrator")
 	flags.StringArrayVar(&request.Groups, "as-group", nil, "group of the user")
-	flags.Var(&request.Operation, "operation", "what the requests do: create, update, delete or connect. By default, objects that exist are updated, and others created")
+	request.Operation = verdict.Apply
+	flags.Var(&request.Operation, "operation", "how objects are sent: apply, create or delete as by these commands of kubectl, update for a change without apply's annotation, or connect")
+	flags.BoolVar(&request.ServerSide, "server-side", false, "apply on the server's side, as Flux and Argo CD can")
+	flags.BoolVar(&request.ForceConflicts, "force-conflicts", false, "with --server-side, take over the fields of other managers")
+	flags.StringVar(&request.FieldManager, "field-manager", "", "name of the manager that owns the fields. By default kubectl's")
 	flags.StringArrayVar(&cluster.Old, "old", nil, "file with the former state of the objects, which are then updated")
 	flags.StringVar(&request.Subresource, "subresource", "", "subresource of the objects, such as status or 'exec?command=sh'")
-	flags.Var((*dryRun)(&request.DryRun), "dry-run", "server: send dry runs, which policies can see. none: send others")
+	flags.Var((*dryRun)(&request.DryRun), "dry-run", "server: send dry runs, which policies can see. none: simulate a normal request")
 	flags.Lookup("dry-run").NoOptDefVal = "server"
 }
 

@@ -24,24 +24,44 @@ require (
 	k8s.io/kubernetes v1.37.3
 )
 
-require github.com/rogpeppe/go-internal v1.14.1
+require (
+	github.com/rogpeppe/go-internal v1.14.1
+	k8s.io/cli-runtime v0.37.4
+	k8s.io/kube-aggregator v0.37.4
+	k8s.io/kubectl v0.37.4
+)
 
 require (
+	github.com/Azure/go-ansiterm v0.0.0-20250102033503-faa5f7b0171c // indirect
+	github.com/MakeNowJust/heredoc v1.0.0 // indirect
+	github.com/chai2010/gettext-go v1.0.2 // indirect
+	github.com/exponent-io/jsonpath v0.0.0-20210407135951-1de76d718b3f // indirect
+	github.com/fatih/camelcase v1.0.0 // indirect
+	github.com/go-errors/errors v1.4.2 // indirect
+	github.com/google/btree v1.1.3 // indirect
+	github.com/jonboulle/clockwork v0.5.0 // indirect
+	github.com/liggitt/tabwriter v0.0.0-20181228230101-89fcab3d43de // indirect
+	github.com/mitchellh/go-wordwrap v1.0.1 // indirect
+	github.com/moby/term v0.5.2 // indirect
+	github.com/monochromegane/go-gitignore v0.0.0-20200626010858-205db1a8cc00 // indirect
+	github.com/peterbourgon/diskv v2.0.1+incompatible // indirect
+	github.com/russross/blackfriday/v2 v2.1.0 // indirect
 	github.com/xeipuuv/gojsonpointer v0.0.0-20180127040702-4e3ac2762d5f // indirect
 	github.com/xeipuuv/gojsonreference v0.0.0-20180127040603-bd5ef7bd5415 // indirect
 	github.com/xeipuuv/gojsonschema v1.2.0 // indirect
+	github.com/xlab/treeprint v1.2.0 // indirect
 	k8s.io/cluster-bootstrap v0.37.4 // indirect
 	k8s.io/cri-client v0.37.4 // indirect
 	k8s.io/csi-translation-lib v0.37.4 // indirect
 	k8s.io/endpointslice v0.37.4 // indirect
 	k8s.io/externaljwt v0.37.4 // indirect
-	k8s.io/kube-aggregator v0.37.4 // indirect
 	k8s.io/kube-controller-manager v0.37.4 // indirect
 	k8s.io/kube-proxy v0.37.4 // indirect
 	k8s.io/kube-scheduler v0.37.4 // indirect
-	k8s.io/kubectl v0.37.4 // indirect
 	k8s.io/mount-utils v0.37.4 // indirect
 	k8s.io/pod-security-admission v0.37.4 // indirect
+	sigs.k8s.io/kustomize/api v0.21.1 // indirect
+	sigs.k8s.io/kustomize/kyaml v0.21.1 // indirect
 )
 
 require (

@@ -20,7 +20,7 @@ func newLintCommand() *cobra.Command {
 They are read from files, folders, or a pipe ("-"), by default from the current folder.
 
 ` + rules() + `
-Policies and params that others name are looked for in all files. If a file has one of a kind, files must have all of it.
+Policies and params that others name are looked for in all files. If you supply any object of a kind, supply all of them.
 
 The exit status is 0 without findings, 1 with findings, and 2 if something cannot be read or a policy is invalid.`,
 		Example: `  celgate lint policies/
@@ -59,7 +59,7 @@ func writeFindings(command *cobra.Command, options *lint.Options, out report.Wri
 	}
 	written, invalid := findings, 0
 	if forPeople {
-		written = lint.CombineFinalizers(findings)
+		written = lint.Combine(findings)
 	}
 	for _, finding := range written {
 		if finding.Rule == lint.Invalid {
@@ -91,14 +91,7 @@ type lintResults struct {
 }
 
 func (r *lintResults) String() string {
-	return count(r.Checked, "policy or binding", "policies and bindings") + ": " + count(r.Findings, "finding", "findings")
-}
-
-func count(n int, one, many string) string {
-	if n == 1 {
-		return "1 " + one
-	}
-	return fmt.Sprintf("%d %s", n, many)
+	return report.Count(r.Checked, "policy or binding", "policies and bindings") + ": " + report.Count(r.Findings, "finding", "findings")
 }
 
 func result(finding *lint.Finding) report.Result {
@@ -110,7 +103,7 @@ func result(finding *lint.Finding) report.Result {
 	if finding.Advice != "" {
 		text += "\n" + finding.Advice
 	}
-	return report.Result{Place: finding.Place, Level: report.Error, Title: title, Outcome: finding.Rule, Rule: finding.Rule, Text: text, Details: finding}
+	return report.Result{Place: finding.Place, Level: report.Error, Title: title, Outcome: finding.Rule, Rule: finding.Rule, RuleDescription: lint.Describe(finding.Rule), Text: text, Details: finding}
 }
 
 // rules lists the rules for --help.

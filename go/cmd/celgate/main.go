@@ -2,7 +2,6 @@
 package main
 
 import (
-	"context"
 	"errors"
 	"fmt"
 	"os"
@@ -11,13 +10,13 @@ import (
 	"runtime/debug"
 	"strings"
 	"syscall"
-	"time"
 
 	"github.com/spf13/cobra"
 	baseversion "k8s.io/component-base/version"
 	"k8s.io/klog/v2"
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/apiserver"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/report"
 )
 
 // version is set by the linker, or by `go install`.
@@ -30,28 +29,36 @@ func init() {
 }
 
 func main() {
-	collectLate()
+	ballast = make([]byte, 48<<20)
 	klog.SetLogger(klog.Logger{})
-	ctx, stop := signal.NotifyContext(context.Background(), syscall.SIGINT, syscall.SIGTERM)
-	defer stop()
-	err := newCommand().ExecuteContext(ctx)
+	endOnSignals()
+	err := newCommand().Execute()
 	if status := exitStatus(0); errors.As(err, &status) {
 		os.Exit(int(status))
 	} else if err != nil {
-		fmt.Fprintln(os.Stderr, "celgate:", err)
+		fmt.Fprintln(os.Stderr, "celgate:", report.Lines(err.Error()))
 		os.Exit(exitUndecided)
 	}
 }
 
-// collectLate makes garbage collections rare in the first second. Most commands end within it, and would spend a third of
-// their time on collections.
-func collectLate() {
-	if os.Getenv("GOGC") != "" {
-		return
+// endOnSignals has SIGINT and SIGTERM end the process. They do so by default, but a shell starts background jobs with SIGINT
+// ignored. Nothing needs cleaning up, and no result of a cancelled request can be mistaken for a verdict.
+func endOnSignals() {
+	for _, number := range []syscall.Signal{syscall.SIGINT, syscall.SIGTERM} {
+		if signal.Ignored(number) {
+			received := make(chan os.Signal, 1)
+			signal.Notify(received, number)
+			go func() {
+				<-received
+				os.Exit(128 + int(number))
+			}()
+		}
 	}
-	usual := debug.SetGCPercent(800)
-	time.AfterFunc(time.Second, func() { debug.SetGCPercent(usual) })
 }
+
+// ballast makes garbage collections rare while the heap is small. A short command would spend a third of its time on them.
+// Nothing touches it, so it takes no memory.
+var ballast []byte
 
 func newCommand() *cobra.Command {
 	root := &cobra.Command{

@@ -3,11 +3,13 @@
 #   make celgate         bin/celgate: the verdicts of an API server, without a server
 #   make release-celgate bin/celgate-$GOOS-$GOARCH. Only Linux has the library; elsewhere upstream's engine evaluates policies
 #   make lint-celgate    runs staticcheck on it
-#   make test-celgate    tests it, and compares its answers with those of bin/kube-apiserver
+#   make test-celgate    tests it, and compares its answers with those of bin/kubectl and bin/kube-apiserver
 
 celgate_dir := go/cmd/celgate
+comma := ,
 # It shares the server's flags and patched module, and so most of its build cache.
-celgate_build_flags := -modfile=../../../build/celgate.mod $(shared_build_flags)
+# kubectl's libraries import kustomize, whose Go plugins would need dlopen and keep the linker from dropping unused code.
+celgate_build_flags := -modfile=../../../build/celgate.mod $(subst -tags=,-tags=kustomize_disable_go_plugin_support$(comma),$(shared_build_flags))
 
 .PHONY: celgate release-celgate celgate-module lint-celgate test-celgate
 celgate-module: patched-apiserver
@@ -34,6 +36,9 @@ lint-celgate: lib celgate-module
 
 # CELGATE_REQUESTS requests are compared with a server's answers, from seed SEED.
 CELGATE_REQUESTS ?= 5000
-test-celgate: server celgate-module
+# CELGATE_PAIRS pairs of files are compared with what kubectl makes of them.
+CELGATE_PAIRS ?= 2000
+test-celgate: server etcd kubectl celgate-module
 	cd $(celgate_dir) && CELGATE_KUBE_APISERVER="$(CURDIR)/bin/kube-apiserver" CELGATE_REQUESTS=$(CELGATE_REQUESTS) CELGATE_SEED=$(SEED) \
-		$(GO) test -vet=off -count=1 $(celgate_build_flags) ./...
+		CELGATE_ETCD="$(CURDIR)/bin/etcd" CELGATE_KUBECTL="$(CURDIR)/bin/kubectl" CELGATE_PAIRS=$(CELGATE_PAIRS) \
+		$(GO) test -vet=off -count=1 -timeout=30m $(celgate_build_flags) ./...

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"regexp"
+	"runtime"
 
 	"github.com/spf13/cobra"
 
@@ -47,7 +48,7 @@ The exit status is 0 if all tests pass, 1 if one fails, and 2 if they cannot run
 				return err
 			}
 			results := &testResults{}
-			run := &suite.Run{Cluster: cluster, Report: func(r report.Result) error {
+			run := &suite.Run{Cluster: cluster, Update: update, Notes: command.ErrOrStderr(), Report: func(r report.Result) error {
 				if update && r.Outcome == suite.Failed {
 					return nil
 				}
@@ -62,7 +63,7 @@ The exit status is 0 if all tests pass, 1 if one fails, and 2 if they cannot run
 			if showCoverage {
 				run.Coverage = &suite.Coverage{}
 			}
-			if err := runSuites(command.Context(), run, args, update); err != nil {
+			if err := runSuites(command.Context(), run, args); err != nil {
 				return err
 			}
 			if results.total() == 0 && !update {
@@ -92,8 +93,8 @@ The exit status is 0 if all tests pass, 1 if one fails, and 2 if they cannot run
 	return command
 }
 
-// runSuites runs the tests of folders, or writes their outcomes into their files.
-func runSuites(ctx context.Context, run *suite.Run, paths []string, update bool) error {
+// runSuites runs the tests of folders.
+func runSuites(ctx context.Context, run *suite.Run, paths []string) error {
 	suites, err := suite.Find(paths)
 	if err != nil {
 		return err
@@ -102,11 +103,7 @@ func runSuites(ctx context.Context, run *suite.Run, paths []string, update bool)
 		if err := run.Suite(ctx, s); err != nil {
 			return err
 		}
-		if update {
-			if err := s.Update(); err != nil {
-				return err
-			}
-		}
+		runtime.GC() // frees the suite's policies in the core, whose memory the collector does not count
 	}
 	return nil
 }
@@ -143,7 +140,7 @@ func (r *testResults) status() error {
 }
 
 func (r *testResults) String() string {
-	text := fmt.Sprintf("%s: %d passed, %d failed", count(r.total(), "test", "tests"), r.Passed, r.Failed)
+	text := fmt.Sprintf("%s: %d passed, %d failed", report.Count(r.total(), "test", "tests"), r.Passed, r.Failed)
 	if r.Broken > 0 {
 		text += fmt.Sprintf(", %d cannot run", r.Broken)
 	}

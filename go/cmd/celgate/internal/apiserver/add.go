@@ -1,9 +1,7 @@
 package apiserver
 
 import (
-	"context"
 	"fmt"
-	"slices"
 	"time"
 
 	apiextensionsv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
@@ -22,10 +20,25 @@ import (
 // Add adds an object that exists, as a client would have read it. It passes no admission, and no validation. Fields that
 // the server sets on each object may be missing.
 func (s *Server) Add(object *unstructured.Unstructured) error {
-	mapping, err := s.mapper.RESTMapping(object.GroupVersionKind().GroupKind(), object.GroupVersionKind().Version)
+	mapping, err := s.FindStored(object)
 	if err != nil {
 		return err
 	}
+	if err := nameWebhooks(object); err != nil {
+		return err
+	}
+	stored, err := s.complete(object, mapping)
+	if err != nil {
+		return err
+	}
+	if object.GetKind() == "Namespace" {
+		delete(s.assumedNamespaces, object.GetName())
+	}
+	return s.table(mapping.Resource.GroupResource()).put(cache.MetaObjectToName(object).String(), stored)
+}
+
+// complete returns an object in the registry's form, with the fields that the server sets on each object.
+func (s *Server) complete(object *unstructured.Unstructured, mapping *meta.RESTMapping) (runtime.Object, error) {
 	if mapping.Scope.Name() == meta.RESTScopeNameNamespace && object.GetNamespace() == "" {
 		object.SetNamespace(metav1.NamespaceDefault)
 	}
@@ -35,33 +48,28 @@ func (s *Server) Add(object *unstructured.Unstructured) error {
 	if created := object.GetCreationTimestamp(); created.IsZero() {
 		object.SetCreationTimestamp(metav1.NewTime(time.Now()))
 	}
-	if err := nameWebhooks(object); err != nil {
-		return err
-	}
-	stored, err := s.decode(object, mapping.Resource.GroupResource())
-	if err != nil {
-		return err
-	}
-	key, err := cache.MetaNamespaceKeyFunc(object)
-	if err != nil {
-		return err
-	}
-	return s.objects.table(s.prefix(mapping.Resource.GroupResource())).put(key, stored)
+	return s.decode(object, mapping.Resource.GroupResource())
 }
 
-// Replace adds an object as Create does, and returns a function that restores what there was before.
-func (s *Server) Replace(ctx context.Context, resource schema.GroupResource, object *unstructured.Unstructured) (restore func(), err error) {
-	table, key := s.objects.table(s.prefix(resource)), cache.MetaObjectToName(object).String()
-	before := table.get(key)
-	if err := s.Create(ctx, object); err != nil {
+// Replace adds an object while the server runs, and returns a function that restores what there was before.
+func (s *Server) Replace(object *unstructured.Unstructured) (restore func(), err error) {
+	mapping, err := s.FindStored(object)
+	if err != nil {
 		return nil, err
 	}
+	table, key := s.table(mapping.Resource.GroupResource()), cache.MetaObjectToName(object).String()
+	before := table.get(key)
+	if err := s.Add(object); err != nil {
+		return nil, err
+	}
+	s.refresh()
 	return func() {
 		if before == nil {
 			table.remove(key)
 		} else if err := table.put(key, before); err != nil {
 			panic(err) // it was there before
 		}
+		s.refresh()
 	}, nil
 }
 
@@ -70,30 +78,49 @@ func (s *Server) Find(kind schema.GroupVersionKind) (*meta.RESTMapping, error) {
 	return s.mapper.RESTMapping(kind.GroupKind(), kind.Version)
 }
 
-// Version returns the resourceVersion of an object, or "" if there is no such object. Key is "namespace/name" or "name".
-func (s *Server) Version(resource schema.GroupResource, key string) string {
-	object := s.objects.table(s.prefix(resource)).get(key)
-	if object == nil {
-		return ""
+// KindFor returns the kind of a resource.
+func (s *Server) KindFor(resource schema.GroupVersionResource) (schema.GroupVersionKind, error) {
+	return s.mapper.KindFor(resource)
+}
+
+// FindStored is Find for an object that exists. A policy from a cluster may have a version that this server does not serve.
+func (s *Server) FindStored(object *unstructured.Unstructured) (*meta.RESTMapping, error) {
+	kind := object.GroupVersionKind()
+	mapping, err := s.Find(kind)
+	if meta.IsNoMatchError(err) && object.GetUID() != "" && kind.Group == admissionregistration.GroupName && legacyscheme.Scheme.Recognizes(kind) {
+		resource, _ := meta.UnsafeGuessKindToResource(kind)
+		return &meta.RESTMapping{Resource: resource, GroupVersionKind: kind, Scope: meta.RESTScopeRoot}, nil
 	}
-	accessor, err := meta.Accessor(object)
+	return mapping, err
+}
+
+// Has reports whether an object exists. Key is "namespace/name" or "name".
+func (s *Server) Has(resource schema.GroupResource, key string) bool {
+	return s.table(resource).get(key) != nil
+}
+
+// Get returns an object as a client would read it, or nil.
+func (s *Server) Get(mapping *meta.RESTMapping, key string) (*unstructured.Unstructured, error) {
+	stored := s.table(mapping.Resource.GroupResource()).get(key)
+	if stored == nil {
+		return nil, nil
+	}
+	content, err := runtime.DefaultUnstructuredConverter.ToUnstructured(inVersion(stored, mapping.GroupVersionKind))
 	if err != nil {
-		return ""
+		return nil, err
 	}
-	return accessor.GetResourceVersion()
+	object := &unstructured.Unstructured{Object: content}
+	object.SetGroupVersionKind(mapping.GroupVersionKind)
+	return object, nil
 }
 
 // decode returns an object in the registry's form, with defaults.
 func (s *Server) decode(object *unstructured.Unstructured, resource schema.GroupResource) (runtime.Object, error) {
-	codecs, name := legacyscheme.Codecs, resource.Group
-	switch group, err := s.group(name); {
-	case err != nil:
-		return nil, err
-	case group == nil:
+	name := resource.Group
+	if !schemeOf(name).IsGroupRegistered(name) {
 		return object, s.setDefaults(object, resource)
-	case name == definitions.Group:
-		codecs = apiserver.Codecs
 	}
+	codecs := codecsOf(name)
 	data, err := object.MarshalJSON()
 	if err != nil {
 		return nil, err
@@ -112,21 +139,4 @@ func (s *Server) decode(object *unstructured.Unstructured, resource schema.Group
 	}
 	establish(definition)
 	return apiserver.Scheme.ConvertToVersion(definition, internal)
-}
-
-// ParamKinds returns the kinds of the params that policies read.
-func (s *Server) ParamKinds() []string {
-	var kinds []string
-	for _, object := range s.objects.table("validatingadmissionpolicies").list("") {
-		if policy, ok := object.(*admissionregistration.ValidatingAdmissionPolicy); ok && policy.Spec.ParamKind != nil {
-			kinds = append(kinds, policy.Spec.ParamKind.Kind)
-		}
-	}
-	for _, object := range s.objects.table("mutatingadmissionpolicies").list("") {
-		if policy, ok := object.(*admissionregistration.MutatingAdmissionPolicy); ok && policy.Spec.ParamKind != nil {
-			kinds = append(kinds, policy.Spec.ParamKind.Kind)
-		}
-	}
-	slices.Sort(kinds)
-	return slices.Compact(kinds)
 }

@@ -3,14 +3,13 @@ package apiserver
 import (
 	"context"
 	"fmt"
+	"io"
+	"strings"
 
-	celgate "github.com/celgate/celgate/go"
-	validatingpolicy "github.com/celgate/celgate/go/admission/policy/validating"
 	"k8s.io/apiserver/pkg/admission"
 	"k8s.io/apiserver/pkg/admission/initializer"
 	"k8s.io/apiserver/pkg/admission/plugin/resourcequota"
 	webhookinitializer "k8s.io/apiserver/pkg/admission/plugin/webhook/initializer"
-	quotav1 "k8s.io/apiserver/pkg/quota/v1"
 	"k8s.io/apiserver/pkg/util/compatibility"
 	utilfeature "k8s.io/apiserver/pkg/util/feature"
 	basecompatibility "k8s.io/component-base/compatibility"
@@ -18,6 +17,11 @@ import (
 	"k8s.io/kubernetes/pkg/kubeapiserver/admission/exclusion"
 	kubeoptions "k8s.io/kubernetes/pkg/kubeapiserver/options"
 	quotainstall "k8s.io/kubernetes/pkg/quota/v1/install"
+
+	celgate "github.com/celgate/celgate/go"
+	mutatingpolicy "github.com/celgate/celgate/go/admission/policy/mutating"
+	validatingpolicy "github.com/celgate/celgate/go/admission/policy/validating"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/upstream"
 )
 
 // Engine is the name of the engine that evaluates policies: celgate's, or upstream's in a program without cgo.
@@ -28,13 +32,30 @@ func Engine() string {
 	return "celgate"
 }
 
-func plugins() *admission.Plugins {
-	if Engine() == "upstream" {
-		return kubeoptions.NewAdmissionOptions().GenericAdmission.Plugins
+// The names under which the server registers its own instances of the plugins for policies.
+const (
+	tracingMutatingName   = "TracingMutatingAdmissionPolicy"
+	tracingValidatingName = "TracingValidatingAdmissionPolicy"
+)
+
+// plugins returns the registry of all admission plugins.
+func (s *Server) plugins() (plugins *admission.Plugins, err error) {
+	if s.Upstream {
+		plugins = kubeoptions.NewAdmissionOptions().GenericAdmission.Plugins
+		s.mutating, s.validating = upstream.NewMutating(), upstream.NewValidating()
+	} else {
+		plugins = celgate.NewPlugins()
+		kubeoptions.RegisterAllAdmissionPlugins(plugins)
+		if s.mutating, err = mutatingpolicy.NewPlugin(nil); err != nil {
+			return nil, err
+		}
+		if s.validating, err = validatingpolicy.NewPlugin(nil); err != nil {
+			return nil, err
+		}
 	}
-	plugins := celgate.NewPlugins()
-	kubeoptions.RegisterAllAdmissionPlugins(plugins)
-	return plugins
+	plugins.Register(tracingMutatingName, func(io.Reader) (admission.Interface, error) { return s.mutating, nil })
+	plugins.Register(tracingValidatingName, func(io.Reader) (admission.Interface, error) { return s.validating, nil })
+	return plugins, nil
 }
 
 // newAdmission makes the plugins that kube-apiserver runs by default.
@@ -42,8 +63,14 @@ func (s *Server) newAdmission() (admission.Interface, error) {
 	off := kubeoptions.DefaultOffAdmissionPlugins()
 	var names []string
 	for _, name := range kubeoptions.AllOrderedPlugins {
-		// What a quota allows depends on what the cluster uses.
-		if !off.Has(name) && (s.Complete || name != resourcequota.PluginName) {
+		switch {
+		case name == mutatingpolicy.PluginName:
+			names = append(names, tracingMutatingName)
+		case name == validatingpolicy.PluginName:
+			names = append(names, tracingValidatingName)
+		case name == resourcequota.PluginName && !s.Complete: // what a quota allows depends on what the cluster uses
+		case strings.HasSuffix(name, "AdmissionWebhook") && !s.hasWebhooks(): // these plugins are slow to start
+		case !off.Has(name):
 			names = append(names, name)
 		}
 	}
@@ -51,55 +78,64 @@ func (s *Server) newAdmission() (admission.Interface, error) {
 	if err != nil {
 		return nil, err
 	}
-	chain, err := s.newChain(names, quota, webhookinitializer.NewPluginInitializer(webhookAnswers{s}.wrap, webhookAnswers{s}))
-	if err != nil {
-		return nil, err
-	}
-	return admission.NewChainHandler(references{s}, observer{s}, withoutValidation{chain, s}), nil
-}
-
-// newChain makes and initializes plugins. quota may be nil.
-func (s *Server) newChain(names []string, quota quotav1.Configuration, others ...admission.PluginInitializer) (admission.Interface, error) {
 	version := compatibility.DefaultComponentGlobalsRegistry.EffectiveVersionFor(basecompatibility.DefaultKubeComponent)
-	initializers := append(admission.PluginInitializers{
-		initializer.New(s.client, s.dynamic, s.informers, s.authorizer, utilfeature.DefaultFeatureGate, version, s.stop, s.mapper),
+	initializers := admission.PluginInitializers{
+		initializer.New(s.client, s.dynamic, s.informers, s.authorizer, utilfeature.DefaultFeatureGate, version, s.ctx.Done(), s.mapper),
 		controlplaneadmission.NewPluginInitializer(quota, exclusion.Excluded()),
-	}, others...)
+		webhookinitializer.NewPluginInitializer(webhookAnswers{s}.wrap, webhookAnswers{s}),
+		enableMutating{s},
+	}
 	config, err := admission.ReadAdmissionConfiguration(names, "", nil)
 	if err != nil {
 		return nil, err
 	}
-	chain, err := plugins().NewFromPlugins(names, config, initializers, s)
+	plugins, err := s.plugins()
+	if err != nil {
+		return nil, err
+	}
+	all, err := plugins.NewFromPlugins(names, config, initializers, s)
 	if err != nil {
 		return nil, fmt.Errorf("admission plugins: %w", err)
 	}
-	return chain, nil
+	return admission.NewChainHandler(references{s}, chain{all, s}), nil
 }
 
-// OnValidation has observe called with each request once it has been mutated. An error ends the request.
-func (s *Server) OnValidation(observe func(context.Context, admission.Attributes, admission.ObjectInterfaces) error) {
-	s.observe = observe
+// enableMutating switches the plugin for mutating policies on, whatever the feature gates of an older version say. There
+// the server has such policies only if they come from a cluster that has enabled them.
+type enableMutating struct{ server *Server }
+
+// Initialize implements admission.PluginInitializer.
+func (e enableMutating) Initialize(plugin admission.Interface) {
+	if plugin == admission.Interface(e.server.mutating) {
+		e.server.mutating.SetEnabled(true)
+	}
 }
 
-// observer is the first validating plugin.
-type observer struct{ server *Server }
+// chain is all plugins of kube-apiserver.
+type chain struct {
+	admission.Interface
+	server *Server
+}
 
-var _ admission.ValidationInterface = observer{}
+var (
+	_ admission.MutationInterface   = chain{}
+	_ admission.ValidationInterface = chain{}
+)
 
-// Handles implements admission.Interface.
-func (o observer) Handles(admission.Operation) bool { return true }
+// Admit implements admission.MutationInterface.
+func (c chain) Admit(ctx context.Context, a admission.Attributes, o admission.ObjectInterfaces) error {
+	return c.Interface.(admission.MutationInterface).Admit(ctx, a, o)
+}
 
-// Validate implements admission.ValidationInterface. Requests of the server's own plugins are not observed.
-func (o observer) Validate(ctx context.Context, a admission.Attributes, interfaces admission.ObjectInterfaces) error {
-	checked := o.server.current.Load()
-	if checked == nil {
+// Validate implements admission.ValidationInterface. Nothing validates the former state of an object.
+func (c chain) Validate(ctx context.Context, a admission.Attributes, o admission.ObjectInterfaces) error {
+	current := c.server.current.Load()
+	if current != nil && current.preparing {
 		return nil
 	}
-	if len(o.server.selecting) > 0 {
-		o.server.noteUnselected(checked, a, interfaces)
+	err := c.Interface.(admission.ValidationInterface).Validate(ctx, a, o)
+	if err != nil && current != nil && !current.answer.Validated {
+		c.server.validateDenied(ctx, current, a, o)
 	}
-	if o.server.observe == nil {
-		return nil
-	}
-	return o.server.observe(ctx, a, interfaces)
+	return err
 }

@@ -1,7 +1,6 @@
 package apiserver
 
 import (
-	"io"
 	"net/http"
 	"slices"
 	"strings"
@@ -21,7 +20,7 @@ func (t roundTripper) RoundTrip(r *http.Request) (*http.Response, error) {
 	if w.code == http.StatusNotFound && !t.server.Complete && r.Method == http.MethodGet && strings.HasPrefix(r.URL.Path, "/api") {
 		t.server.current.Load().lacks(missing(r.URL.Path))
 	}
-	return &http.Response{StatusCode: w.code, Header: w.header, Body: io.NopCloser(&w.body), Request: r, ProtoMajor: 1, ProtoMinor: 1}, nil
+	return w.toClient(r), nil
 }
 
 // missing names the object of a request's path, such as /api/v1/namespaces/shop/configmaps/limits.

@@ -2,20 +2,18 @@ package apiserver
 
 import (
 	"context"
-	"net"
 	"net/http"
 	"time"
 
 	"gopkg.in/go-jose/go-jose.v2/jwt"
 	"k8s.io/apimachinery/pkg/runtime"
-	utilnet "k8s.io/apimachinery/pkg/util/net"
 	"k8s.io/apiserver/pkg/authentication/authenticator"
 	"k8s.io/apiserver/pkg/registry/generic"
 	"k8s.io/apiserver/pkg/registry/rest"
 	genericapiserver "k8s.io/apiserver/pkg/server"
 	serverstorage "k8s.io/apiserver/pkg/server/storage"
-	api "k8s.io/kubernetes/pkg/apis/core"
 	kubeletclient "k8s.io/kubernetes/pkg/kubelet/client"
+	"k8s.io/kubernetes/pkg/registry/core/componentstatus"
 	endpointsstore "k8s.io/kubernetes/pkg/registry/core/endpoint/storage"
 	limitrangestore "k8s.io/kubernetes/pkg/registry/core/limitrange/storage"
 	nodestore "k8s.io/kubernetes/pkg/registry/core/node/storage"
@@ -25,9 +23,6 @@ import (
 	podtemplatestore "k8s.io/kubernetes/pkg/registry/core/podtemplate/storage"
 	controllerstore "k8s.io/kubernetes/pkg/registry/core/replicationcontroller/storage"
 	corerest "k8s.io/kubernetes/pkg/registry/core/rest"
-	"k8s.io/kubernetes/pkg/registry/core/service/ipallocator"
-	"k8s.io/kubernetes/pkg/registry/core/service/portallocator"
-	servicestore "k8s.io/kubernetes/pkg/registry/core/service/storage"
 	serviceaccountstore "k8s.io/kubernetes/pkg/registry/core/serviceaccount/storage"
 )
 
@@ -39,14 +34,8 @@ const (
 	issuer = "https://kubernetes.default.svc.cluster.local"
 )
 
-// serviceIPs and nodePorts are kube-apiserver's defaults of --service-cluster-ip-range and --service-node-port-range.
-var (
-	serviceIPs = net.IPNet{IP: net.IPv4(10, 0, 0, 0), Mask: net.CIDRMask(24, 32)}
-	nodePorts  = utilnet.PortRange{Base: 30000, Size: 2768}
-)
-
-// coreProvider makes the REST storage of the core group. Upstream's provider would keep the addresses of services in
-// etcd. This one keeps them in memory, and connects to no kubelet.
+// coreProvider makes the REST storage of the core group. Upstream's provider would keep the addresses of Services in
+// etcd, and connect to kubelets.
 type coreProvider struct{ server *Server }
 
 // GroupName implements provider.
@@ -103,18 +92,10 @@ func (p coreProvider) NewRESTStorage(config serverstorage.APIResourceConfigSourc
 		add("serviceaccounts/token", accounts.Token, nil)
 	}
 
-	addresses, err := ipallocator.NewInMemory(&serviceIPs)
-	if err != nil {
+	add("componentstatuses", componentstatus.NewStorage(func() map[string]componentstatus.Server { return nil }), nil)
+	if err := s.addServices(served, nil); err != nil {
 		return group, err
 	}
-	ports, err := portallocator.NewInMemory(nodePorts)
-	if err != nil {
-		return group, err
-	}
-	services, servicesStatus, servicesProxy, err := servicestore.NewREST(options, addresses.IPFamily(), map[api.IPFamily]ipallocator.Interface{addresses.IPFamily(): addresses}, ports, nil, pods.Pod, http.DefaultTransport)
-	add("services", services, err)
-	add("services/status", servicesStatus, err)
-	add("services/proxy", connected{servicesProxy, servicesProxy}, err)
 
 	controllers, err := controllerstore.NewStorage(options)
 	add("replicationcontrollers", controllers.Controller, err)

@@ -12,7 +12,6 @@ import (
 	"k8s.io/apiextensions-apiserver/pkg/apiserver/schema/defaulting"
 	"k8s.io/apiextensions-apiserver/pkg/apiserver/schema/pruning"
 	crdlisters "k8s.io/apiextensions-apiserver/pkg/client/listers/apiextensions/v1"
-	openapi "k8s.io/apiextensions-apiserver/pkg/generated/openapi"
 	"k8s.io/apiextensions-apiserver/pkg/registry/customresourcedefinition"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
@@ -24,6 +23,7 @@ import (
 	serverstorage "k8s.io/apiserver/pkg/server/storage"
 	"k8s.io/apiserver/pkg/storage/storagebackend"
 	"k8s.io/client-go/tools/cache"
+	openapiutil "k8s.io/kube-openapi/pkg/util"
 )
 
 var definitions = apiextensionsv1.SchemeGroupVersion.WithResource("customresourcedefinitions")
@@ -50,7 +50,7 @@ func (definitionsProvider) NewRESTStorage(_ serverstorage.APIResourceConfigSourc
 
 // newCustomResources returns the handler of all custom resources.
 func (s *Server) newCustomResources() (http.Handler, error) {
-	schemas, err := schemasOf(&apiextensionsv1.CustomResourceDefinition{}, openapi.GetOpenAPIDefinitions, apiserver.Scheme)
+	schemas, err := schemasOf(definitions.Group, openapiutil.GetCanonicalTypeName(&apiextensionsv1.CustomResourceDefinition{}))
 	if err != nil {
 		return nil, err
 	}
@@ -67,6 +67,13 @@ func (s *Server) definition(resource schema.GroupResource) *apiextensionsv1.Cust
 	found, _, _ := s.definitions().indexer.GetByKey(resource.String())
 	definition, _ := found.(*apiextensionsv1.CustomResourceDefinition)
 	return definition
+}
+
+// convertsByWebhook reports whether the versions of a custom resource can only be converted by a webhook. Such objects are
+// stored in the version in which they come.
+func (s *Server) convertsByWebhook(resource schema.GroupResource) bool {
+	definition := s.definition(resource)
+	return definition != nil && definition.Spec.Conversion != nil && definition.Spec.Conversion.Strategy == apiextensionsv1.WebhookConverter
 }
 
 // definedKinds returns all definitions of custom resources.
@@ -127,7 +134,7 @@ func (withoutEvents) AddEventHandler(cache.ResourceEventHandler) (cache.Resource
 
 // setDefaults sets the defaults of a custom resource and drops unknown fields, as the server does when it reads one.
 func (s *Server) setDefaults(object *unstructured.Unstructured, resource schema.GroupResource) error {
-	found, ok := s.objects.table(s.prefix(definitions.GroupResource())).get(resource.String()).(*apiextensions.CustomResourceDefinition)
+	found, ok := s.table(definitions.GroupResource()).get(resource.String()).(*apiextensions.CustomResourceDefinition)
 	if !ok {
 		return fmt.Errorf("there is no CustomResourceDefinition %s", resource)
 	}

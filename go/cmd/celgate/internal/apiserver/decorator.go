@@ -11,9 +11,9 @@ import (
 
 // decorator returns the function that makes the storage of a resource from a table.
 func (s *Server) decorator(t *table) generic.StorageDecorator {
-	return func(_ *storagebackend.ConfigForResource, prefix string, _ func(runtime.Object) (string, error),
+	return func(config *storagebackend.ConfigForResource, prefix string, _ func(runtime.Object) (string, error),
 		_, _ func() runtime.Object, _ storage.AttrFunc, _ storage.IndexerFuncs, _ *cache.Indexers,
 	) (storage.Interface, factory.DestroyFunc, error) {
-		return &tableStorage{table: t, prefix: prefix, checked: &s.current}, func() {}, nil
+		return &tableStorage{server: s, table: t, prefix: prefix, config: config}, func() {}, nil
 	}
 }

@@ -2,16 +2,22 @@ package apiserver
 
 import (
 	"fmt"
+	"maps"
+	"net/http"
+	"strings"
 	"sync"
 
+	"github.com/emicklei/go-restful/v3"
 	"k8s.io/apimachinery/pkg/api/meta"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
-	"k8s.io/apimachinery/pkg/util/sets"
 	"k8s.io/apiserver/pkg/endpoints"
 	"k8s.io/apiserver/pkg/registry/generic"
+	"k8s.io/apiserver/pkg/registry/rest"
 	genericapiserver "k8s.io/apiserver/pkg/server"
 	serverstorage "k8s.io/apiserver/pkg/server/storage"
+	"k8s.io/kube-aggregator/pkg/apis/apiregistration"
+	apiservicerest "k8s.io/kube-aggregator/pkg/registry/apiservice/rest"
 	admissionregistrationrest "k8s.io/kubernetes/pkg/registry/admissionregistration/rest"
 	appsrest "k8s.io/kubernetes/pkg/registry/apps/rest"
 	authenticationrest "k8s.io/kubernetes/pkg/registry/authentication/rest"
@@ -44,6 +50,7 @@ func (s *Server) providers() []provider {
 	return []provider{
 		coreProvider{s},
 		definitionsProvider{},
+		apiServicesProvider{},
 		admissionregistrationrest.RESTStorageProvider{Authorizer: s.authorizer, DiscoveryClient: s.client.Discovery()},
 		appsrest.StorageProvider{},
 		authenticationrest.RESTStorageProvider{},
@@ -66,13 +73,27 @@ func (s *Server) providers() []provider {
 	}
 }
 
+// apiServicesProvider makes the REST storage of APIServices. No request is passed on to the servers that they name.
+type apiServicesProvider struct{}
+
+// GroupName implements provider.
+func (apiServicesProvider) GroupName() string { return apiregistration.GroupName }
+
+// NewRESTStorage implements provider.
+func (apiServicesProvider) NewRESTStorage(_ serverstorage.APIResourceConfigSource, options generic.RESTOptionsGetter) (genericapiserver.APIGroupInfo, error) {
+	enabled := serverstorage.NewResourceConfig()
+	enabled.EnableVersions(schema.GroupVersion{Group: apiregistration.GroupName, Version: "v1"})
+	return apiservicerest.NewRESTStorage(enabled, options, false), nil
+}
+
 // apiGroups are made when they are first needed. Plugins ask for them in the background, too.
 type apiGroups struct {
 	making sync.Mutex
 	made   map[string]*genericapiserver.APIGroupInfo
 
 	installing sync.Mutex
-	installed  sets.Set[string]
+	// handlers are by the name of a resource.
+	handlers map[schema.GroupResource]http.Handler
 }
 
 // group returns the REST storage of an API group, or nil.
@@ -102,27 +123,36 @@ func (s *Server) group(name string) (*genericapiserver.APIGroupInfo, error) {
 	return nil, nil
 }
 
-// install adds the handlers of an API group. It adds all versions, as a policy for one matches requests in another.
-func (s *Server) install(name string) error {
+// builtInHandler returns the handler of a resource and its subresources. It has all versions, as a policy for one matches requests
+// in another. Making the routes of whole groups would take a fifth of a short command's time.
+func (s *Server) builtInHandler(resource schema.GroupResource) (http.Handler, error) {
 	s.groups.installing.Lock()
 	defer s.groups.installing.Unlock()
-	group, err := s.group(name)
-	if err != nil || group == nil || s.groups.installed.Has(name) {
-		return err
+	if known := s.groups.handlers[resource]; known != nil {
+		return known, nil
 	}
+	group, err := s.group(resource.Group)
+	if err != nil || group == nil {
+		return http.NotFoundHandler(), err
+	}
+	container := restful.NewContainer()
 	for _, version := range group.PrioritizedVersions {
-		if len(group.VersionedResourcesStorageMap[version.Version]) == 0 {
+		storage := maps.Clone(group.VersionedResourcesStorageMap[version.Version])
+		maps.DeleteFunc(storage, func(name string, _ rest.Storage) bool {
+			return name != resource.Resource && !strings.HasPrefix(name, resource.Resource+"/")
+		})
+		if len(storage) == 0 {
 			continue
 		}
-		if err := s.installVersion(group, version); err != nil {
-			return err
+		if err := s.install(container, group, version, storage); err != nil {
+			return nil, err
 		}
 	}
-	s.groups.installed.Insert(name)
-	return nil
+	s.groups.handlers[resource] = container
+	return container, nil
 }
 
-func (s *Server) installVersion(group *genericapiserver.APIGroupInfo, version schema.GroupVersion) error {
+func (s *Server) install(container *restful.Container, group *genericapiserver.APIGroupInfo, version schema.GroupVersion, storage map[string]rest.Storage) error {
 	served := map[string][]string{}
 	for name, resources := range group.VersionedResourcesStorageMap {
 		for resource := range resources {
@@ -131,7 +161,7 @@ func (s *Server) installVersion(group *genericapiserver.APIGroupInfo, version sc
 	}
 	installer := &endpoints.APIGroupVersion{
 		Root:                        root(version),
-		Storage:                     group.VersionedResourcesStorageMap[version.Version],
+		Storage:                     storage,
 		GroupVersion:                version,
 		AllServedVersionsByResource: served,
 		OptionsExternalVersion:      group.OptionsExternalVersion,
@@ -148,9 +178,9 @@ func (s *Server) installVersion(group *genericapiserver.APIGroupInfo, version sc
 		EquivalentResourceRegistry:  s.equivalent,
 		Admit:                       s.admission,
 		Authorizer:                  s.authorizer,
-		TypeConverter:               &typeConverter{definitions: schemasOfGroup(version.Group), scheme: group.Scheme},
+		TypeConverter:               typeConverter{},
 		MaxRequestBodyBytes:         maxBody,
 	}
-	_, _, err := installer.InstallREST(s.container)
+	_, _, err := installer.InstallREST(container)
 	return err
 }

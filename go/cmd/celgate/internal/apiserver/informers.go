@@ -6,7 +6,6 @@ import (
 	"reflect"
 	"sync"
 
-	"k8s.io/apiextensions-apiserver/pkg/apiserver"
 	"k8s.io/apimachinery/pkg/api/meta"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime"
@@ -54,7 +53,7 @@ func (f *informerFactory) informer(kind schema.GroupVersionKind, resource schema
 	defer f.lock.Unlock()
 	made := f.made[kind]
 	if made == nil {
-		made = newInformer(f.server.objects.table(f.server.prefix(resource)), kind)
+		made = newInformer(f.server.table(resource), kind)
 		f.made[kind] = made
 	}
 	return made
@@ -127,13 +126,14 @@ func (f *informerFactory) Storage() storage.Interface { return storage.New(f, ""
 type informer struct {
 	cache.SharedIndexInformer // nil: what is not overridden must not be called
 
+	kind     schema.GroupVersionKind
 	indexer  cache.Indexer
 	lock     sync.Mutex
 	handlers []cache.ResourceEventHandler
 }
 
 func newInformer(t *table, kind schema.GroupVersionKind) *informer {
-	i := &informer{indexer: cache.NewIndexer(cache.MetaNamespaceKeyFunc, cache.Indexers{cache.NamespaceIndex: cache.MetaNamespaceIndexFunc})}
+	i := &informer{kind: kind, indexer: cache.NewIndexer(cache.MetaNamespaceKeyFunc, cache.Indexers{cache.NamespaceIndex: cache.MetaNamespaceIndexFunc})}
 	t.watch(func(old, new runtime.Object) {
 		if new != nil {
 			i.put(inVersion(new, kind))
@@ -147,15 +147,22 @@ func newInformer(t *table, kind schema.GroupVersionKind) *informer {
 	return i
 }
 
-// hide removes an object until show is called.
-func (i *informer) hide(key string) (show func()) {
-	object, found, err := i.indexer.GetByKey(key)
-	utilruntime.Must(err)
-	if !found {
-		return func() {}
+// show has the informer show another object for a key, or none, until restore is called.
+func (i *informer) show(key string, object runtime.Object) (restore func()) {
+	set := func(object runtime.Object) {
+		if object != nil {
+			i.put(object)
+		} else if shown, found, _ := i.indexer.GetByKey(key); found {
+			i.remove(shown.(runtime.Object))
+		}
 	}
-	i.remove(object.(runtime.Object))
-	return func() { i.put(object.(runtime.Object)) }
+	shown, _, _ := i.indexer.GetByKey(key)
+	before, _ := shown.(runtime.Object)
+	if object != nil {
+		object = inVersion(object, i.kind)
+	}
+	set(object)
+	return func() { set(before) }
 }
 
 // inVersion converts an object of the registry. As kube-apiserver's informers, it drops managedFields.
@@ -167,11 +174,7 @@ func inVersion(object runtime.Object, kind schema.GroupVersionKind) runtime.Obje
 		converted = copied
 	} else {
 		var err error
-		scheme := legacyscheme.Scheme
-		if kind.Group == definitions.Group {
-			scheme = apiserver.Scheme
-		}
-		converted, err = scheme.ConvertToVersion(object, kind.GroupVersion())
+		converted, err = schemeOf(kind.Group).ConvertToVersion(object, kind.GroupVersion())
 		if err != nil {
 			panic(fmt.Sprintf("%T has no version %s: %v", object, kind.GroupVersion(), err))
 		}

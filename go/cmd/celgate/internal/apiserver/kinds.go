@@ -7,10 +7,11 @@ import (
 	apiextensionsv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apiserver/pkg/endpoints"
+	"k8s.io/apiserver/pkg/registry/rest"
 )
 
-// Similar returns the kinds that somebody may have meant: those of the same name in other groups, versions and spellings.
-func (s *Server) Similar(kind string) (similar []schema.GroupVersionKind) {
+// Served returns all kinds that the server serves.
+func (s *Server) Served() (all []schema.GroupVersionKind) {
 	for _, provider := range s.providers() {
 		group, err := s.group(provider.GroupName())
 		if err != nil || group == nil {
@@ -18,22 +19,21 @@ func (s *Server) Similar(kind string) (similar []schema.GroupVersionKind) {
 		}
 		for _, version := range group.PrioritizedVersions {
 			for resource, storage := range group.VersionedResourcesStorageMap[version.Version] {
-				found, err := endpoints.GetResourceKind(version, storage, group.Scheme)
-				if err == nil && !strings.Contains(resource, "/") && (strings.EqualFold(found.Kind, kind) || strings.EqualFold(resource, kind)) {
-					similar = append(similar, found)
+				if kind, err := endpoints.GetResourceKind(version, storage, group.Scheme); err == nil && !strings.Contains(resource, "/") {
+					all = append(all, kind)
 				}
 			}
 		}
 	}
-	for _, object := range s.definitions().indexer.List() {
-		definition := object.(*apiextensionsv1.CustomResourceDefinition)
-		if strings.EqualFold(definition.Spec.Names.Kind, kind) {
-			for _, version := range definition.Spec.Versions {
-				similar = append(similar, schema.GroupVersionKind{Group: definition.Spec.Group, Version: version.Name, Kind: definition.Spec.Names.Kind})
+	for _, definition := range s.definedKinds() {
+		for _, version := range definition.Spec.Versions {
+			if version.Served {
+				all = append(all, schema.GroupVersionKind{Group: definition.Spec.Group, Version: version.Name, Kind: definition.Spec.Names.Kind})
 			}
 		}
 	}
-	return similar
+	slices.SortFunc(all, func(a, b schema.GroupVersionKind) int { return strings.Compare(a.String(), b.String()) })
+	return all
 }
 
 // Subresources returns the names of the subresources of a resource.
@@ -65,6 +65,16 @@ func (s *Server) Subresources(resource schema.GroupVersionResource) (names []str
 	return names, nil
 }
 
+// CanGet reports whether the objects of a resource can be read. Reviews can only be created.
+func (s *Server) CanGet(resource schema.GroupVersionResource) bool {
+	group, err := s.group(resource.Group)
+	if err != nil || group == nil {
+		return err == nil
+	}
+	_, ok := group.VersionedResourcesStorageMap[resource.Version][resource.Resource].(rest.Getter)
+	return ok
+}
+
 // Scaled returns the resources that can be scaled and have an object of this key.
 func (s *Server) Scaled(key string) (found []schema.GroupVersionResource) {
 	candidates := []schema.GroupVersionResource{
@@ -83,7 +93,7 @@ func (s *Server) Scaled(key string) (found []schema.GroupVersionResource) {
 		}
 	}
 	for _, resource := range candidates {
-		if s.Version(resource.GroupResource(), key) != "" {
+		if s.Has(resource.GroupResource(), key) {
 			found = append(found, resource)
 		}
 	}

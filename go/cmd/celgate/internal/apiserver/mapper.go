@@ -2,6 +2,7 @@ package apiserver
 
 import (
 	"strings"
+	"sync"
 
 	"k8s.io/apimachinery/pkg/api/meta"
 	"k8s.io/apimachinery/pkg/runtime/schema"
@@ -16,6 +17,8 @@ type restMapper struct {
 	meta.RESTMapper // nil: what is not overridden must not be called
 
 	server *Server
+	// builtIn has the mappers of built-in groups by their names.
+	builtIn *sync.Map
 }
 
 // of returns the kinds of one group.
@@ -26,6 +29,9 @@ func (m restMapper) of(name string) (*meta.DefaultRESTMapper, error) {
 	}
 	if group == nil {
 		return m.custom(name), nil
+	}
+	if known, ok := m.builtIn.Load(name); ok {
+		return known.(*meta.DefaultRESTMapper), nil
 	}
 	mapper := meta.NewDefaultRESTMapper(group.PrioritizedVersions)
 	for _, version := range group.PrioritizedVersions {
@@ -49,6 +55,7 @@ func (m restMapper) of(name string) (*meta.DefaultRESTMapper, error) {
 			mapper.AddSpecific(kind, version.WithResource(resource), version.WithResource(singular), scope)
 		}
 	}
+	m.builtIn.Store(name, mapper)
 	return mapper, nil
 }
 

@@ -182,10 +182,9 @@ func readObjects(t *testing.T, name string) (objects []*unstructured.Unstructure
 
 // pair is both plugins over the same objects.
 type pair struct {
-	server     *Server
-	celgate    *mutating.Plugin
-	upstream   admission.MutationInterface
-	interfaces map[bool]admission.ObjectInterfaces
+	server   *Server
+	celgate  *mutating.Plugin
+	upstream admission.MutationInterface
 }
 
 func newPair(t *testing.T, policies []*unstructured.Unstructured) *pair {
@@ -210,11 +209,8 @@ func newPair(t *testing.T, policies []*unstructured.Unstructured) *pair {
 	if err := server.Start(); err != nil {
 		t.Fatal(err)
 	}
-	all, err := server.Policies(server.equivalent)
-	if err != nil {
-		t.Fatal(err)
-	}
-	p := &pair{server: server, interfaces: all.interfaces}
+	t.Cleanup(server.Close)
+	p := &pair{server: server}
 	p.celgate = p.start(t)
 	p.upstream = &upstream.Plugin{Plugin: generic.NewPlugin(admission.NewHandler(admission.Create, admission.Update, admission.Connect), newOrderedSource,
 		func(authz authorizer.UnconditionalAuthorizer, matcher *matching.Matcher, client kubernetes.Interface) generic.Dispatcher[upstream.PolicyHook] {
@@ -252,7 +248,7 @@ func (p *pair) start(t *testing.T) *mutating.Plugin {
 func (p *pair) initialize(t *testing.T, plugin admission.Interface) {
 	t.Helper()
 	s, version := p.server, compatibility.DefaultComponentGlobalsRegistry.EffectiveVersionFor(basecompatibility.DefaultKubeComponent)
-	initializer.New(s.client, s.dynamic, s.informers, s.authorizer, utilfeature.DefaultFeatureGate, version, s.stop, s.mapper).Initialize(plugin)
+	initializer.New(s.client, s.dynamic, s.informers, s.authorizer, utilfeature.DefaultFeatureGate, version, s.ctx.Done(), s.mapper).Initialize(plugin)
 	controlplaneadmission.NewPluginInitializer(nil, exclusion.Excluded()).Initialize(plugin)
 	if err := plugin.(admission.InitializationValidator).ValidateInitialization(); err != nil {
 		t.Fatal(err)
@@ -280,15 +276,15 @@ func (p *pair) request(t *testing.T, object *unstructured.Unstructured, update b
 func (p *pair) admit(plugin admission.MutationInterface, r admission.Attributes) (result runtime.Object, problem string) {
 	result = r.GetObject().DeepCopyObject()
 	attributes := admission.NewAttributesRecord(result, r.GetOldObject(), r.GetKind(), r.GetNamespace(), r.GetName(), r.GetResource(), "", r.GetOperation(), nil, false, r.GetUserInfo())
-	_, custom := result.(runtime.Unstructured)
-	err := plugin.Admit(context.Background(), attributes, p.interfaces[!custom])
+	interfaces := interfacesOf(&Admission{Kind: r.GetKind(), Equivalent: p.server.equivalent})
+	err := plugin.Admit(context.Background(), attributes, interfaces)
 	for tries := 0; err != nil && strings.Contains(err.Error(), "There can be a delay") && tries < 100; tries++ {
 		time.Sleep(20 * time.Millisecond) // upstream's plugin still reads schemas
-		err = plugin.Admit(context.Background(), attributes, p.interfaces[!custom])
+		err = plugin.Admit(context.Background(), attributes, interfaces)
 	}
 	if again := attributes.GetReinvocationContext(); err == nil && again.ShouldReinvoke() {
 		again.SetIsReinvoke()
-		err = plugin.Admit(context.Background(), attributes, p.interfaces[!custom])
+		err = plugin.Admit(context.Background(), attributes, interfaces)
 	}
 	if err != nil {
 		return nil, err.Error()

@@ -94,17 +94,17 @@ func (t *table) remove(key string) {
 	}
 }
 
-// hide makes informers show the table without an object, until show is called.
-func (t *table) hide(key string) (show func()) {
+// show has informers show another object for a key, or none, until restore is called.
+func (t *table) show(key string, object runtime.Object) (restore func()) {
 	t.all.lock.RLock()
 	defer t.all.lock.RUnlock()
-	var shows []func()
+	var restores []func()
 	for _, informer := range t.informers {
-		shows = append(shows, informer.hide(key))
+		restores = append(restores, informer.show(key, object))
 	}
 	return func() {
-		for _, show := range shows {
-			show()
+		for _, restore := range restores {
+			restore()
 		}
 	}
 }

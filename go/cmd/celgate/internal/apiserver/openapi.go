@@ -8,21 +8,18 @@ import (
 	"slices"
 	"strings"
 	"sync/atomic"
+	"time"
 
 	apiextensionsv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
 	"k8s.io/apiextensions-apiserver/pkg/controller/openapi/builder"
-	apiextensionsopenapi "k8s.io/apiextensions-apiserver/pkg/generated/openapi"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	utilruntime "k8s.io/apimachinery/pkg/util/runtime"
 	"k8s.io/apiserver/pkg/endpoints"
-	"k8s.io/apiserver/pkg/endpoints/openapi"
 	genericapiserver "k8s.io/apiserver/pkg/server"
-	"k8s.io/kube-openapi/pkg/builder3"
-	"k8s.io/kube-openapi/pkg/common"
+	"k8s.io/kube-aggregator/pkg/apis/apiregistration"
 	"k8s.io/kube-openapi/pkg/handler3"
 	"k8s.io/kube-openapi/pkg/spec3"
 	openapiutil "k8s.io/kube-openapi/pkg/util"
-	generatedopenapi "k8s.io/kubernetes/pkg/generated/openapi"
 )
 
 // openAPIPath is where clients find the schemas of all versions. The plugin for MutatingAdmissionPolicies reads them.
@@ -42,6 +39,7 @@ func (s *Server) serveOpenAPI(w http.ResponseWriter, r *http.Request) {
 			}
 		}
 		add(definitions.GroupVersion(), "")
+		add(schema.GroupVersion{Group: apiregistration.GroupName, Version: "v1"}, "")
 		for _, definition := range s.definedKinds() {
 			for _, version := range definition.Spec.Versions {
 				// Clients read the schemas again if the address has changed.
@@ -94,20 +92,11 @@ func (s *Server) openAPIOf(version schema.GroupVersion) (*spec3.OpenAPI, error) 
 		}
 		names = append(names, openapiutil.GetCanonicalTypeName(object))
 	}
-	config := genericapiserver.DefaultOpenAPIV3Config(schemasOfGroup(version.Group), openapi.NewDefinitionNamer(group.Scheme))
-	schemas, err := builder3.BuildOpenAPIDefinitionsForResources(config, names...)
+	schemas, err := schemasOf(version.Group, names...)
 	if err != nil {
 		return nil, err
 	}
 	return &spec3.OpenAPI{Version: "3.0.0", Components: &spec3.Components{Schemas: schemas}}, nil
-}
-
-// schemasOfGroup returns the schemas of an API group's types.
-func schemasOfGroup(name string) common.GetOpenAPIDefinitions {
-	if name == definitions.Group {
-		return apiextensionsopenapi.GetOpenAPIDefinitions
-	}
-	return generatedopenapi.GetOpenAPIDefinitions
 }
 
 // openAPIOfCustom returns the schemas of all custom resources of a version, nil if there are none.
@@ -132,6 +121,20 @@ func (s *Server) openAPIOfCustom(version schema.GroupVersion) (*spec3.OpenAPI, e
 // schemasMissed counts the requests for which upstream's plugin had not read the schemas yet. It reads them in the
 // background, and only logs that.
 var schemasMissed atomic.Int64
+
+// maxTries bounds how often a request is tried again while the plugin still reads schemas.
+const maxTries = 1000
+
+// withSchemas calls do until the plugin had all the schemas that it needed.
+func withSchemas(do func()) {
+	for range maxTries {
+		missed := schemasMissed.Load()
+		if do(); missed == schemasMissed.Load() {
+			return
+		}
+		time.Sleep(time.Millisecond)
+	}
+}
 
 func init() {
 	utilruntime.ErrorHandlers = append(utilruntime.ErrorHandlers, func(_ context.Context, err error, _ string, _ ...any) {

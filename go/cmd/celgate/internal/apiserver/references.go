@@ -26,13 +26,13 @@ func (references) Handles(admission.Operation) bool { return true }
 
 // Admit implements admission.MutationInterface.
 func (r references) Admit(_ context.Context, a admission.Attributes, _ admission.ObjectInterfaces) error {
-	checked := r.server.current.Load()
-	if checked == nil || r.server.Complete {
+	current := r.server.current.Load()
+	if current == nil || r.server.Complete {
 		return nil
 	}
 	need := func(resource, key, what string) {
 		if r.server.objects.table(resource).get(key) == nil {
-			checked.lacks(what)
+			current.lacks(what)
 		}
 	}
 	namespace := a.GetNamespace()
@@ -40,7 +40,7 @@ func (r references) Admit(_ context.Context, a admission.Attributes, _ admission
 		need("namespaces", namespace, fmt.Sprintf("Namespace %s", namespace))
 	}
 	pod, ok := a.GetObject().(*api.Pod)
-	if ok && len(checked.unknown) == 0 {
+	if ok && len(current.answer.Unknown) == 0 {
 		account := pod.Spec.ServiceAccountName
 		if account == "" {
 			account = "default"
@@ -53,7 +53,7 @@ func (r references) Admit(_ context.Context, a admission.Attributes, _ admission
 			need("runtimeclasses", *class, "RuntimeClass "+*class)
 		}
 	}
-	if len(checked.unknown) > 0 {
+	if len(current.answer.Unknown) > 0 {
 		return errUnknown
 	}
 	return nil
@@ -62,9 +62,11 @@ func (r references) Admit(_ context.Context, a admission.Attributes, _ admission
 // AddDefaults adds the objects that each cluster has, unless they are known already.
 func (s *Server) AddDefaults() error {
 	for _, name := range []string{"default", "kube-system", "kube-public", "kube-node-lease"} {
+		assumed := s.assumedNamespaces[name] || s.objects.table("namespaces").get(name) == nil
 		if err := s.addIfAbsent("namespaces", name, "v1", "Namespace", "", name, nil); err != nil {
 			return err
 		}
+		s.assumedNamespaces[name] = assumed
 	}
 	for _, class := range schedulingv1.SystemPriorityClasses() {
 		content := map[string]any{"value": int64(class.Value), "description": class.Description}
@@ -73,12 +75,16 @@ func (s *Server) AddDefaults() error {
 		}
 	}
 	for _, namespace := range s.objects.table("namespaces").list("") {
-		name := namespace.(*api.Namespace).Name
-		if err := s.addIfAbsent("serviceaccounts", name+"/default", "v1", "ServiceAccount", name, "default", nil); err != nil {
+		if err := s.AddDefaultAccount(namespace.(*api.Namespace).Name); err != nil {
 			return err
 		}
 	}
 	return nil
+}
+
+// AddDefaultAccount adds the ServiceAccount that a controller creates in each namespace, unless it is known already.
+func (s *Server) AddDefaultAccount(namespace string) error {
+	return s.addIfAbsent("serviceaccounts", namespace+"/default", "v1", "ServiceAccount", namespace, "default", nil)
 }
 
 func (s *Server) addIfAbsent(prefix, key, version, kind, namespace, name string, content map[string]any) error {

@@ -5,13 +5,10 @@ package apiserver
 import (
 	"context"
 	"net/http"
-	"slices"
 	"strings"
 	"sync"
 	"sync/atomic"
 
-	"github.com/emicklei/go-restful/v3"
-	apiextensions "k8s.io/apiextensions-apiserver/pkg/apiserver"
 	"k8s.io/apimachinery/pkg/api/meta"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
@@ -34,6 +31,8 @@ import (
 	"k8s.io/kubernetes/pkg/capabilities"
 	"k8s.io/kubernetes/pkg/controlplane"
 	"k8s.io/kubernetes/pkg/kubeapiserver"
+
+	"github.com/celgate/celgate/go/cmd/celgate/internal/policyset"
 )
 
 // Server answers API requests.
@@ -41,6 +40,8 @@ type Server struct {
 	// Complete says that all objects of the cluster are known. Otherwise a request that names an unknown one has no
 	// answer.
 	Complete bool
+	// Upstream says that upstream's engine evaluates policies. It is set in a program without the core.
+	Upstream bool
 
 	objects        *objects
 	storageFactory *serverstorage.DefaultStorageFactory
@@ -54,22 +55,25 @@ type Server struct {
 	mapper         meta.RESTMapper
 	equivalent     runtime.EquivalentResourceRegistry
 	admission      admission.Interface
-	custom         http.Handler
-	selecting      []selecting
-	// observe and observeMutation are called with requests that are checked. They may be nil.
-	observe, observeMutation func(context.Context, admission.Attributes, admission.ObjectInterfaces) error
-	// stop is never closed: plugins run as long as the process.
-	stop chan struct{}
+	// mutating and validating are the plugins for policies, which admission has among the others.
+	mutating, validating policyPlugin
+	custom               func() (http.Handler, error)
+	policies             *policyset.Set
+	inputs               map[runtime.Object]inputs
+	// assumedNamespaces are those that each cluster has, and of which nothing else is known.
+	assumedNamespaces map[string]bool
+	// ctx ends the plugins' work in the background.
+	ctx    context.Context
+	cancel context.CancelFunc
 
-	// checking is held during a check, and current is that check.
-	checking sync.Mutex
-	current  atomic.Pointer[check]
-	// creating says that the request makes an object that exists.
-	creating atomic.Bool
+	// busy is held during a session.
+	busy    sync.Mutex
+	session atomic.Pointer[Session]
+	// current is the request that the server is answering.
+	current atomic.Pointer[exchange]
 
-	groups    apiGroups
-	container *restful.Container
-	handler   http.Handler
+	groups  apiGroups
+	handler http.Handler
 }
 
 // maxBody is the largest object that kube-apiserver accepts.
@@ -77,8 +81,14 @@ const maxBody = 3 * 1024 * 1024
 
 // New returns a server without objects.
 func New() (*Server, error) {
-	s := &Server{objects: newObjects(), enabled: controlplane.DefaultAPIResourceConfigSource(), groups: apiGroups{installed: sets.New[string]()}, container: restful.NewContainer(), stop: make(chan struct{})}
+	s := &Server{
+		Upstream: Engine() == "upstream", objects: newObjects(), enabled: controlplane.DefaultAPIResourceConfigSource(), assumedNamespaces: map[string]bool{},
+		groups: apiGroups{handlers: map[schema.GroupResource]http.Handler{}}, inputs: map[runtime.Object]inputs{},
+	}
+	s.ctx, s.cancel = context.WithCancel(context.Background())
+	s.custom = sync.OnceValues(s.newCustomResources)
 	etcd := serveroptions.NewEtcdOptions(storagebackend.NewDefaultConfig("/registry", nil))
+	etcd.DefaultStorageMediaType = runtime.ContentTypeProtobuf // as kube-apiserver's
 	config := kubeapiserver.NewStorageFactoryConfig()
 	config.APIResourceConfig = s.enabled
 	var err error
@@ -97,11 +107,11 @@ func New() (*Server, error) {
 	if s.dynamic, err = dynamic.NewForConfig(client); err != nil {
 		return nil, err
 	}
-	s.mapper = restMapper{server: s}
+	s.mapper = restMapper{server: s, builtIn: &sync.Map{}}
 	if s.authorizer, err = s.newAuthorizer(); err != nil {
 		return nil, err
 	}
-	s.handler = filters.WithRequestInfo(filters.WithWarningRecorder(impersonation.WithImpersonation(s.authorized(), s.authorizer, legacyscheme.Codecs)),
+	s.handler = filters.WithRequestInfo(filters.WithWarningRecorder(s.withAllWarnings(impersonation.WithImpersonation(s.authorized(), s.authorizer, legacyscheme.Codecs))),
 		&request.RequestInfoFactory{APIPrefixes: sets.NewString("api", "apis"), GrouplessAPIPrefixes: sets.NewString("api")})
 	return s, nil
 }
@@ -114,10 +124,14 @@ func (s *Server) prefix(resource schema.GroupResource) string {
 	return s.storageFactory.ResourcePrefix(resource)
 }
 
+func (s *Server) table(resource schema.GroupResource) *table {
+	return s.objects.table(s.prefix(resource))
+}
+
 // GetRESTOptions implements generic.RESTOptionsGetter.
 func (s *Server) GetRESTOptions(resource schema.GroupResource, example runtime.Object) (generic.RESTOptions, error) {
-	if resource.Group == definitions.Group {
-		codec := apiextensions.Codecs.LegacyCodec(definitions.GroupVersion())
+	if schemeOf(resource.Group) != legacyscheme.Scheme {
+		codec := codecsOf(resource.Group).LegacyCodec(schema.GroupVersion{Group: resource.Group, Version: "v1"})
 		return s.restOptions(storagebackend.NewDefaultConfig("/registry", codec).ForResource(resource)), nil
 	}
 	config, err := s.storageFactory.NewConfig(resource, example)
@@ -157,21 +171,26 @@ func (s *Server) serve(w http.ResponseWriter, r *http.Request) {
 		http.NotFound(w, r)
 		return
 	}
-	if s.definition(schema.GroupResource{Group: info.APIGroup, Resource: info.Resource}) != nil {
-		s.custom.ServeHTTP(w, r)
+	handler, err := s.handlerFor(schema.GroupResource{Group: info.APIGroup, Resource: info.Resource})
+	if err != nil {
+		http.Error(w, err.Error(), http.StatusInternalServerError)
 		return
 	}
-	groups := []string{info.APIGroup}
-	if info.Resource == "events" {
-		groups = []string{"", "events.k8s.io"} // both groups have the same events
+	handler.ServeHTTP(w, r)
+}
+
+func (s *Server) handlerFor(resource schema.GroupResource) (http.Handler, error) {
+	if s.definition(resource) != nil {
+		return s.custom()
 	}
-	for _, group := range groups {
-		if err := s.install(group); err != nil {
-			http.Error(w, err.Error(), http.StatusInternalServerError)
-			return
+	if resource.Resource == "events" { // both groups have the same events, which installing them makes known
+		for _, group := range []string{"", "events.k8s.io"} {
+			if _, err := s.builtInHandler(schema.GroupResource{Group: group, Resource: resource.Resource}); err != nil {
+				return nil, err
+			}
 		}
 	}
-	s.container.ServeHTTP(w, r)
+	return s.builtInHandler(resource)
 }
 
 // Informers returns the informers of the server's objects.
@@ -180,18 +199,12 @@ func (s *Server) Informers() informers.SharedInformerFactory { return s.informer
 // Client returns a client of the server.
 func (s *Server) Client() kubernetes.Interface { return s.client }
 
-// Dynamic returns a client of the server.
-func (s *Server) Dynamic() dynamic.Interface { return s.dynamic }
-
-// Mapper knows the resources of the server.
-func (s *Server) Mapper() meta.RESTMapper { return s.mapper }
-
-// PolicyNames returns the names of the ValidatingAdmissionPolicies and MutatingAdmissionPolicies, sorted.
-func (s *Server) PolicyNames() []string {
-	api := s.informers.Admissionregistration().V1()
-	names := append(api.ValidatingAdmissionPolicies().Informer().GetStore().ListKeys(), api.MutatingAdmissionPolicies().Informer().GetStore().ListKeys()...)
-	slices.Sort(names)
-	return slices.Compact(names)
+// Policies returns the policies and bindings that the server has now.
+func (s *Server) Policies() *policyset.Set {
+	if s.policies == nil {
+		return policyset.Read(s.informers)
+	}
+	return s.policies
 }
 
 // Authorizer returns the authorizer of the server.
@@ -199,14 +212,22 @@ func (s *Server) Authorizer() authorizer.Authorizer { return s.authorizer }
 
 // Start starts the admission plugins. They know the objects that have been added. The server then answers requests.
 func (s *Server) Start() (err error) {
-	if !s.Complete {
-		if s.selecting, err = s.findSelecting(); err != nil {
-			return err
-		}
+	if err := s.useServiceCIDRs(); err != nil {
+		return err
 	}
 	if s.admission, err = s.newAdmission(); err != nil {
 		return err
 	}
-	s.custom, err = s.newCustomResources()
-	return err
+	s.refresh()
+	return nil
 }
+
+// refresh puts changes of policies and params in force at once.
+func (s *Server) refresh() {
+	s.policies = policyset.Read(s.informers)
+	s.mutating.Refresh(s.ctx)
+	s.validating.Refresh(s.ctx)
+}
+
+// Close ends the plugins' work in the background, which would keep the server in memory.
+func (s *Server) Close() { s.cancel() }

@@ -23,6 +23,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apimachinery/pkg/util/sets"
 	"k8s.io/client-go/discovery"
 	"k8s.io/client-go/discovery/cached/memory"
 	"k8s.io/client-go/dynamic"
@@ -157,7 +158,7 @@ func (r *real) copyTo(t *testing.T, s *Server) {
 	for _, list := range lists {
 		version, _ := schema.ParseGroupVersion(list.GroupVersion)
 		for _, resource := range list.APIResources {
-			if !slices.Contains(resource.Verbs, "list") || version.Group == "apiregistration.k8s.io" || resource.Name == "componentstatuses" {
+			if !slices.Contains(resource.Verbs, "list") || resource.Name == "componentstatuses" {
 				continue
 			}
 			found, err := r.dynamic.Resource(version.WithResource(resource.Name)).List(context.Background(), metav1.ListOptions{})
@@ -170,6 +171,26 @@ func (r *real) copyTo(t *testing.T, s *Server) {
 				}
 			}
 		}
+	}
+}
+
+// compareKinds fails if a kind of the real server is not known to ours, or the other way round.
+func (r *real) compareKinds(t *testing.T, s *Server) {
+	t.Helper()
+	_, lists, err := r.disco.ServerGroupsAndResources()
+	if err != nil {
+		t.Fatal(err)
+	}
+	want := sets.New[schema.GroupVersionKind]()
+	for _, list := range lists {
+		for _, resource := range list.APIResources {
+			if !strings.Contains(resource.Name, "/") {
+				want.Insert(schema.FromAPIVersionAndKind(list.GroupVersion, resource.Kind))
+			}
+		}
+	}
+	if different := want.SymmetricDifference(sets.New(s.Served()...)); len(different) > 0 {
+		t.Errorf("only one of the servers has %v", different.UnsortedList())
 	}
 }
 
@@ -206,7 +227,7 @@ func (r *real) answer(t *testing.T, request *Request) *Answer {
 	}
 	kept := &response{header: received.Header, code: received.StatusCode}
 	kept.body.Write(body)
-	answer, err := kept.answer(&check{}, nil)
+	answer, err := new(exchange).finish(kept)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -279,6 +300,9 @@ func TestSameAnswersAsServer(t *testing.T) {
 		if err := ours.Start(); err != nil {
 			t.Fatal(err)
 		}
+		if first == 0 {
+			server.compareKinds(t, ours)
+		}
 		for i := first; i < min(first+requestsPerCluster, requests); i++ {
 			g := &generator{rand.New(rand.NewPCG(seed+i, 0)), server.mapper}
 			request, err := g.request(objects)
@@ -290,6 +314,9 @@ func TestSameAnswersAsServer(t *testing.T) {
 				t.Fatal(err)
 			}
 			want := server.answer(t, request)
+			if problem := contradiction(&got.Evaluated, want, nil); problem != "" {
+				t.Errorf("request %d: %s %s: the trace does not imply the server's answer: %s", i, request.Method, request.url(), problem)
+			}
 			if want.Status != nil {
 				codes[want.Status.Code]++
 			}
@@ -300,6 +327,7 @@ func TestSameAnswersAsServer(t *testing.T) {
 				t.Errorf("request %d: %s %s as %q\n%s\n%s", i, request.Method, request.url(), request.User, request.Body, difference(got.text(), want.text()))
 			}
 		}
+		ours.Close()
 	}
 	t.Logf("%d requests, %d different; errors: %v", requests, different, codes)
 }

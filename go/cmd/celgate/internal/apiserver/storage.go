@@ -1,30 +1,31 @@
 package apiserver
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"maps"
 	"reflect"
 	"slices"
 	"strings"
-	"sync/atomic"
 
 	"k8s.io/apimachinery/pkg/api/meta"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/watch"
 	"k8s.io/apiserver/pkg/storage"
+	"k8s.io/apiserver/pkg/storage/storagebackend"
 )
 
-// tableStorage is a table as the storage of a REST registry, which would otherwise be etcd. Writes of a checked request
-// return what etcd would, and change nothing.
+// tableStorage is a table as the storage of a REST registry, which would otherwise be etcd. Writes go to the current
+// session, and never to the table.
 type tableStorage struct {
 	storage.Interface // nil: what is not overridden must not be called
 
+	server *Server
 	table  *table
 	prefix string
-	// checked is the check that runs. It changes nothing.
-	checked *atomic.Pointer[check]
+	config *storagebackend.ConfigForResource
 }
 
 var _ storage.Interface = &tableStorage{}
@@ -46,11 +47,7 @@ func (s *tableStorage) keyOf(key string) string {
 
 // current returns the object that a request sees.
 func (s *tableStorage) current(key string) runtime.Object {
-	key = s.keyOf(key)
-	if checked := s.checked.Load(); checked != nil && checked.absent == s.table && checked.absentKey == key {
-		return nil
-	}
-	return s.table.get(key)
+	return s.server.session.Load().get(s.table, s.keyOf(key))
 }
 
 // Versioner implements storage.Interface.
@@ -64,35 +61,60 @@ func (s *tableStorage) Create(_ context.Context, key string, object, out runtime
 	return s.write(key, object, out)
 }
 
-// write stores a copy, unless the request is only checked, and sets out.
+// write stores an object and sets out. Both take the way through the codec that they would take to etcd and back, which
+// prunes custom resources and sets defaults.
 func (s *tableStorage) write(key string, object, out runtime.Object) error {
-	copied := object.DeepCopyObject()
-	if s.checked.Load() == nil {
-		if err := s.table.put(s.keyOf(key), copied); err != nil {
-			return err
-		}
+	stored, err := s.encoded(object)
+	if err != nil {
+		return err
 	}
+	accessor, err := meta.Accessor(stored)
+	if err != nil {
+		return err
+	}
+	accessor.SetResourceVersion(cmp.Or(accessor.GetResourceVersion(), "1"))
+	s.server.session.Load().set(s.table, s.keyOf(key), stored)
 	if out == nil {
 		return nil
 	}
-	return set(out, copied)
+	return s.read(stored, out)
 }
 
-// set makes out a copy of object.
-func set(out, object runtime.Object) error {
-	target, source := reflect.ValueOf(out), reflect.ValueOf(object.DeepCopyObject())
-	if target.Type() != source.Type() {
-		return fmt.Errorf("the storage has a %s, and not a %s", source.Type(), target.Type())
+// encoded returns a copy of an object as it is stored.
+func (s *tableStorage) encoded(object runtime.Object) (runtime.Object, error) {
+	custom, isCustom := object.(*unstructured.Unstructured)
+	if isCustom && s.server.convertsByWebhook(s.config.GroupResource) {
+		custom = custom.DeepCopy()
+		return custom, s.server.setDefaults(custom, s.config.GroupResource)
 	}
-	custom, ok := out.(*unstructured.Unstructured)
-	if !ok {
-		target.Elem().Set(source.Elem())
-		return nil
+	data, err := runtime.Encode(s.config.Codec, object)
+	if err != nil {
+		return nil, err
 	}
-	// Custom resources are read in the version that was asked for.
-	kind := custom.GroupVersionKind()
-	target.Elem().Set(source.Elem())
-	if !kind.Empty() {
+	if isCustom {
+		return runtime.Decode(unstructured.UnstructuredJSONScheme, data)
+	}
+	stored := reflect.New(reflect.TypeOf(object).Elem()).Interface().(runtime.Object)
+	return stored, runtime.DecodeInto(s.config.Codec, data, stored)
+}
+
+// read makes out a copy of a stored object. Custom resources are read in the version that was asked for.
+func (s *tableStorage) read(stored, out runtime.Object) error {
+	if reflect.TypeOf(out) != reflect.TypeOf(stored) {
+		return fmt.Errorf("the storage has a %T, and not a %T", stored, out)
+	}
+	custom, isCustom := out.(*unstructured.Unstructured)
+	if isCustom && !s.server.convertsByWebhook(s.config.GroupResource) {
+		data, err := runtime.Encode(unstructured.UnstructuredJSONScheme, stored)
+		if err != nil {
+			return err
+		}
+		_, _, err = s.config.Codec.Decode(data, nil, out)
+		return err
+	}
+	kind := out.GetObjectKind().GroupVersionKind()
+	reflect.ValueOf(out).Elem().Set(reflect.ValueOf(stored.DeepCopyObject()).Elem())
+	if isCustom && !kind.Empty() {
 		custom.SetGroupVersionKind(kind)
 	}
 	return nil
@@ -103,7 +125,7 @@ func (s *tableStorage) Get(_ context.Context, key string, options storage.GetOpt
 	object := s.current(key)
 	switch {
 	case object != nil:
-		return set(out, object)
+		return s.read(object, out)
 	case options.IgnoreNotFound:
 		return runtime.SetZeroValue(out)
 	default:
@@ -148,9 +170,7 @@ func (s *tableStorage) Delete(ctx context.Context, key string, out runtime.Objec
 	if err := validate(ctx, out); err != nil {
 		return err
 	}
-	if s.checked.Load() == nil {
-		s.table.remove(s.keyOf(key))
-	}
+	s.server.session.Load().set(s.table, s.keyOf(key), nil)
 	return nil
 }
 

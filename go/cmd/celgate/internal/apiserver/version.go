@@ -30,6 +30,12 @@ func Emulate(version string) error {
 	return nil
 }
 
+// Version returns the minor version of Kubernetes that servers answer as, such as 1.37.
+func Version() string {
+	version := compatibility.DefaultComponentGlobalsRegistry.EffectiveVersionFor(basecompatibility.DefaultKubeComponent).EmulationVersion()
+	return fmt.Sprintf("%d.%d", version.Major(), version.Minor())
+}
+
 // newExpiration returns what removes the kinds that a version does not serve.
 func newExpiration() (genericapiserver.ResourceExpirationEvaluator, error) {
 	version := compatibility.DefaultComponentGlobalsRegistry.EffectiveVersionFor(basecompatibility.DefaultKubeComponent)

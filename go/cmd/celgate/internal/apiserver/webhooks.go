@@ -2,6 +2,7 @@ package apiserver
 
 import (
 	"encoding/json"
+	"errors"
 	"io"
 	"net/http"
 	"net/url"
@@ -15,6 +16,10 @@ import (
 
 // webhookAnswers stands for all webhooks. It notes which ones a request would call, and allows everything.
 type webhookAnswers struct{ server *Server }
+
+func (s *Server) hasWebhooks() bool {
+	return len(s.objects.table("validatingwebhookconfigurations").list(""))+len(s.objects.table("mutatingwebhookconfigurations").list("")) > 0
+}
 
 // nameWebhooks replaces the addresses of webhooks by their names, with which webhookAnswers is then called.
 func nameWebhooks(configuration *unstructured.Unstructured) error {
@@ -59,6 +64,10 @@ func (a webhookAnswers) RoundTrip(r *http.Request) (*http.Response, error) {
 	var review admissionv1.AdmissionReview
 	if err := json.NewDecoder(r.Body).Decode(&review); err != nil {
 		return nil, err
+	}
+	if review.Kind == "ConversionReview" {
+		a.server.current.Load().converts()
+		return nil, errors.New("celgate calls no conversion webhook")
 	}
 	a.server.current.Load().calls(strings.TrimPrefix(r.URL.Path, "/"))
 	review.Response = &admissionv1.AdmissionResponse{UID: review.Request.UID, Allowed: true}

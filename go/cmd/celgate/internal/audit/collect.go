@@ -1,103 +1,156 @@
+// Package audit checks the objects of a cluster against admission policies.
 package audit
 
 import (
-	"regexp"
 	"slices"
 
+	v1 "k8s.io/api/admissionregistration/v1"
 	"k8s.io/apimachinery/pkg/runtime/schema"
-	"k8s.io/apiserver/pkg/admission"
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/apiserver"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/changes"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/policyset"
+	"github.com/celgate/celgate/go/internal/trace"
 )
 
-// collector turns what policies say into findings.
+// collector turns traces into findings.
 type collector struct {
-	policies policies
-	result   *Result
-	byName   map[string]*Policy
+	server  *apiserver.Server
+	results map[*policyset.Policy]*Policy
 	// texts has each message once. Thousands of objects may have the same one.
 	texts map[string]string
 }
 
-func newCollector(all policies, result *Result) *collector {
-	c := &collector{policies: all, result: result, byName: map[string]*Policy{}, texts: map[string]string{}}
-	for name, policy := range all {
-		if policy.spec.MatchConstraints == nil {
-			continue // there are only bindings, which have no effect
+func newCollector(server *apiserver.Server, result *Result) *collector {
+	c := &collector{server: server, results: map[*policyset.Policy]*Policy{}, texts: map[string]string{}}
+	for _, policy := range server.Policies().Policies {
+		actions := []string{} // JSON has a list even if there are no bindings
+		for _, binding := range policy.Bindings {
+			actions = append(actions, actionsOf(binding)...)
 		}
-		c.byName[name] = &Policy{Name: name, Actions: policy.actions(), Findings: []*Finding{}}
-		result.Policies = append(result.Policies, c.byName[name])
+		slices.Sort(actions)
+		c.results[policy] = &Policy{Name: policy.Name, Actions: slices.Compact(actions), Findings: []*Finding{}, bound: len(policy.Bindings) > 0}
+		if policy.Mutating {
+			result.Mutating = append(result.Mutating, c.results[policy])
+		} else {
+			result.Policies = append(result.Policies, c.results[policy])
+		}
 	}
 	return c
 }
 
-// said are the texts of errors that do not depend on a binding's actions.
-var said = regexp.MustCompile(`(?s)AdmissionPolicy '([^']+)'(?: with binding '([^']+)')? denied request: (.*)`)
-
-// answer is what policies say about an object.
-type answer struct {
-	failures []apiserver.Failure
-	denied   []error
+// actionsOf returns the actions of a binding, which may be nil.
+func actionsOf(binding *policyset.Binding) (actions []string) {
+	if binding != nil {
+		for _, action := range binding.Spec.ValidationActions {
+			actions = append(actions, string(action))
+		}
+	}
+	return actions
 }
 
-// outcome is the worst that policies say about an object.
-type outcome int
-
-const (
-	fine outcome = iota
-	deniedWithDeny
-	denied
-)
-
-// add adds the findings for an object. Only may name the policies that count.
-func (c *collector) add(object *apiserver.Existing, operation admission.Operation, a answer, only map[string]bool) outcome {
-	worst := map[string]outcome{}
-	add := func(name, binding, message, expression string, always bool) {
-		policy, told := c.policies[name], c.byName[name]
-		if policy == nil || told == nil || only != nil && !only[name] {
-			return
-		}
-		f := &Finding{
-			APIVersion: object.Kind.GroupVersion().String(), Kind: object.Kind.Kind, Namespace: object.Namespace, Name: object.Name, Operation: string(operation),
-			Binding: binding, Actions: policy.bindings[binding], Message: c.text(message), Expression: expression,
-		}
-		f.Denied = always || slices.Contains(f.Actions, Deny)
-		if isSecret(object.Kind) || policy.readsSecrets() {
-			f.Message = ""
-		}
-		if isNamespace(object.Kind) {
-			f.Namespace = ""
-		}
-		told.Findings = append(told.Findings, f)
-		now := deniedWithDeny
-		if f.Denied {
-			now = denied
-		}
-		worst[name] = max(worst[name], now)
-	}
-	for _, failure := range a.failures {
-		if policy := c.policies[failure.Policy]; policy != nil {
-			add(failure.Policy, failure.Binding, failure.Message, policy.expression(failure.ExpressionIndex), false)
-		}
-	}
-	for _, err := range a.denied {
-		if parts := said.FindStringSubmatch(err.Error()); parts != nil {
-			add(parts[1], parts[2], parts[3], "", true)
-		}
-	}
-	result := fine
-	for name, now := range worst {
-		if now == denied {
-			c.byName[name].Denied++
-		} else {
-			c.byName[name].Others++
-		}
-		result = max(result, now)
-	}
-	return result
+// effect is what policies do with an object.
+type effect struct {
+	// violated says that a policy would deny it if it were enforced, and denied that one does.
+	violated, denied, changed bool
 }
 
-func isSecret(kind schema.GroupVersionKind) bool { return kind.Group == "" && kind.Kind == "Secret" }
+func (e effect) with(other effect) effect {
+	return effect{e.violated || other.violated, e.denied || other.denied, e.changed || other.changed}
+}
+
+// count adds the object to the counters that it belongs to.
+func (e effect) count(denied, others, changed *int) {
+	if e.denied {
+		*denied++
+	} else if e.violated {
+		*others++
+	}
+	if e.changed {
+		*changed++
+	}
+}
+
+// add adds the findings of a request. Counts says which policies the request is meant for.
+func (c *collector) add(request *apiserver.Admission, evaluated *apiserver.Evaluated, counts func(*policyset.Policy) bool) (all effect, err error) {
+	effects := map[*Policy]effect{}
+	for _, e := range evaluated.Trace.Evaluations {
+		policy := c.server.Policies().Of(e)
+		if !counts(policy) {
+			continue
+		}
+		result := c.results[policy]
+		result.Matched = result.Matched || e.State == trace.Applied
+		for i := range e.Failures {
+			if failure := &e.Failures[i]; len(failure.Actions) > 0 {
+				result.Matched, result.Findings = true, append(result.Findings, c.finding(request, policy, trace.Violation{Evaluation: e, Failure: failure}))
+				effects[result] = effects[result].with(effect{violated: true, denied: failure.Causes(v1.Deny)})
+			}
+		}
+		mutation, err := c.mutation(request, evaluated, policy, e)
+		if err != nil {
+			return all, err
+		}
+		if mutation != nil {
+			result.Mutations = append(result.Mutations, mutation)
+			effects[result] = effects[result].with(effect{changed: true})
+		}
+	}
+	for result, e := range effects {
+		e.count(&result.Denied, &result.Others, &result.Changed)
+		all = all.with(e)
+	}
+	return all, nil
+}
+
+func (c *collector) finding(request *apiserver.Admission, policy *policyset.Policy, v trace.Violation) *Finding {
+	f := &Finding{Subject: subjectOf(request, v.Evaluation), Actions: actionsOf(policy.Binding(v.Binding)), Denied: v.Causes(v1.Deny)}
+	if v.Index >= 0 && policy.Mutating {
+		f.Expression = policyset.ExpressionOf(policy.Mutations[v.Index])
+	} else if v.Index >= 0 {
+		f.Expression = policy.Spec.Validations[v.Index].Expression
+	}
+	if !mayQuoteSecret(request, policy) {
+		f.Message = c.text(v.Message)
+	}
+	return f
+}
+
+// mutation returns what an evaluation changes, or nil.
+func (c *collector) mutation(request *apiserver.Admission, evaluated *apiserver.Evaluated, policy *policyset.Policy, e *trace.Evaluation) (*Mutation, error) {
+	if len(e.Mutations) == 0 {
+		return nil, nil
+	}
+	found, _, err := c.server.ChangesOf(evaluated, trace.Mutation{Before: e.Mutations[0].Before, After: e.Mutations[len(e.Mutations)-1].After})
+	if err != nil || len(found) == 0 {
+		return nil, err
+	}
+	m := &Mutation{Subject: subjectOf(request, e)}
+	for _, change := range found {
+		m.Fields = append(m.Fields, c.text(changes.PathText(change.Path)))
+	}
+	if !mayQuoteSecret(request, policy) {
+		m.Changes = found
+	}
+	return m, nil
+}
+
+func subjectOf(request *apiserver.Admission, e *trace.Evaluation) Subject {
+	s := Subject{
+		APIVersion: request.Kind.GroupVersion().String(), Kind: request.Kind.Kind, Namespace: request.Namespace, Name: request.Name,
+		Operation: string(request.Operation), Binding: e.Binding,
+	}
+	if isNamespace(request.Kind) {
+		s.Namespace = ""
+	}
+	return s
+}
+
+// mayQuoteSecret reports whether the object or the policy's param is a Secret.
+func mayQuoteSecret(request *apiserver.Admission, policy *policyset.Policy) bool {
+	param := policy.Spec.ParamKind
+	return request.Kind.GroupKind() == schema.GroupKind{Kind: "Secret"} || param != nil && *param == v1.ParamKind{APIVersion: "v1", Kind: "Secret"}
+}
 
 func isNamespace(kind schema.GroupVersionKind) bool {
 	return kind.Group == "" && kind.Kind == "Namespace"

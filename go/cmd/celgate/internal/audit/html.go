@@ -29,24 +29,24 @@ type htmlPage struct {
 	*Result
 	Violated          []htmlPolicy
 	Clean             []string
-	Idle, Unbound     []string
+	Idle              []string
 	Namespaces, Kinds []string
-	// Passed is the number of objects without a finding.
+	// Passed is the number of objects that violate no policy.
 	Passed int
 }
 
 // htmlPolicy is a policy with its part of the longest bar, in percent.
 type htmlPolicy struct {
 	*Policy
-	DeniedWidth, OthersWidth float64
-	Rows                     []*htmlRow
+	DeniedWidth, OthersWidth, ChangedWidth float64
+	Rows                                   []*htmlRow
 	// Hidden is the number of findings in further rows.
 	Hidden int
 }
 
 // htmlRow has objects of which a policy says the same.
 type htmlRow struct {
-	*Finding
+	row
 	Names []string
 	// More is the number of further names.
 	More int
@@ -55,21 +55,18 @@ type htmlRow struct {
 // Count is the number of findings.
 func (r *htmlRow) Count() int { return len(r.Names) + r.More }
 
-func rowsOf(findings []*Finding) (rows []*htmlRow, hidden int) {
-	type key struct {
-		namespace, kind, text string
-		denied                bool
-	}
+func rowsOf(findings []row) (rows []*htmlRow, hidden int) {
+	type key struct{ namespace, kind, text, effect string }
 	known := map[key]*htmlRow{}
 	for _, f := range findings {
-		k := key{f.Namespace, f.Kind, f.Text(), f.Denied}
+		k := key{f.Namespace, f.Kind, f.Text, f.Effect}
 		row := known[k]
 		switch {
 		case row == nil && len(rows) == maxRows:
 			hidden++
 			continue
 		case row == nil:
-			row = &htmlRow{Finding: f}
+			row = &htmlRow{row: f}
 			known[k] = row
 			rows = append(rows, row)
 		}
@@ -83,18 +80,18 @@ func rowsOf(findings []*Finding) (rows []*htmlRow, hidden int) {
 }
 
 func (r *Result) writeHTML(out io.Writer) error {
-	page := htmlPage{Result: r, Clean: r.names(clean), Idle: r.names(idle), Unbound: r.names(unbound), Passed: r.Checked - r.Denied - r.Others}
+	page := htmlPage{Result: r, Clean: r.names(clean), Idle: r.names(idle), Passed: r.Checked - r.Denied - r.Others}
 	most := 1
-	for _, p := range r.Policies {
-		most = max(most, p.Objects())
+	for _, p := range r.All() {
+		most = max(most, p.Objects()+p.Changed)
 	}
 	namespaces, kinds := map[string]bool{}, map[string]bool{}
-	for _, p := range r.Policies {
-		if len(p.Findings) == 0 {
+	for _, p := range r.All() {
+		if len(p.Findings)+len(p.Mutations) == 0 {
 			continue
 		}
-		rows, hidden := rowsOf(p.Findings)
-		page.Violated = append(page.Violated, htmlPolicy{p, percent(p.Denied, most), percent(p.Others, most), rows, hidden})
+		rows, hidden := rowsOf(p.rows())
+		page.Violated = append(page.Violated, htmlPolicy{p, percent(p.Denied, most), percent(p.Others, most), percent(p.Changed, most), rows, hidden})
 		for _, f := range rows {
 			namespaces[f.Namespace], kinds[f.Kind] = true, true
 		}

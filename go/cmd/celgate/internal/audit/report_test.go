@@ -1,46 +1,87 @@
 package audit
 
 import (
-	"errors"
+	"fmt"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 
-	"k8s.io/apimachinery/pkg/runtime/schema"
-	"k8s.io/apiserver/pkg/admission"
-	"sigs.k8s.io/yaml"
-
-	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/api/meta"
+	"k8s.io/apimachinery/pkg/runtime"
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/apiserver"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/live"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/manifests"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/verdict"
 )
 
-const secret = "hunter2"
+const secret = "aHVudGVyMg=="
 
-// examples are two policies, of which the second has a Secret as its param.
-func examples(t *testing.T) *collector {
+// policies deny each Secret, warn about each Pod with a Secret's text, and change both.
+const policies = `
+{apiVersion: v1, kind: Secret, metadata: {name: param}, data: {password: aHVudGVyMg==}}
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicy
+metadata: {name: first}
+spec:
+  matchConstraints: {resourceRules: [{apiGroups: [""], apiVersions: [v1], operations: [UPDATE], resources: [secrets, configmaps]}]}
+  validations: [{expression: "false", messageExpression: "string(object.data.text)"}, {expression: "object.data[object.data.text] == ''"}]
+---
+{apiVersion: admissionregistration.k8s.io/v1, kind: ValidatingAdmissionPolicyBinding, metadata: {name: first}, spec: {policyName: first, validationActions: [Deny]}}
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicy
+metadata: {name: reader}
+spec:
+  paramKind: {apiVersion: v1, kind: Secret}
+  matchConstraints: {resourceRules: [{apiGroups: [""], apiVersions: [v1], operations: [UPDATE], resources: [configmaps]}]}
+  validations: [{expression: "false", messageExpression: "string(params.data.password)"}]
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicyBinding
+metadata: {name: reader}
+spec: {policyName: reader, validationActions: [Warn, Audit], paramRef: {name: param, parameterNotFoundAction: Deny}}
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: MutatingAdmissionPolicy
+metadata: {name: copier}
+spec:
+  matchConstraints: {resourceRules: [{apiGroups: [""], apiVersions: [v1], operations: [UPDATE], resources: [secrets, configmaps]}]}
+  failurePolicy: Fail
+  reinvocationPolicy: Never
+  mutations: [{patchType: JSONPatch, jsonPatch: {expression: "[JSONPatch{op: 'add', path: '/data/copy', value: object.data.text}]"}}]
+---
+{apiVersion: admissionregistration.k8s.io/v1, kind: MutatingAdmissionPolicyBinding, metadata: {name: copier}, spec: {policyName: copier}}
+`
+
+// audited returns the result for objects in YAML, with policies and some more.
+func audited(t *testing.T, more, objects string) *Result {
 	t.Helper()
-	all := policies{}
-	for _, text := range []string{
-		`{kind: ValidatingAdmissionPolicy, metadata: {name: first}, spec: {matchConstraints: {}, validations: [{expression: "a < b"}]}}`,
-		`{kind: ValidatingAdmissionPolicy, metadata: {name: reader}, spec: {paramKind: {apiVersion: v1, kind: Secret}, matchConstraints: {}, validations: [{expression: c}]}}`,
-		`{kind: ValidatingAdmissionPolicyBinding, metadata: {name: first}, spec: {policyName: first, validationActions: [Deny]}}`,
-		`{kind: ValidatingAdmissionPolicyBinding, metadata: {name: reader}, spec: {policyName: reader, validationActions: [Warn, Audit]}}`,
-	} {
-		object := &unstructured.Unstructured{}
-		if err := yaml.Unmarshal([]byte(text), &object.Object); err != nil {
+	checker, err := verdict.New(t.Context(), &verdict.Cluster{Policies: []string{"-"}, Stdin: strings.NewReader(policies + more)}, nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer checker.Close()
+	result := &Result{Cluster: "<b>test</b>"}
+	a := &auditor{server: checker.Server(), known: &live.Resources{Equivalent: runtime.NewEquivalentResourceRegistry()}, collect: newCollector(checker.Server(), result), result: result}
+	for document, err := range manifests.Read("objects", strings.NewReader(objects), nil) {
+		if err != nil {
 			t.Fatal(err)
 		}
-		all.prepare(object)
-		if actions, found, _ := unstructured.NestedStringSlice(object.Object, "spec", "validationActions"); found && strings.Join(actions, " ") != "Audit" {
-			t.Errorf("a binding still has the actions %s", actions)
+		document.Object.SetNamespace("default")
+		kind := document.Object.GroupVersionKind()
+		resource, _ := meta.UnsafeGuessKindToResource(kind)
+		object, err := apiserver.Decode(document.Object)
+		if err == nil {
+			err = a.check(t.Context(), &target{Resource: live.Resource{GroupVersionResource: resource, Kind: kind}, updates: true, mutated: true}, object)
+		}
+		if err != nil {
+			t.Fatal(err)
 		}
 	}
-	return newCollector(all, &Result{Cluster: "<b>test</b>"})
-}
-
-func object(kind, name string) *apiserver.Existing {
-	return &apiserver.Existing{Kind: schema.GroupVersionKind{Version: "v1", Kind: kind}, Namespace: "shop", Name: name}
+	return result
 }
 
 // texts returns the result in all formats.
@@ -59,40 +100,40 @@ func texts(t *testing.T, r *Result) map[string]string {
 }
 
 func TestSecretsAreNotQuoted(t *testing.T) {
-	c := examples(t)
-	quoting := errors.New("ValidatingAdmissionPolicy 'first' with binding 'first' denied request: " + secret)
-	c.add(object("Secret", "login"), admission.Update, answer{[]apiserver.Failure{{Policy: "first", Binding: "first", Message: secret}}, []error{quoting}}, nil)
-	c.add(object("Pod", "web"), admission.Update, answer{[]apiserver.Failure{{Policy: "reader", Binding: "reader", Message: secret}}, nil}, nil)
-	for format, text := range texts(t, c.result) {
+	result := audited(t, "", "{apiVersion: v1, kind: Secret, metadata: {name: login}, data: {text: "+secret+"}}\n---\n"+
+		"{apiVersion: v1, kind: ConfigMap, metadata: {name: web}, data: {text: a}}")
+	for format, text := range texts(t, result) {
 		if strings.Contains(text, secret) {
 			t.Errorf("%s quotes the secret:\n%s", format, text)
 		}
-		if !strings.Contains(text, "login") || !strings.Contains(text, "reader") {
+		if !strings.Contains(text, "login") || !strings.Contains(text, "reader") || !strings.Contains(text, "data.copy") {
 			t.Errorf("%s does not name the objects and policies:\n%s", format, text)
 		}
 	}
 }
 
-func TestObjectsAreCountedOnce(t *testing.T) {
-	c := examples(t)
-	said := answer{failures: []apiserver.Failure{{Policy: "first", Binding: "first", Message: "a"}, {Policy: "first", Binding: "first", Message: "b"}, {Policy: "reader", Binding: "reader"}}}
-	if got := c.add(object("Pod", "web"), admission.Update, said, nil); got != denied {
-		t.Errorf("the object is %d, and not denied", got)
+// TestEachFailureIsFoundAndEachObjectCountedOnce has more failures than an audit annotation lists, after a mutation that fails.
+func TestEachFailureIsFoundAndEachObjectCountedOnce(t *testing.T) {
+	var bindings strings.Builder
+	for i := range 60 {
+		fmt.Fprintf(&bindings, "---\n{apiVersion: admissionregistration.k8s.io/v1, kind: ValidatingAdmissionPolicyBinding, metadata: {name: b%d}, "+
+			"spec: {policyName: first, validationActions: [Audit]}}\n", i)
 	}
-	if got := c.add(object("Pod", "other"), admission.Create, said, map[string]bool{"reader": true}); got != deniedWithDeny {
-		t.Errorf("the object is %d, and not denied with Deny", got)
+	result := audited(t, bindings.String(), "{apiVersion: v1, kind: ConfigMap, metadata: {name: empty}}\n---\n"+
+		"{apiVersion: v1, kind: ConfigMap, metadata: {name: web}, data: {text: a}}")
+	got := []string{fmt.Sprintln("all", result.Denied, result.Others, result.Changed)}
+	for _, p := range result.All() {
+		got = append(got, fmt.Sprintln(p.Name, p.Denied, p.Others, p.Changed, len(p.Findings)))
 	}
-	first, reader := c.byName["first"], c.byName["reader"]
-	if first.Denied != 1 || first.Others != 0 || len(first.Findings) != 2 || reader.Denied != 0 || reader.Others != 2 {
-		t.Errorf("wrong counts: %+v %+v", first, reader)
+	if want := []string{"all 2 0 1\n", "first 2 0 0 244\n", "reader 0 2 0 2\n", "copier 1 0 1 1\n"}; !slices.Equal(got, want) {
+		t.Errorf("got %q, want %q", got, want)
 	}
 }
 
 func TestPageShowsTextOfUsersAsText(t *testing.T) {
-	c := examples(t)
-	c.add(object("Pod", "web"), admission.Update, answer{failures: []apiserver.Failure{{Policy: "first", Binding: "first", Message: "<script>alert(1)</script>\x1b[2J"}}}, nil)
-	c.result.Problems = []string{"<img src=x>"}
-	all := texts(t, c.result)
+	result := audited(t, "", `{apiVersion: v1, kind: ConfigMap, metadata: {name: "web\e[2J"}, data: {text: "<script>alert(1)</script>\e[2J"}}`)
+	result.Problems = []string{"<img src=x>"}
+	all := texts(t, result)
 	for _, forbidden := range []string{"<script>alert", "<img", "<b>test", "ZgotmplZ"} {
 		if strings.Contains(all["html"], forbidden) {
 			t.Errorf("the page has %s", forbidden)
@@ -107,11 +148,12 @@ func TestPageShowsTextOfUsersAsText(t *testing.T) {
 }
 
 func TestRowsJoinObjectsWithOneMessage(t *testing.T) {
-	var findings []*Finding
+	var findings []row
+	web := &Subject{Kind: "Pod", Name: "web"}
 	for range maxNames + 5 {
-		findings = append(findings, &Finding{Kind: "Pod", Name: "web", Message: "same"})
+		findings = append(findings, row{Subject: web, Text: "same"})
 	}
-	rows, hidden := rowsOf(append(findings, &Finding{Kind: "Pod", Name: "web", Message: "other"}))
+	rows, hidden := rowsOf(append(findings, row{Subject: web, Text: "other"}))
 	if len(rows) != 2 || rows[0].Count() != maxNames+5 || rows[0].More != 5 || hidden != 0 {
 		t.Errorf("%d rows, %d hidden: %+v", len(rows), hidden, rows[0])
 	}

@@ -3,18 +3,45 @@ package audit
 import (
 	"cmp"
 	"slices"
+	"strings"
 	"time"
+
+	"github.com/celgate/celgate/go/cmd/celgate/internal/changes"
 )
 
-// Finding is an object that violates a policy.
-type Finding struct {
+// Subject is an object, and the request and binding by which a policy has found something.
+type Subject struct {
 	APIVersion string `json:"apiVersion"`
 	Kind       string `json:"kind"`
 	Namespace  string `json:"namespace,omitempty"`
 	Name       string `json:"name"`
-	// Operation is the request that the policy would fail.
-	Operation string `json:"operation"`
-	Binding   string `json:"binding,omitempty"`
+	Operation  string `json:"operation"`
+	Binding    string `json:"binding,omitempty"`
+}
+
+// Mutation is an object that a policy would change.
+type Mutation struct {
+	Subject
+	// Fields are those that change. Changes has their values as a JSON patch, unless they could be from a Secret.
+	Fields  []string         `json:"fields"`
+	Changes []changes.Change `json:"changes,omitempty"`
+}
+
+// Text says what changes.
+func (m *Mutation) Text() string {
+	if len(m.Changes) == 0 {
+		return "changes " + strings.Join(m.Fields, ", ")
+	}
+	var lines []string
+	for _, change := range m.Changes {
+		lines = append(lines, change.Lines()...)
+	}
+	return strings.Join(lines, "; ")
+}
+
+// Finding is an object that violates a policy.
+type Finding struct {
+	Subject
 	// Actions are those of the binding. Denied says that the request is denied now; otherwise it would be with Deny.
 	Actions []string `json:"validationActions,omitempty"`
 	Denied  bool     `json:"denied"`
@@ -24,7 +51,11 @@ type Finding struct {
 }
 
 // Object names the object as kubectl's users do.
-func (f *Finding) Object() string { return f.Kind + " " + f.Name }
+func (s *Subject) Object() string { return s.Kind + " " + s.Name }
+
+func (s *Subject) compare(other *Subject) int {
+	return cmp.Or(cmp.Compare(s.Namespace, other.Namespace), cmp.Compare(s.Kind, other.Kind), cmp.Compare(s.Name, other.Name))
+}
 
 // Text is the message, or the expression if there is no message that may be shown.
 func (f *Finding) Text() string {
@@ -32,7 +63,7 @@ func (f *Finding) Text() string {
 	case f.Message != "":
 		return f.Message
 	case f.Expression != "":
-		return "failed expression: " + f.Expression
+		return "failed expression (its message may quote a Secret): " + f.Expression
 	default:
 		return "the policy cannot be evaluated. Its message is not shown, as it may quote a Secret"
 	}
@@ -48,6 +79,11 @@ type Policy struct {
 	Denied   int        `json:"denied"`
 	Others   int        `json:"deniedWithDeny"`
 	Findings []*Finding `json:"findings"`
+	// Changed counts the objects that a mutating policy would change.
+	Changed   int         `json:"changed,omitempty"`
+	Mutations []*Mutation `json:"mutations,omitempty"`
+
+	bound bool
 }
 
 // Objects is the number of objects that violate the policy.
@@ -62,21 +98,30 @@ type Result struct {
 	// Checked is the number of objects that policies could match.
 	Checked int `json:"checked"`
 	// Denied and Others count objects, each once, as those of a policy.
-	Denied   int       `json:"denied"`
-	Others   int       `json:"deniedWithDeny"`
+	Denied  int `json:"denied"`
+	Others  int `json:"deniedWithDeny"`
+	Changed int `json:"changed,omitempty"`
+	// Policies are the validating ones.
 	Policies []*Policy `json:"policies"`
+	Mutating []*Policy `json:"mutatingPolicies,omitempty"`
+	// Warnings are about the policies.
+	Warnings []string `json:"warnings,omitempty"`
 	// Problems are why something could not be read.
 	Problems []string `json:"problems,omitempty"`
 }
 
+// All returns the policies of both kinds.
+func (r *Result) All() []*Policy { return slices.Concat(r.Policies, r.Mutating) }
+
 // sort puts the policies that deny most first, and findings in the order of their objects.
 func (r *Result) sort() {
-	slices.SortFunc(r.Policies, func(a, b *Policy) int {
-		return cmp.Or(cmp.Compare(b.Denied, a.Denied), cmp.Compare(b.Others, a.Others), cmp.Compare(a.Name, b.Name))
-	})
-	for _, p := range r.Policies {
-		slices.SortStableFunc(p.Findings, func(a, b *Finding) int {
-			return cmp.Or(cmp.Compare(a.Namespace, b.Namespace), cmp.Compare(a.Kind, b.Kind), cmp.Compare(a.Name, b.Name))
+	for _, policies := range [][]*Policy{r.Policies, r.Mutating} {
+		slices.SortFunc(policies, func(a, b *Policy) int {
+			return cmp.Or(cmp.Compare(b.Denied, a.Denied), cmp.Compare(b.Others, a.Others), cmp.Compare(b.Changed, a.Changed), cmp.Compare(a.Name, b.Name))
 		})
+	}
+	for _, p := range r.All() {
+		slices.SortStableFunc(p.Findings, func(a, b *Finding) int { return a.compare(&b.Subject) })
+		slices.SortStableFunc(p.Mutations, func(a, b *Mutation) int { return a.compare(&b.Subject) })
 	}
 }

@@ -3,17 +3,18 @@ package audit
 import (
 	"context"
 	"fmt"
-	"strings"
+	"maps"
+	"slices"
 	"time"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/api/meta"
-	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apiserver/pkg/admission"
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/apiserver"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/live"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/policyset"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/report"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/verdict"
 )
@@ -31,7 +32,8 @@ type Options struct {
 // auditor checks the objects of a cluster.
 type auditor struct {
 	cluster  *live.Cluster
-	rules    *apiserver.Policies
+	server   *apiserver.Server
+	known    *live.Resources
 	collect  *collector
 	result   *Result
 	progress *report.Progress
@@ -49,14 +51,7 @@ func Run(ctx context.Context, cluster *live.Cluster, o Options, progress *report
 		return nil, err
 	}
 	progress.Say("reading policies")
-	all, custom := policies{}, map[string]bool{}
-	described := &verdict.Cluster{Policies: o.Policies, With: []string{live.Path}, Namespace: "default", Live: cluster, PoliciesOnly: true, Prepare: func(object *unstructured.Unstructured) {
-		all.prepare(object)
-		if object.GetKind() == "CustomResourceDefinition" {
-			_, group, _ := strings.Cut(object.GetName(), ".")
-			custom[group] = true
-		}
-	}}
+	described := &verdict.Cluster{Policies: o.Policies, With: []string{live.Path}, Live: cluster, PoliciesOnly: true}
 	if len(o.Policies) == 0 {
 		described.Policies = []string{live.Path}
 	}
@@ -64,31 +59,29 @@ func Run(ctx context.Context, cluster *live.Cluster, o Options, progress *report
 	if err != nil {
 		return nil, err
 	}
-	a := &auditor{cluster: cluster, progress: progress, result: &Result{Cluster: cluster.Name, Time: time.Now().UTC().Truncate(time.Second), Namespace: o.Namespace, Policies: []*Policy{}}}
-	a.collect = newCollector(all, a.result)
-	if a.rules, err = checker.Server().Policies(known.Equivalent); err != nil {
-		return nil, err
+	defer checker.Close()
+	result := &Result{Cluster: cluster.Name, Time: time.Now().UTC().Truncate(time.Second), Namespace: o.Namespace, Policies: []*Policy{}, Warnings: checker.Warnings()}
+	a := &auditor{cluster: cluster, server: checker.Server(), known: known, collect: newCollector(checker.Server(), result), result: result, progress: progress}
+	inForce := a.server.Policies().InForce()
+	for _, group := range slices.Sorted(maps.Keys(known.Failed)) {
+		if len(kinds) == 0 && mayMatch(inForce, group) {
+			cluster.Add(known.Failed[group])
+		} else {
+			result.Warnings = append(result.Warnings, known.Failed[group].Error()+". The audit does not need them")
+		}
 	}
-	for _, t := range all.targets(known, custom, kinds, o.Namespace != "") {
+	for _, t := range targets(inForce, known, kinds, o.Namespace != "") {
+		if _, err := a.server.Find(t.Kind); err != nil && t.mutated {
+			t.mutated = false
+			cluster.Add(fmt.Errorf("mutating policies are not evaluated for %s, whose schema celgate does not have", t.GroupResource()))
+		}
 		if err := a.read(ctx, t, live.Selection{Namespace: o.Namespace}); err != nil {
 			return nil, err
 		}
 	}
-	return a.result, a.finish()
-}
-
-// finish adds which policies matched something.
-func (a *auditor) finish() error {
-	matched, err := evaluated(a.collect.policies)
-	if err != nil {
-		return err
-	}
-	for _, policy := range a.result.Policies {
-		policy.Matched = matched[policy.Name] || len(policy.Findings) > 0
-	}
-	a.result.Problems = a.cluster.Problems()
-	a.result.sort()
-	return nil
+	result.Problems = cluster.Problems()
+	result.sort()
+	return result, nil
 }
 
 // page is one that has been read while the one before was checked.
@@ -116,8 +109,8 @@ func (a *auditor) read(ctx context.Context, t *target, selection live.Selection)
 	a.progress.Objects(t.GroupResource().String(), 0, 0)
 	for page := range pages {
 		if page.err != nil {
-			if ctx.Err() != nil {
-				return ctx.Err()
+			if live.IsTimeout(page.err) {
+				return page.err
 			}
 			a.cluster.Add(page.err)
 			return nil
@@ -140,46 +133,39 @@ func (a *auditor) check(ctx context.Context, t *target, object runtime.Object) e
 	if err != nil {
 		return err
 	}
-	existing := &apiserver.Existing{Resource: t.GroupVersionResource, Kind: t.Kind, Namespace: accessor.GetNamespace(), Name: accessor.GetName(), Object: object}
-	if isNamespace(t.Kind) {
-		existing.Namespace = existing.Name // as in requests
+	request := &apiserver.Admission{
+		Resource: t.GroupVersionResource, Kind: t.Kind, Namespace: accessor.GetNamespace(), Name: accessor.GetName(), Object: object,
+		Equivalent: a.known.Equivalent, SkipMutations: !t.mutated,
 	}
-	worst := fine
+	if isNamespace(t.Kind) {
+		request.Namespace = request.Name // as in requests
+	}
+	var updated, created effect
 	if t.updates {
-		if worst, err = a.evaluate(ctx, existing, admission.Update, nil); err != nil {
+		request.Operation, request.OldObject = admission.Update, object
+		if updated, err = a.evaluate(ctx, request, func(*policyset.Policy) bool { return true }); err != nil {
 			return err
 		}
 	}
 	if len(t.created) > 0 {
-		created, err := a.evaluate(ctx, existing, admission.Create, t.created)
-		if err != nil {
+		request.Operation, request.OldObject = admission.Create, nil
+		if created, err = a.evaluate(ctx, request, func(p *policyset.Policy) bool { return t.created[p] }); err != nil {
 			return err
 		}
-		worst = max(worst, created)
 	}
 	a.result.Checked++
-	switch worst {
-	case denied:
-		a.result.Denied++
-	case deniedWithDeny:
-		a.result.Others++
-	case fine:
-	}
+	updated.with(created).count(&a.result.Denied, &a.result.Others, &a.result.Changed)
 	return nil
 }
 
-func (a *auditor) evaluate(ctx context.Context, existing *apiserver.Existing, operation admission.Operation, only map[string]bool) (outcome, error) {
-	failures, errs, err := a.rules.Evaluate(ctx, existing, operation)
-	if err == nil {
-		return a.collect.add(existing, operation, answer{failures, errs}, only), nil
+func (a *auditor) evaluate(ctx context.Context, request *apiserver.Admission, counts func(*policyset.Policy) bool) (effect, error) {
+	evaluated, err := a.server.Evaluate(ctx, request)
+	switch {
+	case err == nil:
+		return a.collect.add(request, evaluated, counts)
+	case apierrors.IsNotFound(err): // its namespace is new, or could not be read
+		a.cluster.Add(fmt.Errorf("objects in namespace %s were not checked, as the namespace was unknown when the audit began", request.Namespace))
+		return effect{}, nil
 	}
-	if ctx.Err() != nil {
-		return fine, ctx.Err()
-	}
-	if !apierrors.IsNotFound(err) {
-		return fine, fmt.Errorf("%s %s: %w", existing.Kind.Kind, existing.Name, err)
-	}
-	// Its namespace is new, or could not be read.
-	a.cluster.Add(fmt.Errorf("objects in namespace %s were not checked, as the namespace was unknown when the audit began", existing.Namespace))
-	return fine, nil
+	return effect{}, fmt.Errorf("%s %s: %w", request.Kind.Kind, request.Name, err)
 }

@@ -149,6 +149,21 @@ func TestSameObjectsAreDeniedAsByServer(t *testing.T) {
 			t.Errorf("%s: denied are\n%s\nand by the server\n%s", name, slices.Sorted(maps.Keys(got)), slices.Sorted(maps.Keys(want)))
 		}
 	}
+
+	// An aggregated API whose server is down fails its discovery.
+	client.create(t, "testdata/unavailable.yaml")
+	var result *Result
+	for deadline := time.Now().Add(time.Minute); result == nil || len(result.Problems) == 0; time.Sleep(500 * time.Millisecond) {
+		if cluster, err = live.New("test", config); err == nil {
+			result, err = Run(t.Context(), cluster, Options{}, report.NewProgress(io.Discard, false))
+		}
+		if err != nil || time.Now().After(deadline) {
+			t.Fatalf("no problem is reported: %v", err)
+		}
+	}
+	if !strings.Contains(result.Problems[0], "the discovery of down.example.org/v1 has failed") {
+		t.Errorf("problems: %s", result.Problems)
+	}
 }
 
 // audit returns the objects that are denied.

@@ -8,9 +8,9 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apiserver/pkg/admission"
 	"k8s.io/apiserver/pkg/admission/plugin/webhook/predicates/rules"
-	"k8s.io/kubernetes/pkg/api/legacyscheme"
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/live"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/policyset"
 )
 
 // target is a resource whose objects are read.
@@ -18,21 +18,23 @@ type target struct {
 	live.Resource
 	// updates says that a policy matches updates. created are the policies that match only the creation of objects.
 	updates bool
-	created map[string]bool
+	created map[*policyset.Policy]bool
+	// mutated says that a mutating policy matches.
+	mutated bool
 }
 
 // targets returns the resources that policies can match, each in the version that most of them name. Wanted are the
 // resources that the user named, if there are any.
-func (p policies) targets(known *live.Resources, custom map[string]bool, wanted []schema.GroupResource, namespaced bool) []*target {
+func targets(policies []*policyset.Policy, known *live.Resources, wanted []schema.GroupResource, namespaced bool) []*target {
 	var found []*target
 	best := map[schema.GroupResource]int{}
 	chosen := map[schema.GroupResource]*target{}
 	for _, resource := range known.All {
 		name := resource.GroupResource()
-		if !resource.Writable || !resource.Namespaced && namespaced || len(wanted) > 0 && !slices.Contains(wanted, name) || exempt(resource.Kind) || !served(resource.Group, custom) {
+		if !resource.Writable || !resource.Namespaced && namespaced || len(wanted) > 0 && !slices.Contains(wanted, name) || exempt(resource.Kind) {
 			continue
 		}
-		t, direct := p.target(known, resource)
+		t, direct := targetOf(policies, known, resource)
 		if !t.updates && len(t.created) == 0 {
 			continue
 		}
@@ -52,9 +54,13 @@ func (p policies) targets(known *live.Resources, custom map[string]bool, wanted 
 	return found
 }
 
-// served reports whether kube-apiserver itself has the objects of a group. Other servers do not know its policies.
-func served(group string, custom map[string]bool) bool {
-	return legacyscheme.Scheme.IsGroupRegistered(group) || custom[group] || group == "apiextensions.k8s.io" || group == "apiregistration.k8s.io"
+// mayMatch reports whether a rule of a policy has an API group.
+func mayMatch(policies []*policyset.Policy, group string) bool {
+	return slices.ContainsFunc(policies, func(p *policyset.Policy) bool {
+		return p.Spec.MatchConstraints != nil && slices.ContainsFunc(p.Spec.MatchConstraints.ResourceRules, func(rule admissionregistrationv1.NamedRuleWithOperations) bool {
+			return slices.Contains(rule.APIGroups, group) || slices.Contains(rule.APIGroups, "*")
+		})
+	})
 }
 
 // exempt reports whether no policy matches a kind, so that each can be repaired.
@@ -70,12 +76,12 @@ func showsSame(known *live.Resources, resource live.Resource, chosen map[schema.
 	})
 }
 
-// target says what policies match of a resource. Direct is the number of policies that name its version.
-func (p policies) target(known *live.Resources, resource live.Resource) (t *target, direct int) {
-	t = &target{Resource: resource, created: map[string]bool{}}
-	for name, policy := range p {
-		constraints := policy.spec.MatchConstraints
-		if len(policy.bindings) == 0 || constraints == nil {
+// targetOf says what policies match of a resource. Direct is the number of policies that name its version.
+func targetOf(policies []*policyset.Policy, known *live.Resources, resource live.Resource) (t *target, direct int) {
+	t = &target{Resource: resource, created: map[*policyset.Policy]bool{}}
+	for _, policy := range policies {
+		constraints := policy.Spec.MatchConstraints
+		if constraints == nil {
 			continue
 		}
 		candidates := []schema.GroupVersionResource{resource.GroupVersionResource}
@@ -90,8 +96,9 @@ func (p policies) target(known *live.Resources, resource live.Resource) (t *targ
 			if updates {
 				t.updates = true
 			} else {
-				t.created[name] = true
+				t.created[policy] = true
 			}
+			t.mutated = t.mutated || policy.Mutating
 			if i == 0 {
 				direct++
 			}

@@ -45,8 +45,8 @@ func (r *Result) writeText(out io.Writer, colour bool) error {
 		}
 		return words
 	}
-	for _, p := range r.Policies {
-		if len(p.Findings) == 0 {
+	for _, p := range r.All() {
+		if len(p.Findings)+len(p.Mutations) == 0 {
 			continue
 		}
 		var counts []string
@@ -54,10 +54,13 @@ func (r *Result) writeText(out io.Writer, colour bool) error {
 			counts = append(counts, paint(red, objects(p.Denied)+" denied"))
 		}
 		if p.Others > 0 {
-			counts = append(counts, paint(yellow, objects(p.Others)+" would be denied with Deny"))
+			counts = append(counts, paint(yellow, objects(p.Others)+" would be denied if enforced"))
 		}
-		fmt.Fprintf(&text, "%s: %s\n", p.Name, strings.Join(counts, ", "))
-		writeTable(&text, p.Findings)
+		if p.Changed > 0 {
+			counts = append(counts, objects(p.Changed)+" would be changed")
+		}
+		fmt.Fprintf(&text, "%s: %s\n", report.Printable(p.Name), strings.Join(counts, ", "))
+		writeTable(&text, p.rows())
 		text.WriteString("\n")
 		if _, err := io.WriteString(out, text.String()); err != nil {
 			return err
@@ -67,16 +70,34 @@ func (r *Result) writeText(out io.Writer, colour bool) error {
 	if idle := r.names(idle); len(idle) > 0 {
 		fmt.Fprintf(&text, "Policies that match no object: %s\n", strings.Join(idle, ", "))
 	}
-	if unbound := r.names(unbound); len(unbound) > 0 {
-		fmt.Fprintf(&text, "Policies without a binding, which have no effect: %s\n", strings.Join(unbound, ", "))
+	for _, warning := range r.Warnings {
+		fmt.Fprintf(&text, "Warning: %s.\n", report.Printable(warning))
 	}
-	fmt.Fprintln(&text, r.Summary())
+	fmt.Fprintln(&text, report.Printable(r.Summary()))
 	_, err := io.WriteString(out, text.String())
 	return err
 }
 
+// row is a finding or a mutation.
+type row struct {
+	*Subject
+	Text string
+	// Effect is denied, others or changed, as the counters are named.
+	Effect string
+}
+
+func (p *Policy) rows() (rows []row) {
+	for _, f := range p.Findings {
+		rows = append(rows, row{&f.Subject, f.Text(), map[bool]string{true: "denied", false: "others"}[f.Denied]})
+	}
+	for _, m := range p.Mutations {
+		rows = append(rows, row{&m.Subject, m.Text(), "changed"})
+	}
+	return rows
+}
+
 // writeTable aligns findings. Very long names do not push the messages of the others away.
-func writeTable(text *strings.Builder, findings []*Finding) {
+func writeTable(text *strings.Builder, findings []row) {
 	const longest = 48
 	namespaces, names := 0, 0
 	for _, f := range findings {
@@ -87,24 +108,24 @@ func writeTable(text *strings.Builder, findings []*Finding) {
 		namespaces += 2
 	}
 	for _, f := range findings {
-		fmt.Fprintf(text, "  %-*s%-*s  %s\n", namespaces, f.Namespace, names, f.Object(), oneLine(f.Text()))
+		fmt.Fprintln(text, report.Printable(fmt.Sprintf("  %-*s%-*s  %s", namespaces, f.Namespace, names, f.Object(), oneLine(f.Text))))
 	}
 }
 
 // oneLine returns a message that may have several lines, and was written by users.
 func oneLine(text string) string {
-	return report.Printable(strings.Join(strings.Fields(text), " "))
+	return strings.Join(strings.Fields(text), " ")
 }
 
 // unbound, idle and clean say why a policy has no findings.
-func unbound(p *Policy) bool { return len(p.Actions) == 0 }
+func unbound(p *Policy) bool { return !p.bound }
 func idle(p *Policy) bool    { return !unbound(p) && !p.Matched }
-func clean(p *Policy) bool   { return p.Matched && len(p.Findings) == 0 }
+func clean(p *Policy) bool   { return p.Matched && len(p.Findings)+len(p.Mutations) == 0 }
 
 // names returns the names of some policies.
 func (r *Result) names(of func(*Policy) bool) []string {
 	var names []string
-	for _, p := range r.Policies {
+	for _, p := range r.All() {
 		if of(p) {
 			names = append(names, p.Name)
 		}
@@ -119,13 +140,19 @@ func (r *Result) Summary() string {
 	if r.Namespace != "" {
 		where = "namespace " + r.Namespace + " of " + where
 	}
-	if len(r.Policies) == 0 && len(r.Problems) > 0 {
+	if len(r.All()) == 0 && len(r.Problems) > 0 {
 		return fmt.Sprintf("No policies of %s could be read.", where)
 	}
-	if len(r.Policies) == 0 {
+	if len(r.All()) == 0 {
 		return fmt.Sprintf("There are no policies for %s.", where)
 	}
-	return fmt.Sprintf("%s of %s checked: %s violate a policy that denies, %s only policies that would deny with the action Deny.", objects(r.Checked), where, number(r.Denied), number(r.Others))
+	inForce := len(r.All()) - len(r.names(unbound))
+	text := fmt.Sprintf("%s of %s checked against %s: %s denied, %s would be denied if enforced",
+		objects(r.Checked), where, report.Count(inForce, "policy", "policies"), number(r.Denied), number(r.Others))
+	if len(r.Mutating) > 0 {
+		text += fmt.Sprintf(", %s would be changed", number(r.Changed))
+	}
+	return text + "."
 }
 
 func objects(count int) string {

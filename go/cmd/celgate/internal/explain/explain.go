@@ -1,43 +1,48 @@
-// Package explain says why policies decide as they do: which match a request, and the value of each part of their
-// expressions. It evaluates with cel-go and upstream's matching, beside the request's own path.
+// Package explain says why policies have decided as they did. What matched, failed and changed comes from the request's
+// trace. The package adds why a policy does not match, and the values of the parts of expressions, which cel-go evaluates.
 package explain
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
-	"strings"
 
-	admissionregistrationv1 "k8s.io/api/admissionregistration/v1"
-	corev1 "k8s.io/api/core/v1"
-	"k8s.io/apimachinery/pkg/api/meta"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/runtime"
-	"k8s.io/apimachinery/pkg/runtime/schema"
-	"k8s.io/apimachinery/pkg/util/managedfields"
 	"k8s.io/apiserver/pkg/admission"
-	admissionauthorizer "k8s.io/apiserver/pkg/admission/plugin/authorizer"
-	plugincel "k8s.io/apiserver/pkg/admission/plugin/cel"
-	"k8s.io/apiserver/pkg/admission/plugin/policy/generic"
 	"k8s.io/apiserver/pkg/admission/plugin/policy/matching"
-	upstream "k8s.io/apiserver/pkg/admission/plugin/policy/mutating"
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/apiserver"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/changes"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/policyset"
+	"github.com/celgate/celgate/go/internal/trace"
 )
+
+// Explanation has the policies of a request in the order in which they are evaluated.
+type Explanation struct {
+	Mutating []*Policy `json:"mutatingPolicies,omitempty"`
+	Policies []*Policy `json:"policies"`
+}
 
 // Policy is the explanation of a policy.
 type Policy struct {
 	Name string `json:"name"`
 	// Unmatched is why the policy does not apply, or "".
-	Unmatched string     `json:"unmatched,omitempty"`
-	Bindings  []*Binding `json:"bindings,omitempty"`
+	Unmatched string `json:"unmatched,omitempty"`
+	// NotReached says that the request has ended before the policy was evaluated.
+	NotReached bool `json:"notReached,omitempty"`
+	// Error is why the policy cannot be used.
+	Error    string     `json:"error,omitempty"`
+	Bindings []*Binding `json:"bindings,omitempty"`
+
+	// violated says that a failure has an effect, and uneventful that there is neither a failure nor a mutation.
+	violated, uneventful bool
 }
 
 // Binding is the explanation of a binding.
 type Binding struct {
 	Name      string   `json:"name"`
 	Unmatched string   `json:"unmatched,omitempty"`
+	Error     string   `json:"error,omitempty"`
 	Actions   []string `json:"actions,omitempty"`
 	// Params has an evaluation for each param, or one if the policy has none.
 	Params []*Evaluation `json:"evaluations,omitempty"`
@@ -48,249 +53,174 @@ type Evaluation struct {
 	// Param is the name of the param, or "".
 	Param string `json:"param,omitempty"`
 	// Conditions are the match conditions up to the first that is false. Excluded says that there is one.
-	Conditions  []*Value `json:"matchConditions,omitempty"`
-	Excluded    bool     `json:"excluded,omitempty"`
+	Conditions []*Value `json:"matchConditions,omitempty"`
+	Excluded   bool     `json:"excluded,omitempty"`
+	// Errors belong to no single validation or mutation.
+	Errors      []string `json:"errors,omitempty"`
 	Validations []*Value `json:"validations,omitempty"`
-	// Mutations are those of a MutatingAdmissionPolicy, and Changes what they change, as a JSON patch.
+	// Mutations are those of a MutatingAdmissionPolicy, and Changes what they change, as a JSON patch. Pruned are the fields
+	// that they add to a custom resource and the server drops.
 	Mutations []*Value         `json:"mutations,omitempty"`
 	Changes   []changes.Change `json:"changes,omitempty"`
+	Pruned    []changes.Change `json:"pruned,omitempty"`
+
+	conditionsFailed bool
 }
 
-// Detail is how much is explained.
-type Detail int
-
-// The details: the value of each part of an expression, of whole expressions, or only of match conditions.
-const (
-	Parts Detail = iota
-	Expressions
-	Conditions
-)
-
-// Explainer explains the request that a server admits.
+// Explainer explains the requests of a server.
 type Explainer struct {
-	// Detail is how much is explained.
-	Detail Detail
+	// Only is the name of the one policy to explain, or "".
+	Only string
+	// Full says that all parts of all expressions are wanted.
+	Full bool
 
 	server  *apiserver.Server
 	matcher *matching.Matcher
-	// programs have the variables of policies. Compiling them takes longer than all else.
-	programs   map[*admissionregistrationv1.ValidatingAdmissionPolicy]*program
-	mutators   map[*upstream.Policy]*mutator
-	converters map[schema.GroupVersionKind]managedfields.TypeConverter
-	// Policies are the explanations of the last request, by name.
-	Policies []*Policy
-	// Mutating are those of MutatingAdmissionPolicies, in the order in which they are invoked.
-	Mutating []*Policy
+	// programs have the variables of policies by their names. Compiling them takes longer than all else.
+	programs map[programKey]*program
 }
 
-// request is what policies are explained for.
-type request struct {
-	admission.Attributes
-	interfaces admission.ObjectInterfaces
-	detail     Detail
-	// again says that this is the second pass of mutating policies.
-	again bool
-	// versions are the object as policies read it. Mutations change them.
-	versions map[schema.GroupVersionKind]*admission.VersionedAttributes
-}
-
-// in returns the object in a version.
-func (r *request) in(kind schema.GroupVersionKind) (*admission.VersionedAttributes, error) {
-	if known := r.versions[kind]; known != nil {
-		return known, nil
-	}
-	made, err := admission.NewVersionedAttributes(r.Attributes, kind, r.interfaces)
-	if err != nil {
-		return nil, err
-	}
-	if r.versions == nil {
-		r.versions = map[schema.GroupVersionKind]*admission.VersionedAttributes{}
-	}
-	r.versions[kind] = made
-	return made, nil
+type programKey struct {
+	name     string
+	mutating bool
 }
 
 // New returns an explainer for the requests of a server.
 func New(server *apiserver.Server) *Explainer {
-	e := &Explainer{
-		server:     server,
-		matcher:    matching.NewMatcher(server.Informers().Core().V1().Namespaces().Lister(), server.Client()),
-		programs:   map[*admissionregistrationv1.ValidatingAdmissionPolicy]*program{},
-		mutators:   map[*upstream.Policy]*mutator{},
-		converters: map[schema.GroupVersionKind]managedfields.TypeConverter{},
+	return &Explainer{
+		server: server, programs: map[programKey]*program{},
+		matcher: matching.NewMatcher(server.Informers().Core().V1().Namespaces().Lister(), server.Client()),
 	}
-	server.OnMutation(e.explainMutations)
-	server.OnValidation(e.explain)
-	return e
 }
 
-// Reset forgets the last request. Requests that are denied early are not explained.
-func (e *Explainer) Reset() { e.Policies, e.Mutating = nil, nil }
+// maxUneventful is the number of matching policies up to which the parts of true validations are worth showing.
+const maxUneventful = 3
 
-func (e *Explainer) explain(ctx context.Context, a admission.Attributes, o admission.ObjectInterfaces) error {
-	e.Policies = nil
-	r := &request{Attributes: a, interfaces: o, detail: e.Detail}
-	bindings := map[string][]*admissionregistrationv1.ValidatingAdmissionPolicyBinding{}
-	lists := e.server.Informers().Admissionregistration().V1()
-	for _, object := range lists.ValidatingAdmissionPolicyBindings().Informer().GetStore().List() {
-		binding := object.(*admissionregistrationv1.ValidatingAdmissionPolicyBinding)
-		bindings[binding.Spec.PolicyName] = append(bindings[binding.Spec.PolicyName], binding)
+// Explain explains a request. It has no policies if the request has reached none.
+func (e *Explainer) Explain(ctx context.Context, request *apiserver.Evaluated) (*Explanation, error) {
+	explanation := &Explanation{}
+	if request.Request == nil {
+		return explanation, nil
 	}
-	for _, object := range lists.ValidatingAdmissionPolicies().Informer().GetStore().List() {
-		policy := object.(*admissionregistrationv1.ValidatingAdmissionPolicy)
-		explained, err := e.policy(ctx, r, policy, nil, bindings[policy.Name])
+	policies := e.server.Policies()
+	evaluations := map[*policyset.Policy][]*trace.Evaluation{}
+	for _, evaluation := range request.Trace.Evaluations {
+		evaluations[policies.Of(evaluation)] = append(evaluations[policies.Of(evaluation)], evaluation)
+	}
+	for _, policy := range policies.Policies {
+		if e.Only != "" && policy.Name != e.Only {
+			continue
+		}
+		p := &explaining{Explainer: e, ctx: ctx, request: request, policy: policy}
+		explained, err := p.explain(evaluations[policy], len(evaluations) > maxUneventful)
 		if err != nil {
-			return fmt.Errorf("ValidatingAdmissionPolicy %s: %w", policy.Name, err)
+			return nil, fmt.Errorf("%s %s: %w", policy.Kind(), policy.Name, err)
 		}
-		e.Policies = append(e.Policies, explained)
-	}
-	slices.SortFunc(e.Policies, func(a, b *Policy) int { return strings.Compare(a.Name, b.Name) })
-	if a.GetOperation() == admission.Delete {
-		e.Mutating = nil
-		for _, policy := range e.mutatingPolicies() {
-			e.Mutating = append(e.Mutating, &Policy{Name: policy.Name, Unmatched: "there is no object to change on DELETE"})
+		if policy.Mutating {
+			explanation.Mutating = append(explanation.Mutating, explained)
+		} else {
+			explanation.Policies = append(explanation.Policies, explained)
 		}
 	}
-	return nil
+	return explanation, nil
 }
 
-// policy explains a policy. m has its mutations, or is nil.
-func (e *Explainer) policy(ctx context.Context, r *request, policy *admissionregistrationv1.ValidatingAdmissionPolicy, m *mutator, bindings []*admissionregistrationv1.ValidatingAdmissionPolicyBinding) (*Policy, error) {
-	explained := &Policy{Name: policy.Name}
-	reason, resource, kind, err := e.match(r, r.interfaces, policy.Spec.MatchConstraints)
-	if err != nil {
-		return nil, err
+// explaining is the work on one policy.
+type explaining struct {
+	*Explainer
+	ctx     context.Context
+	request *apiserver.Evaluated
+	policy  *policyset.Policy
+	// brief says that the values of parts are not needed.
+	brief bool
+}
+
+func (p *explaining) explain(evaluations []*trace.Evaluation, isOneOfMany bool) (*Policy, error) {
+	explained := &Policy{Name: p.policy.Name}
+	if len(evaluations) == 0 {
+		if explained.Unmatched, explained.NotReached = p.whyNoEvaluation(); explained.Unmatched != "" || explained.NotReached {
+			return explained, nil
+		}
 	}
-	explained.Unmatched = reason
-	switch {
-	case reason != "":
+	explained.violated = slices.ContainsFunc(evaluations, func(e *trace.Evaluation) bool {
+		return slices.ContainsFunc(e.Failures, func(f trace.Failure) bool { return len(f.Actions) > 0 })
+	})
+	explained.uneventful = isOneOfMany && !p.Full && p.Only == "" && !slices.ContainsFunc(evaluations, func(e *trace.Evaluation) bool {
+		return len(e.Failures)+len(e.Mutations) > 0 || e.State == trace.ConditionsFailed
+	})
+	p.brief = explained.uneventful
+	if len(evaluations) > 0 && evaluations[0].Binding == "" {
+		explained.Error = failureText(&evaluations[0].Failures[0])
 		return explained, nil
-	case len(bindings) == 0:
-		explained.Unmatched = "it has no binding"
-		return explained, nil
 	}
-	versioned, err := r.in(kind)
-	if err != nil {
-		return nil, err
-	}
-	program := e.programs[policy]
-	if program == nil {
-		if program, err = newProgram(policy); err != nil {
+	for _, binding := range p.policy.Bindings {
+		own := slices.DeleteFunc(slices.Clone(evaluations), func(e *trace.Evaluation) bool { return e.Binding != binding.Name })
+		b, err := p.binding(binding, own)
+		if err != nil {
 			return nil, err
 		}
-		e.programs[policy] = program
-	}
-	program.input = &input{
-		attributes: versioned,
-		request:    plugincel.CreateAdmissionRequest(r.Attributes, metav1.GroupVersionResource(resource), metav1.GroupVersionKind(kind)),
-		authorizer: admissionauthorizer.NewCachingAuthorizer(e.server.Authorizer()),
-		namespace:  e.namespace(ctx, r),
-	}
-	slices.SortFunc(bindings, func(a, b *admissionregistrationv1.ValidatingAdmissionPolicyBinding) int {
-		return strings.Compare(a.Name, b.Name)
-	})
-	for _, binding := range bindings {
-		explained.Bindings = append(explained.Bindings, e.binding(ctx, r, policy, m, binding, program))
+		explained.Bindings = append(explained.Bindings, b)
 	}
 	return explained, nil
 }
 
-// namespace returns what namespaceObject is. Objects without a namespace, and namespaces themselves, have none.
-func (e *Explainer) namespace(ctx context.Context, a admission.Attributes) *corev1.Namespace {
-	if a.GetNamespace() == "" || a.GetKind().GroupKind() == (schema.GroupKind{Kind: "Namespace"}) {
-		return nil
+// whyNoEvaluation returns why the policy itself does not match. If it does, the reason lies with its bindings.
+func (p *explaining) whyNoEvaluation() (unmatched string, notReached bool) {
+	if p.policy.Mutating && p.request.Request.GetOperation() == admission.Delete {
+		return "there is no object to change on DELETE", false
 	}
-	namespace, err := e.matcher.GetNamespace(ctx, a.GetNamespace())
-	if err != nil {
-		return nil
+	if reason := p.whyUnmatched(p.request, p.policy.Spec.MatchConstraints); reason != "" {
+		return reason, false
 	}
-	return plugincel.CreateNamespaceObject(namespace)
+	if len(p.policy.Bindings) == 0 {
+		return "it has no binding", false
+	}
+	denial, _ := p.request.Trace.Denial()
+	if p.policy.Mutating {
+		return "", denial.Failure != nil && denial.Fatal
+	}
+	return "", !p.request.Validated
 }
 
-func (e *Explainer) binding(ctx context.Context, r *request, policy *admissionregistrationv1.ValidatingAdmissionPolicy, m *mutator, binding *admissionregistrationv1.ValidatingAdmissionPolicyBinding, program *program) *Binding {
+func (p *explaining) binding(binding *policyset.Binding, evaluations []*trace.Evaluation) (*Binding, error) {
 	explained := &Binding{Name: binding.Name}
 	for _, action := range binding.Spec.ValidationActions {
 		explained.Actions = append(explained.Actions, string(action))
 	}
-	if binding.Spec.MatchResources != nil {
-		reason, _, _, err := e.match(r, r.interfaces, binding.Spec.MatchResources)
-		if err != nil {
-			reason = err.Error()
-		}
-		if explained.Unmatched = reason; reason != "" {
-			return explained
-		}
-	}
-	params, err := e.params(r, policy, binding)
-	if err != nil {
-		explained.Unmatched = err.Error()
-		return explained
-	}
-	if len(params) == 0 {
+	switch {
+	case len(evaluations) == 0:
+		explained.Unmatched = cmp.Or(p.whyUnmatched(p.request, binding.Spec.MatchResources), "objectSelectors read the labels that the object has before any mutation")
+		return explained, nil
+	case evaluations[0].State == trace.NoParams:
 		explained.Unmatched = "it has no params, and parameterNotFoundAction is Allow"
+		return explained, nil
+	case evaluations[0].State == trace.Misconfigured:
+		explained.Error = failureText(&evaluations[0].Failures[0])
+		return explained, nil
 	}
-	for _, param := range params {
-		evaluation, walker := program.evaluate(ctx, policy, param, r.detail)
-		explained.Params = append(explained.Params, evaluation)
-		if m == nil || evaluation.Excluded {
-			continue
-		}
-		if err := e.mutate(ctx, r, m, walker, evaluation); err != nil {
-			explained.Unmatched = err.Error()
-			return explained
-		}
-	}
-	return explained
-}
-
-// params returns the params of a binding, or a single nil if the policy reads none.
-func (e *Explainer) params(a admission.Attributes, policy *admissionregistrationv1.ValidatingAdmissionPolicy, binding *admissionregistrationv1.ValidatingAdmissionPolicyBinding) ([]runtime.Object, error) {
-	if policy.Spec.ParamKind == nil {
-		return []runtime.Object{nil}, nil
-	}
-	version, err := schema.ParseGroupVersion(policy.Spec.ParamKind.APIVersion)
-	if err != nil {
-		return nil, err
-	}
-	mapping, err := e.server.Find(version.WithKind(policy.Spec.ParamKind.Kind))
-	if err != nil {
-		return nil, err
-	}
-	informer, err := e.server.Informers().ForResource(mapping.Resource)
-	if err != nil {
-		return nil, err
-	}
-	params, err := generic.CollectParams(policy.Spec.ParamKind, informer, mapping.Scope, binding.Spec.ParamRef, a.GetNamespace(), e.server.Dynamic(), e.server.Mapper())
-	slices.SortFunc(params, func(a, b runtime.Object) int { return strings.Compare(nameOf(a), nameOf(b)) })
-	return params, err
-}
-
-func nameOf(object runtime.Object) string {
-	accessor, err := meta.Accessor(object)
-	if err != nil {
-		return ""
-	}
-	return accessor.GetNamespace() + "/" + accessor.GetName()
-}
-
-// Keep leaves the explanation of one policy, or all if name is empty.
-func (e *Explainer) Keep(name string) {
-	others := func(p *Policy) bool { return name != "" && p.Name != name }
-	e.Mutating, e.Policies = slices.DeleteFunc(e.Mutating, others), slices.DeleteFunc(e.Policies, others)
-}
-
-// Matched returns the names of the policies that apply to the last request: their constraints and a binding match, there
-// is a param if they need one, and no match condition excludes the request.
-func (e *Explainer) Matched() (names []string) {
-	for _, policy := range slices.Concat(e.Mutating, e.Policies) {
-		if slices.ContainsFunc(policy.Bindings, (*Binding).applies) {
-			names = append(names, policy.Name)
+	for _, evaluation := range evaluations {
+		first := slices.IndexFunc(explained.Params, func(e *Evaluation) bool { return e.Param == evaluation.ParamName() })
+		if evaluation.Reinvocation && len(evaluation.Failures) == 0 && first >= 0 && len(explained.Params[first].Mutations) > 0 {
+			if err := p.addChanges(explained.Params[first], evaluation); err != nil {
+				return nil, err
+			}
+		} else if !evaluation.Reinvocation || len(evaluation.Failures)+len(evaluation.Mutations) > 0 {
+			e, err := p.evaluation(evaluation)
+			if err != nil {
+				return nil, err
+			}
+			explained.Params = append(explained.Params, e)
 		}
 	}
-	slices.Sort(names)
-	return slices.Compact(names)
+	return explained, nil
 }
 
-func (b *Binding) applies() bool {
-	return b.Unmatched == "" && slices.ContainsFunc(b.Params, func(e *Evaluation) bool { return !e.Excluded })
+// failureText returns the message of an error, and whether it is ignored.
+func failureText(f *trace.Failure) string {
+	if len(f.Actions) == 0 {
+		return reasonOf(f.Message) + ignored
+	}
+	return reasonOf(f.Message)
 }
+
+const ignored = " (failurePolicy Ignore)"

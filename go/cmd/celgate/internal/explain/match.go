@@ -3,14 +3,16 @@ package explain
 import (
 	"fmt"
 	"slices"
+	"strings"
 
 	admissionregistrationv1 "k8s.io/api/admissionregistration/v1"
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/labels"
-	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apiserver/pkg/admission"
 	"k8s.io/kubernetes/pkg/kubeapiserver/admission/exclusion"
+
+	"github.com/celgate/celgate/go/cmd/celgate/internal/apiserver"
 )
 
 // criteria are the parts of match constraints that are tried at a time.
@@ -38,15 +40,19 @@ func selector(s *metav1.LabelSelector) (labels.Selector, error) {
 	return metav1.LabelSelectorAsSelector(s)
 }
 
-// match returns why constraints do not match a request, or the resource and kind for which they do. It has upstream's
-// matcher try them as a whole, and then one part at a time.
-func (e *Explainer) match(a admission.Attributes, o admission.ObjectInterfaces, constraints *admissionregistrationv1.MatchResources) (reason string, resource schema.GroupVersionResource, kind schema.GroupVersionKind, err error) {
-	if slices.Contains(exclusion.Excluded(), a.GetResource().GroupResource()) {
-		return "no policy applies to " + a.GetResource().GroupResource().String(), resource, kind, nil
+// whyUnmatched returns why constraints do not match a request, or "" if they do or are nil. It has upstream's matcher try them
+// as a whole, and then one part at a time.
+func (e *Explainer) whyUnmatched(evaluated *apiserver.Evaluated, constraints *admissionregistrationv1.MatchResources) string {
+	a, o := evaluated.Request, evaluated.Interfaces
+	resource := a.GetResource().GroupResource()
+	if slices.Contains(exclusion.Excluded(), resource) || resource.Group == admissionregistrationv1.GroupName && strings.Contains(resource.Resource, "admissionpolic") {
+		return "no policy applies to " + resource.String()
 	}
-	matches, resource, kind, err := e.matcher.Matches(a, o, (*criteria)(constraints))
-	if err != nil || matches {
-		return "", resource, kind, err
+	if constraints == nil {
+		return ""
+	}
+	if matches, _, _, err := e.matcher.Matches(a, o, (*criteria)(constraints)); err != nil || matches {
+		return ""
 	}
 	request := fmt.Sprintf("%s of %s", a.GetOperation(), a.GetResource().GroupResource())
 	if a.GetSubresource() != "" {
@@ -65,10 +71,10 @@ func (e *Explainer) match(a admission.Attributes, o admission.ObjectInterfaces, 
 	}
 	for _, try := range parts {
 		if matches, _, _, err := e.matcher.Matches(a, o, (*criteria)(&try.part)); err == nil && !matches {
-			return try.reason, resource, kind, nil
+			return try.reason
 		}
 	}
-	return "its constraints do not match", resource, kind, nil
+	return "its constraints do not match"
 }
 
 func (e *Explainer) namespaceLabels(a admission.Attributes) string {

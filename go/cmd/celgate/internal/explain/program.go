@@ -12,32 +12,33 @@ import (
 	"github.com/google/cel-go/common/types/traits"
 	"google.golang.org/protobuf/types/known/structpb"
 	admissionv1 "k8s.io/api/admission/v1"
-	admissionregistrationv1 "k8s.io/api/admissionregistration/v1"
 	corev1 "k8s.io/api/core/v1"
-	"k8s.io/apimachinery/pkg/api/meta"
-	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apiserver/pkg/admission"
 	plugincel "k8s.io/apiserver/pkg/admission/plugin/cel"
 	celconfig "k8s.io/apiserver/pkg/apis/cel"
-	"k8s.io/apiserver/pkg/authorization/authorizer"
 	"k8s.io/apiserver/pkg/cel/environment"
 	"k8s.io/apiserver/pkg/cel/mutation"
+
+	"github.com/celgate/celgate/go/cmd/celgate/internal/policyset"
+	"github.com/celgate/celgate/go/internal/reference"
 )
 
-// input is what expressions can read, besides params.
-type input struct {
-	attributes *admission.VersionedAttributes
-	request    *admissionv1.AdmissionRequest
-	authorizer authorizer.UnconditionalAuthorizer
-	namespace  *corev1.Namespace
-}
-
-// program evaluates expressions in a policy's environment, with its variables.
+// program compiles expressions in a policy's environment, with its variables.
 type program struct {
 	compiler *plugincel.CompositedCompiler
 	declared plugincel.OptionalVariableDeclarations
-	input    *input
-	param    runtime.Object
+}
+
+// activation has the values that expressions read.
+type activation struct {
+	*program
+	ctx        context.Context
+	attributes *admission.VersionedAttributes
+	request    *admissionv1.AdmissionRequest
+	bindings   plugincel.OptionalVariableBindings
+	// namespace may be nil.
+	namespace  *corev1.Namespace
+	ofMutation bool
 }
 
 // expression is the text of an expression of any type, and the name of a variable.
@@ -52,8 +53,8 @@ func (e expression) GetName() string { return e.name }
 // ReturnTypes implements plugincel.ExpressionAccessor.
 func (expression) ReturnTypes() []*cel.Type { return []*cel.Type{cel.AnyType} }
 
-func newProgram(policy *admissionregistrationv1.ValidatingAdmissionPolicy) (*program, error) {
-	compiler, err := plugincel.NewCompositedCompiler(environment.MustBaseEnvSet(environment.DefaultCompatibilityVersion()))
+func newProgram(policy *policyset.Policy) (*program, error) {
+	compiler, err := reference.NewCompiler()
 	if err != nil {
 		return nil, err
 	}
@@ -64,61 +65,31 @@ func newProgram(policy *admissionregistrationv1.ValidatingAdmissionPolicy) (*pro
 	return p, nil
 }
 
-// evaluate explains the policy for one param. The walker can explain further expressions.
-func (p *program) evaluate(ctx context.Context, policy *admissionregistrationv1.ValidatingAdmissionPolicy, param runtime.Object, detail Detail) (*Evaluation, *walker) {
-	p.param = param
-	e := &Evaluation{}
-	if param != nil {
-		if accessor, err := meta.Accessor(param); err == nil {
-			e.Param = accessor.GetName()
-		}
-	}
-	w := &walker{ctx: ctx, program: p, policy: policy, detail: detail}
-	for _, condition := range policy.Spec.MatchConditions {
-		value := w.explain(condition.Expression)
-		value.Name = condition.Name
-		e.Conditions = append(e.Conditions, value)
-		if value.Text == "false" {
-			e.Excluded = true
-			return e, w
-		}
-	}
-	if detail == Conditions {
-		return e, w
-	}
-	for _, validation := range policy.Spec.Validations {
-		e.Validations = append(e.Validations, w.explain(validation.Expression))
-	}
-	return e, w
-}
-
-// value evaluates an expression.
-func (p *program) value(ctx context.Context, text string) (ref.Val, error) {
-	condition := p.compiler.CompileCondition([]plugincel.ExpressionAccessor{expression{text: text}}, p.declared, environment.StoredExpressions)
-	if errs := condition.CompilationErrors(); len(errs) > 0 {
+// value evaluates an expression. The evaluator for mutations reads objects as the attributes say, and takes all expressions.
+func (a *activation) value(text string) (ref.Val, error) {
+	declared := a.declared
+	declared.HasPatchTypes = a.ofMutation
+	evaluator := a.compiler.CompileMutatingEvaluator(expression{text: text}, declared, environment.StoredExpressions)
+	if errs := evaluator.CompilationErrors(); len(errs) > 0 {
 		return nil, errs[0]
 	}
-	bindings := plugincel.OptionalVariableBindings{VersionedParams: p.param, Authorizer: p.input.authorizer}
-	results, _, err := condition.ForInput(ctx, p.input.attributes, p.input.request, bindings, p.input.namespace, celconfig.RuntimeCELCostBudget)
+	result, _, err := evaluator.ForInput(a.compiler.CreateContext(a.ctx), a.attributes, a.request, a.bindings, a.namespace, celconfig.RuntimeCELCostBudget)
 	if err != nil {
 		return nil, err
 	}
-	if len(results) != 1 {
-		return nil, fmt.Errorf("%d results", len(results))
-	}
-	return results[0].EvalResult, results[0].Error
+	return result.EvalResult, result.Error
 }
 
-// Operation is one of a JSON patch that an expression returns.
-type Operation struct {
+// operation is one of a JSON patch that an expression returns.
+type operation struct {
 	Op    string          `json:"op"`
 	Path  string          `json:"path"`
 	From  string          `json:"from,omitempty"`
 	Value json.RawMessage `json:"value,omitempty"`
 }
 
-// OperationsOf returns the operations of a JSON patch, or nil for other values.
-func OperationsOf(value ref.Val) (operations []Operation) {
+// operationsOf returns the operations of a JSON patch, or nil for other values.
+func operationsOf(value ref.Val) (operations []operation) {
 	list, ok := value.(traits.Lister)
 	if !ok {
 		return nil
@@ -128,17 +99,17 @@ func OperationsOf(value ref.Val) (operations []Operation) {
 		if !ok {
 			return nil
 		}
-		made := Operation{Op: patch.Op, Path: patch.Path, From: patch.From}
+		op := operation{Op: patch.Op, Path: patch.Path, From: patch.From}
 		if patch.Val != nil {
 			converted, err := patch.Val.ConvertToNative(reflect.TypeFor[*structpb.Value]())
 			if err != nil {
 				return nil
 			}
-			if made.Value, err = json.Marshal(converted.(*structpb.Value).AsInterface()); err != nil {
+			if op.Value, err = json.Marshal(converted.(*structpb.Value).AsInterface()); err != nil {
 				return nil
 			}
 		}
-		operations = append(operations, made)
+		operations = append(operations, op)
 	}
 	return operations
 }
@@ -149,7 +120,7 @@ const maxText = 120
 // textOf returns a value as JSON, or "" if it has no such form, as an authorizer.
 func textOf(value ref.Val) string {
 	var content any
-	if operations := OperationsOf(value); operations != nil {
+	if operations := operationsOf(value); operations != nil {
 		content = operations
 	} else if converted, err := value.ConvertToNative(reflect.TypeFor[*structpb.Value]()); err == nil {
 		content = converted.(*structpb.Value).AsInterface()

@@ -4,64 +4,236 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"unicode/utf8"
+
+	"github.com/celgate/celgate/go/cmd/celgate/internal/changes"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/report"
 )
 
-// String returns the explanation for people.
-func (p *Policy) String() string {
-	if p.Unmatched != "" {
-		return fmt.Sprintf("%s does not match: %s\n", p.Name, p.Unmatched)
+// A policy is shown whole if it fits into these limits. Otherwise only the parts that decide are, in shorter lines.
+const (
+	wholeLines = 25
+	wholeWidth = 300
+	// shortWidth is that of an expression, and shortLines the number of its parts.
+	shortWidth = 100
+	shortLines = 12
+	// maxLine is the width of any line, unless the whole tree is asked for.
+	maxLine = 200
+	// maxSameReason is the number of policies that do not match for the same reason, up to which each gets a line.
+	maxSameReason = 3
+)
+
+// Text returns the explanation for people. Violated policies come first. Unless it is full, long ones are shortened.
+func (e *Explanation) Text(full bool) string {
+	policies := slices.Concat(e.Mutating, e.Policies)
+	slices.SortStableFunc(policies, func(a, b *Policy) int {
+		return map[bool]int{true: 0, false: 1}[a.violated] - map[bool]int{true: 0, false: 1}[b.violated]
+	})
+	var paragraphs, closing []string
+	groups := map[string][]string{}
+	for _, p := range policies {
+		groups[p.summary()] = append(groups[p.summary()], p.Name)
 	}
-	var b strings.Builder
-	fmt.Fprintf(&b, "%s matches\n", p.Name)
-	for _, binding := range p.Bindings {
-		if binding.Unmatched != "" {
-			fmt.Fprintf(&b, "  binding %s does not match: %s\n", binding.Name, binding.Unmatched)
+	shortened := false
+	for _, p := range policies {
+		summary := p.summary()
+		if names := groups[summary]; summary != "" && !full && (p.uneventful || len(names) > maxSameReason) {
+			if names[0] == p.Name {
+				closing = append(closing, report.Shorten(fmt.Sprintf("%s: %s", report.Count(len(names), "policy", "policies"), summary), maxLine), "  "+report.Shorten(report.Names(names), maxLine))
+			}
+			shortened = true
 			continue
 		}
-		fmt.Fprintf(&b, "  binding %s", binding.Name)
-		if len(binding.Actions) > 0 {
-			fmt.Fprintf(&b, " (%s)", strings.Join(binding.Actions, ", "))
+		lines := p.lines(false)
+		if !full && (len(lines) > wholeLines || slices.ContainsFunc(lines, func(line string) bool { return utf8.RuneCountInString(line) > wholeWidth })) {
+			lines, shortened = p.lines(true), true
 		}
-		b.WriteByte('\n')
-		for _, e := range binding.Params {
-			indent := "    "
-			if e.Param != "" {
-				fmt.Fprintf(&b, "    param %s\n", e.Param)
-				indent += "  "
-			}
-			if e.Excluded {
-				excluding := e.Conditions[len(e.Conditions)-1]
-				fmt.Fprintf(&b, "%sexcluded by its match condition %s\n", indent, excluding.Name)
-				write(&b, excluding, indent)
-				continue
-			}
-			for _, value := range slices.Concat(e.Validations, e.Mutations) {
-				write(&b, value, indent)
-			}
-			for _, change := range e.Changes {
-				for _, line := range change.Lines() {
-					fmt.Fprintf(&b, "%s%s\n", indent, line)
-				}
-			}
-			if len(e.Mutations) > 0 && len(e.Changes) == 0 {
-				fmt.Fprintf(&b, "%sno changes\n", indent)
-			}
-		}
+		paragraphs = append(paragraphs, strings.Join(lines, "\n"))
 	}
-	return b.String()
+	if shortened {
+		paragraphs = append(paragraphs, strings.Join(append(closing, "--full shows all policies and all parts of their expressions, and --policy NAME one policy."), "\n"))
+	}
+	var text strings.Builder
+	for _, paragraph := range paragraphs {
+		text.WriteString(report.Lines(paragraph) + "\n\n")
+	}
+	return text.String()
 }
 
-func write(b *strings.Builder, v *Value, indent string) {
-	expression := strings.Join(strings.Fields(v.Expression), " ")
+// summary returns what a policy has in common with others that need no more than that, or "".
+func (p *Policy) summary() string {
+	switch {
+	case p.Unmatched != "":
+		return "no match: " + p.Unmatched
+	case p.NotReached:
+		return "not evaluated, as the request ends earlier"
+	case !p.uneventful:
+		return ""
+	case slices.ContainsFunc(p.Bindings, func(b *Binding) bool {
+		return slices.ContainsFunc(b.Params, func(e *Evaluation) bool { return !e.Excluded })
+	}):
+		return "all validations are true"
+	}
+	return "no match: excluded by a binding or a match condition"
+}
+
+// printer collects the lines of a policy.
+type printer struct {
+	lines []string
+	short bool
+}
+
+func (p *printer) add(depth int, format string, args ...any) {
+	indent := strings.Repeat("  ", depth)
+	for i, line := range strings.Split(fmt.Sprintf(format, args...), "\n") {
+		if line = indent + strings.Repeat("  ", min(i, 1)) + line; p.short {
+			line = report.Shorten(line, maxLine)
+		}
+		p.lines = append(p.lines, line)
+	}
+}
+
+func (p *Policy) lines(short bool) []string {
+	out := &printer{short: short}
+	switch {
+	case p.Unmatched != "":
+		out.add(0, "%s does not match: %s", p.Name, p.Unmatched)
+	case p.NotReached:
+		out.add(0, "%s is not evaluated: the request ends earlier", p.Name)
+	case p.Error != "":
+		out.add(0, "%s matches\nerror: %s", p.Name, p.Error)
+	default:
+		out.add(0, "%s matches", p.Name)
+	}
+	for _, binding := range p.Bindings {
+		switch {
+		case binding.Unmatched != "":
+			out.add(1, "binding %s does not match: %s", binding.Name, binding.Unmatched)
+		case len(binding.Actions) > 0:
+			out.add(1, "binding %s (%s)", binding.Name, strings.Join(binding.Actions, ", "))
+		default:
+			out.add(1, "binding %s", binding.Name)
+		}
+		if binding.Error != "" {
+			out.add(2, "error: %s", binding.Error)
+		}
+		for _, e := range binding.Params {
+			depth := 2
+			if e.Param != "" {
+				out.add(2, "param %s", e.Param)
+				depth++
+			}
+			out.evaluation(e, depth)
+		}
+	}
+	return out.lines
+}
+
+func (p *printer) evaluation(e *Evaluation, depth int) {
+	switch {
+	case e.Excluded:
+		excluding := e.Conditions[len(e.Conditions)-1]
+		p.add(depth, "excluded by its match condition %s", excluding.Name)
+		p.tree(excluding, depth)
+		return
+	case e.conditionsFailed:
+		p.add(depth, "its match conditions fail%s", map[bool]string{true: ignored}[len(e.Errors) == 0])
+		failing := slices.DeleteFunc(slices.Clone(e.Conditions), func(v *Value) bool { return v.Error == "" })
+		for _, condition := range failing {
+			p.tree(condition, depth)
+		}
+		if len(failing) > 0 {
+			return
+		}
+	}
+	for _, text := range e.Errors {
+		p.add(depth, "error: %s", text)
+	}
+	passed := slices.DeleteFunc(slices.Clone(e.Validations), func(v *Value) bool { return v.failed })
+	for _, value := range e.Validations {
+		if value.failed {
+			p.tree(value, depth)
+		}
+	}
+	if p.short && len(passed) > 0 && len(passed) < len(e.Validations) {
+		p.add(depth, "%s true", report.Count(len(passed), "other validation is", "other validations are"))
+		passed = nil
+	}
+	for _, value := range slices.Concat(passed, e.Mutations) {
+		p.tree(value, depth)
+	}
+	for _, change := range e.Changes {
+		for _, line := range change.Lines() {
+			p.add(depth, "%s", line)
+		}
+	}
+	for _, change := range e.Pruned {
+		p.add(depth, "the server drops %s: the definition has no such field", changes.PathText(change.Path))
+	}
+	if len(e.Mutations) > 0 && len(e.Changes) == 0 {
+		p.add(depth, "no changes")
+	}
+}
+
+// tree prints a whole expression and its parts.
+func (p *printer) tree(v *Value, depth int) {
+	p.value(v, depth)
+	if p.short && v.Message != "" && !strings.Contains(v.Message, strings.TrimSpace(v.Expression)) {
+		p.add(depth+1, "message: %s", v.Message)
+	}
+	first := len(p.lines)
+	p.parts(v, depth+1)
+	if more := len(p.lines) - first - shortLines; p.short && more > 1 {
+		p.lines = p.lines[:first+shortLines]
+		p.add(depth+1, "and %d more parts", more)
+	}
+}
+
+// parts prints the parts of a value. A short printer leaves out those that decide nothing, and of a long one that has
+// parts itself it prints only these.
+func (p *printer) parts(v *Value, depth int) {
+	for _, part := range v.Parts {
+		switch {
+		case !p.short:
+		case part.incidental:
+			continue
+		case len(part.Parts) > 0 && part.element == "" && (part.Name != "" || utf8.RuneCountInString(oneLine(part.Expression)) > shortWidth):
+			p.parts(part, depth)
+			continue
+		}
+		p.value(part, depth)
+		p.parts(part, depth+1)
+	}
+}
+
+func (p *printer) value(v *Value, depth int) {
+	expression := oneLine(v.Expression)
+	if p.short && v.element != "" && len(v.Parts) > 0 {
+		expression = "with " + v.element
+	}
+	if p.short {
+		expression = report.Shorten(expression, shortWidth)
+	}
 	if v.Name != "" {
 		expression = v.Name + ": " + expression
 	}
 	result := v.Text
 	if v.Error != "" {
-		result = "error: " + strings.ReplaceAll(v.Error, "\n", "\n"+indent+"  ")
+		result = "error: " + v.Error
 	}
-	fmt.Fprintf(b, "%s%s  →  %s\n", indent, expression, result)
-	for _, part := range v.Parts {
-		write(b, part, indent+"  ")
+	p.add(depth, "%s  →  %s", expression, result)
+}
+
+func oneLine(text string) string { return strings.Join(strings.Fields(text), " ") }
+
+// ShortenMessage returns the lines of a verdict's message at the width of an explanation.
+func ShortenMessage(message string) string {
+	lines := strings.Split(message, "\n")
+	if len(lines) > shortLines {
+		lines = append(lines[:shortLines], fmt.Sprintf("and %d more lines", len(lines)-shortLines))
 	}
+	for i, line := range lines {
+		lines[i] = report.Shorten(line, wholeWidth)
+	}
+	return strings.Join(lines, "\n")
 }

@@ -1,7 +1,6 @@
 package explain
 
 import (
-	"context"
 	"fmt"
 	"slices"
 	"strconv"
@@ -15,6 +14,8 @@ import (
 	"github.com/google/cel-go/common/types/traits"
 	"github.com/google/cel-go/parser"
 	admissionregistrationv1 "k8s.io/api/admissionregistration/v1"
+
+	"github.com/celgate/celgate/go/cmd/celgate/internal/policyset"
 )
 
 // Value is an expression, its value, and the parts that led to it.
@@ -23,9 +24,18 @@ type Value struct {
 	Name       string `json:"name,omitempty"`
 	Expression string `json:"expression"`
 	// Text is the value in JSON. It is empty if there is an error, or if the value has no such form.
-	Text  string   `json:"value,omitempty"`
-	Error string   `json:"error,omitempty"`
-	Parts []*Value `json:"parts,omitempty"`
+	Text  string `json:"value,omitempty"`
+	Error string `json:"error,omitempty"`
+	// Message is that of a validation that is false.
+	Message string   `json:"message,omitempty"`
+	Parts   []*Value `json:"parts,omitempty"`
+
+	// failed says that the trace has a failure for this validation or mutation.
+	failed bool
+	// incidental says that another operand has decided the result.
+	incidental bool
+	// element is the one that a macro's predicate is evaluated for, such as "c = object.spec.containers[1]".
+	element string
 }
 
 // maxElements is how many elements of a list are explained.
@@ -39,11 +49,11 @@ var macros = map[string]ref.Val{"all": types.False, "exists": types.True, "exist
 
 // walker explains expressions from their syntax: each part is an expression of its own.
 type walker struct {
-	ctx     context.Context
-	program *program
-	policy  *admissionregistrationv1.ValidatingAdmissionPolicy
-	detail  Detail
-	info    *ast.SourceInfo
+	*activation
+	policy *policyset.Policy
+	// brief says that nothing is evaluated. The activation is then nil.
+	brief bool
+	info  *ast.SourceInfo
 	// variables are those that have been explained.
 	variables []string
 }
@@ -62,12 +72,12 @@ func (s *scope) bind(text string) string {
 	return text
 }
 
-// explain explains a whole expression.
-func (w *walker) explain(text string) *Value {
-	value, _ := w.evaluate(text, text, nil)
-	if w.detail != Parts {
-		return value
+// explain explains a whole expression. A brief walker gives it the value that is expected.
+func (w *walker) explain(text, expected string) *Value {
+	if w.brief {
+		return &Value{Expression: text, Text: expected}
 	}
+	value, _ := w.evaluate(text, text, nil)
 	parsed, info := w.parse(text)
 	if parsed != nil {
 		w.info = info
@@ -92,9 +102,9 @@ func (*walker) parse(text string) (ast.Expr, *ast.SourceInfo) {
 // evaluate returns the value of an expression, which is shown as text.
 func (w *walker) evaluate(shown, text string, s *scope) (*Value, ref.Val) {
 	v := &Value{Expression: shown}
-	result, err := w.program.value(w.ctx, s.bind(text))
+	result, err := w.value(s.bind(text))
 	if err != nil {
-		v.Error = reasonOf(err)
+		v.Error = reasonOf(err.Error())
 		return v, nil
 	}
 	v.Text = textOf(result)
@@ -175,7 +185,7 @@ func (w *walker) conditional(args []ast.Expr, s *scope, depth int) []*Value {
 	if err != nil {
 		return found
 	}
-	switch value, _ := w.program.value(w.ctx, s.bind(text)); value {
+	switch value, _ := w.value(s.bind(text)); value {
 	case types.True:
 		return append(found, w.part(args[1], s, depth)...)
 	case types.False:
@@ -193,6 +203,11 @@ func (w *walker) logical(call ast.CallExpr, s *scope, depth int) (found []*Value
 	}
 	if slices.ContainsFunc(found, func(v *Value) bool { return v.Text == decisive }) {
 		found = slices.DeleteFunc(found, func(v *Value) bool { return v.Error != "" })
+	}
+	if slices.ContainsFunc(found, func(v *Value) bool { return v.Text == decisive || v.Error != "" }) {
+		for _, v := range found {
+			v.incidental = v.Text != decisive && v.Error == ""
+		}
 	}
 	return found
 }
@@ -226,7 +241,7 @@ func (w *walker) selection(e ast.Expr, s *scope, depth int) []*Value {
 	w.variables = append(w.variables, name)
 	outer := w.info
 	defer func() { w.info = outer }()
-	value := w.explain(w.policy.Spec.Variables[at].Expression)
+	value := w.explain(w.policy.Spec.Variables[at].Expression, "")
 	value.Name = name
 	return []*Value{value}
 }
@@ -246,7 +261,7 @@ func (w *walker) macro(call ast.CallExpr, decisive ref.Val, s *scope, depth int)
 	variable, shown := call.Args()[0].AsIdent(), 0
 	for _, element := range elements {
 		inner := &scope{s, variable, element}
-		result, err := w.program.value(w.ctx, inner.bind(predicate))
+		result, err := w.value(inner.bind(predicate))
 		if err == nil && result.Equal(decisive) != types.True {
 			continue
 		}
@@ -254,6 +269,7 @@ func (w *walker) macro(call ast.CallExpr, decisive ref.Val, s *scope, depth int)
 			return append(found, &Value{Expression: "further elements", Text: "…"})
 		}
 		explained, _ := w.evaluate(fmt.Sprintf("%s, with %s = %s", predicate, variable, element), predicate, inner)
+		explained.element = variable + " = " + element
 		explained.Parts = w.parts(call.Args()[1], inner, depth+1)
 		found = append(found, explained)
 	}
@@ -262,7 +278,7 @@ func (w *walker) macro(call ast.CallExpr, decisive ref.Val, s *scope, depth int)
 
 // elements returns an expression for each element of a list, or key of a map.
 func (w *walker) elements(target string, s *scope) (elements []string) {
-	value, err := w.program.value(w.ctx, s.bind(target))
+	value, err := w.value(s.bind(target))
 	if err != nil {
 		return nil
 	}
@@ -289,9 +305,9 @@ func isConstant(e ast.Expr) bool {
 }
 
 // reasonOf returns an error without the expression, which stands beside it.
-func reasonOf(err error) string {
-	if _, reason, found := strings.Cut(err.Error(), " resulted in error: "); found {
+func reasonOf(message string) string {
+	if _, reason, found := strings.Cut(message, "' resulted in error: "); found {
 		return reason
 	}
-	return err.Error()
+	return message
 }

@@ -11,6 +11,15 @@ import (
 	"k8s.io/apimachinery/pkg/labels"
 )
 
+// checkBound reports a policy that no binding names.
+func checkBound(l *linter, p *policy) error {
+	if len(p.bindings) == 0 {
+		l.report(p.document, NoBinding, "metadata.name", 0, "the policy has no binding: it has no effect",
+			"add a binding with this policyName, give its file with --with, or --ignore "+NoBinding+" for a library")
+	}
+	return nil
+}
+
 // checkPolicyName reports a binding whose policy is not there, if there are other policies.
 func checkPolicyName(l *linter, b *binding) {
 	if b.policy == nil && l.hasPolicies[b.policyKind()] {

@@ -1,32 +1,57 @@
 package lint
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
+
+	"github.com/celgate/celgate/go/cmd/celgate/internal/report"
 )
 
-// maxNames is how many policies a combined finding names. More would hide the other findings.
-const maxNames = 10
+// combinedEffects replace those that name a kind or speak of one policy.
+var combinedEffects = map[string]string{
+	Finalizer: "objects that break these policies already cannot be deleted if they have finalizers: the UPDATE that removes them is denied",
+	NoBinding: "these policies have no binding: they have no effect",
+}
 
-// CombineFinalizers makes one finding of those of Finalizer, which are the last. Most policies have one, and the advice is
-// the same for all.
-func CombineFinalizers(findings []Finding) []Finding {
-	first := slices.IndexFunc(findings, func(f Finding) bool { return f.Rule == Finalizer })
-	if first < 0 || first == len(findings)-1 {
-		return findings
+// Combine makes one finding of those that several policies or bindings have in the same words. It stands in the place of the
+// first, and names the others.
+func Combine(findings []Finding) (combined []Finding) {
+	type key struct{ rule, kind, effect, advice string }
+	keyOf := func(f Finding) key { return key{f.Rule, f.Kind, cmp.Or(combinedEffects[f.Rule], f.Effect), f.Advice} }
+	groups := map[key][]Finding{}
+	for _, f := range findings {
+		groups[keyOf(f)] = append(groups[keyOf(f)], f)
 	}
-	var names []string
-	for _, finding := range findings[first:] {
-		names = append(names, finding.Name)
+	for _, f := range findings {
+		group := groups[keyOf(f)]
+		var names, places []string
+		for _, other := range group {
+			if !slices.Contains(names, other.Name) {
+				names = append(names, other.Name)
+			}
+			places = append(places, fmt.Sprintf("%s (%s)", other.Name, other.Place))
+		}
+		switch {
+		case len(names) == 1 || f.Rule == Invalid:
+		case f != group[0]:
+			continue
+		default:
+			label, plural := "policies", strings.TrimSuffix(f.Kind, "y")+"ies"
+			if strings.HasSuffix(f.Kind, "Binding") {
+				label, plural = "bindings", f.Kind+"s"
+			}
+			f.Kind, f.Name, f.Effect = fmt.Sprint(len(names)), plural, keyOf(f).effect
+			if combinedEffects[f.Rule] == "" {
+				names = places
+			}
+			f.Advice += "\n" + label + ": " + report.Names(names)
+			if report.Names(names) != strings.Join(names, ", ") {
+				f.Advice += ", which --output=json has"
+			}
+		}
+		combined = append(combined, f)
 	}
-	list := strings.Join(names[:min(len(names), maxNames)], ", ")
-	if others := len(names) - maxNames; others > 0 {
-		list += fmt.Sprintf(" and %d more, which --output=json has", others)
-	}
-	combined := findings[first]
-	combined.Kind, combined.Name = fmt.Sprint(len(names)), "ValidatingAdmissionPolicies"
-	combined.Effect = "objects that break these policies already cannot be deleted if they have finalizers: the UPDATE that removes them is denied"
-	combined.Advice += "\npolicies: " + list
-	return append(slices.Clone(findings[:first]), combined)
+	return combined
 }

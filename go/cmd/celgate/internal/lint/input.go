@@ -4,15 +4,17 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
+	"fmt"
 	"net/http"
+	"net/url"
 	"strings"
 
 	v1 "k8s.io/api/admissionregistration/v1"
 	apiextensionsv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
+	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime"
-	"k8s.io/apimachinery/pkg/runtime/schema"
-	"k8s.io/apimachinery/pkg/util/managedfields"
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/apiserver"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/manifests"
@@ -26,15 +28,13 @@ type linter struct {
 	others   []*document
 	// definitions are those of custom resources, which are among the others, too.
 	definitions []*apiextensionsv1.CustomResourceDefinition
-	// server has the definitions of custom resources, and no policies.
+	// server has the definitions of custom resources, and the one policy that is being tried.
 	server    *apiserver.Server
 	resources *resources
 	samples   *samples
 	compiler  *compiler
 	fields    *fieldChecker
-	// converters merge apply configurations.
-	converters map[schema.GroupVersionKind]managedfields.TypeConverter
-	found      map[Finding]Finding
+	found     map[Finding]Finding
 	// hasPolicies has the kinds of which there are policies. A binding may then name only one of them.
 	hasPolicies map[string]bool
 }
@@ -59,6 +59,8 @@ type binding struct {
 	*v1.ValidatingAdmissionPolicyBinding
 	// policy is nil if it is not known.
 	policy *policy
+	// valid says that the server accepts it.
+	valid bool
 }
 
 // read reads all files.
@@ -184,27 +186,46 @@ func (l *linter) validate() error {
 	}
 	l.policies = valid
 	for _, b := range l.bindings {
-		if _, err := l.isAccepted(b.document); err != nil {
+		var err error
+		if b.valid, err = l.isAccepted(b.document); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
+// inV1 returns a copy of a policy or binding in the version v1, as one that is new. Older versions have the same fields.
+func inV1(d *document) *unstructured.Unstructured {
+	object := d.Object.DeepCopy()
+	object.SetAPIVersion(v1.SchemeGroupVersion.String())
+	object.SetNamespace("")
+	object.SetResourceVersion("")
+	object.SetUID("")
+	return object
+}
+
 // isAccepted asks the server whether an object is valid, and reports what is not.
 func (l *linter) isAccepted(about *document) (bool, error) {
-	object := about.Object.DeepCopy()
-	object.SetAPIVersion(v1.SchemeGroupVersion.String())
+	object := inV1(about)
 	mapping, err := l.server.Find(object.GroupVersionKind())
+	if _, unserved := l.server.Find(about.Object.GroupVersionKind()); meta.IsNoMatchError(unserved) {
+		advice := "write apiVersion: " + object.GetAPIVersion()
+		if err != nil {
+			advice = "name a newer version with --kubernetes, or enable the feature and its API in the cluster"
+		}
+		l.report(about, UnservedVersion, "apiVersion", 0, fmt.Sprintf("Kubernetes %s does not serve %s by default: the object cannot be created", apiserver.Version(), about.Object.GetAPIVersion()), advice)
+	}
+	if meta.IsNoMatchError(err) {
+		return false, nil
+	}
 	if err != nil {
 		return false, err
 	}
-	object.SetResourceVersion("")
 	body, err := json.Marshal(object)
 	if err != nil {
 		return false, err
 	}
-	answer, err := l.server.Check(l.ctx, &apiserver.Request{Method: http.MethodPost, Resource: mapping.Resource, Body: body})
+	answer, err := l.server.Check(l.ctx, &apiserver.Request{Method: http.MethodPost, Resource: mapping.Resource, Body: body, Query: url.Values{"fieldValidation": {metav1.FieldValidationStrict}}})
 	if err != nil || answer.Status == nil {
 		return err == nil, err
 	}

@@ -2,8 +2,9 @@
 // accepts.
 //
 // Most rules try policies on requests: the package has valid objects of each common kind, some with few fields and some
-// with many, and evaluates the expressions on them with cel-go. A finding thus has a request that proves it. Params and
-// authorizers that are not known are unknown values, and what depends on them is no finding.
+// with many. The server's engine evaluates the policy for each, and its trace says what matches, fails and changes. A finding
+// thus has a request that proves it. cel-go then finds the part of the expression that has failed. For it, params that are
+// not known are unknown values, and what depends on them is no finding.
 package lint
 
 import (
@@ -11,9 +12,6 @@ import (
 	"context"
 	"io"
 	"slices"
-
-	"k8s.io/apimachinery/pkg/runtime/schema"
-	"k8s.io/apimachinery/pkg/util/managedfields"
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/manifests"
 )
@@ -47,16 +45,17 @@ type Options struct {
 	Stdin  io.Reader
 }
 
-// Run returns the findings in the order of their places, and the number of policies and bindings. Those of Finalizer come
-// last, as most policies have one.
+// Run returns the findings in the order of their places, and the number of policies and bindings. Those of NoBinding and
+// Finalizer come last, as most policies of a library have them.
 func Run(ctx context.Context, options *Options) ([]Finding, int, error) {
-	l := &linter{ctx: ctx, found: map[Finding]Finding{}, converters: map[schema.GroupVersionKind]managedfields.TypeConverter{}}
+	l := &linter{ctx: ctx, found: map[Finding]Finding{}}
 	if err := l.read(options); err != nil {
 		return nil, 0, err
 	}
 	if err := l.prepare(); err != nil {
 		return nil, 0, err
 	}
+	defer l.server.Close()
 	for _, policy := range l.policies {
 		for _, check := range policyChecks {
 			if err := check(l, policy); err != nil {
@@ -75,12 +74,7 @@ func Run(ctx context.Context, options *Options) ([]Finding, int, error) {
 			findings = append(findings, finding)
 		}
 	}
-	group := func(f Finding) int {
-		if f.Rule == Finalizer {
-			return 1
-		}
-		return 0
-	}
+	group := func(f Finding) int { return slices.Index([]string{NoBinding, Finalizer}, f.Rule) }
 	slices.SortFunc(findings, func(a, b Finding) int {
 		return cmp.Or(cmp.Compare(group(a), group(b)), cmp.Compare(a.File, b.File), cmp.Compare(a.Line, b.Line), cmp.Compare(a.Rule, b.Rule), cmp.Compare(a.Effect, b.Effect))
 	})

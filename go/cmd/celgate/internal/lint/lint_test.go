@@ -45,7 +45,11 @@ func TestRules(t *testing.T) {
 			if !slices.ContainsFunc(expected, func(line string) bool { return strings.HasSuffix(line, " "+rule.Name) }) {
 				t.Errorf("%s expects no finding of its rule", file)
 			}
-			findings, _, err := Run(context.Background(), &Options{Policies: []string{file}})
+			options := &Options{Policies: []string{file}}
+			if rule.Name != NoBinding {
+				options.Ignore = []string{NoBinding}
+			}
+			findings, _, err := Run(context.Background(), options)
 			if err != nil {
 				t.Fatal(err)
 			}

@@ -1,21 +1,26 @@
 package lint
 
 import (
-	"encoding/json"
-	"errors"
+	"fmt"
+	"net/http"
 	"strings"
 
+	"github.com/google/cel-go/common/types"
 	"github.com/google/cel-go/common/types/ref"
 	"github.com/google/cel-go/common/types/traits"
-	jsonpatch "gopkg.in/evanphx/json-patch.v4"
 	v1 "k8s.io/api/admissionregistration/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime"
-	"k8s.io/apiserver/pkg/admission/plugin/policy/mutating/patch"
+	"k8s.io/apiserver/pkg/admission"
+	celmutation "k8s.io/apiserver/pkg/cel/mutation"
 	"k8s.io/apiserver/pkg/cel/mutation/dynamic"
 	"k8s.io/kubernetes/pkg/api/legacyscheme"
 
-	"github.com/celgate/celgate/go/cmd/celgate/internal/explain"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/apiserver"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/changes"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/policyset"
+	"github.com/celgate/celgate/go/internal/trace"
 )
 
 // addMutating adds a MutatingAdmissionPolicy or its binding in the form of validating ones. So all rules see it that are not
@@ -24,21 +29,14 @@ func (l *linter) addMutating(d *document) error {
 	if d.Object.GetKind() == "MutatingAdmissionPolicyBinding" {
 		typed := &v1.MutatingAdmissionPolicyBinding{}
 		err := readTyped(d, typed)
-		l.bindings = append(l.bindings, &binding{document: d, ValidatingAdmissionPolicyBinding: &v1.ValidatingAdmissionPolicyBinding{
-			ObjectMeta: typed.ObjectMeta,
-			Spec:       v1.ValidatingAdmissionPolicyBindingSpec{PolicyName: typed.Spec.PolicyName, ParamRef: typed.Spec.ParamRef, MatchResources: typed.Spec.MatchResources},
-		}})
+		common := &v1.ValidatingAdmissionPolicyBinding{ObjectMeta: typed.ObjectMeta, Spec: policyset.NewBinding(typed).Spec}
+		l.bindings = append(l.bindings, &binding{document: d, ValidatingAdmissionPolicyBinding: common})
 		return err
 	}
 	typed := &v1.MutatingAdmissionPolicy{}
 	err := readTyped(d, typed)
-	l.policies = append(l.policies, &policy{document: d, provenErrors: map[provenError]bool{}, mutations: typed.Spec.Mutations, ValidatingAdmissionPolicy: &v1.ValidatingAdmissionPolicy{
-		ObjectMeta: typed.ObjectMeta,
-		Spec: v1.ValidatingAdmissionPolicySpec{
-			ParamKind: typed.Spec.ParamKind, MatchConstraints: typed.Spec.MatchConstraints, MatchConditions: typed.Spec.MatchConditions,
-			Variables: typed.Spec.Variables, FailurePolicy: typed.Spec.FailurePolicy,
-		},
-	}})
+	common := &v1.ValidatingAdmissionPolicy{ObjectMeta: typed.ObjectMeta, Spec: policyset.NewPolicy(typed).Spec}
+	l.policies = append(l.policies, &policy{document: d, provenErrors: map[provenError]bool{}, mutations: typed.Spec.Mutations, ValidatingAdmissionPolicy: common})
 	return err
 }
 
@@ -50,130 +48,128 @@ func readTyped(d *document, typed runtime.Object) error {
 	return nil
 }
 
-// misfit is why a mutation cannot be applied to the object of a trial.
-type misfit struct {
-	reason error
-	// consequence is what follows from it, and advice how to avoid it.
-	consequence, advice string
-}
-
-// mutate evaluates the mutations of a policy. Each reads the object as those before it have left it. It ends where that is
-// not known.
-func (l *linter) mutate(p *policy, b *binding, t *trial, e *evaluation, o *outcome) error {
+// checkMutations reports the mutations that fail in a trial, or whose change the server drops or refuses. It ends where the
+// object depends on an unknown param.
+func (l *linter) checkMutations(p *policy, b *binding, t *trial, o *outcome) error {
 	for _, x := range p.expressions {
-		if x.role != mutation {
+		if x.role != mutation || x.index >= len(o.Mutations) {
 			continue
 		}
-		if e == nil {
-			var err error
-			if e, err = t.evaluation(l, p, b); err != nil {
-				return err
-			}
+		made, current := o.Mutations[x.index], *t
+		var err error
+		if current.object, err = toUnstructured(made.Before, t.object); err != nil {
+			return err
 		}
-		o.values[x] = e.evaluate(x)
-		object, misfit := l.patched(p, t.object, o.values[x])
-		if misfit != nil {
-			o.misfits[x] = misfit
+		e, err := current.evaluation(l, p, b)
+		if err != nil {
+			return err
 		}
-		if object == nil {
+		value, failure := e.evaluate(x), o.failure(x.index)
+		switch {
+		case types.IsUnknown(value):
+			return nil
+		case failure != nil && types.IsError(value):
+			l.explain(p, b, t, x, value)
+			return nil
+		case failure != nil:
+			l.reportMisfit(p, t, x, failure, !made.Plain && copiesStruct(value))
 			return nil
 		}
-		changed := *t
-		changed.object = object
-		t, e = &changed, nil
+		_, pruned, err := l.server.ChangesOf(o.evaluated, made)
+		if err != nil {
+			return err
+		}
+		for _, change := range pruned {
+			l.report(p.document, PatchError, x.field, 1, fmt.Sprintf("%s %s has no field %s: the server drops it from the object", article(t.kind()), t.kind(), changes.PathText(change.Path)),
+				"correct the field, which `kubectl explain` has")
+		}
 	}
+	return l.checkUpdate(p, t, o)
+}
+
+func (l *linter) reportMisfit(p *policy, t *trial, x *expression, failure *trace.Failure, copiesStruct bool) {
+	consequence, advice := p.onFailure(), "add what is missing first, but no empty map, which is dropped, or use an ApplyConfiguration, which merges fields"
+	switch {
+	case failure.Fatal:
+		consequence, advice = "the server refuses the request, whatever the failurePolicy", "correct the field, which `kubectl explain` has"
+	case p.mutations[x.index].ApplyConfiguration != nil:
+		advice = "correct the field, which `kubectl explain` has, or use a JSONPatch for lists and maps that can only be replaced as a whole"
+	case copiesStruct:
+		advice = "patch single elements by their index: after a matchCondition, a struct that is read from object cannot be the value of a patch"
+	}
+	l.report(p.document, PatchError, x.field, 1, fmt.Sprintf("%s %s may not fit the mutation: %s. Then %s", article(t.kind()), t.kind(), failure.Message, consequence), advice)
+}
+
+// copiesStruct reports whether a JSON patch has a mapping of the request's object as a value. Literals have other Go types.
+func copiesStruct(value ref.Val) bool {
+	switch value := value.(type) {
+	case *celmutation.JSONPatchVal:
+		return value.Val != nil && copiesStruct(value.Val)
+	case *dynamic.ObjectVal:
+		return false
+	case traits.Lister:
+		for elements := value.Iterator(); elements.HasNext() == types.True; {
+			if copiesStruct(elements.Next()) {
+				return true
+			}
+		}
+	}
+	_, ok := value.Value().(map[string]any)
+	return ok
+}
+
+// toUnstructured returns an object of the trace in the kind of a sample.
+func toUnstructured(object runtime.Object, sample *unstructured.Unstructured) (*unstructured.Unstructured, error) {
+	content, err := runtime.DefaultUnstructuredConverter.ToUnstructured(object.DeepCopyObject())
+	converted := &unstructured.Unstructured{Object: content}
+	converted.SetGroupVersionKind(sample.GroupVersionKind())
+	return converted, err
+}
+
+// checkUpdate reports mutations of an update that the server refuses, although the changed object is valid in itself.
+func (l *linter) checkUpdate(p *policy, t *trial, o *outcome) error {
+	if t.operation != admission.Update || t.subresource != "" || len(o.evaluated.Changes) == 0 {
+		return nil
+	}
+	changed, err := toUnstructured(o.Mutations[len(o.Mutations)-1].After, t.object)
+	if err != nil {
+		return err
+	}
+	refusal, err := l.update(t.oldObject, changed)
+	if err != nil || refusal == nil || refusal.Reason != metav1.StatusReasonInvalid {
+		return err
+	}
+	if invalid, err := l.update(changed, changed); err != nil || invalid != nil {
+		return err
+	}
+	l.report(p.document, ImmutableField, "spec.matchConstraints.resourceRules", 0,
+		fmt.Sprintf("the policy changes %s on UPDATE, where that cannot change: %s %s from before the policy can no longer be updated, nor lose a finalizer",
+			changes.PathText(o.evaluated.Changes[0].Path), article(t.kind()), t.kind()),
+		fmt.Sprintf("take UPDATE out of operations, or add a matchCondition: request.operation != 'UPDATE' || request.resource.resource != '%s'", t.resource.Resource))
 	return nil
 }
 
-// patched returns an object with the changes that a mutation's value stands for, or nil if they are not known or do not fit.
-func (l *linter) patched(p *policy, object *unstructured.Unstructured, value ref.Val) (*unstructured.Unstructured, *misfit) {
-	var err error
-	advice := "add what is missing first, but no empty map, which is dropped, or use an ApplyConfiguration, which merges fields"
-	switch value := value.(type) {
-	case traits.Lister:
-		object, err = applyOperations(object, explain.OperationsOf(value))
-	case *dynamic.ObjectVal:
-		object, err = l.applyConfiguration(object, value)
-		advice = "correct the field, which `kubectl explain` has, or use a JSONPatch for lists and maps that can only be replaced as a whole"
-	default:
-		return nil, nil
-	}
-	if err != nil {
-		return nil, &misfit{err, p.onFailure(), advice}
-	}
-	if object == nil {
-		return nil, nil
-	}
-	if object, err = withDefaults(object); err != nil {
-		return nil, &misfit{err, "the server refuses the request, whatever the failurePolicy", "correct the field, which `kubectl explain` has"}
-	}
-	return object, nil
-}
-
-func applyOperations(object *unstructured.Unstructured, operations []explain.Operation) (*unstructured.Unstructured, error) {
-	if len(operations) == 0 {
-		return object, nil
-	}
-	text, err := json.Marshal(operations)
+// update returns why the server itself refuses to replace an object by another, or nil.
+func (l *linter) update(old, object *unstructured.Unstructured) (*metav1.Status, error) {
+	mapping, err := l.server.Find(object.GroupVersionKind())
 	if err != nil {
 		return nil, err
 	}
-	patch, err := jsonpatch.DecodePatch(text)
+	request := &apiserver.Request{Method: http.MethodPut, Resource: mapping.Resource, Namespace: object.GetNamespace(), Name: object.GetName()}
+	if request.Body, err = object.MarshalJSON(); err != nil {
+		return nil, err
+	}
+	session := l.server.Begin()
+	defer session.End()
+	if err := session.Put(mapping, old); err != nil {
+		return nil, err
+	}
+	defer session.WithoutPolicies()()
+	answer, err := session.Send(l.ctx, request)
 	if err != nil {
 		return nil, err
 	}
-	if text, err = object.MarshalJSON(); err != nil {
-		return nil, err
-	}
-	text, err = patch.Apply(text)
-	if errors.Is(err, jsonpatch.ErrTestFailed) {
-		return object, nil // the server leaves the object as it is
-	}
-	if err != nil {
-		return nil, err
-	}
-	changed := &unstructured.Unstructured{}
-	return changed, changed.UnmarshalJSON(text)
-}
-
-// applyConfiguration returns nil for a custom resource whose definition is not known.
-func (l *linter) applyConfiguration(object *unstructured.Unstructured, value *dynamic.ObjectVal) (*unstructured.Unstructured, error) {
-	if err := value.CheckTypeNamesMatchFieldPathNames(); err != nil {
-		return nil, err
-	}
-	fields, ok := value.Value().(map[string]any)
-	if !ok {
-		return nil, nil
-	}
-	kind := object.GroupVersionKind()
-	if l.converters[kind] == nil {
-		made, err := l.server.TypeConverter(kind)
-		if err != nil {
-			return nil, nil
-		}
-		l.converters[kind] = made
-	}
-	configuration := &unstructured.Unstructured{Object: fields}
-	configuration.SetGroupVersionKind(kind)
-	changed, err := patch.ApplyStructuredMergeDiff(l.converters[kind], object, configuration)
-	if err != nil {
-		return nil, err
-	}
-	return changed.(*unstructured.Unstructured), nil
-}
-
-// withDefaults returns an object as the server has it after a change. The error names fields that its kind does not have.
-func withDefaults(object *unstructured.Unstructured) (*unstructured.Unstructured, error) {
-	typed, err := legacyscheme.Scheme.New(object.GroupVersionKind())
-	if err != nil {
-		return object, nil // a custom resource
-	}
-	if err := runtime.DefaultUnstructuredConverter.FromUnstructuredWithValidation(object.Object, typed, true); err != nil {
-		return nil, err
-	}
-	legacyscheme.Scheme.Default(typed)
-	content, err := runtime.DefaultUnstructuredConverter.ToUnstructured(typed)
-	return &unstructured.Unstructured{Object: content}, err
+	return answer.Status, nil
 }
 
 // policyKind is the kind of the policies that the binding can name.

@@ -154,10 +154,7 @@ var untyped = []string{plugincel.ObjectVarName, plugincel.OldObjectVarName, plug
 func checkReads(l *linter, p *policy) error {
 	for _, x := range p.expressions {
 		for _, node := range x.nodes {
-			if node.Kind() != celast.SelectKind {
-				continue
-			}
-			name := node.AsSelect().FieldName()
+			name := selected(node)
 			if real, escaped := unescaped(name); escaped && slices.Contains(untyped, x.rootOf(node, p)) {
 				operand := x.textOf(node.Children()[0])
 				effect := fmt.Sprintf("no object has the key %s: policies read keys as they are written in objects, unlike the rules of CRDs", name)
@@ -174,6 +171,36 @@ func checkReads(l *linter, p *policy) error {
 		}
 	}
 	return nil
+}
+
+// checkNamespaceReads reports match conditions that read namespaceObject.
+func checkNamespaceReads(l *linter, p *policy) error {
+	for _, x := range p.expressions {
+		if x.role == matchCondition && x.has(func(node celast.Expr) bool { return node.AsIdent() == plugincel.NamespaceVarName }) {
+			l.report(p.document, NamespaceInCondition, x.field, 1,
+				"namespaceObject is null in matchConditions, whatever the namespace has. If the expression fails, "+p.onFailure(),
+				"select by the namespace's labels with a namespaceSelector, or move the test into the validations or mutations")
+		}
+	}
+	return nil
+}
+
+// has reports whether a node of an expression passes a test.
+func (x *expression) has(test func(celast.Expr) bool) bool {
+	for _, node := range x.nodes {
+		if test(node) {
+			return true
+		}
+	}
+	return false
+}
+
+// selected returns the field that a node such as a.b or a.?b reads, or "".
+func selected(node celast.Expr) string {
+	if isCall(node, operators.OptSelect) {
+		return fmt.Sprint(node.AsCall().Args()[1].AsLiteral().Value())
+	}
+	return node.AsSelect().FieldName()
 }
 
 // lacks reports whether a policy matches updates of a resource but not those of a subresource, nor does another policy
@@ -198,12 +225,7 @@ func (p *policy) names(resource string) bool {
 
 func (p *policy) reads(field string) bool {
 	return slices.ContainsFunc(p.expressions, func(x *expression) bool {
-		for _, node := range x.nodes {
-			if node.Kind() == celast.SelectKind && node.AsSelect().FieldName() == field {
-				return true
-			}
-		}
-		return false
+		return x.has(func(node celast.Expr) bool { return selected(node) == field })
 	})
 }
 

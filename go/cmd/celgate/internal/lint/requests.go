@@ -27,42 +27,45 @@ func tryRequests(l *linter, p *policy) error {
 	}
 	annotations := &annotations{}
 	for _, b := range bindings {
-		constraints := []*v1.MatchResources{p.Spec.MatchConstraints}
-		if b != nil && b.Spec.MatchResources != nil {
-			constraints = append(constraints, b.Spec.MatchResources)
-		}
-		for _, t := range trials {
-			if t = t.labelled(constraints...); t == nil {
-				break // the selectors contradict each other
-			}
-			if !t.matches(p, b) {
-				continue
-			}
-			e, err := t.evaluation(l, p, b)
-			if err != nil {
-				return err
-			}
-			o := t.run(p, e)
-			if o.skipped {
-				continue
-			}
-			if err := l.mutate(p, b, t, e, o); err != nil {
-				return err
-			}
-			if t.isOfCluster() {
-				l.checkDenial(p, b, t, o)
-				continue
-			}
-			for _, x := range p.expressions {
-				l.explain(p, b, t, x, o.values[x])
-				if misfit := o.misfits[x]; misfit != nil {
-					l.report(p.document, PatchError, x.field, 1, fmt.Sprintf("%s %s may not fit the mutation: %s. Then %s", article(t.kind()), t.kind(), misfit.reason, misfit.consequence), misfit.advice)
-				}
-			}
-			annotations.note(p, o)
+		if err := l.tryBinding(p, b, trials, annotations); err != nil {
+			return fmt.Errorf("%s: policy %s: %w", p.Place, p.Name, err)
 		}
 	}
 	annotations.report(l, p)
+	return nil
+}
+
+// tryBinding tries a policy with one binding, which is nil if it has none.
+func (l *linter) tryBinding(p *policy, b *binding, trials []*trial, annotations *annotations) error {
+	s, err := l.stage(p, b)
+	defer s.clear()
+	if err != nil {
+		return err
+	}
+	for _, t := range trials {
+		if t = t.labelled(s.constraints...); t == nil {
+			return nil // the selectors contradict each other
+		}
+		o, err := s.run(t)
+		switch {
+		case err != nil:
+			return err
+		case o == nil:
+		case t.isOfCluster():
+			err = l.checkDenial(s, t, o)
+		default:
+			for _, x := range p.expressions {
+				if o.confirms(x) {
+					l.explain(p, b, t, x, o.values[x])
+				}
+			}
+			annotations.note(p, o)
+			err = l.checkMutations(p, b, t, o)
+		}
+		if err != nil {
+			return err
+		}
+	}
 	return nil
 }
 
@@ -158,25 +161,40 @@ func hasScale(resource schema.GroupResource) bool {
 	}
 }
 
+// exceptFinalizerRemoval is a match condition that is false if an update removes finalizers and changes nothing else.
+const exceptFinalizerRemoval = "request.operation != 'UPDATE' || " +
+	"object.metadata.?finalizers.orValue([]).size() >= oldObject.metadata.?finalizers.orValue([]).size() || " +
+	"[object, oldObject].exists(o, o.exists(k, k != 'metadata' && object[?k] != oldObject[?k]) || " +
+	"o.metadata.exists(k, !(k in ['finalizers', 'managedFields']) && object.metadata[?k] != oldObject.metadata[?k]))"
+
 // checkDenial reports that a policy denies what the cluster itself has to do.
-func (l *linter) checkDenial(p *policy, b *binding, t *trial, o *outcome) {
+func (l *linter) checkDenial(s *stage, t *trial, o *outcome) error {
+	p, b := s.policy, s.binding
 	if !o.denies(p) || b != nil && !slices.Contains(b.Spec.ValidationActions, v1.Deny) {
-		return
+		return nil
 	}
-	if t.removesFinalizer {
-		if b == nil {
-			return // it may only warn
+	if !t.removesFinalizer {
+		if slices.ContainsFunc(p.Spec.MatchConstraints.ResourceRules, func(rule v1.NamedRuleWithOperations) bool { return slices.Contains(rule.APIGroups, "*") }) {
+			l.report(p.document, NodeLease, "spec.matchConstraints.resourceRules", 0,
+				"the rules match all groups, and the policy denies that nodes renew their leases: all nodes become NotReady",
+				"name the resources that the policy is about, or exclude these leases with a matchCondition: "+
+					"request.resource.resource != 'leases' || request.?namespace.orValue('') != 'kube-node-lease'")
 		}
+		return nil
+	}
+	if b == nil {
+		return nil // it may only warn
+	}
+	// A policy that admits the object as it is guards the finalizer on purpose.
+	unchanged := *t
+	unchanged.object = t.oldObject
+	o, err := s.run(&unchanged)
+	if err == nil && o != nil && o.denies(p) {
 		l.report(p.document, Finalizer, "spec.matchConstraints.resourceRules", 0,
 			"an object that breaks the policy already cannot be deleted: "+t.kind()+"s have finalizers, and the UPDATE that removes them is denied",
-			"check only updates that change something, with a matchCondition: request.operation != 'UPDATE' || object.spec != oldObject.spec")
-		return
+			"admit updates that only remove finalizers, with a matchCondition: "+exceptFinalizerRemoval)
 	}
-	if slices.ContainsFunc(p.Spec.MatchConstraints.ResourceRules, func(rule v1.NamedRuleWithOperations) bool { return slices.Contains(rule.APIGroups, "*") }) {
-		l.report(p.document, NodeLease, "spec.matchConstraints.resourceRules", 0,
-			"the rules match all groups, and the policy denies that nodes renew their leases: all nodes become NotReady",
-			"name the resources that the policy is about, or exclude the cluster's own requests with a matchCondition: !('system:nodes' in request.userInfo.groups)")
-	}
+	return err
 }
 
 // annotations collects when a policy's audit annotations are written.
@@ -214,6 +232,6 @@ func (a *annotations) report(l *linter, p *policy) {
 			continue
 		}
 		l.report(p.document, AuditAnnotation, x.field, 1, "the annotation is written for each request that the policy matches, and not only for those that break it",
-			"let valueExpression be null if there is nothing to tell: <condition> ? <text> : null")
+			"let valueExpression be empty if there is nothing to tell: <condition> ? <text> : ''")
 	}
 }

@@ -11,23 +11,27 @@ type Rule struct {
 
 // The names of the rules.
 const (
-	OptionalField       = "optional-field"
-	NullObject          = "null-object"
-	MessageExpression   = "message-expression"
-	EphemeralContainers = "ephemeral-containers"
-	Scale               = "scale"
-	NoSuchResource      = "no-such-resource"
-	NoOverlap           = "no-overlap"
-	NoSuchPolicy        = "no-such-policy"
-	MissingParam        = "missing-param"
-	ParamNotFoundAction = "parameter-not-found-action"
-	UnknownField        = "unknown-field"
-	TypeError           = "type-error"
-	EscapedKey          = "escaped-key"
-	NodeLease           = "node-lease"
-	Finalizer           = "finalizer"
-	AuditAnnotation     = "audit-annotation"
-	PatchError          = "patch-error"
+	OptionalField        = "optional-field"
+	NullObject           = "null-object"
+	MessageExpression    = "message-expression"
+	EphemeralContainers  = "ephemeral-containers"
+	Scale                = "scale"
+	NoSuchResource       = "no-such-resource"
+	NoOverlap            = "no-overlap"
+	NoSuchPolicy         = "no-such-policy"
+	MissingParam         = "missing-param"
+	ParamNotFoundAction  = "parameter-not-found-action"
+	UnknownField         = "unknown-field"
+	TypeError            = "type-error"
+	EscapedKey           = "escaped-key"
+	NodeLease            = "node-lease"
+	Finalizer            = "finalizer"
+	AuditAnnotation      = "audit-annotation"
+	PatchError           = "patch-error"
+	ImmutableField       = "immutable-field"
+	NamespaceInCondition = "namespace-in-condition"
+	NoBinding            = "no-binding"
+	UnservedVersion      = "unserved-version"
 )
 
 // Rules are all rules.
@@ -46,16 +50,28 @@ var Rules = []Rule{
 	{TypeError, "an expression uses a field as if it had another type, such as replicas < '5'"},
 	{EscapedKey, "a key is escaped as in CRD rules, such as labels.example__dot__com for labels['example.com']"},
 	{NodeLease, "a rule for all resources denies the leases of nodes"},
-	{Finalizer, "an UPDATE rule denies that finalizers are removed, so that objects are never deleted"},
+	{Finalizer, "an UPDATE rule blocks finalizer removal, so that objects are never deleted"},
 	{AuditAnnotation, "an audit annotation is written for admitted requests, too"},
 	{PatchError, "a mutation does not fit a valid object, such as a JSON patch that adds a label where there are no labels"},
+	{ImmutableField, "a mutation changes a field on UPDATE that cannot change, such as the containers of a Pod"},
+	{NamespaceInCondition, "a matchCondition reads namespaceObject, which is null there"},
+	{NoBinding, "a policy has no binding, and so no effect"},
+	{UnservedVersion, "the apiVersion of a policy or binding is not served by default"},
 }
 
 // policyChecks and bindingChecks find the mistakes. Each may serve several rules.
 var (
-	policyChecks  = []func(*linter, *policy) error{checkRules, checkReads, checkFields, tryRequests, checkTypes}
+	policyChecks  = []func(*linter, *policy) error{checkBound, checkNamespaceReads, checkRules, checkReads, checkFields, tryRequests, checkTypes}
 	bindingChecks = []func(*linter, *binding){checkPolicyName, checkParamRef, checkOverlap}
 )
+
+// Describe returns what a rule finds.
+func Describe(name string) string {
+	if at := slices.IndexFunc(Rules, func(rule Rule) bool { return rule.Name == name }); at >= 0 {
+		return "A policy or binding where " + Rules[at].Summary
+	}
+	return "A document that cannot be read, or that the server refuses"
+}
 
 // IsRule reports whether there is a rule with a name.
 func IsRule(name string) bool {

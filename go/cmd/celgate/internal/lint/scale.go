@@ -2,6 +2,7 @@ package lint
 
 import (
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 
@@ -35,11 +36,25 @@ func (l *linter) checkScale(p *policy, x *expression) {
 				if hasScale(schema.GroupResource{Group: group, Resource: name}) && l.lacks(p, name, name+"/scale", "replicas") {
 					l.report(p.document, Scale, fmt.Sprintf("spec.matchConstraints.resourceRules[%d].resources[%d]", i, j), 0,
 						fmt.Sprintf("%s checks replicas, but the rule has no %s/scale: `kubectl scale` and autoscalers are not checked", x.field, name),
-						fmt.Sprintf("add %s/scale to resources. Its object has spec.replicas, too", name))
+						p.scaleAdvice(name))
 				}
 			}
 		}
 	}
+}
+
+// scaleAdvice says how to check the subresource. A Scale has neither labels nor a template, and omits zero replicas.
+func (p *policy) scaleAdvice(resource string) string {
+	const read = "read object.spec.?replicas.orValue(0), as a Scale omits zero"
+	needsMore := func(x *expression) bool {
+		return slices.ContainsFunc(slices.Collect(maps.Keys(x.pathsOf(p))), func(path string) bool {
+			return !slices.Contains([]string{"spec", "spec.replicas", "metadata.name", "metadata.namespace"}, path)
+		})
+	}
+	if slices.ContainsFunc(p.expressions, needsMore) {
+		return fmt.Sprintf("check %s/scale in a policy of its own, as a Scale lacks the other fields, and %s", resource, read)
+	}
+	return fmt.Sprintf("add %s/scale to resources, and %s", resource, read)
 }
 
 // has reports whether a list of a rule, such as its operations, has a value or "*".
@@ -78,10 +93,10 @@ func accessed(node celast.NavigableExpr) string {
 	var path []string
 	for {
 		parent, ok := node.Parent()
-		if !ok || parent.Kind() != celast.SelectKind {
+		if !ok || selected(parent) == "" {
 			return strings.Join(path, ".")
 		}
-		path = append(path, parent.AsSelect().FieldName())
+		path = append(path, selected(parent))
 		node = parent
 	}
 }

@@ -1,7 +1,6 @@
 package lint
 
 import (
-	"fmt"
 	"maps"
 	"slices"
 
@@ -15,13 +14,12 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apiserver/pkg/admission"
 	plugincel "k8s.io/apiserver/pkg/admission/plugin/cel"
-	"k8s.io/apiserver/pkg/admission/plugin/policy/generic"
-	"k8s.io/apiserver/pkg/admission/plugin/policy/matching"
-	upstream "k8s.io/apiserver/pkg/admission/plugin/policy/validating"
 	"k8s.io/apiserver/pkg/authentication/user"
 	"k8s.io/apiserver/pkg/authorization/authorizerfactory"
 	"k8s.io/apiserver/pkg/cel/library"
-	listers "k8s.io/client-go/listers/core/v1"
+
+	"github.com/celgate/celgate/go/cmd/celgate/internal/apiserver"
+	"github.com/celgate/celgate/go/internal/trace"
 )
 
 // trial is a request on which a policy is tried. Its object is valid.
@@ -55,7 +53,7 @@ var (
 	node       = &user.DefaultInfo{Name: "system:node:example", Groups: []string{user.NodesGroup, user.AllAuthenticated}}
 )
 
-// attributes are what the server's matcher sees.
+// attributes describe the request to cel-go.
 func (t *trial) attributes() admission.Attributes {
 	var object, oldObject runtime.Object
 	if t.object != nil {
@@ -122,38 +120,6 @@ func withLabels(object *unstructured.Unstructured, wanted map[string]string) *un
 	return object
 }
 
-// matches asks the server's matcher.
-func (t *trial) matches(p *policy, b *binding) bool {
-	if t.operation == admission.Delete && len(p.mutations) > 0 {
-		return false // there is nothing to change
-	}
-	matcher := generic.NewPolicyMatcher(matching.NewMatcher(oneNamespace{namespace: t.namespace}, nil))
-	attributes, interfaces := t.attributes(), &admission.RuntimeObjectInterfaces{EquivalentResourceMapper: runtime.NewEquivalentResourceRegistry()}
-	if ok, _, _, err := matcher.DefinitionMatches(attributes, interfaces, upstream.NewValidatingAdmissionPolicyAccessor(p.ValidatingAdmissionPolicy)); err != nil || !ok {
-		return false
-	}
-	if b == nil {
-		return true
-	}
-	ok, err := matcher.BindingMatches(attributes, interfaces, upstream.NewValidatingAdmissionPolicyBindingAccessor(b.ValidatingAdmissionPolicyBinding))
-	return err == nil && ok
-}
-
-// oneNamespace has the namespace of a trial.
-type oneNamespace struct {
-	listers.NamespaceLister // nil: what is not overridden must not be called
-
-	namespace *corev1.Namespace
-}
-
-// Get implements listers.NamespaceLister.
-func (o oneNamespace) Get(name string) (*corev1.Namespace, error) {
-	if o.namespace == nil {
-		return nil, fmt.Errorf("namespace %s is not there", name)
-	}
-	return o.namespace, nil
-}
-
 // isOfCluster reports whether the cluster itself sends the request, and not a user.
 func (t *trial) isOfCluster() bool { return t.removesFinalizer || t.user == node }
 
@@ -196,40 +162,60 @@ func (t *trial) evaluation(l *linter, p *policy, b *binding) (*evaluation, error
 
 // outcome is what came of a trial.
 type outcome struct {
-	// skipped says that a match condition is false.
-	skipped bool
-	// values are those of all expressions but variables, and of messages that would be needed.
+	// Evaluation is the server's, of the first pass.
+	*trace.Evaluation
+	evaluated *apiserver.Evaluated
+	// exact says that the server had the params that the policy would have. Otherwise only values tell what holds for all.
+	exact bool
+	// values are cel-go's for match conditions, validations, audit annotations, and messages that would be needed.
 	values map[*expression]ref.Val
-	// misfits are by the mutation.
-	misfits map[*expression]*misfit
 }
 
-// run evaluates all expressions but mutations, in the server's order.
-func (t *trial) run(p *policy, e *evaluation) *outcome {
-	o := &outcome{values: map[*expression]ref.Val{}, misfits: map[*expression]*misfit{}}
+// failure returns that of a validation or mutation, or nil.
+func (o *outcome) failure(index int) *trace.Failure {
+	if at := slices.IndexFunc(o.Failures, func(f trace.Failure) bool { return f.Index == index }); at >= 0 {
+		return &o.Failures[at]
+	}
+	return nil
+}
+
+// evaluate fills in the values, in the server's order. It reports whether no match condition is false.
+func (o *outcome) evaluate(p *policy, conditions, others *evaluation) bool {
+	o.values = map[*expression]ref.Val{}
 	var last ref.Val
 	for _, x := range p.expressions {
-		switch x.role {
-		case variable, mutation:
-			continue
-		case message:
-			if last == types.True || types.IsError(last) {
-				continue
+		switch {
+		case x.role == variable, x.role == mutation, x.role == message && (last == types.True || types.IsError(last)):
+		case x.role == matchCondition:
+			if o.values[x] = conditions.evaluate(x); o.values[x] == types.False {
+				return false
 			}
-		case matchCondition, validation, auditAnnotation:
-		}
-		last = e.evaluate(x)
-		o.values[x] = last
-		if x.role == matchCondition && last == types.False {
-			o.skipped = true
-			return o
+		default:
+			last = others.evaluate(x)
+			o.values[x] = last
 		}
 	}
-	return o
+	return true
 }
 
-// denies reports whether a validation is false or fails, whatever is unknown.
+// confirms reports whether the server has failed where cel-go has. It only logs the errors of messages.
+func (o *outcome) confirms(x *expression) bool {
+	switch {
+	case !o.exact:
+		return true
+	case x.role == matchCondition:
+		return o.State == trace.ConditionsFailed
+	case x.role == validation || x.role == message:
+		return o.failure(x.index) != nil
+	}
+	return o.State == trace.Applied
+}
+
+// denies reports whether the policy denies the request, whatever is unknown.
 func (o *outcome) denies(p *policy) bool {
+	if o.exact {
+		return o.evaluated.DeniedByPolicy
+	}
 	return slices.ContainsFunc(p.expressions, func(x *expression) bool {
 		value, ok := o.values[x]
 		fails := ok && types.IsError(value) && p.Spec.FailurePolicy != nil && *p.Spec.FailurePolicy == v1.Fail

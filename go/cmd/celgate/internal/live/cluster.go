@@ -2,6 +2,7 @@
 package live
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"net/http"
@@ -17,19 +18,29 @@ import (
 const Path = "cluster"
 
 // Options name a cluster, as those of kubectl.
-type Options struct{ Kubeconfig, Context string }
+type Options struct {
+	Kubeconfig, Context string
+	// Timeout is the text of --request-timeout.
+	Timeout string
+}
+
+// defaultTimeout is enough for a page of objects. Kubectl has none, but a job in CI should not hang.
+const defaultTimeout = "30s"
 
 // AddFlags adds the flags that name a cluster.
 func (o *Options) AddFlags(flags *pflag.FlagSet) {
 	flags.StringVar(&o.Kubeconfig, "kubeconfig", "", "kubeconfig of the cluster. By default $KUBECONFIG or ~/.kube/config")
 	flags.StringVar(&o.Context, "context", "", "context of the kubeconfig. By default the current one")
+	flags.StringVar(&o.Timeout, "request-timeout", defaultTimeout, "time after which a request to the cluster fails, such as 10s or 2m. 0 waits forever")
 }
 
 // Cluster is a connection to an API server. It is not safe for concurrent use.
 type Cluster struct {
 	// Name is that of the context, or the server's address.
-	Name   string
-	client *rest.RESTClient
+	Name string
+	// Namespace is that of the context, or default.
+	Namespace string
+	client    *rest.RESTClient
 
 	resources *Resources
 	problems  problems
@@ -39,7 +50,7 @@ type Cluster struct {
 func Connect(o Options) (*Cluster, error) {
 	rules := clientcmd.NewDefaultClientConfigLoadingRules()
 	rules.ExplicitPath = o.Kubeconfig
-	loader := clientcmd.NewNonInteractiveDeferredLoadingClientConfig(rules, &clientcmd.ConfigOverrides{CurrentContext: o.Context})
+	loader := clientcmd.NewNonInteractiveDeferredLoadingClientConfig(rules, &clientcmd.ConfigOverrides{CurrentContext: o.Context, Timeout: cmp.Or(o.Timeout, defaultTimeout)})
 	config, err := loader.ClientConfig()
 	if clientcmd.IsEmptyConfig(err) {
 		return nil, errors.New("there is no cluster: name its kubeconfig with --kubeconfig FILE or $KUBECONFIG")
@@ -51,7 +62,12 @@ func Connect(o Options) (*Cluster, error) {
 	if raw, err := loader.RawConfig(); err == nil && name == "" {
 		name = raw.CurrentContext
 	}
-	return New(name, config)
+	cluster, err := New(name, config)
+	if err != nil {
+		return nil, err
+	}
+	cluster.Namespace, _, err = loader.Namespace()
+	return cluster, err
 }
 
 // New returns a cluster of a client's configuration.
@@ -69,7 +85,7 @@ func New(name string, config *rest.Config) (*Cluster, error) {
 	if name == "" {
 		name = config.Host
 	}
-	return &Cluster{Name: name, client: client}, nil
+	return &Cluster{Name: name, Namespace: "default", client: client}, nil
 }
 
 // readOnly sends no request that could change something.

@@ -7,6 +7,7 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/client-go/rest"
 )
 
 func resources(group string, names ...string) (all []schema.GroupResource) {
@@ -26,7 +27,9 @@ var (
 	// References are what the server's own plugins look up.
 	References = append(resources("", "serviceaccounts", "limitranges"), schema.GroupResource{Group: "scheduling.k8s.io", Resource: "priorityclasses"},
 		schema.GroupResource{Group: "node.k8s.io", Resource: "runtimeclasses"}, schema.GroupResource{Group: "storage.k8s.io", Resource: "storageclasses"},
-		schema.GroupResource{Group: "networking.k8s.io", Resource: "ingressclasses"})
+		schema.GroupResource{Group: "networking.k8s.io", Resource: "ingressclasses"}, schema.GroupResource{Group: "networking.k8s.io", Resource: "servicecidrs"})
+	// Services have addresses and node ports, which no other can have.
+	Services = resources("", "services")
 )
 
 // Each calls do with all objects of resources. What cannot be read becomes a problem.
@@ -40,6 +43,8 @@ func (c *Cluster) Each(ctx context.Context, wanted []schema.GroupResource, do fu
 			if err := c.each(ctx, *resource, Selection{}, do); err != nil {
 				return err
 			}
+		} else if failure := known.Failed[name.Group]; failure != nil {
+			c.Add(failure)
 		}
 	}
 	return nil
@@ -47,8 +52,8 @@ func (c *Cluster) Each(ctx context.Context, wanted []schema.GroupResource, do fu
 
 func (c *Cluster) each(ctx context.Context, resource Resource, selection Selection, do func(*unstructured.Unstructured) error) error {
 	for page, err := range c.Pages(ctx, resource, selection, false) {
-		if ctx.Err() != nil {
-			return ctx.Err()
+		if IsTimeout(err) {
+			return fmt.Errorf("cluster %s: %w", c.Name, err)
 		}
 		if err != nil {
 			c.Add(err)
@@ -60,7 +65,10 @@ func (c *Cluster) each(ctx context.Context, resource Resource, selection Selecti
 				return fmt.Errorf("%s: the server sent a %T", resource.GroupResource(), object)
 			}
 			if resource.GroupResource() == Definitions[0] {
-				dropDescriptions(object.Object["spec"])
+				versions, _, _ := unstructured.NestedFieldNoCopy(object.Object, "spec", "versions")
+				for _, version := range asType[[]any](versions) {
+					dropDescriptions(asType[map[string]any](asType[map[string]any](version)["schema"])["openAPIV3Schema"])
+				}
 			}
 			if err := do(object); err != nil {
 				return fmt.Errorf("%s %s of cluster %s: %w", object.GetKind(), object.GetName(), c.Name, err)
@@ -70,21 +78,24 @@ func (c *Cluster) each(ctx context.Context, resource Resource, selection Selecti
 	return nil
 }
 
-// dropDescriptions removes the longest part of schemas, which decides nothing.
+// dropDescriptions removes the longest part of a schema, which decides nothing. Defaults and enums stay as they are.
 func dropDescriptions(value any) {
-	switch value := value.(type) {
-	case map[string]any:
-		if _, ok := value["description"].(string); ok {
-			delete(value, "description")
-		}
-		for _, field := range value {
-			dropDescriptions(field)
-		}
-	case []any:
-		for _, item := range value {
-			dropDescriptions(item)
-		}
+	schema, ok := value.(map[string]any)
+	if !ok {
+		return
 	}
+	delete(schema, "description")
+	dropDescriptions(schema["items"])
+	dropDescriptions(schema["additionalProperties"])
+	for _, property := range asType[map[string]any](schema["properties"]) {
+		dropDescriptions(property)
+	}
+}
+
+// asType returns a value of JSON, or the zero value if it has another type.
+func asType[T any](value any) T {
+	typed, _ := value.(T)
+	return typed
 }
 
 // Get returns an object, or nil if there is none.
@@ -94,7 +105,10 @@ func (c *Cluster) Get(ctx context.Context, kind schema.GroupVersionKind, namespa
 		return nil, err
 	}
 	resource := known.OfKind(kind)
-	if resource == nil || name == "" {
+	if resource == nil {
+		return nil, known.Failed[kind.Group]
+	}
+	if name == "" || len(rest.IsValidPathSegmentName(name)) > 0 || len(rest.IsValidPathSegmentName(namespace)) > 0 {
 		return nil, nil
 	}
 	if !resource.Namespaced {

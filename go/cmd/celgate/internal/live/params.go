@@ -54,6 +54,9 @@ func (c *Cluster) EachParam(ctx context.Context, params *Params, do func(*unstru
 		kind := params.kinds[bound.policy]
 		resource := known.OfKind(kind)
 		if resource == nil {
+			if failure := known.Failed[kind.Group]; failure != nil && kind.Kind != "" {
+				c.Add(failure)
+			}
 			continue
 		}
 		selection := Selection{Namespace: bound.ref.Namespace}

@@ -1,8 +1,10 @@
 package live
 
 import (
+	"context"
 	"errors"
 	"fmt"
+	"net"
 	"slices"
 	"strings"
 
@@ -73,6 +75,19 @@ func readError(verb string, resource schema.GroupResource, namespace string, err
 	case apierrors.IsUnauthorized(err):
 		return fmt.Errorf("%s cannot be read: the server does not accept your credentials", resource)
 	default:
-		return fmt.Errorf("%s cannot be read: %w", resource, err)
+		return fmt.Errorf("%s cannot be read: %w", resource, withTimeoutHint(err))
 	}
+}
+
+// IsTimeout reports whether the cluster has not answered in time. It would take as long for each further request.
+func IsTimeout(err error) bool {
+	timeout, ok := errors.AsType[net.Error](err)
+	return ok && timeout.Timeout() || errors.Is(err, context.DeadlineExceeded)
+}
+
+func withTimeoutHint(err error) error {
+	if IsTimeout(err) {
+		return fmt.Errorf("%w. --request-timeout sets how long to wait", err)
+	}
+	return err
 }

@@ -31,6 +31,8 @@ type Resources struct {
 	All []Resource
 	// Equivalent knows which resources show the same objects.
 	Equivalent runtime.EquivalentResourceRegistry
+	// Failed has the errors of the API groups whose discovery has failed.
+	Failed map[string]error
 }
 
 // identity names the objects of a resource. Events are the only ones that two groups show.
@@ -47,23 +49,26 @@ func (c *Cluster) Resources(context.Context) (*Resources, error) {
 		return c.resources, nil
 	}
 	groups, lists, err := discovery.NewDiscoveryClient(c.client).ServerGroupsAndResources()
-	// Groups of other servers may fail. Policies do not see their objects.
 	switch {
 	case apierrors.IsUnauthorized(err), apierrors.IsForbidden(err):
 		return nil, fmt.Errorf("cluster %s does not accept your credentials, or they may not read /api and /apis", c.Name)
 	case err != nil && !discovery.IsGroupDiscoveryFailedError(err):
-		return nil, fmt.Errorf("cluster %s: %w", c.Name, err)
+		return nil, fmt.Errorf("cluster %s: %w", c.Name, withTimeoutHint(err))
 	}
 	preferred := map[string]string{}
 	for _, group := range groups {
 		preferred[group.Name] = group.PreferredVersion.Version
 	}
 	c.resources = newResources(lists, preferred)
+	failed, _ := discovery.GroupDiscoveryFailedErrorGroups(err)
+	for version, cause := range failed {
+		c.resources.Failed[version.Group] = fmt.Errorf("the discovery of %s has failed, so its objects cannot be read: %w", version, withTimeoutHint(cause))
+	}
 	return c.resources, nil
 }
 
 func newResources(lists []*metav1.APIResourceList, preferred map[string]string) *Resources {
-	r := &Resources{Equivalent: runtime.NewEquivalentResourceRegistryWithIdentity(identity)}
+	r := &Resources{Equivalent: runtime.NewEquivalentResourceRegistryWithIdentity(identity), Failed: map[string]error{}}
 	for _, list := range lists {
 		version, err := schema.ParseGroupVersion(list.GroupVersion)
 		if err != nil {

@@ -9,12 +9,16 @@ import (
 	"fmt"
 	"io"
 	"iter"
+	"reflect"
 	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
-	"k8s.io/apimachinery/pkg/runtime"
+	utiljson "k8s.io/apimachinery/pkg/util/json"
+	"k8s.io/cli-runtime/pkg/resource"
 	"sigs.k8s.io/yaml"
 )
 
@@ -42,22 +46,11 @@ func (e *Error) Error() string { return fmt.Sprintf("%s: %s", e.Place, e.Err) }
 
 func (e *Error) Unwrap() error { return e.Err }
 
-// Errors of documents that are for other programs, such as a Helm chart's values.
-var (
-	errNoObject      = errors.New("no Kubernetes object: apiVersion or kind is missing")
-	errKustomization = errors.New("this is for kustomize. Check the objects that `kustomize build` prints")
-)
-
-// IsNoObject reports whether a document could be parsed, but is no object.
-func IsNoObject(err error) bool {
-	return errors.Is(err, errNoObject) || errors.Is(err, errKustomization)
-}
-
-// Read returns the objects of a stream. It keeps one document in memory. If only is not nil, documents whose text does
-// not match it are left out.
-func Read(file string, stream io.Reader, only *regexp.Regexp) iter.Seq2[*Document, error] {
+// Read returns the objects of a stream. It keeps one document in memory. If there are kinds, it returns only the objects of
+// these, and not all errors.
+func Read(file string, stream io.Reader, kinds []string) iter.Seq2[*Document, error] {
 	return func(yield func(*Document, error) bool) {
-		chunks := newSplitter(stream)
+		chunks, aliases := newSplitter(stream), &AliasLimit{}
 		for {
 			chunk, line, err := chunks.next()
 			if errors.Is(err, io.EOF) {
@@ -68,11 +61,11 @@ func Read(file string, stream io.Reader, only *regexp.Regexp) iter.Seq2[*Documen
 				yield(nil, &Error{place, err})
 				return
 			}
-			if only != nil && !only.Match(chunk) {
+			if kinds != nil && !mayHave(chunk, kinds) {
 				continue
 			}
-			for document, err := range parse(place, chunk) {
-				if !yield(document, err) {
+			for document, err := range parse(place, chunk, aliases) {
+				if (err != nil || kinds == nil || slices.Contains(kinds, document.Object.GetKind())) && !yield(document, err) {
 					return
 				}
 			}
@@ -80,8 +73,14 @@ func Read(file string, stream io.Reader, only *regexp.Regexp) iter.Seq2[*Documen
 	}
 }
 
+// mayHave reports whether a text may have an object of some kinds, which saves parsing most texts. Only escapes and tags
+// can spell a word otherwise.
+func mayHave(text []byte, kinds []string) bool {
+	return bytes.ContainsAny(text, `\!`) || slices.ContainsFunc(kinds, func(kind string) bool { return bytes.Contains(text, []byte(kind)) })
+}
+
 // parse returns the objects of the text between two separators: JSON values, or one YAML document.
-func parse(place Place, chunk []byte) iter.Seq2[*Document, error] {
+func parse(place Place, chunk []byte, aliases *AliasLimit) iter.Seq2[*Document, error] {
 	return func(yield func(*Document, error) bool) {
 		if trimmed := bytes.TrimLeft(chunk, " \t\n"); len(trimmed) > 0 && trimmed[0] == '{' {
 			decoder := json.NewDecoder(bytes.NewReader(chunk))
@@ -108,6 +107,10 @@ func parse(place Place, chunk []byte) iter.Seq2[*Document, error] {
 					}
 				}
 			}
+		}
+		if err := aliases.Check(chunk); err != nil {
+			yield(nil, syntaxError(place, chunk, err))
+			return
 		}
 		value, err := yaml.YAMLToJSON(chunk)
 		if err != nil {
@@ -151,6 +154,7 @@ func syntaxError(place Place, chunk []byte, err error) error {
 		}
 	}
 	switch {
+	case errors.Is(err, errAliases):
 	case strings.Contains(text, "UTF-8") || strings.Contains(text, "control characters"):
 		text += ". Save the file as UTF-8"
 	case bytes.Contains(near, []byte("\t")):
@@ -171,42 +175,48 @@ func objects(place Place, value, source []byte) iter.Seq2[*Document, error] {
 		if bytes.Equal(bytes.TrimSpace(value), []byte("null")) {
 			return
 		}
-		var head struct {
-			APIVersion string          `json:"apiVersion"`
-			Kind       string          `json:"kind"`
-			Metadata   json.RawMessage `json:"metadata"`
-		}
-		if json.Unmarshal(value, &head) != nil || head.APIVersion == "" || head.Kind == "" {
-			yield(nil, &Error{place, errNoObject})
-			return
-		}
-		if strings.HasPrefix(head.APIVersion, "kustomize.config.k8s.io/") {
-			yield(nil, &Error{place, errKustomization})
-			return
-		}
-		if len(head.Metadata) > 0 && head.Metadata[0] != '{' {
-			yield(nil, &Error{place, fmt.Errorf("metadata of the %s must be a mapping with a name", head.Kind)})
-			return
-		}
-		decoded, err := runtime.Decode(unstructured.UnstructuredJSONScheme, value)
-		if err != nil {
+		if err := identify(value); err != nil {
 			yield(nil, &Error{place, err})
 			return
 		}
-		switch decoded := decoded.(type) {
-		case *unstructured.Unstructured:
-			yield(&Document{place, decoded}, nil)
-		case *unstructured.UnstructuredList:
-			lines := LinesOf(source, "items")
-			for i := range decoded.Items {
-				at := place
-				if i < len(lines) {
-					at.Line += lines[i] - 1
-				}
-				if !yield(&Document{at, &decoded.Items[i]}, nil) {
-					return
-				}
+		// This is how kubectl decodes objects, checks their metadata, and flattens lists.
+		infos, err := resource.NewLocalBuilder().Unstructured().ContinueOnError().Stream(bytes.NewReader(value), streamName).Flatten().Do().Infos()
+		var lines []int
+		if len(infos) > 1 || bytes.Contains(value, []byte(`"items"`)) {
+			lines = LinesOf(source, "items")
+		}
+		for i, info := range infos {
+			at := place
+			if len(lines) == len(infos) {
+				at.Line += lines[i] - 1
+			}
+			if !yield(&Document{at, info.Object.(*unstructured.Unstructured)}, nil) {
+				return
 			}
 		}
+		if err != nil {
+			yield(nil, &Error{place, decodingError(value, err)})
+		}
 	}
+}
+
+// streamName is what kubectl's errors call a document.
+const streamName = "document"
+
+// decodingError returns kubectl's error without the Go types that it names.
+func decodingError(value []byte, err error) error {
+	var typed metav1.PartialObjectMetadata
+	if wrong, ok := errors.AsType[*json.UnmarshalTypeError](utiljson.Unmarshal(value, &typed)); ok {
+		field := strings.TrimPrefix(strings.TrimPrefix(wrong.Field, "ObjectMeta."), "TypeMeta.")
+		switch wrong.Type.Kind() {
+		case reflect.String:
+			return fmt.Errorf("%s has a %s where it needs a string. Put the value in quotes", field, wrong.Value)
+		case reflect.Struct, reflect.Map:
+			return fmt.Errorf("%s is a %s, but must be a mapping", field, wrong.Value)
+		}
+	}
+	if strings.Contains(err.Error(), "unable to get type info") {
+		return errors.New("an item of the list has no apiVersion or no kind")
+	}
+	return errors.New(strings.TrimPrefix(err.Error(), "unable to decode "+strconv.Quote(streamName)+": "))
 }

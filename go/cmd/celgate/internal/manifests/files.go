@@ -8,7 +8,6 @@ import (
 	"iter"
 	"os"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strings"
 )
@@ -22,6 +21,8 @@ type Source struct {
 	// Named says that the user named the file itself, and not a folder that has it. A named file must have objects.
 	Named bool
 	open  func() (io.ReadCloser, error)
+	// skipped is set once the file was read, and had no objects.
+	skipped *bool
 }
 
 // Find returns the files that paths name, in their order. A folder stands for its files and those of its folders. "-" is
@@ -50,7 +51,8 @@ func Find(paths []string, stdin io.Reader) ([]Source, error) {
 			continue
 		}
 		found := len(sources)
-		err = filepath.WalkDir(path, func(file string, entry fs.DirEntry, err error) error {
+		// The separator has a link to a folder followed.
+		err = filepath.WalkDir(path+string(filepath.Separator), func(file string, entry fs.DirEntry, err error) error {
 			if err != nil {
 				return pathError(err)
 			}
@@ -83,7 +85,7 @@ func fileSource(path string, named bool) Source {
 			return nil, pathError(err)
 		}
 		return file, nil
-	}}
+	}, new(false)}
 }
 
 // namedSource returns the source of a file, or of a pipe, as the shell makes for <(command).
@@ -114,7 +116,7 @@ func spool(name string, pipe io.Reader) (Source, error) {
 	}
 	return Source{name, true, func() (io.ReadCloser, error) {
 		return io.NopCloser(io.NewSectionReader(file, 0, size)), nil
-	}}, nil
+	}, new(false)}, nil
 }
 
 // Text returns a file's text in UTF-8, with lines that end with \n.
@@ -134,9 +136,9 @@ func (s Source) Text() ([]byte, error) {
 	return text, nil
 }
 
-// Documents returns the objects of a file. Documents that are no objects are left out if the file was found in a folder.
-// So are those whose text does not match only, if that is not nil.
-func (s Source) Documents(only *regexp.Regexp) iter.Seq2[*Document, error] {
+// Documents returns the objects of a file, or only those of some kinds. A file that was found in a folder is skipped if
+// all its documents are for other programs. If one of them is an object, the others are errors, as they are for kubectl.
+func (s Source) Documents(kinds []string) iter.Seq2[*Document, error] {
 	return func(yield func(*Document, error) bool) {
 		stream, err := s.open()
 		if err != nil {
@@ -144,13 +146,34 @@ func (s Source) Documents(only *regexp.Regexp) iter.Seq2[*Document, error] {
 			return
 		}
 		defer stream.Close()
-		for document, err := range Read(s.Name, stream, only) {
-			if err != nil && !s.Named && IsNoObject(err) {
+		var foreign []error
+		hasManifests := false
+		for document, err := range Read(s.Name, stream, kinds) {
+			if !s.Named && !hasManifests && isForeign(err) {
+				foreign = append(foreign, err)
 				continue
 			}
-			if !yield(document, err) {
+			for _, err := range foreign {
+				if !yield(nil, err) {
+					return
+				}
+			}
+			if foreign, hasManifests = nil, true; !yield(document, err) {
 				return
 			}
 		}
+		if kinds == nil {
+			*s.skipped = !hasManifests
+		}
 	}
+}
+
+// Skipped returns the names of the files that were read and had no objects.
+func Skipped(sources []Source) (names []string) {
+	for _, source := range sources {
+		if *source.skipped {
+			names = append(names, source.Name)
+		}
+	}
+	return names
 }

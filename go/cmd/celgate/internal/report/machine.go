@@ -1,11 +1,14 @@
 package report
 
 import (
+	"cmp"
 	"encoding/json"
 	"encoding/xml"
 	"fmt"
 	"io"
+	"net/url"
 	"path/filepath"
+	"strings"
 
 	"github.com/jstemmer/go-junit-report/v2/junit"
 	"github.com/owenrumney/go-sarif/v3/pkg/report/v210/sarif"
@@ -61,13 +64,14 @@ func (w *junitWriter) Add(r Result) error {
 // Close implements Writer.
 func (w *junitWriter) Close(fmt.Stringer) error {
 	var suites junit.Testsuites
+	names := map[string]bool{}
 	for _, results := range byFile(w.results) {
-		suite := junit.Testsuite{Name: results[0].File, File: results[0].File, Time: "0"}
+		suite := junit.Testsuite{Name: Printable(results[0].File), File: Printable(results[0].File), Time: "0"}
 		for _, r := range results {
-			testcase := junit.Testcase{Name: Printable(r.Title), Classname: r.File}
+			testcase := junit.Testcase{Name: uniqueName(&r, names), Classname: suite.Name}
 			switch r.Level {
 			case Error:
-				testcase.Failure = &junit.Result{Message: r.Outcome, Type: r.Rule, Data: Lines(r.Text)}
+				testcase.Failure = &junit.Result{Message: r.Outcome, Type: Printable(r.Rule), Data: Lines(r.Text)}
 			case Warning, Notice:
 				testcase.SystemOut = &junit.Output{Data: Lines(r.Text)}
 			case OK:
@@ -80,6 +84,28 @@ func (w *junitWriter) Close(fmt.Stringer) error {
 		return err
 	}
 	return suites.WriteXML(w.out)
+}
+
+// uniqueName returns a test's name, with its place if that name is taken. CI systems merge tests of the same name.
+func uniqueName(r *Result, taken map[string]bool) string {
+	name := Printable(r.Title)
+	if taken[name] {
+		name = Printable(fmt.Sprintf("%s (%s)", r.Title, r.Place))
+	}
+	for n, placed := 2, name; taken[name]; n++ {
+		name = fmt.Sprintf("%s #%d", placed, n)
+	}
+	taken[name] = true
+	return name
+}
+
+// uri returns the URI of a file, which is relative if its name is.
+func uri(file string) string {
+	location := url.URL{Path: filepath.ToSlash(file)}
+	if filepath.IsAbs(file) {
+		location.Scheme, location.Path = "file", "/"+strings.TrimPrefix(location.Path, "/")
+	}
+	return location.String()
 }
 
 // sarifLevels are those of the format.
@@ -108,13 +134,13 @@ func (w *sarifWriter) Close(fmt.Stringer) error {
 		if rule == "" {
 			rule = r.Outcome
 		}
-		run.AddRule(rule)
+		run.AddRule(rule).WithDescription(cmp.Or(r.RuleDescription, rule))
 		location := sarif.NewPhysicalLocation().
-			WithArtifactLocation(sarif.NewSimpleArtifactLocation(filepath.ToSlash(r.File))).
+			WithArtifactLocation(sarif.NewSimpleArtifactLocation(uri(r.File))).
 			WithRegion(sarif.NewSimpleRegion(r.Line, r.Line))
 		run.CreateResultForRule(rule).
 			WithLevel(sarifLevels[r.Level]).
-			WithMessage(sarif.NewTextMessage(r.Title + " " + r.Outcome + ": " + r.Text)).
+			WithMessage(sarif.NewTextMessage(Printable(r.Title) + " " + r.Outcome + ": " + Lines(r.Text))).
 			AddLocation(sarif.NewLocationWithPhysicalLocation(location))
 	}
 	report := sarif.NewReport()

@@ -31,7 +31,7 @@ func NewProgress(out io.Writer, terminal bool) *Progress {
 // Say tells what begins.
 func (p *Progress) Say(text string) {
 	if p.terminal {
-		fmt.Fprintf(p.out, "\r\x1b[K%s", text)
+		fmt.Fprintf(p.out, "\r\x1b[K%s", Printable(text))
 		p.open = true
 	}
 }
@@ -51,7 +51,7 @@ func (p *Progress) Objects(source string, done, total int64) {
 		return
 	}
 	if done > 0 {
-		fmt.Fprintln(p.out, text)
+		fmt.Fprintln(p.out, Printable(text))
 	}
 	p.next = time.Now().Add(pause)
 }

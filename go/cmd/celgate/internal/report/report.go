@@ -6,6 +6,7 @@ import (
 	"io"
 	"slices"
 	"strings"
+	"unicode"
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/manifests"
 )
@@ -30,6 +31,8 @@ type Result struct {
 	Title, Outcome string
 	// Rule is the policy or rule behind the outcome, if there is one.
 	Rule string
+	// RuleDescription says what the rule is about.
+	RuleDescription string
 	// Text is the explanation. It may have several lines.
 	Text string
 	// Details are what a program that reads JSON gets.
@@ -78,13 +81,13 @@ func (t *text) Add(r Result) error {
 	if t.colour {
 		outcome = map[Level]string{Notice: "\x1b[36m", Warning: "\x1b[33m", Error: "\x1b[31m"}[r.Level] + outcome + "\x1b[0m"
 	}
-	_, err := fmt.Fprintf(t.out, "%s  %s  %s\n%s", r.Place, Printable(r.Title), outcome, indented(r.Text))
+	_, err := fmt.Fprintf(t.out, "%s  %s  %s\n%s", Printable(r.Place.String()), Printable(r.Title), outcome, indented(r.Text))
 	return err
 }
 
 // Close implements Writer.
 func (t *text) Close(summary fmt.Stringer) error {
-	_, err := fmt.Fprintln(t.out, summary)
+	_, err := fmt.Fprintln(t.out, Lines(summary.String()))
 	return err
 }
 
@@ -104,14 +107,48 @@ func Lines(text string) string {
 	return strings.Join(lines, "\n")
 }
 
-// Printable replaces characters that would control a terminal. Names and messages are written by users.
+// Printable makes a user's text safe for one line of a terminal or of a CI log. It replaces the characters that control a
+// terminal or the direction of writing, and breaks up what GitHub Actions would run as a workflow command.
 func Printable(text string) string {
-	return strings.Map(func(r rune) rune {
-		if r != '\t' && (r < ' ' || r >= 0x7f && r < 0xa0) {
-			return '\ufffd'
+	text = strings.Map(func(r rune) rune {
+		if r != '\t' && unicode.In(r, unicode.Cc, unicode.Zl, unicode.Zp, unicode.Bidi_Control, unicode.Noncharacter_Code_Point) {
+			return unicode.ReplacementChar
 		}
 		return r
 	}, text)
+	if strings.HasPrefix(strings.TrimSpace(text), "::") {
+		text = strings.Replace(text, "::", `\::`, 1)
+	}
+	return strings.ReplaceAll(text, "##[", `##\[`)
+}
+
+// Shorten returns a line of at most some characters. It leaves out the middle, as both ends of an expression tell most.
+func Shorten(line string, most int) string {
+	runes := []rune(line)
+	if len(runes) <= most {
+		return line
+	}
+	end := most / 3
+	return string(runes[:most-end-1]) + "…" + string(runes[len(runes)-end:])
+}
+
+// Count returns a number with the singular or plural of a noun.
+func Count(n int, one, many string) string {
+	if n == 1 {
+		return "1 " + one
+	}
+	return fmt.Sprintf("%d %s", n, many)
+}
+
+// maxNames is how many names a list for people has.
+const maxNames = 10
+
+// Names lists the first few of some names.
+func Names(names []string) string {
+	if len(names) <= maxNames {
+		return strings.Join(names, ", ")
+	}
+	return fmt.Sprintf("%s and %d more", strings.Join(names[:maxNames], ", "), len(names)-maxNames)
 }
 
 // github writes workflow commands, which GitHub shows beside the lines of a pull request, and then the summary.
@@ -134,7 +171,7 @@ func data(text string) string {
 }
 
 func property(text string) string {
-	return strings.NewReplacer(":", "%3A", ",", "%2C").Replace(data(text))
+	return strings.NewReplacer(":", "%3A", ",", "%2C").Replace(data(Printable(text)))
 }
 
 // byFile groups results by their file, in the order of the files.

@@ -7,61 +7,81 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/celgate/celgate/go/cmd/celgate/internal/explain"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/policyset"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/report"
+	"github.com/celgate/celgate/go/internal/trace"
 )
 
 // Coverage is what tests have reached of policies.
 type Coverage struct {
-	policies map[string]*reached
+	policies map[string]*policyCoverage
 }
 
-// reached has the expressions of a policy, in their order.
-type reached struct {
+// policyCoverage has the match conditions and validations of a policy, in their order.
+type policyCoverage struct {
 	matched     bool
-	expressions []*outcomes
+	expressions []*expressionCoverage
 }
 
-// outcomes are those of an expression.
-type outcomes struct {
+// expressionCoverage says whether an expression has been true, and whether it has been false or failed.
+type expressionCoverage struct {
 	text            string
 	passed, stopped bool
 }
 
-// add counts the outcomes of a request. A match condition that is false stops the policy, and so does a validation that
-// is false or fails.
-func (c *Coverage) add(policies []*explain.Policy) {
+// addPolicies adds the policies of a suite, which no test may reach.
+func (c *Coverage) addPolicies(policies *policyset.Set) {
 	if c.policies == nil {
-		c.policies = map[string]*reached{}
+		c.policies = map[string]*policyCoverage{}
 	}
-	for _, policy := range policies {
-		known := c.policies[policy.Name]
-		if known == nil {
-			known = &reached{}
-			c.policies[policy.Name] = known
+	for _, policy := range policies.Policies {
+		if c.policies[policy.Name] == nil {
+			c.policies[policy.Name] = &policyCoverage{}
 		}
-		for _, binding := range policy.Bindings {
-			for _, evaluation := range binding.Params {
-				known.matched = true
-				for _, value := range slices.Concat(evaluation.Conditions, evaluation.Validations) {
-					known.add(value)
-				}
-			}
+		for _, condition := range policy.Spec.MatchConditions {
+			c.policies[policy.Name].of(condition.Expression)
+		}
+		for _, validation := range policy.Spec.Validations {
+			c.policies[policy.Name].of(validation.Expression)
 		}
 	}
 }
 
-func (r *reached) add(value *explain.Value) {
-	text := strings.Join(strings.Fields(value.Expression), " ")
-	at := slices.IndexFunc(r.expressions, func(o *outcomes) bool { return o.text == text })
+// add counts the results of a request.
+func (c *Coverage) add(policies *policyset.Set, t *trace.Trace) {
+	for _, e := range t.Evaluations {
+		policy, covered := policies.Of(e), c.policies[e.Policy]
+		if policy == nil || covered == nil || e.State == trace.NoParams || e.State == trace.Misconfigured {
+			continue
+		}
+		covered.matched = true
+		if e.State == trace.Excluded {
+			covered.of(policy.Spec.MatchConditions[e.FalseCondition].Expression).stopped = true
+		}
+		if e.State != trace.Applied {
+			continue
+		}
+		for _, condition := range policy.Spec.MatchConditions {
+			covered.of(condition.Expression).passed = true
+		}
+		fails := func(index int) bool {
+			return slices.ContainsFunc(e.Failures, func(f trace.Failure) bool { return f.Index == index })
+		}
+		for i, validation := range policy.Spec.Validations {
+			expression := covered.of(validation.Expression)
+			expression.stopped = expression.stopped || fails(i)
+			expression.passed = expression.passed || !fails(i) && !fails(trace.Whole)
+		}
+	}
+}
+
+func (p *policyCoverage) of(expression string) *expressionCoverage {
+	text := strings.Join(strings.Fields(expression), " ")
+	at := slices.IndexFunc(p.expressions, func(e *expressionCoverage) bool { return e.text == text })
 	if at < 0 {
-		r.expressions = append(r.expressions, &outcomes{text: text})
-		at = len(r.expressions) - 1
+		at, p.expressions = len(p.expressions), append(p.expressions, &expressionCoverage{text: text})
 	}
-	if value.Text == "true" {
-		r.expressions[at].passed = true
-	} else {
-		r.expressions[at].stopped = true
-	}
+	return p.expressions[at]
 }
 
 // Write lists what no test has reached.
@@ -73,7 +93,7 @@ func (c *Coverage) Write(out io.Writer) error {
 		if reached {
 			found++
 		} else {
-			missing = append(missing, fmt.Sprintf(format, args...))
+			missing = append(missing, report.Printable(fmt.Sprintf(format, args...)))
 		}
 	}
 	for _, name := range slices.Sorted(maps.Keys(c.policies)) {

@@ -4,8 +4,9 @@ import (
 	"bytes"
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
-	"maps"
+	"io"
 	"path/filepath"
 	"regexp"
 	"slices"
@@ -14,9 +15,10 @@ import (
 	jsonpatch "gopkg.in/evanphx/json-patch.v4"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
-	"github.com/celgate/celgate/go/cmd/celgate/internal/explain"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/apiserver"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/live"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/manifests"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/policyset"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/report"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/verdict"
 )
@@ -38,18 +40,23 @@ type Run struct {
 	Coverage *Coverage
 	// Report gets each test's result.
 	Report func(report.Result) error
+	// Update has the outcomes written into the suites' files, as expectations.
+	Update bool
+	// Notes gets the warnings and assumptions of each suite.
+	Notes io.Writer
 }
 
-// Suite runs the tests of a suite.
-func (r *Run) Suite(ctx context.Context, s *Suite) error {
+// Suite runs the tests of a suite's file.
+func (r *Run) Suite(ctx context.Context, path string) error {
+	s := &Suite{path: path}
 	broken := func(err error) error {
 		return r.Report(report.Result{Place: manifests.Place{File: s.path, Line: 1}, Level: report.Error, Title: "suite", Outcome: Broken, Text: err.Error()})
 	}
-	if s.problem != nil {
-		return broken(s.problem)
+	if err := s.load(); err != nil {
+		return broken(err)
 	}
 	cluster := r.Cluster
-	cluster.Complete, cluster.Namespace = s.Complete, "default"
+	cluster.Complete = s.Complete
 	cluster.Policies, cluster.With = slices.Clone(cluster.Policies), slices.Clone(cluster.With)
 	for _, path := range s.Policies {
 		cluster.Policies = append(cluster.Policies, s.relative(path))
@@ -61,27 +68,37 @@ func (r *Run) Suite(ctx context.Context, s *Suite) error {
 	if err != nil {
 		return broken(err)
 	}
-	matching := explain.New(checker.Server())
-	if matching.Detail = explain.Conditions; r.Coverage != nil {
-		matching.Detail = explain.Expressions
+	defer checker.Close()
+	if r.Coverage != nil {
+		r.Coverage.addPolicies(checker.Server().Policies())
 	}
+	summary := &verdict.Summary{}
 	for i := range s.Tests {
 		test := &s.Tests[i]
 		if r.Only != nil && !r.Only.MatchString(test.Name) {
 			continue
 		}
 		if test.problem == nil {
-			test.problem = test.knows(checker.Server().PolicyNames())
+			test.problem = test.knows(checker.Server().Policies().Names())
 		}
 		if test.problem == nil {
-			test.outcomes, test.problem = s.run(ctx, checker, matching, r.Coverage, test)
+			test.outcomes, test.problem = s.run(ctx, checker, r.Coverage, test)
 		}
-		if err := ctx.Err(); err != nil {
-			return err
+		for _, o := range test.outcomes {
+			// A test without a user means the default one.
+			o.Assumptions = slices.DeleteFunc(o.Assumptions, func(a apiserver.Assumption) bool { return a.Fact == apiserver.DefaultUser })
+			summary.Add(o.Verdict)
 		}
 		if err := r.Report(s.result(test)); err != nil {
 			return err
 		}
+	}
+	summary.Finish(checker, nil)
+	for note := range strings.Lines(summary.Notes()) {
+		fmt.Fprintf(r.Notes, "%s: %s", report.Printable(s.path), fields.Replace(note))
+	}
+	if r.Update {
+		return s.update()
 	}
 	return nil
 }
@@ -96,7 +113,7 @@ func (t *Test) knows(policies []string) error {
 
 // result compares the outcomes of a test.
 func (s *Suite) result(test *Test) report.Result {
-	result := report.Result{Place: manifests.Place{File: s.path, Line: test.line}, Title: test.Name, Outcome: Passed, Rule: test.Policy}
+	result := report.Result{Place: manifests.Place{File: s.path, Line: test.line}, Title: test.Name, Outcome: Passed, Rule: test.Policy, RuleDescription: "A test of policies does not pass"}
 	var failures []string
 	for _, o := range test.outcomes {
 		if o.Decision == verdict.Undecided && test.problem == nil {
@@ -124,7 +141,8 @@ func (s *Suite) result(test *Test) report.Result {
 }
 
 // fields names a suite's fields where messages name the flags of a command.
-var fields = strings.NewReplacer("--with FILE", "`with`", "--complete", "`complete: true`", "--old", "`old`", "--with", "`with`", "--subresource", "`subresource`")
+var fields = strings.NewReplacer("--with FILE", "`with`", "--complete", "`complete: true`", "--old", "`old`", "--with", "`with`", "--subresource", "`subresource`",
+	"--as", "`user`", "--server-side", "`serverSide`", "--force-conflicts", "`forceConflicts`", "--operation=", "operation ")
 
 func (s *Suite) relative(path string) string {
 	if filepath.IsAbs(path) || path == live.Path {
@@ -136,14 +154,8 @@ func (s *Suite) relative(path string) string {
 	return path
 }
 
-// outcome is a verdict, and the policies that apply to the request.
-type outcome struct {
-	*verdict.Verdict
-	Matched []string `json:"matched,omitempty"`
-}
-
 // run sends the requests of a test, one for each object.
-func (s *Suite) run(ctx context.Context, checker *verdict.Checker, matching *explain.Explainer, coverage *Coverage, test *Test) ([]*outcome, error) {
+func (s *Suite) run(ctx context.Context, checker *verdict.Checker, coverage *Coverage, test *Test) ([]*outcome, error) {
 	objects, err := s.objects(test, test.Object)
 	if err != nil {
 		return nil, fmt.Errorf("object: %w", err)
@@ -161,23 +173,26 @@ func (s *Suite) run(ctx context.Context, checker *verdict.Checker, matching *exp
 		}
 	}
 	for _, document := range old {
-		restore, err := checker.Replace(ctx, document.Object)
+		restore, err := checker.Replace(document.Object)
 		if err != nil {
 			return nil, fmt.Errorf("old: %w", err)
 		}
 		defer restore()
 	}
 	request := &verdict.Request{Operation: test.Operation, Subresource: test.Subresource, User: test.User.Name, Groups: test.User.Groups}
+	request.ServerSide, request.ForceConflicts = test.ServerSide, test.ForceConflicts
+	policies := checker.Server().Policies()
+	// A test of a mutating policy needs only the first phase of admission.
+	mutatingOnly := test.Policy != "" && !slices.ContainsFunc(policies.Policies, func(p *policyset.Policy) bool { return p.Name == test.Policy && !p.Mutating })
 	var outcomes []*outcome
 	for _, document := range objects {
-		matching.Reset()
 		v, err := checker.Check(ctx, document, request)
 		if err != nil {
-			return nil, err
+			return nil, errors.New(fields.Replace(err.Error()))
 		}
-		outcomes = append(outcomes, &outcome{v, matching.Matched()})
+		outcomes = append(outcomes, &outcome{v, v.Evaluated.Trace.Matched(), v.Evaluated.Validated || mutatingOnly && v.Evaluated.Mutated})
 		if coverage != nil {
-			coverage.add(slices.Concat(matching.Mutating, matching.Policies))
+			coverage.add(policies, &v.Evaluated.Trace)
 		}
 	}
 	return outcomes, nil
@@ -236,65 +251,4 @@ func patched(objects []*manifests.Document, patch json.RawMessage) ([]*manifests
 		changed[i] = &manifests.Document{Place: document.Place, Object: object}
 	}
 	return changed, nil
-}
-
-// compare returns why an outcome is not the expected one, or "".
-func (t *Test) compare(o *outcome) string {
-	actual, texts := o.expectation(t.Policy)
-	expected := t.Expect
-	if expected == "" {
-		expected = Allowed
-	}
-	said := strings.Join(texts, "\n")
-	switch {
-	case expected == Unmatched && t.Policy == "" && len(o.Matched) > 0:
-		return fmt.Sprintf("expected that no policy matches %s, but these do: %s", o.Object(), strings.Join(o.Matched, ", "))
-	case expected == Unmatched && slices.Contains(o.Matched, t.Policy):
-		return fmt.Sprintf("expected that %s does not match %s, but it does", t.Policy, o.Object())
-	case expected == Unmatched:
-		return ""
-	case t.Policy != "" && !slices.Contains(o.Matched, t.Policy):
-		return fmt.Sprintf("%s does not match %s. Say `expect: unmatched` if it should not", t.Policy, o.Object())
-	case actual != expected:
-		return strings.TrimSuffix(fmt.Sprintf("expected %s, but %s is %s\n%s", expected, o.Object(), actual, said), "\n")
-	case t.Message != "" && !strings.Contains(said, t.Message):
-		return fmt.Sprintf("expected the message %q, but the server says\n%s", t.Message, said)
-	}
-	if expected == Denied && t.Message == "" && o.Policy() == "" {
-		return fmt.Sprintf("no policy denies %s, but the server itself. Expect its message if that is meant\n%s", o.Object(), said)
-	}
-	return ""
-}
-
-// expectation returns the outcome as a test would expect it, and the texts that explain it. If policy is not empty, other
-// policies do not count.
-func (o *outcome) expectation(policy string) (Expectation, []string) {
-	concerns := func(text string) bool { return policy == "" || verdict.PolicyOf(text) == policy }
-	var warnings, annotations []string
-	for _, warning := range o.Warnings {
-		if concerns(warning) {
-			warnings = append(warnings, warning)
-		}
-	}
-	for _, failure := range o.Audited() {
-		if policy == "" || policy == failure.Policy {
-			annotations = append(annotations, failure.Message)
-		}
-	}
-	for _, key := range slices.Sorted(maps.Keys(o.Annotations)) {
-		// Annotations of a policy begin with its name. Other plugins write some, too.
-		if owner, _, _ := strings.Cut(key, "/"); slices.Contains(o.Matched, owner) && (policy == "" || policy == owner) {
-			annotations = append(annotations, o.Annotations[key])
-		}
-	}
-	switch {
-	case o.Decision == verdict.Denied && concerns(o.Message):
-		return Denied, []string{o.Message}
-	case len(warnings) > 0:
-		return Warned, append(warnings, annotations...)
-	case len(annotations) > 0:
-		return Audited, annotations
-	default:
-		return Allowed, nil
-	}
 }

@@ -34,8 +34,6 @@ type Suite struct {
 
 	path string
 	text []byte
-	// problem is why the suite cannot run.
-	problem error
 }
 
 // Test is an expectation.
@@ -52,6 +50,9 @@ type Test struct {
 	Operation   verdict.Operation `json:"operation"`
 	Subresource string            `json:"subresource"`
 	User        User              `json:"user"`
+	// ServerSide and ForceConflicts are kubectl's flags.
+	ServerSide     bool `json:"serverSide"`
+	ForceConflicts bool `json:"forceConflicts"`
 
 	Expect Expectation `json:"expect"`
 	// Message is a part of the denial, warning or audit annotation.
@@ -90,9 +91,9 @@ const (
 
 var expectations = []Expectation{Allowed, Denied, Warned, Audited, Unmatched}
 
-// Find returns the suites that paths name: files, or folders with a celgate-test.yaml in them or in one of their folders.
-func Find(paths []string) ([]*Suite, error) {
-	var suites []*Suite
+// Find returns the files of the suites that paths name: files, or folders with a celgate-test.yaml in them or in one of their folders.
+func Find(paths []string) ([]string, error) {
+	var suites []string
 	for _, path := range paths {
 		found := len(suites)
 		err := filepath.WalkDir(path, func(file string, entry fs.DirEntry, err error) error {
@@ -102,9 +103,7 @@ func Find(paths []string) ([]*Suite, error) {
 			if entry.IsDir() || file != path && entry.Name() != FileName {
 				return nil
 			}
-			loaded := &Suite{path: file}
-			loaded.problem = loaded.load()
-			suites = append(suites, loaded)
+			suites = append(suites, file)
 			return nil
 		})
 		if err != nil {
@@ -123,6 +122,9 @@ func (s *Suite) load() error {
 		return err
 	}
 	if s.text, err = manifests.Normalize(raw); err != nil {
+		return err
+	}
+	if err := new(manifests.AliasLimit).Check(s.text); err != nil {
 		return err
 	}
 	value, err := yaml.YAMLToJSONStrict(s.text)

@@ -10,11 +10,8 @@ import (
 	yamlv3 "go.yaml.in/yaml/v3"
 )
 
-// Update writes the outcomes of the last run into the suite's file, as expectations. Comments stay.
-func (s *Suite) Update() error {
-	if s.problem != nil {
-		return nil
-	}
+// update writes the outcomes of the last run into the suite's file, as expectations. Comments stay.
+func (s *Suite) update() error {
 	var root yamlv3.Node
 	if err := yamlv3.Unmarshal(s.text, &root); err != nil {
 		return err
@@ -29,7 +26,7 @@ func (s *Suite) Update() error {
 		if test.problem != nil || len(test.outcomes) == 0 {
 			continue
 		}
-		outcome, texts := test.outcomes[0].expectation(test.Policy)
+		outcome, texts := test.observe(test.outcomes[0])
 		if test.Policy != "" && !slices.Contains(test.outcomes[0].Matched, test.Policy) || test.Expect == Unmatched && len(test.outcomes[0].Matched) == 0 {
 			outcome, texts = Unmatched, nil
 		}

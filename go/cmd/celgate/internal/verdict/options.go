@@ -2,12 +2,12 @@
 package verdict
 
 import (
+	"errors"
 	"fmt"
 	"io"
 	"strings"
 
-	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
-
+	"github.com/celgate/celgate/go/cmd/celgate/internal/kubectl"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/live"
 )
 
@@ -20,7 +20,7 @@ type Cluster struct {
 	Old []string
 	// Complete says that the cluster has no other objects.
 	Complete bool
-	// Namespace is that of objects that name none.
+	// Namespace is that of objects that name none. If it is empty, it is that of the cluster's context, or default.
 	Namespace string
 	Stdin     io.Reader
 
@@ -29,28 +29,47 @@ type Cluster struct {
 	Live *live.Cluster
 	// PoliciesOnly says that only policies are evaluated, so that nothing else is read from the cluster.
 	PoliciesOnly bool
-	// Prepare may change the objects of Policies and With before the cluster gets them.
-	Prepare func(*unstructured.Unstructured)
 }
 
 // Request describes what is done with an object, and by whom.
 type Request struct {
-	// Operation may be empty. Objects that exist are then updated, and others created.
+	// Operation may be empty. Objects that exist are then updated, and others created, without kubectl's annotation.
 	Operation Operation
 	// Subresource is one of the object, such as scale, with a query if it needs one: exec?command=sh.
 	Subresource string
 	// User is an administrator if it is empty.
 	User   string
 	Groups []string
-	// DryRun makes it a dry run, which policies can see.
-	DryRun bool
+	kubectl.Options
 }
 
-// Operation is what a request does, as policies see it.
+// Validate fails if the fields contradict each other.
+func (r *Request) Validate() error {
+	switch {
+	case r.User == "" && len(r.Groups) > 0:
+		return errors.New("groups need a user: name it with --as")
+	case r.Operation == Connect && r.Subresource == "":
+		return errors.New("--operation=connect needs --subresource")
+	case r.ForceConflicts && !r.ServerSide:
+		return errors.New("--force-conflicts only works with --server-side")
+	case r.ServerSide && r.Operation != "" && r.Operation != Apply && r.Operation != Update:
+		return fmt.Errorf("--server-side does not work with --operation=%s", r.Operation.String())
+	}
+	return nil
+}
+
+// applies reports whether the object is sent as by `kubectl apply`. On the client's side that has no subresources.
+func (r *Request) applies() bool {
+	return r.ServerSide || r.Operation == Apply && r.Subresource == ""
+}
+
+// Operation is what a request does, as policies see it, or Apply.
 type Operation string
 
 // The operations.
 const (
+	// Apply creates or updates an object as `kubectl apply` does.
+	Apply   Operation = "APPLY"
 	Create  Operation = "CREATE"
 	Update  Operation = "UPDATE"
 	Delete  Operation = "DELETE"
@@ -60,11 +79,11 @@ const (
 // Set implements pflag.Value.
 func (o *Operation) Set(text string) error {
 	switch operation := Operation(strings.ToUpper(text)); operation {
-	case Create, Update, Delete, Connect:
+	case Apply, Create, Update, Delete, Connect:
 		*o = operation
 		return nil
 	default:
-		return fmt.Errorf("it must be create, update, delete or connect")
+		return fmt.Errorf("it must be apply, create, update, delete or connect")
 	}
 }
 

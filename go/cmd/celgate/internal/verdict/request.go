@@ -1,166 +1,129 @@
 package verdict
 
 import (
-	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
 	"net/http"
 	"net/url"
-	"strings"
 
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
-	"k8s.io/apimachinery/pkg/types"
-	"k8s.io/client-go/kubernetes/scheme"
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/apiserver"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/kubectl"
 )
 
-// undecidable is why there is no answer, and what the user can do.
-type undecidable struct{ text string }
-
-func (u *undecidable) Error() string { return u.text }
-
-func undecidablef(format string, args ...any) error {
-	return &undecidable{fmt.Sprintf(format, args...)}
-}
-
-// missing says how to make objects known.
-func missing(unknown ...string) string {
-	return fmt.Sprintf("unknown: %s. Add it with --with FILE, or say with --complete that the cluster does not have it", strings.Join(unknown, ", "))
-}
-
-// request makes the request for an object.
-func (c *Checker) request(ctx context.Context, object *unstructured.Unstructured, wanted *Request, v *Verdict) (*apiserver.Request, error) {
-	if wanted.User == "" && len(wanted.Groups) > 0 {
-		return nil, errors.New("groups need a user: name it with --as")
+// send sends the requests for the object. Its error is not the server's refusal.
+func (a *attempt) send() error {
+	if action, ok := actions[a.object.GroupVersionKind().GroupKind()]; ok && a.Subresource == "" {
+		return a.sendAction(action)
 	}
-	r := &apiserver.Request{User: wanted.User, Groups: wanted.Groups, Query: strict()}
-	if wanted.DryRun {
-		r.Query.Set("dryRun", metav1.DryRunAll)
+	if a.object.GroupVersionKind().GroupKind() == scaleKind {
+		return a.sendScale()
 	}
-	if action, ok := actions[object.GetKind()]; ok && wanted.Subresource == "" {
-		return r, c.action(r, object, action, v)
-	}
-	if object.GetKind() == "Scale" {
-		return r, c.scale(ctx, r, object, v)
-	}
-	mapping, err := c.locate(object)
+	written := a.object.GetNamespace()
+	mapping, err := a.locate(a.object)
 	if meta.IsNoMatchError(err) {
-		return nil, &undecidable{c.unknownKind(object)}
+		return &undecidable{a.unknownKind(a.object)}
 	}
 	if err != nil {
-		return nil, err
+		return err
 	}
-	r.Resource, r.Namespace = mapping.Resource, object.GetNamespace()
-	key := keyOf(mapping, object)
-	exists := c.server.Version(mapping.Resource.GroupResource(), key.name) != "" && !c.declared[key]
-	if wanted.Subresource != "" {
-		return r, c.subresource(ctx, r, object, wanted, exists, v)
+	if flag := a.cluster.Namespace; flag != "" && written != flag && written != "" && a.object.GetNamespace() != "" {
+		a.assume(fmt.Sprintf("--namespace=%s is only for objects that name none", flag), "kubectl refuses those of other namespaces if it gets the same flag")
 	}
-	if v.Operation == "" {
-		v.Operation = Create
-		if exists {
-			v.Operation = Update
+	before := &former{}
+	if a.Operation != Create || a.Subresource != "" {
+		if before, err = a.formerOf(a.ctx, mapping, a.object, a.verdict.Place); err != nil {
+			return err
 		}
 	}
-	switch v.Operation {
-	case Create:
-		r.Method, r.Absent = http.MethodPost, key.name
-		return r, setBody(r, object)
-	case Update:
-		if !exists {
-			return nil, undecidablef("unknown: the former state of %s %s. Name its file with --old, or add it with --with", object.GetKind(), object.GetName())
-		}
-		return r, c.update(ctx, r, object, key)
-	case Delete:
-		if err := c.settle(ctx, object, key, exists); err != nil {
-			return nil, err
-		}
-		r.Method, r.Name = http.MethodDelete, object.GetName()
-		r.Query.Del("fieldManager")
-		r.Query.Del("fieldValidation")
-		return r, nil
+	if before.object == nil && (a.Subresource != "" || a.Operation == Delete) {
+		before = &former{object: a.object}
+	}
+	if before.object == nil && a.Operation == Update {
+		return undecidablef("unknown: the former state of %s %s. Name its file with --old, or add it with --with", a.object.GetKind(), a.object.GetName())
+	}
+	if err := a.establish(a.session, before, mapping, keyOf(mapping, a.object), a.Request); err != nil {
+		return err
+	}
+	switch {
+	case a.Subresource != "":
+		return a.sendToSubresource(mapping, before)
+	case a.Operation == Delete:
+		return a.sendRaw(&apiserver.Request{Method: http.MethodDelete, Resource: mapping.Resource}, a.deleteOptions())
+	}
+	return a.write(mapping, before, "")
+}
+
+// write has kubectl create or change the object, or one of its subresources.
+func (a *attempt) write(mapping *meta.RESTMapping, before *former, subresource string) error {
+	client, err := kubectl.New(a.session.Transport(a.User, a.Groups), mapping, a.Options)
+	if err != nil {
+		return err
+	}
+	client.Subresource = subresource
+	client.Absent = before.object == nil && (a.User == "" || !a.server.Complete) && a.server.CanGet(mapping.Resource)
+	if a.verdict.Operation = Update; before.object == nil {
+		a.verdict.Operation = Create
+	}
+	switch {
+	case a.applies() && a.object.GetName()+a.object.GetGenerateName() != "":
+		a.noteUnknownOwners(before)
+		a.result, a.refused = client.Apply(a.object)
+	case before.object == nil: // the server says more clearly than kubectl that a name is missing
+		a.result, a.refused = client.Create(a.object)
 	default:
-		return nil, fmt.Errorf("--operation=%s needs --subresource", wanted.Operation.String())
-	}
-}
-
-// unknownKind says what to do about a kind that the server does not have.
-func (c *Checker) unknownKind(object *unstructured.Unstructured) string {
-	text := fmt.Sprintf("unknown: kind %s of %s", object.GetKind(), object.GetAPIVersion())
-	var similar []string
-	for _, kind := range c.server.Similar(object.GetKind()) {
-		similar = append(similar, fmt.Sprintf("%s of %s", kind.Kind, kind.GroupVersion()))
-	}
-	if len(similar) > 0 {
-		return text + ". Did you mean " + strings.Join(similar, " or ") + "?"
-	}
-	return text + ". If it is a custom resource, add its CustomResourceDefinition with --with FILE"
-}
-
-// settle makes the cluster have the object as a server would. What was written by hand lacks what a server adds. An
-// object that does not exist is taken from the file.
-func (c *Checker) settle(ctx context.Context, object *unstructured.Unstructured, key objectKey, exists bool) error {
-	former := c.sketches[key]
-	if former == nil && !exists {
-		former = object
-	}
-	if former == nil {
-		return nil
-	}
-	delete(c.sketches, key)
-	former = former.DeepCopy()
-	unstructured.RemoveNestedField(former.Object, "spec", "ephemeralContainers") // no Pod is created with them
-	if err := c.server.Create(ctx, former); err != nil {
-		return undecidablef("the former state of %s %s is not valid: %s", object.GetKind(), object.GetName(), err)
+		a.result, a.refused = client.Update(before.original(a.object), a.object)
 	}
 	return nil
 }
 
-// update replaces an object by the one of a file, if a file has the former state, too. An object of the cluster keeps
-// what the file does not have, as with `kubectl apply`.
-func (c *Checker) update(ctx context.Context, r *apiserver.Request, object *unstructured.Unstructured, key objectKey) error {
-	if err := c.settle(ctx, object, key, true); err != nil {
-		return err
+// noteUnknownOwners tells if an object does not say which of its fields were applied.
+func (a *attempt) noteUnknownOwners(before *former) {
+	switch {
+	case !before.isStored() || before.place.File == "" && a.live == nil:
+	case !a.ServerSide && !kubectl.WasApplied(before.object):
+		a.assume("objects without a last-applied-configuration annotation keep the fields that files omit", "If they were applied on the server's side, use --server-side")
+	case a.ServerSide && len(before.object.GetManagedFields()) == 0:
+		a.assume("objects without managedFields were never applied on the server's side", "Export them with `kubectl get --show-managed-fields`")
 	}
-	r.Name = object.GetName()
-	if c.old[key] && !generatesFields[object.GetKind()] {
-		r.Method = http.MethodPut
-		if object.GetResourceVersion() == "" {
-			object.SetResourceVersion(c.server.Version(r.Resource.GroupResource(), key.name))
+}
+
+func (a *attempt) assume(fact, advice string) {
+	a.verdict.Assumptions = append(a.verdict.Assumptions, apiserver.Assumption{Fact: fact, Advice: advice})
+}
+
+// deleteOptions are those of `kubectl delete`.
+func (a *attempt) deleteOptions() *metav1.DeleteOptions {
+	options := &metav1.DeleteOptions{PropagationPolicy: new(metav1.DeletePropagationBackground)}
+	if a.DryRun {
+		options.DryRun = []string{metav1.DryRunAll}
+	}
+	return options
+}
+
+// sendRaw sends one request about the object for which kubectl has no generic code. Body may be nil.
+func (a *attempt) sendRaw(r *apiserver.Request, body any) (err error) {
+	r.Namespace, r.Name, r.User, r.Groups = a.object.GetNamespace(), a.object.GetName(), a.User, a.Groups
+	if r.Name == "" {
+		return undecidablef("the %s has no name", a.object.GetKind())
+	}
+	if r.Query == nil && r.Method != http.MethodDelete {
+		r.Query = url.Values{"fieldValidation": {metav1.FieldValidationStrict}}
+		if a.DryRun {
+			r.Query.Set("dryRun", metav1.DryRunAll)
 		}
-		return setBody(r, object)
 	}
-	r.Query.Set("fieldManager", "kubectl-client-side-apply")
-	return patch(r, object)
-}
-
-// patch sends an object as a patch, in the form that kubectl uses.
-func patch(r *apiserver.Request, object *unstructured.Unstructured) error {
-	r.Method, r.ContentType = http.MethodPatch, string(types.StrategicMergePatchType)
-	if !scheme.Scheme.Recognizes(object.GroupVersionKind()) {
-		r.ContentType = string(types.MergePatchType)
+	if body != nil {
+		if r.Body, err = json.Marshal(body); err != nil {
+			return err
+		}
 	}
-	return setBody(r, object)
-}
-
-// generatesFields are kinds in whose objects a server writes fields that may not change, and that no file has. A file
-// cannot replace such an object.
-var generatesFields = map[string]bool{"Job": true, "Pod": true}
-
-func setBody(r *apiserver.Request, object *unstructured.Unstructured) (err error) {
-	r.Body, err = json.Marshal(object)
+	answer, err := a.session.Send(a.ctx, r)
+	if err == nil && answer.Status != nil {
+		a.refused = errors.New(answer.Status.Message)
+	}
 	return err
-}
-
-// splitSubresource separates the query of a subresource.
-func splitSubresource(text string) (name string, query url.Values, err error) {
-	name, rest, _ := strings.Cut(text, "?")
-	if query, err = url.ParseQuery(rest); err != nil {
-		err = fmt.Errorf("--subresource=%s: %w", text, err)
-	}
-	return name, query, err
 }

@@ -5,108 +5,102 @@ import (
 	"slices"
 	"strings"
 
-	admissionregistrationv1 "k8s.io/api/admissionregistration/v1"
+	v1 "k8s.io/api/admissionregistration/v1"
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/report"
+	"github.com/celgate/celgate/go/internal/trace"
 )
 
-// Result returns the verdict's line in a report.
+// Result returns the verdict's entry in a report.
 func (v *Verdict) Result() report.Result {
-	r := report.Result{Place: v.Place, Title: v.Object(), Outcome: string(v.Decision), Rule: v.Policy(), Text: v.Message, Details: v}
+	r := report.Result{Place: v.Place, Title: v.Object(), Outcome: string(v.Decision), Text: strings.Join(v.lines(), "\n"), Details: v}
+	var reasons []trace.Violation
 	switch {
 	case v.Kind == "":
-		r.Level, r.Outcome = report.Error, "cannot be read"
+		r.Level, r.Outcome, r.RuleDescription = report.Error, "cannot be read", "The document is no valid Kubernetes manifest"
 	case v.Decision == Undecided:
-		r.Level, r.Outcome = report.Error, "cannot be decided"
+		r.Level, r.Outcome, r.RuleDescription = report.Error, "cannot be decided", "The verdict depends on something that is not known"
 	case v.Decision == Denied:
-		r.Level = report.Error
-	case len(v.Warnings) > 0:
-		r.Level, r.Outcome, r.Rule = report.Warning, "admitted with warnings", PolicyOf(v.Warnings[0])
-	case len(v.Audited()) > 0:
-		r.Level, r.Outcome, r.Rule = report.Notice, "admitted and audited", v.Audited()[0].Policy
+		r.Level, r.RuleDescription = report.Error, "The API server or kubectl refuses the object"
+		if denial, ok := v.Denial(); ok {
+			reasons = append(reasons, denial)
+		}
+	case v.IsWarned():
+		r.Level, r.Outcome, r.RuleDescription = report.Warning, "admitted with warnings", "The API server warns about the object"
+		reasons = v.Causing(v1.Warn)
+	case v.IsAudited():
+		r.Level, r.Outcome, reasons = report.Notice, "admitted and audited", v.Causing(v1.Audit)
+	case v.Unchanged:
+		r.Outcome = "unchanged"
 	}
-	if v.Decision == Admitted {
-		r.Text = v.auditText()
-	}
-	if len(v.Warnings) > 0 {
-		r.Text = strings.TrimPrefix(r.Text+"\nWarning: "+strings.Join(v.Warnings, "\nWarning: "), "\n")
+	if len(reasons) > 0 {
+		r.Rule, r.RuleDescription = reasons[0].Policy, "The object violates the admission policy "+reasons[0].Policy
 	}
 	return r
 }
 
-// auditText has the failures that only the audit log gets.
-func (v *Verdict) auditText() string {
-	var texts []string
-	for _, failure := range v.Audited() {
-		if !slices.Contains(failure.ValidationActions, admissionregistrationv1.Warn) {
-			texts = append(texts, fmt.Sprintf("Audit: %s: %s", failure.Policy, failure.Message))
+// IsWarned reports whether the server has warnings, even if it does not send them.
+func (v *Verdict) IsWarned() bool { return len(v.Warnings)+v.TruncatedWarnings > 0 }
+
+// IsAudited reports whether a binding with the action Audit has a failure.
+func (v *Verdict) IsAudited() bool { return len(v.Causing(v1.Audit)) > 0 }
+
+// lines returns the reasons of the verdict.
+func (v *Verdict) lines() (lines []string) {
+	for _, text := range []string{v.Message, v.Hint} {
+		if text != "" {
+			lines = append(lines, text)
 		}
 	}
-	return strings.Join(texts, "\n")
+	if v.listsViolations {
+		return append(lines, v.allLines()...)
+	}
+	if v.Decision != Undecided {
+		for _, violation := range v.Causing(v1.Audit) {
+			if !slices.Contains(v.Warnings, violation.WarningText()) {
+				lines = append(lines, fmt.Sprintf("Audit: %s: %s", violation.Policy, violation.Message))
+			}
+		}
+	}
+	for _, warning := range v.Warnings {
+		lines = append(lines, "Warning: "+warning)
+	}
+	if v.TruncatedWarnings > 0 {
+		lines = append(lines, fmt.Sprintf("The server cuts or drops %s. --all lists those of policies in full", report.Count(v.TruncatedWarnings, "warning", "warnings")))
+	}
+	return lines
 }
 
-// Summary counts verdicts.
-type Summary struct {
-	Admitted  int `json:"admitted"`
-	Warned    int `json:"warned"`
-	Audited   int `json:"audited"`
-	Denied    int `json:"denied"`
-	Undecided int `json:"undecided"`
-	// Changed objects are admitted after MutatingAdmissionPolicies have changed them.
-	Changed int `json:"-"`
-	// Webhooks would be called.
-	Webhooks []string `json:"webhooks,omitempty"`
+// allLines returns a line for each violation, and for the warnings that are not those of policies.
+func (v *Verdict) allLines() (lines []string) {
+	for _, violation := range v.Violations {
+		var actions []string
+		for _, action := range violation.Actions {
+			actions = append(actions, string(action))
+		}
+		where := violation.Policy
+		if violation.Binding != "" && violation.Binding != violation.Policy {
+			where += ", binding " + violation.Binding
+		}
+		if violation.Param != "" {
+			where += ", param " + violation.Param
+		}
+		lines = append(lines, fmt.Sprintf("%s: %s: %s", strings.Join(actions, ", "), where, violation.Message))
+	}
+	for _, warning := range v.ServerWarnings() {
+		lines = append(lines, "Warning: "+warning)
+	}
+	if v.Decision == Denied && !v.Evaluated.Validated {
+		lines = append(lines, "The request ends before validating policies are evaluated.")
+	}
+	return lines
 }
 
-// Add counts a verdict.
-func (s *Summary) Add(v *Verdict) {
-	switch v.Decision {
-	case Admitted:
-		s.Admitted++
-		if len(v.Warnings) > 0 {
-			s.Warned++
-		}
-		if len(v.Audited()) > 0 {
-			s.Audited++
-		}
-		if len(v.Changes) > 0 {
-			s.Changed++
-		}
-	case Denied:
-		s.Denied++
-	case Undecided:
-		s.Undecided++
-	}
-	for _, webhook := range v.Webhooks {
-		if !slices.Contains(s.Webhooks, webhook) {
-			s.Webhooks = append(s.Webhooks, webhook)
-		}
-	}
-}
-
-// Total is the number of verdicts.
-func (s *Summary) Total() int { return s.Admitted + s.Denied + s.Undecided }
-
-func (s *Summary) String() string {
-	total := s.Total()
-	text := fmt.Sprintf("%d objects: %d admitted", total, s.Admitted)
-	if total == 1 {
-		text = fmt.Sprintf("1 object: %d admitted", s.Admitted)
-	}
-	if s.Warned > 0 {
-		text += fmt.Sprintf(" (%d with warnings)", s.Warned)
-	}
-	if s.Audited > 0 {
-		text += fmt.Sprintf(" (%d audited)", s.Audited)
-	}
-	if s.Denied > 0 {
-		text += fmt.Sprintf(", %d denied", s.Denied)
-	}
-	if s.Undecided > 0 {
-		text += fmt.Sprintf(", %d cannot be decided", s.Undecided)
-	}
-	if len(s.Webhooks) > 0 {
-		return text + ". Not simulated: the answers of the webhooks " + strings.Join(s.Webhooks, ", ") + "."
-	}
-	return text + ". Not simulated: webhooks that the files do not have, and resource quotas."
+// ServerWarnings returns the warnings that no policy has caused.
+func (v *Verdict) ServerWarnings() []string {
+	ofPolicies := v.Causing(v1.Warn)
+	return slices.DeleteFunc(slices.Clone(v.Warnings), func(warning string) bool {
+		// The server may have cut the warning.
+		return slices.ContainsFunc(ofPolicies, func(violation trace.Violation) bool { return strings.HasPrefix(violation.WarningText(), warning) })
+	})
 }

@@ -1,102 +1,114 @@
 package verdict
 
 import (
-	"context"
-	"encoding/json"
+	"fmt"
 	"net/http"
+	"net/url"
 	"slices"
 	"strings"
 
+	"k8s.io/apimachinery/pkg/api/meta"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/client-go/tools/cache"
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/apiserver"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/manifests"
 )
 
 // action is a kind whose objects are not stored, but sent to a subresource of another object.
-type action struct{ kind, resource, subresource string }
+type action struct{ kind, subresource string }
 
-var actions = map[string]action{
-	"Eviction":     {"Pod", "pods", "eviction"},
-	"Binding":      {"Pod", "pods", "binding"},
-	"TokenRequest": {"ServiceAccount", "serviceaccounts", "token"},
+var actions = map[schema.GroupKind]action{
+	{Group: "policy", Kind: "Eviction"}:                    {"Pod", "eviction"},
+	{Kind: "Binding"}:                                      {"Pod", "binding"},
+	{Group: "authentication.k8s.io", Kind: "TokenRequest"}: {"ServiceAccount", "token"},
 }
 
-func (c *Checker) action(r *apiserver.Request, object *unstructured.Unstructured, a action, v *Verdict) error {
-	if object.GetNamespace() == "" {
-		object.SetNamespace(c.cluster.Namespace)
+var scaleKind = schema.GroupKind{Group: "autoscaling", Kind: "Scale"}
+
+func (a *attempt) sendAction(action action) error {
+	a.verdict.Operation = Create
+	mapping, exists, err := a.establishParent(schema.GroupVersionKind{Version: "v1", Kind: action.kind})
+	if err != nil {
+		return err
 	}
-	v.Operation = Create
-	r.Resource, r.Subresource = schema.GroupVersionResource{Version: "v1", Resource: a.resource}, a.subresource
-	r.Method, r.Namespace, r.Name = http.MethodPost, object.GetNamespace(), object.GetName()
-	if key := cache.MetaObjectToName(object).String(); !c.server.Complete && c.server.Version(r.Resource.GroupResource(), key) == "" {
-		return &undecidable{missing(a.kind + " " + key)}
+	if !exists && !a.server.Complete {
+		return &undecidable{missing(action.kind + " " + cache.MetaObjectToName(a.object).String())}
 	}
-	return setBody(r, object)
+	return a.sendRaw(&apiserver.Request{Method: http.MethodPost, Resource: mapping.Resource, Subresource: action.subresource}, a.object)
 }
 
-// scale sends a Scale to the object that it scales.
-func (c *Checker) scale(ctx context.Context, r *apiserver.Request, object *unstructured.Unstructured, v *Verdict) error {
-	if object.GetNamespace() == "" {
-		object.SetNamespace(c.cluster.Namespace)
+// sendScale sends a Scale to the object that it scales.
+func (a *attempt) sendScale() error {
+	if a.object.GetNamespace() == "" {
+		a.object.SetNamespace(a.namespace)
 	}
-	key := cache.MetaObjectToName(object).String()
-	scaled := c.server.Scaled(key)
+	key := cache.MetaObjectToName(a.object).String()
+	scaled := a.server.Scaled(key)
 	switch {
 	case len(scaled) == 0:
 		return undecidablef("unknown: what the Scale %s scales. Add that object with --with FILE", key)
 	case len(scaled) > 1:
 		return undecidablef("%s %s and %s can be scaled. Use --subresource scale with the object that is meant", key, scaled[0].Resource, scaled[1].Resource)
 	}
-	v.Operation = Update
-	r.Resource, r.Subresource = scaled[0], "scale"
-	r.Method, r.Namespace, r.Name = http.MethodPut, object.GetNamespace(), object.GetName()
-	if err := c.settle(ctx, object, objectKey{scaled[0].GroupResource().String(), key}, true); err != nil {
-		return err
+	a.verdict.Operation = Update
+	kind, err := a.server.KindFor(scaled[0])
+	if err == nil {
+		_, _, err = a.establishParent(kind)
 	}
-	return setBody(r, object)
-}
-
-// subresource makes a request for a subresource of an object, which exists.
-func (c *Checker) subresource(ctx context.Context, r *apiserver.Request, object *unstructured.Unstructured, wanted *Request, exists bool, v *Verdict) error {
-	name, query, err := splitSubresource(wanted.Subresource)
 	if err != nil {
 		return err
 	}
-	known, err := c.server.Subresources(r.Resource)
+	return a.sendRaw(&apiserver.Request{Method: http.MethodPut, Resource: scaled[0], Subresource: "scale"}, a.object)
+}
+
+// establishParent establishes the object of a kind that has the checked object's name.
+func (a *attempt) establishParent(kind schema.GroupVersionKind) (mapping *meta.RESTMapping, exists bool, err error) {
+	parent := &unstructured.Unstructured{}
+	parent.SetGroupVersionKind(kind)
+	parent.SetName(a.object.GetName())
+	parent.SetNamespace(a.object.GetNamespace())
+	if mapping, err = a.locate(parent); err != nil {
+		return nil, false, err
+	}
+	a.object.SetNamespace(parent.GetNamespace())
+	key := keyOf(mapping, parent)
+	before, err := a.formerOf(a.ctx, mapping, parent, manifests.Place{})
+	if err != nil || before.object == nil && a.declared[key] { // the same files create it
+		return mapping, true, err
+	}
+	return mapping, before.object != nil, a.establish(a.session, before, mapping, key, &Request{})
+}
+
+// sendToSubresource sends a request to a subresource of the object, which exists.
+func (a *attempt) sendToSubresource(mapping *meta.RESTMapping, before *former) error {
+	name, rest, _ := strings.Cut(a.Subresource, "?")
+	query, err := url.ParseQuery(rest)
+	if err != nil {
+		return fmt.Errorf("--subresource=%s: %w", a.Subresource, err)
+	}
+	known, err := a.server.Subresources(mapping.Resource)
 	if err != nil {
 		return err
 	}
 	if !slices.Contains(known, name) {
-		return undecidablef("%s have no subresource %s, but %s", r.Resource.Resource, name, strings.Join(append(known, "no others"), ", "))
+		return undecidablef("%s have no subresource %s, but %s", mapping.Resource.Resource, name, strings.Join(append(known, "no others"), ", "))
 	}
-	if err := c.settle(ctx, object, objectKey{r.Resource.GroupResource().String(), cache.MetaObjectToName(object).String()}, exists); err != nil {
-		return err
-	}
-	r.Subresource, r.Name = name, object.GetName()
 	switch name {
 	case "exec", "attach", "portforward", "proxy":
-		v.Operation, r.Method, r.Query = Connect, http.MethodPost, query
-		return nil
+		a.verdict.Operation = Connect
+		return a.sendRaw(&apiserver.Request{Method: http.MethodPost, Resource: mapping.Resource, Subresource: name, Query: query}, nil)
 	case "scale":
-		v.Operation, r.Method = Update, http.MethodPut
-		r.Body, err = scaleOf(object)
-		return err
-	default:
-		v.Operation = Update
-		return patch(r, object)
+		a.verdict.Operation = Update
+		replicas, found, err := unstructured.NestedInt64(a.object.Object, "spec", "replicas")
+		if err != nil || !found {
+			return undecidablef("%s %s has no spec.replicas", a.object.GetKind(), a.object.GetName())
+		}
+		return a.sendRaw(&apiserver.Request{Method: http.MethodPut, Resource: mapping.Resource, Subresource: name}, map[string]any{
+			"apiVersion": "autoscaling/v1", "kind": "Scale", "spec": map[string]any{"replicas": replicas},
+			"metadata": map[string]any{"name": a.object.GetName(), "namespace": a.object.GetNamespace()},
+		})
 	}
-}
-
-// scaleOf returns the Scale that `kubectl scale` would send to reach an object's replicas.
-func scaleOf(object *unstructured.Unstructured) ([]byte, error) {
-	replicas, found, err := unstructured.NestedInt64(object.Object, "spec", "replicas")
-	if err != nil || !found {
-		return nil, undecidablef("%s %s has no spec.replicas", object.GetKind(), object.GetName())
-	}
-	return json.Marshal(map[string]any{
-		"apiVersion": "autoscaling/v1", "kind": "Scale", "metadata": map[string]any{"name": object.GetName(), "namespace": object.GetNamespace()},
-		"spec": map[string]any{"replicas": replicas},
-	})
+	return a.write(mapping, before, name)
 }

@@ -2,12 +2,14 @@ package verdict
 
 import (
 	"encoding/json"
-	"regexp"
+	"fmt"
 
-	"github.com/celgate/celgate/go/admission/policy/validating"
+	v1 "k8s.io/api/admissionregistration/v1"
+
 	"github.com/celgate/celgate/go/cmd/celgate/internal/apiserver"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/changes"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/manifests"
+	"github.com/celgate/celgate/go/internal/trace"
 )
 
 // Decision is the outcome of a request.
@@ -34,8 +36,13 @@ type Verdict struct {
 	Message string `json:"message,omitempty"`
 	// Reason is the server's reason of a denial, such as Invalid or Forbidden.
 	Reason string `json:"reason,omitempty"`
-	// Warnings are the server's, and those that celgate adds.
-	Warnings []string `json:"warnings,omitempty"`
+	// Hint says how a denial can be avoided by sending the object in another way.
+	Hint string `json:"hint,omitempty"`
+	// Unchanged says that kubectl sends no request, as the object is as the file has it.
+	Unchanged bool `json:"unchanged,omitempty"`
+	// Warnings are those that kubectl would print. TruncatedWarnings counts those that the server cuts or drops.
+	Warnings          []string `json:"warnings,omitempty"`
+	TruncatedWarnings int      `json:"truncatedWarnings,omitempty"`
 	// Annotations are those of the audit event.
 	Annotations map[string]string `json:"auditAnnotations,omitempty"`
 	// Changes are those of MutatingAdmissionPolicies, as a JSON patch of the object with the server's defaults.
@@ -44,6 +51,25 @@ type Verdict struct {
 	Stored json.RawMessage `json:"-"`
 	// Webhooks would be called. Nobody knows what they would say.
 	Webhooks []string `json:"webhooks,omitempty"`
+	// Violations are set by ListViolations.
+	Violations      []Violation `json:"violations,omitempty"`
+	listsViolations bool
+
+	Assumptions []apiserver.Assumption `json:"-"`
+	// Evaluated is what the policies did.
+	Evaluated apiserver.Evaluated `json:"-"`
+}
+
+// Violation is a failure of a policy that its failurePolicy does not ignore.
+type Violation struct {
+	Policy  string `json:"policy"`
+	Binding string `json:"binding,omitempty"`
+	Param   string `json:"param,omitempty"`
+	// Field is the validation or mutation that has failed, such as spec.validations[0].
+	Field   string `json:"field,omitempty"`
+	Message string `json:"message"`
+	// Actions are what follows from the failure.
+	Actions []v1.ValidationAction `json:"actions"`
 }
 
 // Object names the object as kubectl's users do.
@@ -58,24 +84,37 @@ func (v *Verdict) Object() string {
 	return v.Kind + " " + name
 }
 
-// policyOfText finds the name of a policy. Denials by MutatingAdmissionPolicies begin with "policy".
-var policyOfText = regexp.MustCompile(`(?:(?:Validating|Mutating)AdmissionPolicy|^policy) '([^']+)'`)
-
-// Policy returns the name of the policy that denied the request, or "".
-func (v *Verdict) Policy() string { return PolicyOf(v.Message) }
-
-// Audited returns the failures of bindings with the action Audit. They admit the object.
-func (v *Verdict) Audited() (failures []apiserver.Failure) {
-	if text := v.Annotations[validating.FailuresKey]; text != "" {
-		_ = json.Unmarshal([]byte(text), &failures) // the engine has marshalled it
+// Denial returns the violation that the server's message tells, if a policy has denied the request.
+func (v *Verdict) Denial() (trace.Violation, bool) {
+	if v.Decision != Denied || !v.Evaluated.DeniedByPolicy {
+		return trace.Violation{}, false
 	}
-	return failures
+	return v.Evaluated.Trace.Denial()
 }
 
-// PolicyOf returns the name of the policy that a denial or a warning names, or "".
-func PolicyOf(text string) string {
-	if found := policyOfText.FindStringSubmatch(text); found != nil {
-		return found[1]
+// Causing returns the violations that have an action.
+func (v *Verdict) Causing(action v1.ValidationAction) (found []trace.Violation) {
+	for violation := range v.Evaluated.Trace.Violations() {
+		if violation.Causes(action) {
+			found = append(found, violation)
+		}
 	}
-	return ""
+	return found
+}
+
+// ListViolations has the verdict tell all violations, of which the server tells only the first that denies.
+func (v *Verdict) ListViolations() {
+	if v.Decision == Undecided {
+		return
+	}
+	for found := range v.Evaluated.Trace.Violations() {
+		violation := Violation{Policy: found.Policy, Binding: found.Binding, Param: found.ParamName(), Message: found.Message, Actions: found.Actions}
+		if found.Index >= 0 && found.Mutating {
+			violation.Field = fmt.Sprintf("spec.mutations[%d]", found.Index)
+		} else if found.Index >= 0 {
+			violation.Field = fmt.Sprintf("spec.validations[%d]", found.Index)
+		}
+		v.Violations = append(v.Violations, violation)
+	}
+	v.listsViolations = true
 }

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"strings"
 
+	celast "github.com/google/cel-go/common/ast"
 	"github.com/google/cel-go/common/types"
 	"github.com/google/cel-go/common/types/ref"
 	v1 "k8s.io/api/admissionregistration/v1"
@@ -54,6 +55,7 @@ func (l *linter) explain(p *policy, b *binding, t *trial, x *expression, value r
 			return
 		}
 		l.optional(p, failed.expression, read, line, fmt.Sprintf("%s %s may have no %s: %s", article(t.kind()), t.kind(), read.text, consequence))
+	case root == plugincel.NamespaceVarName && x.role == matchCondition: // has a rule of its own
 	case root != "":
 		l.optional(p, failed.expression, read, line, fmt.Sprintf("a request may have no %s: %s", read.text, consequence))
 	}
@@ -92,10 +94,5 @@ func article(kind string) string {
 
 // mayBeNull reports whether an expression has a choice, and so may have no value.
 func (x *expression) mayBeNull() bool {
-	for _, node := range x.nodes {
-		if isCall(node, "_?_:_") || isLiteral(node, types.NullValue) {
-			return true
-		}
-	}
-	return false
+	return x.has(func(node celast.Expr) bool { return isCall(node, "_?_:_") || isLiteral(node, types.NullValue) })
 }

@@ -1,0 +1,95 @@
+package apiserver
+
+import (
+	"context"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apiserver/pkg/admission"
+	"k8s.io/apiserver/pkg/authentication/user"
+	"k8s.io/kubernetes/pkg/api/legacyscheme"
+)
+
+// Admission is a request as it reaches admission.
+type Admission struct {
+	Operation       admission.Operation
+	Resource        schema.GroupVersionResource
+	Subresource     string
+	Kind            schema.GroupVersionKind
+	Namespace, Name string
+	// Object and OldObject are in the registry's form, as Decode returns it. One may be nil.
+	Object, OldObject runtime.Object
+	// User is an administrator if it is nil.
+	User user.Info
+	// Equivalent knows which resources show the same objects.
+	Equivalent runtime.EquivalentResourceMapper
+	// SkipMutations leaves out the mutating policies.
+	SkipMutations bool
+}
+
+// Evaluate evaluates all policies for a request, without the rest of the server: neither other plugins nor validation, which
+// may have become stricter since an object was created. The validating policies are evaluated even if a mutating one
+// denies the request. The error is one of no policy, such as that the namespace is unknown.
+func (s *Server) Evaluate(ctx context.Context, r *Admission) (*Evaluated, error) {
+	e, o := &Evaluated{}, interfacesOf(r)
+	a := r.attributes(r.Object)
+	var err error
+	if !r.SkipMutations && s.mutating.Handles(r.Operation) && s.hasMutatingPolicies() {
+		withSchemas(func() {
+			a = r.attributes(r.Object.DeepCopyObject())
+			if err = s.mutate(ctx, e, a, o); err == nil && a.GetReinvocationContext().ShouldReinvoke() {
+				a.GetReinvocationContext().SetIsReinvoke()
+				err = s.mutate(ctx, e, a, o)
+			}
+		})
+	}
+	if _, denied := e.Trace.Denial(); err != nil && !denied {
+		return nil, err
+	}
+	err = s.validate(ctx, e, a, o)
+	if _, e.DeniedByPolicy = e.Trace.Denial(); err != nil && !e.DeniedByPolicy {
+		return nil, err
+	}
+	return e, nil
+}
+
+func (s *Server) hasMutatingPolicies() bool {
+	return len(s.policies.Policies) > 0 && s.policies.Policies[0].Mutating
+}
+
+func (r *Admission) attributes(object runtime.Object) admission.Attributes {
+	options := map[admission.Operation]runtime.Object{
+		admission.Create: &metav1.CreateOptions{TypeMeta: metav1.TypeMeta{APIVersion: "meta.k8s.io/v1", Kind: "CreateOptions"}},
+		admission.Update: &metav1.UpdateOptions{TypeMeta: metav1.TypeMeta{APIVersion: "meta.k8s.io/v1", Kind: "UpdateOptions"}},
+		admission.Delete: &metav1.DeleteOptions{TypeMeta: metav1.TypeMeta{APIVersion: "meta.k8s.io/v1", Kind: "DeleteOptions"}},
+	}[r.Operation]
+	sender := r.User
+	if sender == nil {
+		sender = administrator
+	}
+	return admission.NewAttributesRecord(object, r.OldObject, r.Kind, r.Namespace, r.Name, r.Resource, r.Subresource, r.Operation, options, false, sender)
+}
+
+// Decode returns a valid object in the registry's form.
+func Decode(object *unstructured.Unstructured) (runtime.Object, error) {
+	kind := object.GroupVersionKind()
+	if !legacyscheme.Scheme.Recognizes(kind) {
+		return object, nil
+	}
+	data, err := object.MarshalJSON()
+	if err != nil {
+		return nil, err
+	}
+	return runtime.Decode(legacyscheme.Codecs.UniversalDecoder(), data)
+}
+
+func interfacesOf(r *Admission) admission.ObjectInterfaces {
+	scheme := legacyscheme.Scheme
+	o := &admission.RuntimeObjectInterfaces{ObjectCreater: scheme, ObjectTyper: scheme, ObjectDefaulter: scheme, ObjectConvertor: scheme, EquivalentResourceMapper: r.Equivalent}
+	if !scheme.Recognizes(r.Kind) {
+		o.ObjectCreater, o.ObjectConvertor = customCreater{}, customConvertor{}
+	}
+	return o
+}

@@ -1,0 +1,69 @@
+package apiserver
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"net/http"
+	"net/url"
+	"path"
+
+	authenticationv1 "k8s.io/api/authentication/v1"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apiserver/pkg/authentication/user"
+)
+
+// Request is an API request whose answer is wanted, but not its effect.
+type Request struct {
+	// Method is the HTTP method.
+	Method      string
+	Resource    schema.GroupVersionResource
+	Subresource string
+	Namespace   string
+	Name        string
+	// Query has further parameters, such as the command for pods/exec.
+	Query url.Values
+	// Body may be empty. ContentType is its type, and JSON if it is empty.
+	Body        []byte
+	ContentType string
+	// User sends the request. An empty one is an administrator.
+	User   string
+	Groups []string
+	// Absent is an object that the request does not see, as "namespace/name" or "name" of Resource.
+	Absent string
+}
+
+// httpRequest returns the request as a client would send it.
+func (r *Request) httpRequest(ctx context.Context) (*http.Request, error) {
+	sent, err := http.NewRequestWithContext(ctx, r.Method, r.url(), bytes.NewReader(r.Body))
+	if err != nil {
+		return nil, err
+	}
+	sent.Header.Set("Content-Type", cmp.Or(r.ContentType, "application/json"))
+	sent.Header.Set("Accept", "application/json")
+	sent.Header.Set("User-Agent", "kubectl")
+	impersonate(sent, r.User, r.Groups)
+	return sent, nil
+}
+
+func impersonate(r *http.Request, name string, groups []string) {
+	if name != "" {
+		r.Header.Set(authenticationv1.ImpersonateUserHeader, name)
+		r.Header[authenticationv1.ImpersonateGroupHeader] = groups
+	}
+}
+
+// administrator is the user of kubectl after `kubeadm init`.
+var administrator = &user.DefaultInfo{Name: "kubernetes-admin", Groups: []string{user.SystemPrivilegedGroup, user.AllAuthenticated}}
+
+func (r *Request) url() string {
+	parts := []string{"/apis", r.Resource.Group, r.Resource.Version}
+	if r.Resource.Group == "" {
+		parts = []string{"/api", r.Resource.Version}
+	}
+	if r.Namespace != "" {
+		parts = append(parts, "namespaces", r.Namespace)
+	}
+	parts = append(parts, r.Resource.Resource, r.Name, r.Subresource)
+	return (&url.URL{Path: path.Join(parts...), RawQuery: r.Query.Encode()}).String()
+}

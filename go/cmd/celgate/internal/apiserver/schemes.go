@@ -1,0 +1,101 @@
+package apiserver
+
+import (
+	"sync"
+
+	apiextensions "k8s.io/apiextensions-apiserver/pkg/apiserver"
+	apiextensionsopenapi "k8s.io/apiextensions-apiserver/pkg/generated/openapi"
+	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apimachinery/pkg/runtime/serializer"
+	"k8s.io/apimachinery/pkg/util/managedfields"
+	"k8s.io/apiserver/pkg/endpoints/openapi"
+	genericapiserver "k8s.io/apiserver/pkg/server"
+	"k8s.io/kube-aggregator/pkg/apis/apiregistration"
+	aggregator "k8s.io/kube-aggregator/pkg/apiserver/scheme"
+	aggregatoropenapi "k8s.io/kube-aggregator/pkg/generated/openapi"
+	"k8s.io/kube-openapi/pkg/builder3"
+	"k8s.io/kube-openapi/pkg/common"
+	openapiutil "k8s.io/kube-openapi/pkg/util"
+	"k8s.io/kube-openapi/pkg/validation/spec"
+	"k8s.io/kubernetes/pkg/api/legacyscheme"
+	generatedopenapi "k8s.io/kubernetes/pkg/generated/openapi"
+	"sigs.k8s.io/structured-merge-diff/v6/typed"
+)
+
+// builtIn are the types of one of the three servers that kube-apiserver consists of. All servers of a process share them.
+type builtIn struct {
+	scheme  *runtime.Scheme
+	codecs  serializer.CodecFactory
+	openAPI func() *common.OpenAPIV3Config
+}
+
+func newBuiltIn(scheme *runtime.Scheme, codecs serializer.CodecFactory, definitions common.GetOpenAPIDefinitions) *builtIn {
+	return &builtIn{scheme, codecs, sync.OnceValue(func() *common.OpenAPIV3Config {
+		return genericapiserver.DefaultOpenAPIV3Config(definitions, openapi.NewDefinitionNamer(scheme))
+	})}
+}
+
+var (
+	kubernetesTypes = newBuiltIn(legacyscheme.Scheme, legacyscheme.Codecs, generatedopenapi.GetOpenAPIDefinitions)
+	extensionTypes  = newBuiltIn(apiextensions.Scheme, apiextensions.Codecs, apiextensionsopenapi.GetOpenAPIDefinitions)
+	aggregatorTypes = newBuiltIn(aggregator.Scheme, aggregator.Codecs, aggregatoropenapi.GetOpenAPIDefinitions)
+)
+
+func typesOf(group string) *builtIn {
+	switch group {
+	case definitions.Group:
+		return extensionTypes
+	case apiregistration.GroupName:
+		return aggregatorTypes
+	}
+	return kubernetesTypes
+}
+
+func schemeOf(group string) *runtime.Scheme { return typesOf(group).scheme }
+
+func codecsOf(group string) serializer.CodecFactory { return typesOf(group).codecs }
+
+// IsBuiltIn reports whether Kubernetes itself has an API group. The server need not serve it.
+func IsBuiltIn(group string) bool { return schemeOf(group).IsGroupRegistered(group) }
+
+// HasType reports whether Kubernetes has the Go type of a kind. The server need not serve it.
+func HasType(kind schema.GroupVersionKind) bool { return schemeOf(kind.Group).Recognizes(kind) }
+
+// schemasOf returns the schemas of Go types of a group, and those that they refer to.
+func schemasOf(group string, typeNames ...string) (map[string]*spec.Schema, error) {
+	return builder3.BuildOpenAPIDefinitionsForResources(typesOf(group).openAPI(), typeNames...)
+}
+
+// typeConverter gives managedFields the schemas of built-in kinds. It reads the schema of a kind when it first meets one, as
+// those of all kinds take longer than all else.
+type typeConverter struct{}
+
+// converters has a managedfields.TypeConverter by kind.
+var converters sync.Map
+
+// ObjectToTyped implements managedfields.TypeConverter.
+func (typeConverter) ObjectToTyped(object runtime.Object, options ...typed.ValidationOptions) (*typed.TypedValue, error) {
+	kind := object.GetObjectKind().GroupVersionKind()
+	converter, ok := converters.Load(kind)
+	if !ok {
+		example, err := schemeOf(kind.Group).New(kind)
+		if err != nil {
+			return nil, err
+		}
+		schemas, err := schemasOf(kind.Group, openapiutil.GetCanonicalTypeName(example))
+		if err != nil {
+			return nil, err
+		}
+		if converter, err = managedfields.NewTypeConverter(schemas, false); err != nil {
+			return nil, err
+		}
+		converters.Store(kind, converter)
+	}
+	return converter.(managedfields.TypeConverter).ObjectToTyped(object, options...)
+}
+
+// TypedToObject implements managedfields.TypeConverter.
+func (typeConverter) TypedToObject(value *typed.TypedValue) (runtime.Object, error) {
+	return managedfields.NewDeducedTypeConverter().TypedToObject(value)
+}

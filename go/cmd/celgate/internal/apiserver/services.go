@@ -1,0 +1,214 @@
+package apiserver
+
+import (
+	"iter"
+	"net"
+	"net/http"
+	"net/netip"
+	"slices"
+
+	utilnet "k8s.io/apimachinery/pkg/util/net"
+	"k8s.io/apiserver/pkg/registry/rest"
+	"k8s.io/client-go/tools/cache"
+	api "k8s.io/kubernetes/pkg/apis/core"
+	"k8s.io/kubernetes/pkg/apis/networking"
+	"k8s.io/kubernetes/pkg/registry/core/service/ipallocator"
+	"k8s.io/kubernetes/pkg/registry/core/service/portallocator"
+	servicestore "k8s.io/kubernetes/pkg/registry/core/service/storage"
+)
+
+// nodePortRange is kube-apiserver's default of --service-node-port-range.
+var nodePortRange = utilnet.PortRange{Base: 30000, Size: 2768}
+
+// fallbackRanges give Services an address if no ServiceCIDR is known. The first is kubeadm's default.
+var fallbackRanges = []netip.Prefix{netip.MustParsePrefix("10.96.0.0/12"), netip.MustParsePrefix("fd00:10:96::/112")}
+
+var anyAddress = Assumption{"the cluster has both IP families and any address for Services", "a Service", "Add its ServiceCIDR with --with FILE"}
+
+// useServiceCIDRs has Services get their addresses from the known ServiceCIDRs, if there are any.
+func (s *Server) useServiceCIDRs() error {
+	var ranges []netip.Prefix
+	for _, object := range s.table(networking.Resource("servicecidrs")).list("") {
+		var own []netip.Prefix
+		for _, text := range object.(*networking.ServiceCIDR).Spec.CIDRs {
+			if prefix, err := netip.ParsePrefix(text); err == nil {
+				own = append(own, prefix.Masked())
+			}
+		}
+		// The first range of the default ServiceCIDR has the primary family.
+		if object.(*networking.ServiceCIDR).Name == "kubernetes" {
+			ranges = append(own, ranges...)
+		} else {
+			ranges = append(ranges, own...)
+		}
+	}
+	if len(ranges) == 0 {
+		return nil
+	}
+	group, err := s.group("")
+	if err != nil {
+		return err
+	}
+	return s.addServices(group.VersionedResourcesStorageMap["v1"], ranges)
+}
+
+// addServices adds the REST storage of Services. Ranges are empty if they are not known.
+func (s *Server) addServices(served map[string]rest.Storage, ranges []netip.Prefix) error {
+	known := len(ranges) > 0
+	if !known {
+		ranges = fallbackRanges
+	}
+	allocators := map[api.IPFamily]ipallocator.Interface{}
+	for _, prefix := range ranges {
+		family := familyOf(prefix)
+		if allocators[family] == nil {
+			allocators[family] = &addresses{server: s, known: known}
+		}
+		a := allocators[family].(*addresses)
+		a.ranges = append(a.ranges, prefix)
+	}
+	services, status, proxy, err := servicestore.NewREST(s, familyOf(ranges[0]), allocators, nodePorts{server: s}, nil, served["pods"].(servicestore.PodStorage), http.DefaultTransport)
+	if err == nil {
+		served["services"], served["services/status"], served["services/proxy"] = services, status, connected{proxy, proxy}
+	}
+	return err
+}
+
+func familyOf(prefix netip.Prefix) api.IPFamily {
+	if prefix.Addr().Is4() {
+		return api.IPv4Protocol
+	}
+	return api.IPv6Protocol
+}
+
+// services returns the Services that exist for the current request.
+func (s *Server) services() iter.Seq[*api.Service] {
+	return func(yield func(*api.Service) bool) {
+		t := s.table(api.Resource("services"))
+		for _, stored := range t.list("") {
+			key := cache.MetaObjectToName(stored.(*api.Service)).String()
+			if service, ok := s.session.Load().get(t, key).(*api.Service); ok && !yield(service) {
+				return
+			}
+		}
+	}
+}
+
+// addresses allocates the cluster IPs of one family. It keeps no state: taken are those of the Services that exist.
+type addresses struct {
+	ipallocator.Interface // nil: what is not overridden must not be called
+
+	server *Server
+	ranges []netip.Prefix
+	// known says that the ranges are the cluster's. Otherwise no address is refused.
+	known bool
+}
+
+func (a *addresses) taken() map[string]bool {
+	taken := map[string]bool{}
+	for service := range a.server.services() {
+		for _, ip := range service.Spec.ClusterIPs {
+			taken[ip] = true
+		}
+	}
+	return taken
+}
+
+// Allocate implements ipallocator.Interface, with the errors of upstream's MetaAllocator.
+func (a *addresses) Allocate(ip net.IP) error {
+	if !a.known {
+		a.server.current.Load().assumes(anyAddress)
+		return nil
+	}
+	address, _ := netip.AddrFromSlice(ip)
+	if !slices.ContainsFunc(a.ranges, func(prefix netip.Prefix) bool { return isUsable(prefix, address.Unmap()) }) {
+		return ipallocator.ErrMismatchedNetwork
+	}
+	if a.taken()[ip.String()] {
+		return ipallocator.ErrAllocated
+	}
+	return nil
+}
+
+// isUsable reports whether a range has an address, other than as its network or broadcast address.
+func isUsable(prefix netip.Prefix, address netip.Addr) bool {
+	return prefix.Contains(address) && address != prefix.Addr() && (address.Is6() || prefix.Contains(address.Next()))
+}
+
+// AllocateNext implements ipallocator.Interface.
+func (a *addresses) AllocateNext() (net.IP, error) {
+	if !a.known && a.IPFamily() == api.IPv6Protocol {
+		a.server.current.Load().assumes(anyAddress)
+	}
+	taken := a.taken()
+	for _, prefix := range a.ranges {
+		// The first address is that of the Service kubernetes.
+		for address := prefix.Addr().Next().Next(); isUsable(prefix, address); address = address.Next() {
+			if !taken[address.String()] {
+				return address.AsSlice(), nil
+			}
+		}
+	}
+	return nil, ipallocator.ErrFull
+}
+
+// Release implements ipallocator.Interface.
+func (*addresses) Release(net.IP) error { return nil }
+
+// IPFamily implements ipallocator.Interface.
+func (a *addresses) IPFamily() api.IPFamily { return familyOf(a.ranges[0]) }
+
+// DryRun implements ipallocator.Interface.
+func (a *addresses) DryRun() ipallocator.Interface { return a }
+
+// nodePorts allocates node ports. Taken are those of the Services that exist, and those of the current request.
+type nodePorts struct {
+	portallocator.Interface // nil: what is not overridden must not be called
+
+	server *Server
+}
+
+func (n nodePorts) taken() map[int]bool {
+	taken := map[int]bool{}
+	for service := range n.server.services() {
+		taken[int(service.Spec.HealthCheckNodePort)] = true
+		for _, port := range service.Spec.Ports {
+			taken[int(port.NodePort)] = true
+		}
+	}
+	for _, port := range n.server.current.Load().ports {
+		taken[port] = true
+	}
+	return taken
+}
+
+// Has implements portallocator.Interface.
+func (n nodePorts) Has(port int) bool { return n.taken()[port] }
+
+// Allocate implements portallocator.Interface.
+func (n nodePorts) Allocate(port int) error {
+	if !nodePortRange.Contains(port) {
+		return &portallocator.ErrNotInRange{ValidPorts: nodePortRange.String()}
+	}
+	if n.Has(port) {
+		return portallocator.ErrAllocated
+	}
+	current := n.server.current.Load()
+	current.ports = append(current.ports, port)
+	return nil
+}
+
+// AllocateNext implements portallocator.Interface. A server picks at random. This one begins near the end of the range,
+// with numbers that files seldom ask for.
+func (n nodePorts) AllocateNext() (int, error) {
+	taken := n.taken()
+	for port := nodePortRange.Base + nodePortRange.Size - 7; nodePortRange.Contains(port); port-- {
+		if !taken[port] {
+			return port, n.Allocate(port)
+		}
+	}
+	return 0, portallocator.ErrFull
+}
+
+// Release implements portallocator.Interface.
+func (nodePorts) Release(int) error { return nil }

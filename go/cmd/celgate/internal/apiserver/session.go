@@ -1,0 +1,200 @@
+package apiserver
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"io"
+	"net/http"
+	"slices"
+	"sync"
+
+	admissionregistrationv1 "k8s.io/api/admissionregistration/v1"
+	"k8s.io/apiextensions-apiserver/pkg/apis/apiextensions"
+	"k8s.io/apimachinery/pkg/api/meta"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+	auditapi "k8s.io/apiserver/pkg/apis/audit"
+	"k8s.io/apiserver/pkg/audit"
+	"k8s.io/apiserver/pkg/endpoints/request"
+	"k8s.io/client-go/tools/cache"
+)
+
+// Session is a sequence of requests that see each other's writes. When it ends, all objects are as they were before.
+type Session struct {
+	server *Server
+	// Answers are those to all requests so far.
+	Answers   []*Answer
+	preparing bool
+	restores  []func()
+
+	lock sync.Mutex
+	// written are the objects that differ from those in the tables. A deleted one is nil.
+	written map[objectRef]runtime.Object
+}
+
+type objectRef struct {
+	table *table
+	key   string
+}
+
+// Begin begins a session. A server has one at a time.
+func (s *Server) Begin() *Session {
+	s.busy.Lock()
+	session := &Session{server: s, written: map[objectRef]runtime.Object{}}
+	s.session.Store(session)
+	return session
+}
+
+// End ends the session.
+func (s *Session) End() {
+	s.server.session.Store(nil)
+	for _, restore := range slices.Backward(s.restores) {
+		restore()
+	}
+	if len(s.restores) > 0 {
+		s.server.refresh()
+	}
+	s.server.busy.Unlock()
+}
+
+// Check answers one request, and leaves all objects as they are.
+func (s *Server) Check(ctx context.Context, r *Request) (*Answer, error) {
+	session := s.Begin()
+	defer session.End()
+	if r.Absent != "" {
+		session.Remove(r.Resource.GroupResource(), r.Absent)
+	}
+	return session.Send(ctx, r)
+}
+
+// get returns the object that requests see, or nil. s may be nil.
+func (s *Session) get(t *table, key string) runtime.Object {
+	if s != nil {
+		s.lock.Lock()
+		defer s.lock.Unlock()
+		if object, ok := s.written[objectRef{t, key}]; ok {
+			return object
+		}
+	}
+	return t.get(key)
+}
+
+// set writes an object, or deletes it if it is nil. Writes outside of sessions are dropped.
+func (s *Session) set(t *table, key string, object runtime.Object) {
+	if s != nil {
+		s.lock.Lock()
+		defer s.lock.Unlock()
+		s.written[objectRef{t, key}] = object
+	}
+}
+
+// Remove says that an object does not exist in this session. Key is "namespace/name" or "name".
+func (s *Session) Remove(resource schema.GroupResource, key string) { s.replace(resource, key, nil) }
+
+// Put says that an object exists in this session, as Server.Add does for all.
+func (s *Session) Put(mapping *meta.RESTMapping, object *unstructured.Unstructured) error {
+	object = object.DeepCopy()
+	object.SetResourceVersion(cmp.Or(object.GetResourceVersion(), "1"))
+	stored, err := s.server.complete(object, mapping)
+	if err == nil {
+		s.replace(mapping.Resource.GroupResource(), cache.MetaObjectToName(object).String(), stored)
+	}
+	return err
+}
+
+// replace also changes what plugins see of an object that the server has: one that is being created must not serve as its
+// own param. Definitions and policies stay in force as they are.
+func (s *Session) replace(resource schema.GroupResource, key string, object runtime.Object) {
+	t := s.server.table(resource)
+	s.set(t, key, object)
+	if t.get(key) != nil && resource.Group != definitions.Group && resource.Group != admissionregistrationv1.GroupName {
+		s.restores = append(s.restores, t.show(key, object))
+		s.server.refresh()
+	}
+}
+
+// Prepare has create make the former state of an object, which gets all that the server adds, such as the selector of a
+// Job. It may be older than the policies, so these do not see it, and nothing denies it but the server's own validation.
+func (s *Session) Prepare(resource schema.GroupResource, key string, create func() error) error {
+	s.set(s.server.table(resource), key, nil)
+	defer s.WithoutPolicies()()
+	if err := create(); err != nil {
+		return err
+	}
+	// The server's controllers establish a definition at once, and its names can then no longer change.
+	if definition, ok := s.get(s.server.table(resource), key).(*apiextensions.CustomResourceDefinition); ok {
+		definition.Status.AcceptedNames = definition.Spec.Names
+		apiextensions.SetCRDCondition(definition, apiextensions.CustomResourceDefinitionCondition{Type: apiextensions.Established, Status: apiextensions.ConditionTrue})
+	}
+	return nil
+}
+
+// WithoutPolicies has requests pass policies and validating plugins by, until end is called.
+func (s *Session) WithoutPolicies() (end func()) {
+	s.preparing = true
+	return func() { s.preparing = false }
+}
+
+// Send has the server answer a request.
+func (s *Session) Send(ctx context.Context, r *Request) (*Answer, error) {
+	sent, err := r.httpRequest(ctx)
+	if err != nil {
+		return nil, err
+	}
+	answer, _, err := s.do(sent)
+	return answer, err
+}
+
+// Transport returns the transport of a client in this session. Without a name, its user is an administrator.
+func (s *Session) Transport(user string, groups []string) http.RoundTripper {
+	return sessionTransport{s, user, groups}
+}
+
+type sessionTransport struct {
+	session *Session
+	user    string
+	groups  []string
+}
+
+// RoundTrip implements http.RoundTripper.
+func (t sessionTransport) RoundTrip(r *http.Request) (*http.Response, error) {
+	sent := r.Clone(r.Context())
+	impersonate(sent, t.user, t.groups)
+	_, received, err := t.session.do(sent)
+	if err != nil {
+		return nil, err
+	}
+	return received.toClient(r), nil
+}
+
+func (s *Session) do(r *http.Request) (answer *Answer, received *response, err error) {
+	var body []byte
+	if r.Body != nil {
+		defer r.Body.Close()
+		if body, err = io.ReadAll(r.Body); err != nil {
+			return nil, nil, err
+		}
+	}
+	withSchemas(func() {
+		ctx := audit.WithAuditContext(request.WithUser(r.Context(), administrator))
+		if err = audit.AuditContextFrom(ctx).Init(audit.RequestAuditConfig{Level: auditapi.LevelMetadata}, nil); err != nil {
+			return
+		}
+		sent := r.Clone(ctx)
+		sent.Body = io.NopCloser(bytes.NewReader(body))
+		current := &exchange{preparing: s.preparing, answer: Answer{Method: r.Method}}
+		s.server.current.Store(current)
+		defer s.server.current.Store(nil)
+		received = &response{header: http.Header{}}
+		s.server.handler.ServeHTTP(received, sent)
+		current.answer.Annotations = audit.AuditContextFrom(ctx).GetEventAnnotations()
+		s.server.noteUnknowns(current)
+		answer, err = current.finish(received)
+	})
+	if err == nil {
+		s.Answers = append(s.Answers, answer)
+	}
+	return answer, received, err
+}

@@ -1,0 +1,162 @@
+package explain
+
+import (
+	"slices"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apiserver/pkg/admission"
+	admissionauthorizer "k8s.io/apiserver/pkg/admission/plugin/authorizer"
+	plugincel "k8s.io/apiserver/pkg/admission/plugin/cel"
+
+	"github.com/celgate/celgate/go/cmd/celgate/internal/policyset"
+	"github.com/celgate/celgate/go/internal/trace"
+)
+
+// evaluation explains one evaluation of the trace.
+func (p *explaining) evaluation(e *trace.Evaluation) (*Evaluation, error) {
+	explained := &Evaluation{Param: e.ParamName(), Excluded: e.State == trace.Excluded, conditionsFailed: e.State == trace.ConditionsFailed}
+	if err := p.addConditions(explained, e); err != nil {
+		return nil, err
+	}
+	for i := range e.Failures {
+		if e.Failures[i].Index < 0 {
+			explained.Errors = append(explained.Errors, failureText(&e.Failures[i]))
+		}
+	}
+	if e.State != trace.Applied || failureOf(e, trace.Whole) != nil {
+		return explained, nil
+	}
+	w, err := p.walker(e, input{withNamespace: true})
+	if err != nil {
+		return nil, err
+	}
+	for i, validation := range p.policy.Spec.Validations {
+		explained.Validations = append(explained.Validations, w.explain(validation.Expression, "true").settle(failureOf(e, i), "true"))
+	}
+	for i, mutation := range e.Mutations {
+		if w, err = p.walker(e, input{object: mutation.Before, withNamespace: true, ofMutation: true, plain: mutation.Plain}); err != nil {
+			return nil, err
+		}
+		value := w.explain(policyset.ExpressionOf(p.policy.Mutations[i]), "")
+		explained.Mutations = append(explained.Mutations, value.settle(failureOf(e, i), value.Text))
+	}
+	return explained, p.addChanges(explained, e)
+}
+
+// addConditions explains the match conditions. They get no namespaceObject.
+func (p *explaining) addConditions(explained *Evaluation, e *trace.Evaluation) error {
+	conditions := p.policy.Spec.MatchConditions
+	if len(conditions) == 0 {
+		return nil
+	}
+	w, err := p.walker(e, input{object: e.Object})
+	if err != nil {
+		return err
+	}
+	if explained.Excluded {
+		conditions = conditions[:e.FalseCondition+1]
+	}
+	for i, condition := range conditions {
+		value := w.explain(condition.Expression, "true")
+		value.Name = condition.Name
+		if e.State == trace.Applied {
+			value.settle(nil, "true")
+		} else if explained.Excluded && i == e.FalseCondition {
+			value.settle(nil, "false")
+		}
+		explained.Conditions = append(explained.Conditions, value)
+	}
+	return nil
+}
+
+func (p *explaining) addChanges(explained *Evaluation, e *trace.Evaluation) error {
+	for _, mutation := range e.Mutations {
+		stored, pruned, err := p.server.ChangesOf(p.request, mutation)
+		if err != nil {
+			return err
+		}
+		explained.Changes, explained.Pruned = append(explained.Changes, stored...), append(explained.Pruned, pruned...)
+	}
+	return nil
+}
+
+func failureOf(e *trace.Evaluation, index int) *trace.Failure {
+	if at := slices.IndexFunc(e.Failures, func(f trace.Failure) bool { return f.Index == index }); at >= 0 {
+		return &e.Failures[at]
+	}
+	return nil
+}
+
+// settle gives a whole expression the result that it has in the trace: a failure, or otherwise a text. Errors in its parts
+// are kept only if it has one itself.
+func (v *Value) settle(failure *trace.Failure, otherwise string) *Value {
+	switch v.failed = failure != nil; {
+	case failure == nil:
+		v.Text, v.Error = otherwise, ""
+	case failure.IsError:
+		v.Text, v.Error = "", failureText(failure)
+		return v
+	default:
+		v.Text, v.Error, v.Message = "false", "", failure.Message
+	}
+	v.dropErrors()
+	return v
+}
+
+func (v *Value) dropErrors() {
+	v.Parts = slices.DeleteFunc(v.Parts, func(part *Value) bool { return part.Error != "" })
+	for _, part := range v.Parts {
+		part.dropErrors()
+	}
+}
+
+// input says what one kind of expression reads.
+type input struct {
+	// object replaces the request's if it is not nil.
+	object        runtime.Object
+	withNamespace bool
+	// ofMutation allows the types of patches. plain has the objects read as unstructured content.
+	ofMutation, plain bool
+}
+
+// walker returns a walker for expressions of an evaluation.
+func (p *explaining) walker(e *trace.Evaluation, in input) (*walker, error) {
+	w := &walker{policy: p.policy, brief: p.brief}
+	if p.brief {
+		return w, nil
+	}
+	key := programKey{p.policy.Name, p.policy.Mutating}
+	if p.programs[key] == nil {
+		compiled, err := newProgram(p.policy)
+		if err != nil {
+			return nil, err
+		}
+		p.programs[key] = compiled
+	}
+	a := p.request.Request
+	versioned, err := admission.NewVersionedAttributes(a, e.Kind, p.request.Interfaces)
+	if err != nil {
+		return nil, err
+	}
+	if in.object != nil {
+		versioned.UpdateObject(in.object)
+	}
+	//lint:ignore SA1019 upstream's match conditions set it, too
+	versioned.VersionedObject.UseSchemalessTypeRef, versioned.VersionedOldObject.UseSchemalessTypeRef = !in.plain, !in.plain
+	w.activation = &activation{
+		program: p.programs[key], ctx: p.ctx, attributes: versioned, ofMutation: in.ofMutation,
+		request:  plugincel.CreateAdmissionRequest(a, metav1.GroupVersionResource(e.Resource), metav1.GroupVersionKind(e.Kind)),
+		bindings: plugincel.OptionalVariableBindings{VersionedParams: e.Param, Authorizer: admissionauthorizer.NewCachingAuthorizer(p.server.Authorizer())},
+	}
+	if in.withNamespace && a.GetNamespace() != "" && a.GetKind().GroupKind() != (schema.GroupKind{Kind: "Namespace"}) {
+		if w.namespace, err = p.matcher.GetNamespace(p.ctx, a.GetNamespace()); err != nil {
+			return nil, err
+		}
+		if !in.ofMutation {
+			w.namespace = plugincel.CreateNamespaceObject(w.namespace)
+		}
+	}
+	return w, nil
+}

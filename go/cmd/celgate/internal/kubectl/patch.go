@@ -1,0 +1,100 @@
+package kubectl
+
+import (
+	"io"
+	"maps"
+
+	corev1 "k8s.io/api/core/v1"
+	apiextensionsv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
+	"k8s.io/apimachinery/pkg/api/meta"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/cli-runtime/pkg/resource"
+	clientscheme "k8s.io/client-go/kubernetes/scheme"
+	apiregistrationv1 "k8s.io/kube-aggregator/pkg/apis/apiregistration/v1"
+	"k8s.io/kubectl/pkg/cmd/apply"
+	"k8s.io/kubectl/pkg/scheme"
+	"k8s.io/kubectl/pkg/util"
+)
+
+// register adds a built-in kind to kubectl's scheme. Kubectl learns how to merge lists from the server's OpenAPI schemas.
+// Without them it reads the tags of Go types, from which these schemas are generated, but its scheme lacks some groups.
+func register(kind schema.GroupVersionKind) {
+	if scheme.Scheme.Recognizes(kind) {
+		return
+	}
+	switch kind {
+	case apiextensionsv1.SchemeGroupVersion.WithKind("CustomResourceDefinition"):
+		scheme.Scheme.AddKnownTypeWithName(kind, &apiextensionsv1.CustomResourceDefinition{})
+	case apiregistrationv1.SchemeGroupVersion.WithKind("APIService"):
+		scheme.Scheme.AddKnownTypeWithName(kind, &apiregistrationv1.APIService{})
+	default:
+		if example, err := clientscheme.Scheme.New(kind); err == nil {
+			scheme.Scheme.AddKnownTypeWithName(kind, example)
+		}
+	}
+}
+
+// Update changes an object from the state in one file to that in another, with the three-way merge of `kubectl apply`.
+// Unlike Apply it writes no annotation, and sends a request even if nothing changes. Without before, the object's
+// last-applied annotation has the first state.
+func (c *Client) Update(before, object *unstructured.Unstructured) (Result, error) {
+	helper := c.helper("kubectl-patch")
+	current, err := resource.NewHelper(c.rest, c.mapping).Get(object.GetNamespace(), object.GetName())
+	if err != nil {
+		return Result{}, err
+	}
+	if before != nil {
+		if err := setOriginal(current, before); err != nil {
+			return Result{}, err
+		}
+	}
+	modified, err := object.MarshalJSON()
+	if err != nil {
+		return Result{}, err
+	}
+	patcher := &apply.Patcher{Mapping: c.mapping, Helper: helper, Overwrite: true}
+	patch, updated, err := patcher.Patch(current, modified, "", object.GetNamespace(), object.GetName(), io.Discard)
+	if err == nil && string(patch) == "{}" {
+		updated, err = helper.Patch(object.GetNamespace(), object.GetName(), types.MergePatchType, patch, nil)
+	}
+	return Result{Object: updated}, err
+}
+
+// setOriginal has the patcher take a file for the state that was applied last. What only a server writes is not removed if
+// the second file lacks it.
+func setOriginal(current runtime.Object, file *unstructured.Unstructured) error {
+	file = file.DeepCopy()
+	for _, field := range []string{"uid", "resourceVersion", "generation", "creationTimestamp", "deletionTimestamp", "deletionGracePeriodSeconds", "managedFields"} {
+		unstructured.RemoveNestedField(file.Object, "metadata", field)
+	}
+	original, err := file.MarshalJSON()
+	if err != nil {
+		return err
+	}
+	accessor, err := meta.Accessor(current)
+	if err != nil {
+		return err
+	}
+	annotations := map[string]string{}
+	maps.Copy(annotations, accessor.GetAnnotations())
+	annotations[corev1.LastAppliedConfigAnnotation] = string(original)
+	accessor.SetAnnotations(annotations)
+	return nil
+}
+
+// Merge returns what `kubectl apply --dry-run=client` makes of an existing object and a file.
+func Merge(mapping *meta.RESTMapping, current, object *unstructured.Unstructured) (*unstructured.Unstructured, error) {
+	register(mapping.GroupVersionKind)
+	modified, err := util.GetModifiedConfiguration(object.DeepCopy(), true, unstructured.UnstructuredJSONScheme)
+	if err != nil {
+		return nil, err
+	}
+	_, merged, err := (&apply.Patcher{Mapping: mapping, Overwrite: true}).PatchLocal(current.DeepCopy(), modified, io.Discard)
+	if err != nil {
+		return nil, err
+	}
+	return merged.(*unstructured.Unstructured), nil
+}

@@ -1,0 +1,42 @@
+package kubectl
+
+import (
+	"bytes"
+	"io"
+	"net/http"
+
+	"k8s.io/apimachinery/pkg/runtime"
+)
+
+// shortcuts answers the requests whose answers are known, as nobody else changes objects. After a conflict kubectl would
+// send the same patch five more times, and sleep for seconds.
+type shortcuts struct {
+	next http.RoundTripper
+	// absent says that there is nothing to read.
+	absent   *bool
+	conflict []byte
+}
+
+const notFound = `{"kind": "Status", "apiVersion": "v1", "status": "Failure", "reason": "NotFound", "code": 404}`
+
+// RoundTrip implements http.RoundTripper.
+func (t *shortcuts) RoundTrip(r *http.Request) (*http.Response, error) {
+	if *t.absent && r.Method == http.MethodGet {
+		return respond(r, http.StatusNotFound, []byte(notFound)), nil
+	}
+	if t.conflict == nil {
+		response, err := t.next.RoundTrip(r)
+		if err != nil || response.StatusCode != http.StatusConflict {
+			return response, err
+		}
+		defer response.Body.Close()
+		if t.conflict, err = io.ReadAll(response.Body); err != nil {
+			return nil, err
+		}
+	}
+	return respond(r, http.StatusConflict, t.conflict), nil
+}
+
+func respond(r *http.Request, code int, status []byte) *http.Response {
+	return &http.Response{StatusCode: code, Header: http.Header{"Content-Type": {runtime.ContentTypeJSON}}, Body: io.NopCloser(bytes.NewReader(status)), Request: r}
+}

@@ -1,0 +1,143 @@
+package lint
+
+import (
+	"slices"
+
+	v1 "k8s.io/api/admissionregistration/v1"
+	"k8s.io/apimachinery/pkg/api/meta"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/runtime"
+
+	"github.com/celgate/celgate/go/cmd/celgate/internal/apiserver"
+	"github.com/celgate/celgate/go/internal/trace"
+)
+
+// stage is the server with one policy and one binding in force.
+type stage struct {
+	*linter
+	policy *policy
+	// binding is nil if the policy has none. The server then has one that matches everything.
+	binding     *binding
+	constraints []*v1.MatchResources
+	// exact says that the server has the policy's params, if it reads any.
+	exact      bool
+	namespaces map[string]bool
+	restores   []func()
+}
+
+// stage puts a policy in force. The caller must clear the stage, also after an error.
+func (l *linter) stage(p *policy, b *binding) (*stage, error) {
+	s := &stage{linter: l, policy: p, binding: b, constraints: []*v1.MatchResources{p.Spec.MatchConstraints}, exact: true, namespaces: map[string]bool{}}
+	policyObject := inV1(p.document)
+	spec := map[string]any{"policyName": p.Name}
+	if len(p.mutations) == 0 {
+		spec["validationActions"] = []any{string(v1.Deny)}
+	}
+	if b != nil && b.valid && b.Spec.MatchResources != nil {
+		s.constraints = append(s.constraints, b.Spec.MatchResources)
+		spec["matchResources"], _, _ = unstructured.NestedFieldCopy(b.Object.Object, "spec", "matchResources")
+	}
+	if p.Spec.ParamKind != nil {
+		if err := s.addParam(policyObject, spec); err != nil {
+			return s, err
+		}
+	}
+	bindingObject := &unstructured.Unstructured{Object: map[string]any{"spec": spec}}
+	bindingObject.SetGroupVersionKind(v1.SchemeGroupVersion.WithKind(policyObject.GetKind() + "Binding"))
+	bindingObject.SetName(p.Name)
+	if err := s.add(policyObject); err != nil {
+		return s, err
+	}
+	return s, s.add(bindingObject)
+}
+
+// addParam adds the binding's param and refers to it. If the server cannot have it, params is null there, so match conditions
+// are left to cel-go. One stays, as it changes how mutations read the object.
+func (s *stage) addParam(policyObject *unstructured.Unstructured, bindingSpec map[string]any) error {
+	if param := s.paramOf(s.policy, s.binding); param != nil {
+		if mapping, err := s.server.Find(param.GroupVersionKind()); err == nil && s.add(param.DeepCopy()) == nil {
+			paramRef := map[string]any{"name": param.GetName(), "parameterNotFoundAction": string(v1.DenyAction)}
+			if mapping.Scope.Name() == meta.RESTScopeNameNamespace {
+				paramRef["namespace"] = namespaceOf(param)
+			}
+			bindingSpec["paramRef"] = paramRef
+			return nil
+		}
+	}
+	s.exact = s.binding != nil && s.binding.Spec.ParamRef == nil
+	spec := policyObject.Object["spec"].(map[string]any)
+	spec["paramKind"] = map[string]any{"apiVersion": "v1", "kind": "ConfigMap"}
+	if !s.exact && len(s.policy.Spec.MatchConditions) > 0 {
+		spec["matchConditions"] = []any{map[string]any{"name": "any", "expression": "true"}}
+	}
+	return nil
+}
+
+func (s *stage) add(object *unstructured.Unstructured) error {
+	restore, err := s.server.Replace(object)
+	if err == nil {
+		s.restores = append(s.restores, restore)
+	}
+	return err
+}
+
+func (s *stage) clear() {
+	for _, restore := range slices.Backward(s.restores) {
+		restore()
+	}
+}
+
+// run returns what the policy makes of a trial, or nil if it does not apply.
+func (s *stage) run(t *trial) (*outcome, error) {
+	evaluated, err := s.evaluate(t)
+	if err != nil || len(evaluated.Trace.Evaluations) == 0 {
+		return nil, err
+	}
+	o := &outcome{Evaluation: evaluated.Trace.Evaluations[0], evaluated: evaluated, exact: s.exact}
+	if o.State != trace.Applied && o.State != trace.ConditionsFailed {
+		return nil, nil
+	}
+	withoutNamespace := *t
+	withoutNamespace.namespace = nil
+	conditions, err := withoutNamespace.evaluation(s.linter, s.policy, s.binding)
+	if err != nil {
+		return nil, err
+	}
+	others, err := t.evaluation(s.linter, s.policy, s.binding)
+	if err != nil || !o.evaluate(s.policy, conditions, others) && !s.exact {
+		return nil, err
+	}
+	return o, nil
+}
+
+// evaluate has the server's engine evaluate a trial.
+func (s *stage) evaluate(t *trial) (evaluated *apiserver.Evaluated, err error) {
+	if t.namespace != nil && !s.namespaces[t.namespace.Name] {
+		s.namespaces[t.namespace.Name] = true
+		namespace := &unstructured.Unstructured{Object: map[string]any{"apiVersion": "v1", "kind": "Namespace"}}
+		namespace.SetName(t.namespace.Name)
+		namespace.SetLabels(t.namespace.Labels)
+		if err := s.add(namespace); err != nil {
+			return nil, err
+		}
+	}
+	known := t.any()
+	request := &apiserver.Admission{
+		Operation: t.operation, Resource: t.resource, Subresource: t.subresource, Kind: known.GroupVersionKind(),
+		Namespace: known.GetNamespace(), Name: known.GetName(), User: t.user, Equivalent: noEquivalents,
+	}
+	if t.object != nil {
+		if request.Object, err = apiserver.Decode(t.object); err != nil {
+			return nil, err
+		}
+	}
+	if t.oldObject != nil {
+		if request.OldObject, err = apiserver.Decode(t.oldObject); err != nil {
+			return nil, err
+		}
+	}
+	return s.server.Evaluate(s.ctx, request)
+}
+
+// noEquivalents has each sample tried only in its own version.
+var noEquivalents = runtime.NewEquivalentResourceRegistry()

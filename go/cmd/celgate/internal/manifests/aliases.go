@@ -1,0 +1,55 @@
+package manifests
+
+import (
+	"bytes"
+	"fmt"
+	"regexp"
+
+	yamlv3 "go.yaml.in/yaml/v3"
+)
+
+// maxAliased is how many bytes the aliases of one file may stand for. The parser limits only their number.
+const maxAliased = 16 << 20
+
+var errAliases = fmt.Errorf("the YAML aliases of this file expand to more than %d MiB, which is the limit", maxAliased>>20)
+
+// AliasLimit adds up what the aliases in the documents of one file stand for.
+type AliasLimit struct{ used int }
+
+// Check fails if a document takes the file over the limit. It expands nothing.
+func (l *AliasLimit) Check(document []byte) error {
+	if !bytes.Contains(document, []byte("*")) || !anchor.Match(document) {
+		return nil
+	}
+	var root yamlv3.Node
+	if err := yamlv3.Unmarshal(document, &root); err != nil {
+		return err
+	}
+	sizes := map[*yamlv3.Node]int{}
+	var measure func(node *yamlv3.Node) int
+	measure = func(node *yamlv3.Node) int {
+		if node.Kind == yamlv3.AliasNode {
+			// An anchor comes before its aliases. One that contains its own alias counts nothing: the parser refuses it.
+			l.used = min(l.used+sizes[node.Alias], maxAliased+1)
+			return sizes[node.Alias]
+		}
+		size := nodeBytes + len(node.Value)
+		for _, child := range node.Content {
+			size = min(size+measure(child), maxAliased+1)
+		}
+		if node.Anchor != "" {
+			sizes[node] = size
+		}
+		return size
+	}
+	if measure(&root); l.used > maxAliased && len(sizes) > 0 {
+		return errAliases
+	}
+	return nil
+}
+
+// nodeBytes stands for the quotes and separators of a value in JSON.
+const nodeBytes = 4
+
+// anchor matches the beginning of each anchor, and not CEL's &&.
+var anchor = regexp.MustCompile(`&[^&\s]`)

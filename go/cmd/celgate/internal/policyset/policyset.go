@@ -1,0 +1,169 @@
+// Package policyset is one view of validating and mutating policies with their bindings.
+package policyset
+
+import (
+	"cmp"
+	"regexp"
+	"slices"
+
+	v1 "k8s.io/api/admissionregistration/v1"
+	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/client-go/informers"
+	"k8s.io/client-go/tools/cache"
+
+	"github.com/celgate/celgate/go/internal/ordered"
+	"github.com/celgate/celgate/go/internal/trace"
+)
+
+// Policy is a ValidatingAdmissionPolicy or a MutatingAdmissionPolicy.
+type Policy struct {
+	Name     string
+	Mutating bool
+	// Spec of a mutating policy has the fields that both kinds have in common.
+	Spec      v1.ValidatingAdmissionPolicySpec
+	Mutations []v1.Mutation
+	// Bindings are sorted by name.
+	Bindings []*Binding
+	// Object is the policy in its API type.
+	Object runtime.Object
+}
+
+// Binding is a binding of either kind.
+type Binding struct {
+	Name     string
+	Mutating bool
+	Spec     v1.ValidatingAdmissionPolicyBindingSpec
+	Object   runtime.Object
+}
+
+// NewPolicy returns the view of a policy of either kind, without bindings.
+func NewPolicy(object runtime.Object) *Policy {
+	if p, ok := object.(*v1.MutatingAdmissionPolicy); ok {
+		return &Policy{Name: p.Name, Mutating: true, Mutations: p.Spec.Mutations, Object: p, Spec: v1.ValidatingAdmissionPolicySpec{
+			ParamKind: p.Spec.ParamKind, MatchConstraints: p.Spec.MatchConstraints, MatchConditions: p.Spec.MatchConditions,
+			Variables: p.Spec.Variables, FailurePolicy: p.Spec.FailurePolicy,
+		}}
+	}
+	p := object.(*v1.ValidatingAdmissionPolicy)
+	return &Policy{Name: p.Name, Spec: p.Spec, Object: p}
+}
+
+// NewBinding returns the view of a binding of either kind.
+func NewBinding(object runtime.Object) *Binding {
+	if b, ok := object.(*v1.MutatingAdmissionPolicyBinding); ok {
+		return &Binding{Name: b.Name, Mutating: true, Object: b, Spec: v1.ValidatingAdmissionPolicyBindingSpec{
+			PolicyName: b.Spec.PolicyName, ParamRef: b.Spec.ParamRef, MatchResources: b.Spec.MatchResources,
+		}}
+	}
+	b := object.(*v1.ValidatingAdmissionPolicyBinding)
+	return &Binding{Name: b.Name, Spec: b.Spec, Object: b}
+}
+
+// Kind returns the kind of the policy.
+func (p *Policy) Kind() string { return kind(p.Mutating) }
+
+// Kind returns the kind of the binding.
+func (b *Binding) Kind() string { return kind(b.Mutating) + "Binding" }
+
+func kind(mutating bool) string {
+	if mutating {
+		return "MutatingAdmissionPolicy"
+	}
+	return "ValidatingAdmissionPolicy"
+}
+
+// Binding returns the binding of a name, or nil.
+func (p *Policy) Binding(name string) *Binding {
+	if at := slices.IndexFunc(p.Bindings, func(b *Binding) bool { return b.Name == name }); at >= 0 {
+		return p.Bindings[at]
+	}
+	return nil
+}
+
+// Mentions reports whether the text of an expression that takes part in decisions matches a pattern.
+func (p *Policy) Mentions(pattern *regexp.Regexp) bool {
+	return slices.ContainsFunc(p.Spec.Variables, func(v v1.Variable) bool { return pattern.MatchString(v.Expression) }) ||
+		slices.ContainsFunc(p.Spec.MatchConditions, func(c v1.MatchCondition) bool { return pattern.MatchString(c.Expression) }) ||
+		slices.ContainsFunc(p.Spec.Validations, func(v v1.Validation) bool { return pattern.MatchString(v.Expression) }) ||
+		slices.ContainsFunc(p.Mutations, func(m v1.Mutation) bool { return pattern.MatchString(ExpressionOf(m)) })
+}
+
+// ExpressionOf returns the expression of a mutation.
+func ExpressionOf(mutation v1.Mutation) string {
+	switch {
+	case mutation.JSONPatch != nil:
+		return mutation.JSONPatch.Expression
+	case mutation.ApplyConfiguration != nil:
+		return mutation.ApplyConfiguration.Expression
+	}
+	return ""
+}
+
+// Set has the policies of a server.
+type Set struct {
+	// Policies are in the order in which they are evaluated.
+	Policies []*Policy
+	// Orphans are the bindings whose policy does not exist.
+	Orphans []*Binding
+	byName  map[key]*Policy
+}
+
+type key struct {
+	name     string
+	mutating bool
+}
+
+// Read returns the policies that informers have now.
+func Read(factory informers.SharedInformerFactory) *Set {
+	api := factory.Admissionregistration().V1()
+	both := func(mutating, validating cache.SharedIndexInformer) []any {
+		return slices.Concat(mutating.GetStore().List(), validating.GetStore().List())
+	}
+	s := &Set{byName: map[key]*Policy{}}
+	for _, object := range both(api.MutatingAdmissionPolicies().Informer(), api.ValidatingAdmissionPolicies().Informer()) {
+		p := NewPolicy(object.(runtime.Object))
+		s.Policies, s.byName[key{p.Name, p.Mutating}] = append(s.Policies, p), p
+	}
+	slices.SortFunc(s.Policies, func(a, b *Policy) int { return cmp.Or(cmp.Compare(a.rank(), b.rank()), cmp.Compare(a.Name, b.Name)) })
+
+	var bindings []*Binding
+	for _, object := range both(api.MutatingAdmissionPolicyBindings().Informer(), api.ValidatingAdmissionPolicyBindings().Informer()) {
+		bindings = append(bindings, NewBinding(object.(runtime.Object)))
+	}
+	slices.SortStableFunc(bindings, func(a, b *Binding) int { return cmp.Compare(a.Name, b.Name) })
+	for _, b := range bindings {
+		if p := s.byName[key{b.Spec.PolicyName, b.Mutating}]; p != nil {
+			p.Bindings = append(p.Bindings, b)
+		} else {
+			s.Orphans = append(s.Orphans, b)
+		}
+	}
+	return s
+}
+
+func (p *Policy) rank() int {
+	switch mutating, ok := p.Object.(*v1.MutatingAdmissionPolicy); {
+	case !ok:
+		return 2
+	case ordered.IsFirst(mutating):
+		return 0
+	}
+	return 1
+}
+
+// Of returns the policy of an evaluation. It is nil if the policy came into force after the set was read.
+func (s *Set) Of(e *trace.Evaluation) *Policy { return s.byName[key{e.Policy, e.Mutating}] }
+
+// InForce returns the policies that have a binding.
+func (s *Set) InForce() []*Policy {
+	return slices.DeleteFunc(slices.Clone(s.Policies), func(p *Policy) bool { return len(p.Bindings) == 0 })
+}
+
+// Names returns the sorted names of all policies.
+func (s *Set) Names() (names []string) {
+	for _, p := range s.Policies {
+		names = append(names, p.Name)
+	}
+	slices.Sort(names)
+	return slices.Compact(names)
+}

@@ -1,0 +1,128 @@
+package suite
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	v1 "k8s.io/api/admissionregistration/v1"
+
+	"github.com/celgate/celgate/go/cmd/celgate/internal/verdict"
+	"github.com/celgate/celgate/go/internal/trace"
+)
+
+// outcome is a verdict, and the policies that apply to the request.
+type outcome struct {
+	*verdict.Verdict
+	Matched []string `json:"matched,omitempty"`
+	// reached says that the request has come as far as the policies that the test is about.
+	reached bool
+}
+
+// compare returns why an outcome is not the expected one, or "".
+func (t *Test) compare(o *outcome) string {
+	expected := cmp.Or(t.Expect, Allowed)
+	actual, texts := t.observe(o)
+	said := strings.Join(texts, "\n")
+	matches := slices.Contains(o.Matched, t.Policy)
+	switch {
+	case expected == Unmatched && t.Policy == "" && len(o.Matched) > 0:
+		return fmt.Sprintf("expected that no policy matches %s, but these do: %s", o.Object(), strings.Join(o.Matched, ", "))
+	case expected == Unmatched && matches:
+		return fmt.Sprintf("expected that %s does not match %s, but it does", t.Policy, o.Object())
+	case !o.reached && !matches && (expected == Unmatched || t.Policy != ""):
+		return fmt.Sprintf("%s is not evaluated for %s, as the request ends earlier\n%s", cmp.Or(t.Policy, "a policy"), o.Object(), cmp.Or(o.Message, "kubectl sends no request: nothing changes"))
+	case expected == Unmatched:
+		return ""
+	case t.Policy != "" && !matches:
+		return fmt.Sprintf("%s does not match %s. Say `expect: unmatched` if it should not", t.Policy, o.Object())
+	case actual != expected:
+		return strings.TrimSuffix(fmt.Sprintf("expected %s, but %s is %s\n%s", expected, o.Object(), actual, said), "\n")
+	case t.Message != "" && !strings.Contains(said, t.Message):
+		return fmt.Sprintf("expected the message %q, but the server says\n%s", t.Message, said)
+	case expected != Denied:
+		return ""
+	}
+	denial, byPolicy := o.Denial()
+	switch {
+	case t.Policy != "" && len(t.own(o, v1.Deny)) > 0:
+	case t.Policy != "" && (byPolicy || !t.hasMutated(o)):
+		return fmt.Sprintf("%s does not deny %s, but %s\n%s", t.Policy, o.Object(), denier(denial, byPolicy), said)
+	case !byPolicy && t.Message == "":
+		return fmt.Sprintf("no policy denies %s, but the server itself. Expect its message if that is meant\n%s", o.Object(), said)
+	}
+	return ""
+}
+
+func denier(denial trace.Violation, byPolicy bool) string {
+	if byPolicy {
+		return "policy " + denial.Policy
+	}
+	return "the server itself"
+}
+
+// own returns the violations with an action of the policies that the test is about.
+func (t *Test) own(o *outcome, action v1.ValidationAction) []trace.Violation {
+	return slices.DeleteFunc(o.Causing(action), func(v trace.Violation) bool { return t.Policy != "" && v.Policy != t.Policy })
+}
+
+// hasMutated reports whether the test's policy has made a mutation, so that the server's refusal may follow from it.
+func (t *Test) hasMutated(o *outcome) bool {
+	return slices.ContainsFunc(o.Evaluated.Trace.Evaluations, func(e *trace.Evaluation) bool { return e.Policy == t.Policy && len(e.Mutations) > 0 })
+}
+
+// observe returns an outcome as the test would expect it, and the texts that explain it. If the test names a policy, other
+// validating policies do not count. The server's own warnings count only if the test expects a warning.
+func (t *Test) observe(o *outcome) (Expectation, []string) {
+	denial, byPolicy := o.Denial()
+	if own := t.own(o, v1.Deny); t.Policy != "" && len(own) > 0 {
+		var texts []string
+		for _, violation := range own {
+			if byPolicy && violation.Failure == denial.Failure {
+				texts = append(texts, o.Message)
+			} else {
+				texts = append(texts, violation.DenialText())
+			}
+		}
+		return Denied, texts
+	}
+	if o.Decision == verdict.Denied && (t.Policy == "" || !byPolicy || denial.Mutating) {
+		return Denied, []string{o.Message}
+	}
+	var warnings, annotations []string
+	for _, violation := range t.own(o, v1.Warn) {
+		warnings = append(warnings, violation.WarningText())
+	}
+	if t.Expect == Warned && t.Policy == "" {
+		warnings = append(o.ServerWarnings(), warnings...)
+	}
+	for _, violation := range t.own(o, v1.Audit) {
+		annotations = append(annotations, violation.Message)
+	}
+	annotations = append(annotations, t.annotations(o)...)
+	switch {
+	case len(warnings) > 0:
+		return Warned, append(warnings, annotations...)
+	case len(annotations) > 0:
+		return Audited, annotations
+	}
+	return Allowed, nil
+}
+
+// annotations returns the values of the policies' own audit annotations, sorted by key, as the audit event has them.
+func (t *Test) annotations(o *outcome) (values []string) {
+	byKey := map[string][]string{}
+	for _, e := range o.Evaluated.Trace.Evaluations {
+		for _, annotation := range e.Annotations {
+			if key := e.Policy + "/" + annotation.Key; (t.Policy == "" || t.Policy == e.Policy) && !slices.Contains(byKey[key], annotation.Value) {
+				byKey[key] = append(byKey[key], annotation.Value)
+			}
+		}
+	}
+	for _, key := range slices.Sorted(maps.Keys(byKey)) {
+		values = append(values, strings.Join(byKey[key], ", "))
+	}
+	return values
+}
