@@ -7,6 +7,7 @@ import (
 	"os"
 	"os/signal"
 	"path/filepath"
+	"runtime"
 	"runtime/debug"
 	"strings"
 	"syscall"
@@ -29,7 +30,10 @@ func init() {
 }
 
 func main() {
-	ballast = make([]byte, 48<<20)
+	// The ballast makes garbage collections rare while the heap is small. A short command would spend a third of its time on
+	// them. Nothing touches it, so it takes no memory.
+	ballast := make([]byte, 48<<20)
+	defer runtime.KeepAlive(ballast)
 	klog.SetLogger(klog.Logger{})
 	endOnSignals()
 	err := newCommand().Execute()
@@ -55,10 +59,6 @@ func endOnSignals() {
 		}
 	}
 }
-
-// ballast makes garbage collections rare while the heap is small. A short command would spend a third of its time on them.
-// Nothing touches it, so it takes no memory.
-var ballast []byte
 
 func newCommand() *cobra.Command {
 	root := &cobra.Command{
