@@ -111,6 +111,9 @@ func check(command *cobra.Command, cluster *verdict.Cluster, request *verdict.Re
 				v.ListViolations()
 			}
 			summary.Add(v)
+			if document != nil && document.Object.GetName() != "" {
+				summary.NoteObject(v)
+			}
 			result := v.Result()
 			if result.Level != report.OK {
 				progress.End()

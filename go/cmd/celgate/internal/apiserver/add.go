@@ -99,6 +99,11 @@ func (s *Server) Has(resource schema.GroupResource, key string) bool {
 	return s.table(resource).get(key) != nil
 }
 
+// HasNamespace reports whether a namespace exists.
+func (s *Server) HasNamespace(name string) bool {
+	return s.table(schema.GroupResource{Resource: "namespaces"}).get(name) != nil
+}
+
 // Get returns an object as a client would read it, or nil.
 func (s *Server) Get(mapping *meta.RESTMapping, key string) (*unstructured.Unstructured, error) {
 	stored := s.table(mapping.Resource.GroupResource()).get(key)

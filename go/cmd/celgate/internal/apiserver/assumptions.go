@@ -66,6 +66,16 @@ func (s *Server) noteUnknowns(current *exchange) {
 	}
 }
 
+// ReadingUser returns the names of the policies in force that depend on who sends a request.
+func (s *Server) ReadingUser() (names []string) {
+	for _, p := range s.policies.InForce() {
+		if s.reads(p).user {
+			names = append(names, p.Name)
+		}
+	}
+	return names
+}
+
 // inputs are what the expressions of a policy read.
 type inputs struct{ user, namespace bool }
 

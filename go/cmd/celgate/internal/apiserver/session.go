@@ -5,6 +5,7 @@ import (
 	"cmp"
 	"context"
 	"io"
+	"maps"
 	"net/http"
 	"slices"
 	"sync"
@@ -79,6 +80,23 @@ func (s *Session) get(t *table, key string) runtime.Object {
 		}
 	}
 	return t.get(key)
+}
+
+// list returns the objects that requests see, and whose keys begin with prefix. s may be nil.
+func (s *Session) list(t *table, prefix string) []runtime.Object {
+	t.all.lock.RLock()
+	byKey := maps.Clone(t.byKey)
+	t.all.lock.RUnlock()
+	if s != nil {
+		s.lock.Lock()
+		defer s.lock.Unlock()
+		for ref, object := range s.written {
+			if ref.table == t {
+				byKey[ref.key] = object
+			}
+		}
+	}
+	return slices.DeleteFunc(sortedWithPrefix(byKey, prefix), func(object runtime.Object) bool { return object == nil })
 }
 
 // set writes an object, or deletes it if it is nil. Writes outside of sessions are dropped.

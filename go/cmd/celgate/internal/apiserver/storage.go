@@ -140,7 +140,7 @@ func (s *tableStorage) GetList(_ context.Context, key string, options storage.Li
 		prefix += "/"
 	}
 	var items []runtime.Object
-	for _, object := range s.table.list(prefix) {
+	for _, object := range s.server.session.Load().list(s.table, prefix) {
 		matches, err := options.Predicate.Matches(object)
 		if err != nil {
 			return err

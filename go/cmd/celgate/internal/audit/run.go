@@ -62,7 +62,13 @@ func Run(ctx context.Context, cluster *live.Cluster, o Options, progress *report
 	defer checker.Close()
 	result := &Result{Cluster: cluster.Name, Time: time.Now().UTC().Truncate(time.Second), Namespace: o.Namespace, Policies: []*Policy{}, Warnings: checker.Warnings()}
 	a := &auditor{cluster: cluster, server: checker.Server(), known: known, collect: newCollector(checker.Server(), result), result: result, progress: progress}
+	if o.Namespace != "" && len(cluster.Problems()) == 0 && !a.server.HasNamespace(o.Namespace) {
+		return nil, fmt.Errorf("cluster %s has no namespace %s", cluster.Name, o.Namespace)
+	}
 	inForce := a.server.Policies().InForce()
+	if readers := a.server.ReadingUser(); len(readers) > 0 {
+		result.Warnings = append(result.Warnings, "the audit assumes that "+apiserver.DefaultUser+", and these policies depend on that: "+report.Names(readers))
+	}
 	for _, group := range slices.Sorted(maps.Keys(known.Failed)) {
 		if len(kinds) == 0 && mayMatch(inForce, group) {
 			cluster.Add(known.Failed[group])

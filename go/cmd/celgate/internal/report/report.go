@@ -161,8 +161,24 @@ func (g *github) Add(r Result) error {
 	if r.Level == OK {
 		return nil
 	}
-	_, err := fmt.Fprintf(g.out, "::%s file=%s,line=%d,title=%s::%s\n", commands[r.Level], property(r.File), r.Line, property(r.Title+" "+r.Outcome), data(Lines(r.Text)))
+	place := fmt.Sprintf("file=%s,line=%d,", property(r.File), r.Line)
+	if r.File == "-" {
+		place = ""
+	}
+	_, err := fmt.Fprintf(g.out, "::%s %stitle=%s::%s\n", commands[r.Level], place, property(r.Title+" "+r.Outcome), data(Lines(r.Text)))
 	return err
+}
+
+// Close implements Writer. Nobody reads the log of a job that passes, so warnings about inputs become annotations, too.
+func (g *github) Close(summary fmt.Stringer) error {
+	if warned, ok := summary.(interface{ InputWarnings() []string }); ok {
+		for _, warning := range warned.InputWarnings() {
+			if _, err := fmt.Fprintf(g.out, "::warning title=celgate::%s\n", data(Printable(warning))); err != nil {
+				return err
+			}
+		}
+	}
+	return g.text.Close(summary)
 }
 
 // data and property escape what a workflow command would read as its end or as another property.

@@ -40,6 +40,8 @@ func (t *Test) compare(o *outcome) string {
 		return fmt.Sprintf("%s does not match %s. Say `expect: unmatched` if it should not", t.Policy, o.Object())
 	case actual != expected:
 		return strings.TrimSuffix(fmt.Sprintf("expected %s, but %s is %s\n%s", expected, o.Object(), actual, said), "\n")
+	case t.Message != "" && said == "":
+		return fmt.Sprintf("expected the message %q, but %s is %s without one", t.Message, o.Object(), actual)
 	case t.Message != "" && !strings.Contains(said, t.Message):
 		return fmt.Sprintf("expected the message %q, but the server says\n%s", t.Message, said)
 	case expected != Denied:

@@ -94,6 +94,9 @@ func (r *Run) Suite(ctx context.Context, path string) error {
 		}
 	}
 	summary.Finish(checker, nil)
+	if summary.Policies == 0 && len(summary.Warnings) == 0 {
+		summary.Warnings = []string{"no policy is in force. Name their files in `policies`"}
+	}
 	for note := range strings.Lines(summary.Notes()) {
 		fmt.Fprintf(r.Notes, "%s: %s", report.Printable(s.path), fields.Replace(note))
 	}

@@ -2,16 +2,19 @@
 package suite
 
 import (
+	"bytes"
 	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
+	"io"
 	"io/fs"
 	"os"
 	"path/filepath"
 	"reflect"
 	"slices"
 
+	yamlv3 "go.yaml.in/yaml/v3"
 	utiljson "k8s.io/apimachinery/pkg/util/json"
 	kjson "sigs.k8s.io/json"
 	"sigs.k8s.io/yaml"
@@ -100,7 +103,7 @@ func Find(paths []string) ([]string, error) {
 			if err != nil {
 				return err
 			}
-			if entry.IsDir() || file != path && entry.Name() != FileName {
+			if entry.IsDir() || file != path && entry.Name() != FileName && entry.Name() != "celgate-test.yml" {
 				return nil
 			}
 			suites = append(suites, file)
@@ -125,6 +128,9 @@ func (s *Suite) load() error {
 		return err
 	}
 	if err := new(manifests.AliasLimit).Check(s.text); err != nil {
+		return err
+	}
+	if err := checkSingleDocument(s.text); err != nil {
 		return err
 	}
 	value, err := yaml.YAMLToJSONStrict(s.text)
@@ -156,6 +162,22 @@ func (s *Suite) load() error {
 		}
 	}
 	return nil
+}
+
+// checkSingleDocument fails if more follows the first YAML document, as the parser would ignore it.
+func checkSingleDocument(text []byte) error {
+	decoder := yamlv3.NewDecoder(bytes.NewReader(text))
+	for first := true; ; first = false {
+		var document yamlv3.Node
+		switch err := decoder.Decode(&document); {
+		case errors.Is(err, io.EOF), err != nil && first: // the parser tells the error
+			return nil
+		case err != nil:
+			return err
+		case !first && len(document.Content) > 0 && document.Content[0].Tag != "!!null":
+			return fmt.Errorf("line %d begins a second YAML document, but a file has one suite. Put it into a folder of its own", document.Line)
+		}
+	}
 }
 
 // decode names the field of a wrong value, and what it must have.

@@ -21,6 +21,8 @@ type former struct {
 	place manifests.Place
 	// isOld says that the user has given it as the former state.
 	isOld bool
+	// ofPolicies says that it lies among the policies. Such a folder often has manifests for tests, which nobody has applied.
+	ofPolicies bool
 }
 
 // isStored reports whether the object is as a server has it. Otherwise it is a manifest, which somebody has applied.
@@ -30,8 +32,8 @@ func (f *former) isStored() bool { return f.object != nil && f.object.GetUID() !
 func (c *Checker) formerOf(ctx context.Context, mapping *meta.RESTMapping, object *unstructured.Unstructured, place manifests.Place) (*former, error) {
 	key := keyOf(mapping, object)
 	known := c.formers[key]
-	// A folder may be given for its policies and for its manifests. Applying these again would check nothing.
-	if known != nil && (known.isOld || !samePlace(known.place, place)) {
+	// A folder may be given for its namespaces and for its manifests. Applying these again would check nothing.
+	if known != nil && (known.isOld || !known.ofPolicies && !samePlace(known.place, place)) {
 		return known, nil
 	}
 	if c.live != nil {
@@ -42,7 +44,7 @@ func (c *Checker) formerOf(ctx context.Context, mapping *meta.RESTMapping, objec
 		return &former{object: existing}, err
 	}
 	if known != nil {
-		return &former{}, nil
+		return &former{ofPolicies: known.ofPolicies}, nil
 	}
 	existing, err := c.server.Get(mapping, key.name)
 	return &former{object: existing}, err

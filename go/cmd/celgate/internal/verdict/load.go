@@ -5,10 +5,10 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"reflect"
 	"slices"
 	"strings"
 
-	admissionregistrationv1 "k8s.io/api/admissionregistration/v1"
 	"k8s.io/apimachinery/pkg/api/meta"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/client-go/tools/cache"
@@ -27,9 +27,8 @@ type Checker struct {
 	// namespace is that of objects that name none.
 	namespace string
 	// formers are the states of objects before they are checked, where the server has another or files tell them.
-	formers map[objectKey]*former
-	// declared are objects that are checked, and that are in force for the sake of others.
-	declared map[objectKey]bool
+	formers  map[objectKey]*former
+	declared map[objectKey]*declaration
 	// sources are all files of the flags.
 	sources  []manifests.Source
 	warnings []string
@@ -48,14 +47,6 @@ func keyOf(mapping *meta.RESTMapping, object *unstructured.Unstructured) objectK
 	return objectKey{mapping.Resource.GroupResource().String(), cache.MetaObjectToName(object).String()}
 }
 
-// declaring are the kinds whose objects decide about others. One that is checked is known to all objects of the command.
-var declaring = []string{
-	"CustomResourceDefinition", "Namespace", "ServiceAccount", "Role", "RoleBinding", "ClusterRole", "ClusterRoleBinding",
-	"ValidatingAdmissionPolicy", "ValidatingAdmissionPolicyBinding", "ValidatingWebhookConfiguration",
-	"MutatingAdmissionPolicy", "MutatingAdmissionPolicyBinding", "MutatingWebhookConfiguration",
-	"PriorityClass", "RuntimeClass", "StorageClass", "IngressClass", "LimitRange", "ServiceCIDR",
-}
-
 // New makes a checker for the objects of sources. The caller must close it.
 func New(ctx context.Context, cluster *Cluster, sources []manifests.Source) (*Checker, error) {
 	server, err := apiserver.New()
@@ -63,7 +54,7 @@ func New(ctx context.Context, cluster *Cluster, sources []manifests.Source) (*Ch
 		return nil, err
 	}
 	server.Complete = cluster.Complete
-	c := &Checker{cluster: cluster, server: server, namespace: cmp.Or(cluster.Namespace, "default"), formers: map[objectKey]*former{}, declared: map[objectKey]bool{}}
+	c := &Checker{cluster: cluster, server: server, namespace: cmp.Or(cluster.Namespace, "default"), formers: map[objectKey]*former{}, declared: map[objectKey]*declaration{}}
 	if err := c.load(ctx, sources); err != nil {
 		c.Close()
 		return nil, err
@@ -83,7 +74,11 @@ func (c *Checker) load(ctx context.Context, checked []manifests.Source) error {
 			return err
 		}
 	}
-	existing, err := c.read(slices.Concat(c.cluster.Policies, c.cluster.With))
+	policies, err := c.read(c.cluster.Policies)
+	if err != nil {
+		return err
+	}
+	with, err := c.read(c.cluster.With)
 	if err != nil {
 		return err
 	}
@@ -91,7 +86,7 @@ func (c *Checker) load(ctx context.Context, checked []manifests.Source) error {
 	if err != nil {
 		return err
 	}
-	if err := c.addExisting(existing, old); err != nil {
+	if err := c.addExisting(policies, with, old); err != nil {
 		return err
 	}
 	if c.live == nil {
@@ -116,7 +111,7 @@ func (c *Checker) load(ctx context.Context, checked []manifests.Source) error {
 	if err := c.server.Start(); err != nil {
 		return err
 	}
-	return c.validatePolicies(existing)
+	return c.validatePolicies(slices.Concat(policies, with))
 }
 
 // read returns the objects of the paths that are files or folders.
@@ -154,13 +149,17 @@ func definitionsFirst(documents []*manifests.Document) []*manifests.Document {
 	return slices.SortedStableFunc(slices.Values(documents), func(a, b *manifests.Document) int { return rank(a) - rank(b) })
 }
 
-// addExisting adds the objects that files say exist. Those of old replace others of the same name.
-func (c *Checker) addExisting(existing, old []*manifests.Document) error {
-	isOld := map[*manifests.Document]bool{}
-	for _, document := range old {
-		isOld[document] = true
+// addExisting adds the objects that files say exist. Later ones replace others of the same name.
+func (c *Checker) addExisting(policies, with, old []*manifests.Document) error {
+	origins := map[*manifests.Document]former{}
+	for _, document := range policies {
+		origins[document] = former{ofPolicies: true}
 	}
-	for _, document := range definitionsFirst(slices.Concat(existing, old)) {
+	for _, document := range old {
+		origins[document] = former{isOld: true}
+	}
+	var replaced []string
+	for _, document := range definitionsFirst(slices.Concat(policies, with, old)) {
 		object := document.Object.DeepCopy()
 		mapping, err := c.server.FindStored(object)
 		if meta.IsNoMatchError(err) {
@@ -173,7 +172,15 @@ func (c *Checker) addExisting(existing, old []*manifests.Document) error {
 		if err := c.add(object.DeepCopy()); err != nil {
 			return &manifests.Error{Place: document.Place, Err: fmt.Errorf("%s %s: %w", object.GetKind(), object.GetName(), err)}
 		}
-		c.formers[keyOf(mapping, object)] = &former{object: object, place: document.Place, isOld: isOld[document]}
+		key, state := keyOf(mapping, object), origins[document]
+		state.object, state.place = object, document.Place
+		if earlier := c.formers[key]; earlier != nil && earlier.isOld == state.isOld && !reflect.DeepEqual(earlier.object, object) {
+			replaced = append(replaced, fmt.Sprintf("%s %s (%s and %s)", object.GetKind(), key.name, earlier.place, state.place))
+		}
+		c.formers[key] = &state
+	}
+	if len(replaced) > 0 {
+		c.warnings = append(c.warnings, "of objects that are defined twice, the later counts: "+report.Names(replaced))
 	}
 	return nil
 }
@@ -185,37 +192,6 @@ func (c *Checker) add(object *unstructured.Unstructured) error {
 		return err
 	}
 	return c.server.AddDefaultAccount(object.GetName())
-}
-
-// declare puts the checked objects of some kinds in force, as if they had been applied. Their own checks tell their errors.
-func (c *Checker) declare(ctx context.Context, sources []manifests.Source, kinds []string) {
-	var documents []*manifests.Document
-	for _, source := range sources {
-		for document, err := range source.Documents(kinds) {
-			if err == nil {
-				documents = append(documents, document)
-			}
-		}
-	}
-	for _, document := range definitionsFirst(documents) {
-		object := document.Object
-		mapping, err := c.locate(object)
-		if err != nil || c.declared[keyOf(mapping, object)] {
-			continue
-		}
-		key := keyOf(mapping, object)
-		before, err := c.formerOf(ctx, mapping, object, document.Place)
-		if err != nil {
-			continue
-		}
-		c.declared[key], c.formers[key] = true, before
-		if before.isStored() {
-			if object, err = kubectl.Merge(mapping, before.object, object); err != nil {
-				continue
-			}
-		}
-		_ = c.add(object)
-	}
 }
 
 func (c *Checker) paramKinds() (kinds []string) {
@@ -231,7 +207,7 @@ func (c *Checker) paramKinds() (kinds []string) {
 func (c *Checker) validatePolicies(documents []*manifests.Document) error {
 	for _, document := range documents {
 		object := document.Object
-		if object.GetUID() != "" || object.GroupVersionKind().Group != admissionregistrationv1.GroupName || !strings.Contains(object.GetKind(), "AdmissionPolicy") {
+		if object.GetUID() != "" || !isPolicyOrBinding(object) {
 			continue
 		}
 		if err := c.validate(object.DeepCopy()); err != nil {
@@ -297,6 +273,9 @@ func (c *Checker) Warnings() []string {
 	}
 	if len(c.cluster.Policies) > 0 && len(policies.Policies) == 0 {
 		warnings = append(warnings, "there is no policy in "+report.Printable(strings.Join(c.cluster.Policies, ", ")))
+	}
+	if c.live != nil && len(c.cluster.Policies) == 0 {
+		warnings = append(warnings, "the policies of the cluster are left out. Add them with -p cluster")
 	}
 	if c.live != nil && !c.cluster.PoliciesOnly {
 		for _, problem := range c.live.Problems() {

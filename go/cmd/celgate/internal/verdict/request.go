@@ -12,6 +12,7 @@ import (
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/apiserver"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/kubectl"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/live"
 )
 
 // send sends the requests for the object. Its error is not the server's refusal.
@@ -33,13 +34,22 @@ func (a *attempt) send() error {
 	if flag := a.cluster.Namespace; flag != "" && written != flag && written != "" && a.object.GetNamespace() != "" {
 		a.assume(fmt.Sprintf("--namespace=%s is only for objects that name none", flag), "kubectl refuses those of other namespaces if it gets the same flag")
 	}
-	before := &former{}
-	if a.Operation != Create || a.Subresource != "" {
-		if before, err = a.formerOf(a.ctx, mapping, a.object, a.verdict.Place); err != nil {
-			return err
+	if err := a.followOrder(mapping); err != nil {
+		return err
+	}
+	before, err := a.formerOf(a.ctx, mapping, a.object, a.verdict.Place)
+	if a.Operation == Create && a.Subresource == "" && !live.IsTimeout(err) { // a user may create what they cannot read
+		if err == nil && before.object != nil {
+			a.assume("objects that exist are created as if they did not", "A server answers AlreadyExists")
 		}
+		before = &former{}
+	} else if err != nil {
+		return err
 	}
 	if before.object == nil && (a.Subresource != "" || a.Operation == Delete) {
+		if a.live != nil {
+			a.assume("objects that the cluster does not have exist as in their files", "A server answers NotFound")
+		}
 		before = &former{object: a.object}
 	}
 	if before.object == nil && a.Operation == Update {

@@ -75,7 +75,7 @@ func (a *attempt) establishParent(kind schema.GroupVersionKind) (mapping *meta.R
 	a.object.SetNamespace(parent.GetNamespace())
 	key := keyOf(mapping, parent)
 	before, err := a.formerOf(a.ctx, mapping, parent, manifests.Place{})
-	if err != nil || before.object == nil && a.declared[key] { // the same files create it
+	if err != nil || before.object == nil && a.declared[key] != nil { // the same files create it
 		return mapping, true, err
 	}
 	return mapping, before.object != nil, a.establish(a.session, before, mapping, key, &Request{})

@@ -2,10 +2,12 @@ package verdict
 
 import (
 	"fmt"
+	"path"
 	"slices"
 	"strings"
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/apiserver"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/manifests"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/report"
 )
 
@@ -31,6 +33,9 @@ type Summary struct {
 	Assumptions []string `json:"assumptions,omitempty"`
 
 	facts []string
+	// places are those of the objects, and repeated those objects that have several.
+	places   map[string]manifests.Place
+	repeated []string
 }
 
 // Add counts a verdict.
@@ -60,6 +65,19 @@ func (s *Summary) Add(v *Verdict) {
 	}
 }
 
+// NoteObject notes where a named object stands, to warn of those that kubectl would apply twice.
+func (s *Summary) NoteObject(v *Verdict) {
+	if s.places == nil {
+		s.places = map[string]manifests.Place{}
+	}
+	group, _ := path.Split(v.APIVersion)
+	if first, ok := s.places[group+v.Object()]; ok {
+		s.repeated = append(s.repeated, fmt.Sprintf("%s (%s and %s)", v.Object(), first, v.Place))
+	} else {
+		s.places[group+v.Object()] = v.Place
+	}
+}
+
 func textOf(a apiserver.Assumption) string {
 	if a.Reader == "" {
 		return fmt.Sprintf("%s. %s", a.Fact, a.Advice)
@@ -70,11 +88,17 @@ func textOf(a apiserver.Assumption) string {
 // Finish adds what the checker knows once all objects are checked. Skipped are those files of the objects that have none.
 func (s *Summary) Finish(c *Checker, skipped []string) {
 	s.Policies, s.Warnings = len(c.server.Policies().InForce()), c.Warnings()
+	if len(s.repeated) > 0 {
+		s.Warnings = append(s.Warnings, "objects that occur twice are each checked alone, but kubectl would change the first: "+report.Names(s.repeated))
+	}
 	s.SkippedFiles = slices.Compact(slices.Sorted(slices.Values(slices.Concat(c.SkippedFiles(), skipped))))
 }
 
 // Total is the number of verdicts.
 func (s *Summary) Total() int { return s.Admitted + s.Denied + s.Undecided }
+
+// InputWarnings lets reports show the warnings prominently.
+func (s *Summary) InputWarnings() []string { return s.Warnings }
 
 // Notes returns a line for each warning and assumption.
 func (s *Summary) Notes() string {

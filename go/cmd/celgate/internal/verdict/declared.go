@@ -1,0 +1,117 @@
+package verdict
+
+import (
+	"context"
+	"fmt"
+	"reflect"
+	"strings"
+
+	admissionregistrationv1 "k8s.io/api/admissionregistration/v1"
+	rbacv1 "k8s.io/api/rbac/v1"
+	"k8s.io/apimachinery/pkg/api/meta"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+
+	"github.com/celgate/celgate/go/cmd/celgate/internal/kubectl"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/manifests"
+)
+
+// declaring are the kinds whose objects decide about others. One that is checked is known to all objects of the command.
+var declaring = []string{
+	"CustomResourceDefinition", "Namespace", "ServiceAccount", "Role", "RoleBinding", "ClusterRole", "ClusterRoleBinding",
+	"ValidatingAdmissionPolicy", "ValidatingAdmissionPolicyBinding", "ValidatingWebhookConfiguration",
+	"MutatingAdmissionPolicy", "MutatingAdmissionPolicyBinding", "MutatingWebhookConfiguration",
+	"PriorityClass", "RuntimeClass", "StorageClass", "IngressClass", "LimitRange", "ServiceCIDR",
+}
+
+// declaration is a checked object that is in force for the sake of others.
+type declaration struct {
+	mapping *meta.RESTMapping
+	// reached says that its own check has begun, so that kubectl would have sent it.
+	reached bool
+}
+
+// declare puts the checked objects of some kinds in force, as if they had been applied. Their own checks tell their errors.
+func (c *Checker) declare(ctx context.Context, sources []manifests.Source, kinds []string) {
+	var documents []*manifests.Document
+	for _, source := range sources {
+		for document, err := range source.Documents(kinds) {
+			if err == nil {
+				documents = append(documents, document)
+			}
+		}
+	}
+	for _, document := range definitionsFirst(documents) {
+		object := document.Object
+		mapping, err := c.locate(object)
+		if err != nil || c.declared[keyOf(mapping, object)] != nil {
+			continue
+		}
+		key := keyOf(mapping, object)
+		before, err := c.formerOf(ctx, mapping, object, document.Place)
+		if err != nil {
+			continue
+		}
+		given := c.formers[key]
+		c.declared[key], c.formers[key] = &declaration{mapping: mapping}, before
+		if before.isStored() {
+			if object, err = kubectl.Merge(mapping, before.object, object); err != nil {
+				continue
+			}
+		}
+		if inForce, _ := c.server.Get(mapping, key.name); inForce != nil && isPolicyOrBinding(object) && (given == nil || !given.isOld) {
+			c.keepPolicy(mapping, inForce, object, document.Place)
+		} else {
+			_ = c.add(object)
+		}
+	}
+}
+
+func isPolicyOrBinding(object *unstructured.Unstructured) bool {
+	return object.GroupVersionKind().Group == admissionregistrationv1.GroupName && strings.Contains(object.GetKind(), "AdmissionPolicy")
+}
+
+// keepPolicy leaves a policy or binding in force, and warns if a checked file changes it. A server takes up the change only
+// after the other objects of the same kubectl apply, so files cannot loosen what judges them.
+func (c *Checker) keepPolicy(mapping *meta.RESTMapping, inForce, checked *unstructured.Unstructured, place manifests.Place) {
+	if c.server.Add(checked) != nil {
+		return
+	}
+	if withDefaults, _ := c.server.Get(mapping, inForce.GetName()); withDefaults != nil && !reflect.DeepEqual(withDefaults.Object["spec"], inForce.Object["spec"]) {
+		c.warnings = append(c.warnings, fmt.Sprintf("%s changes %s %s, but objects are checked against the one in force. To use the new one, give it with a later -p",
+			place, inForce.GetKind(), inForce.GetName()))
+	}
+	_ = c.server.Add(inForce) // it was there before
+}
+
+// followOrder accounts for declared objects that kubectl would not have sent before this one.
+func (a *attempt) followOrder(mapping *meta.RESTMapping) error {
+	if own := a.declared[keyOf(mapping, a.object)]; own != nil {
+		own.reached = true
+	}
+	if key := (objectKey{"namespaces", a.object.GetNamespace()}); a.isNew(key) && !a.declared[key].reached {
+		a.assume("namespace "+key.name+" exists, although it comes after its objects", "kubectl applies files in their order")
+	}
+	if a.isNew(objectKey{"customresourcedefinitions.apiextensions.k8s.io", mapping.Resource.GroupResource().String()}) {
+		a.assume("CustomResourceDefinitions are applied before their objects", "kubectl cannot create both in one run")
+	}
+	if mapping.Resource.Group != rbacv1.GroupName || a.User == "" {
+		return nil
+	}
+	// Users may grant only what they hold. Two new bindings must not vouch for each other.
+	for key, later := range a.declared {
+		if later.reached || later.mapping.Resource.Group != rbacv1.GroupName {
+			continue
+		}
+		if before := a.formers[key].object; before == nil {
+			a.session.Remove(later.mapping.Resource.GroupResource(), key.name)
+		} else if err := a.session.Put(later.mapping, before); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// isNew reports whether only the checked files have an object.
+func (c *Checker) isNew(key objectKey) bool {
+	return c.declared[key] != nil && c.formers[key].object == nil && !c.formers[key].ofPolicies
+}
