@@ -101,28 +101,26 @@ func check(command *cobra.Command, cluster *verdict.Cluster, request *verdict.Re
 	defer checker.Close()
 	summary, progress := &verdict.Summary{}, report.NewProgress(command.ErrOrStderr(), stderrIsTerminal())
 	defer progress.End()
-	for _, source := range sources {
-		for document, err := range source.Documents(nil) {
-			v, err := decide(command, checker, document, request, err)
-			if err != nil {
-				return nil, err
-			}
-			if all {
-				v.ListViolations()
-			}
-			summary.Add(v)
-			if document != nil && document.Object.GetName() != "" {
-				summary.NoteObject(v)
-			}
-			result := v.Result()
-			if result.Level != report.OK {
-				progress.End()
-			}
-			if err := out.Add(result); err != nil {
-				return nil, err
-			}
-			progress.Objects("checked", int64(summary.Total()), 0)
+	for document, err := range manifests.All(sources) {
+		v, err := decide(command, checker, document, request, err)
+		if err != nil {
+			return nil, err
 		}
+		if all {
+			v.ListViolations()
+		}
+		summary.Add(v)
+		if document != nil && document.Object.GetName() != "" {
+			summary.NoteObject(v)
+		}
+		result := v.Result()
+		if result.Level != report.OK {
+			progress.End()
+		}
+		if err := out.Add(result); err != nil {
+			return nil, err
+		}
+		progress.Objects("checked", int64(summary.Total()), 0)
 	}
 	if summary.Total() == 0 {
 		return nil, fmt.Errorf("no objects in %s", strings.Join(files, ", "))

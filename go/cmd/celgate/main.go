@@ -7,7 +7,6 @@ import (
 	"os"
 	"os/signal"
 	"path/filepath"
-	"runtime"
 	"runtime/debug"
 	"strings"
 	"syscall"
@@ -18,6 +17,7 @@ import (
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/apiserver"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/report"
+	_ "github.com/celgate/celgate/go/cmd/celgate/internal/startup"
 )
 
 // version is set by the linker, or by `go install`.
@@ -30,10 +30,6 @@ func init() {
 }
 
 func main() {
-	// The ballast makes garbage collections rare while the heap is small. A short command would spend a third of its time on
-	// them. Nothing touches it, so it takes no memory.
-	ballast := make([]byte, 48<<20)
-	defer runtime.KeepAlive(ballast)
 	klog.SetLogger(klog.Logger{})
 	endOnSignals()
 	err := newCommand().Execute()

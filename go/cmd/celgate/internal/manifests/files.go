@@ -168,6 +168,38 @@ func (s Source) Documents(kinds []string) iter.Seq2[*Document, error] {
 	}
 }
 
+// readAhead is how many documents are parsed before they are needed.
+const readAhead = 8
+
+// All returns the objects of all sources. It parses the next ones while the caller works.
+func All(sources []Source) iter.Seq2[*Document, error] {
+	type result struct {
+		document *Document
+		err      error
+	}
+	return func(yield func(*Document, error) bool) {
+		results, done := make(chan result, readAhead), make(chan struct{})
+		defer close(done)
+		go func() {
+			defer close(results)
+			for _, source := range sources {
+				for document, err := range source.Documents(nil) {
+					select {
+					case results <- result{document, err}:
+					case <-done:
+						return
+					}
+				}
+			}
+		}()
+		for r := range results {
+			if !yield(r.document, r.err) {
+				return
+			}
+		}
+	}
+}
+
 // Skipped returns the names of the files that were read and had no objects.
 func Skipped(sources []Source) (names []string) {
 	for _, source := range sources {

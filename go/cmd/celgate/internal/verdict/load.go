@@ -14,7 +14,6 @@ import (
 	"k8s.io/client-go/tools/cache"
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/apiserver"
-	"github.com/celgate/celgate/go/cmd/celgate/internal/kubectl"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/live"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/manifests"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/report"
@@ -126,13 +125,11 @@ func (c *Checker) read(paths []string) (documents []*manifests.Document, err err
 		}
 		c.sources = append(c.sources, sources...)
 		before := len(documents)
-		for _, source := range sources {
-			for document, err := range source.Documents(nil) {
-				if err != nil {
-					return nil, err
-				}
-				documents = append(documents, document)
+		for document, err := range manifests.All(sources) {
+			if err != nil {
+				return nil, err
 			}
+			documents = append(documents, document)
 		}
 		if len(documents) == before {
 			c.warnings = append(c.warnings, report.Printable(path)+" has no Kubernetes objects")
@@ -201,35 +198,6 @@ func (c *Checker) paramKinds() (kinds []string) {
 		}
 	}
 	return kinds
-}
-
-// validatePolicies fails if the server would not accept a policy or binding. Those that were read from a server are valid.
-func (c *Checker) validatePolicies(documents []*manifests.Document) error {
-	for _, document := range documents {
-		object := document.Object
-		if object.GetUID() != "" || !isPolicyOrBinding(object) {
-			continue
-		}
-		if err := c.validate(object.DeepCopy()); err != nil {
-			return &manifests.Error{Place: document.Place, Err: err}
-		}
-	}
-	return nil
-}
-
-func (c *Checker) validate(object *unstructured.Unstructured) error {
-	mapping, err := c.locate(object)
-	if err != nil {
-		return err
-	}
-	session := c.server.Begin()
-	defer session.End()
-	session.Remove(mapping.Resource.GroupResource(), object.GetName())
-	client, err := kubectl.New(session.Transport("", nil), mapping, kubectl.Options{})
-	if err == nil {
-		_, err = client.Create(object)
-	}
-	return err
 }
 
 // locate returns the resource of an object, and gives it a namespace if it needs one.
