@@ -8,6 +8,7 @@ godebug default=go1.26
 require (
 	github.com/celgate/celgate/benchmarks/workloads v0.0.0
 	github.com/celgate/celgate/go v0.0.0
+	github.com/celgate/celgate/go/testing v0.0.0
 	github.com/google/cel-go v0.29.2
 	golang.org/x/sys v0.49.0
 	gonum.org/v1/plot v0.17.0
@@ -113,6 +114,7 @@ require (
 replace (
 	github.com/celgate/celgate/benchmarks/workloads => ./workloads
 	github.com/celgate/celgate/go => ../go
+	github.com/celgate/celgate/go/testing => ../go/testing
 	k8s.io/api => k8s.io/api v0.37.4
 	k8s.io/apiextensions-apiserver => k8s.io/apiextensions-apiserver v0.37.4
 	k8s.io/apimachinery => k8s.io/apimachinery v0.37.4

@@ -9,6 +9,7 @@ require (
 	cel.dev/cel-go v0.33.4
 	github.com/celgate/celgate/benchmarks/workloads v0.0.0
 	github.com/celgate/celgate/go v0.0.0
+	github.com/celgate/celgate/go/testing v0.0.0
 	golang.org/x/sys v0.50.0
 	gonum.org/v1/plot v0.17.0
 	k8s.io/api v0.38.0
@@ -108,6 +109,7 @@ require (
 replace (
 	github.com/celgate/celgate/benchmarks/workloads => ./workloads
 	github.com/celgate/celgate/go => ../go
+	github.com/celgate/celgate/go/testing => ../go/testing
 	k8s.io/api => k8s.io/api v0.38.0
 	k8s.io/apiextensions-apiserver => k8s.io/apiextensions-apiserver v0.38.0
 	k8s.io/apimachinery => k8s.io/apimachinery v0.38.0

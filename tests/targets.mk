@@ -19,6 +19,7 @@ lint:
 	tests/install/overlay $(next_kubernetes)
 	@$(library_placeholder)
 	cd go && $(GO) run $(staticcheck) ./...
+	cd go/testing && $(GO) run $(staticcheck) ./...
 
 .PHONY: test-rust
 test-rust:
@@ -43,11 +44,13 @@ test-c: lib
 .PHONY: test-go
 test-go: lib
 	cd go && $(GO) vet ./... && $(GO) test -count=1 ./...
+	cd go/testing && $(GO) vet ./... && $(GO) test -count=1 ./...
 
 # The same without vet, which would first analyse all of upstream's libraries, and without programs.
 .PHONY: test-plugins
 test-plugins: lib
-	cd go && $(GO) test -vet=off -count=1 . ./admission/... ./internal/...
+	cd go && $(GO) test -vet=off -count=1 ./...
+	cd go/testing && $(GO) test -vet=off -count=1 $$($(GO) list ./... | grep -v /cmd/)
 
 # Tests the plugins with the next minor version of Kubernetes, and compares them and the core with upstream's. It compares
 # few cases and builds no kube-apiserver, so that CI has time for it.
@@ -74,13 +77,13 @@ SEED ?= 1
 # difference becomes a case.
 .PHONY: differential
 differential: lib
-	@mkdir -p $(BIN) && rm -f $(BIN)/differential && cd go && $(GO) build -o ../$(BIN)/differential ./cmd/differential
+	@mkdir -p $(BIN) && rm -f $(BIN)/differential && cd go/testing && $(GO) build -o ../../$(BIN)/differential ./cmd/differential
 	TZ=$${TZ-Asia/Kolkata} $(BIN)/differential --cases=$(CASES) --seed=$(SEED) --found=tests/cases/expressions/found.txt $(DIFFERENTIAL_FLAGS)
 
 # Compares the expressions of tests/cases, and those of the corpus if it exists.
 .PHONY: differential-cases
 differential-cases: lib
-	@mkdir -p $(BIN) && rm -f $(BIN)/differential && cd go && $(GO) build -o ../$(BIN)/differential ./cmd/differential
+	@mkdir -p $(BIN) && rm -f $(BIN)/differential && cd go/testing && $(GO) build -o ../../$(BIN)/differential ./cmd/differential
 	TZ=$${TZ-Europe/Berlin} $(BIN)/differential --cases-from=tests/cases/expressions $(if $(wildcard $(CELGATE_CORPUS)),--policies-from=$(CELGATE_CORPUS))
 
 # Plants bugs of expressions in the core. The comparison must find each within CASES cases.
@@ -88,8 +91,8 @@ differential-cases: lib
 MUTANTS ?= all
 .PHONY: differential-mutants
 differential-mutants: lib-mutants
-	@mkdir -p $(BIN) && rm -f $(BIN)/differential-mutants && cd go && $(GO) build -tags mutants -o ../$(BIN)/differential-mutants ./cmd/differential
-	cd go && $(GO) test -count=1 -tags mutants -run='^TestFoundDifferenceBecomesACase$$' ./internal/differential
+	@mkdir -p $(BIN) && rm -f $(BIN)/differential-mutants && cd go/testing && $(GO) build -tags mutants -o ../../$(BIN)/differential-mutants ./cmd/differential
+	cd go/testing && $(GO) test -count=1 -tags mutants -run='^TestFoundDifferenceBecomesACase$$' ./differential
 	$(BIN)/differential-mutants --mutants=$(MUTANTS) --cases=$(CASES) --seed=$(SEED)
 
 # WORLDS and MUTANT_WORLDS are the older names of CLUSTERS and MUTANT_CLUSTERS.
@@ -102,8 +105,8 @@ REQUESTS ?= 50
 # run with their own informers and timers. With --mode=mutating, the policies are MutatingAdmissionPolicies.
 .PHONY: differential-admission
 differential-admission: lib
-	@mkdir -p $(BIN) && rm -f $(BIN)/differential-admission && cd go && $(GO) build -o ../$(BIN)/differential-admission ./cmd/differential-admission
-	$(BIN)/differential-admission --clusters=$(CLUSTERS) --requests=$(REQUESTS) --seed=$(SEED) --save=go/internal/harness/testdata $(DIFFERENTIAL_FLAGS)
+	@mkdir -p $(BIN) && rm -f $(BIN)/differential-admission && cd go/testing && $(GO) build -o ../../$(BIN)/differential-admission ./cmd/differential-admission
+	$(BIN)/differential-admission --clusters=$(CLUSTERS) --requests=$(REQUESTS) --seed=$(SEED) --save=go/testing/harness/testdata $(DIFFERENTIAL_FLAGS)
 
 # The same for MutatingAdmissionPolicies. Without CLUSTERS, it takes seconds.
 .PHONY: differential-mutating
@@ -115,21 +118,21 @@ differential-mutating: differential-admission
 .PHONY: differential-webhooks
 differential-webhooks: CLUSTERS = $(or $(WORLDS),4000)
 differential-webhooks: lib
-	@mkdir -p $(BIN) && rm -f $(BIN)/differential-admission && cd go && $(GO) build -o ../$(BIN)/differential-admission ./cmd/differential-admission
+	@mkdir -p $(BIN) && rm -f $(BIN)/differential-admission && cd go/testing && $(GO) build -o ../../$(BIN)/differential-admission ./cmd/differential-admission
 	$(BIN)/differential-admission --mode=webhooks --clusters=$(CLUSTERS) --requests=$(REQUESTS) --seed=$(SEED)
 
 # Plants bugs of policies and webhooks in the core. The comparison must find each within MUTANT_CLUSTERS clusters.
 MUTANT_CLUSTERS ?= $(or $(MUTANT_WORLDS),1000)
 .PHONY: differential-admission-mutants
 differential-admission-mutants: lib-mutants
-	@mkdir -p $(BIN) && rm -f $(BIN)/differential-admission-mutants && cd go && $(GO) build -tags mutants -o ../$(BIN)/differential-admission-mutants ./cmd/differential-admission
+	@mkdir -p $(BIN) && rm -f $(BIN)/differential-admission-mutants && cd go/testing && $(GO) build -tags mutants -o ../../$(BIN)/differential-admission-mutants ./cmd/differential-admission
 	$(BIN)/differential-admission-mutants --mutants=$(MUTANTS) --clusters=$(MUTANT_CLUSTERS) --requests=$(REQUESTS) --seed=$(SEED)
 	$(BIN)/differential-admission-mutants --mutants=$(MUTANTS) --mode=webhooks --clusters=$(MUTANT_CLUSTERS) --requests=$(REQUESTS) --seed=$(SEED)
 
 # Runs both plugins under load for TIME (1m, 30m) while everything changes, and checks decisions, memory, handles and
-# latency (go/internal/soak/doc.go). soak-race adds the race detector. soak-asan adds AddressSanitizer and a garbage
+# latency (go/testing/soak/doc.go). soak-race adds the race detector. soak-asan adds AddressSanitizer and a garbage
 # collection before every use of a handle, which makes each request slow.
-soak_build = rm -f $(BIN)/$@ && mkdir -p $(BIN) && cd go && $(GO) build $(1) -o ../$(BIN)/$@ ./cmd/soak
+soak_build = rm -f $(BIN)/$@ && mkdir -p $(BIN) && cd go/testing && $(GO) build $(1) -o ../../$(BIN)/$@ ./cmd/soak
 soak_time = --duration=$(or $(TIME),1m) --seed=$(SEED)
 
 .PHONY: soak soak-race soak-asan
@@ -160,8 +163,8 @@ soak-mutants: lib-mutants
 # cel-go's results.
 .PHONY: conformance
 conformance: lib
-	@mkdir -p $(BIN) && rm -f $(BIN)/conformance && cd go && $(GO) build -o ../$(BIN)/conformance ./cmd/conformance
-	cd go && ../$(BIN)/conformance $(CONFORMANCE_FLAGS)
+	@mkdir -p $(BIN) && rm -f $(BIN)/conformance && cd go/testing && $(GO) build -o ../../$(BIN)/conformance ./cmd/conformance
+	cd go/testing && ../../$(BIN)/conformance $(CONFORMANCE_FLAGS)
 
 .PHONY: test-differential
 test-differential: differential differential-cases differential-frontend differential-mutating
@@ -172,8 +175,8 @@ test-differential: differential differential-cases differential-frontend differe
 differential-frontend: prerequisites
 	$(CARGO) build --locked -p celgate-cel --example dump_ast
 	$(CARGO) build --release --locked -p celgate-k8s --example check_dump
-	cd go && CELGATE_DUMP_AST=$(abspath target/debug/examples/dump_ast) CELGATE_CHECK_DUMP=$(abspath target/release/examples/check_dump) \
-		$(GO) test -count=1 -v ./internal/differential/frontend
+	cd go/testing && CELGATE_DUMP_AST=$(abspath target/debug/examples/dump_ast) CELGATE_CHECK_DUMP=$(abspath target/release/examples/check_dump) \
+		$(GO) test -count=1 -v ./differential/frontend
 
 .PHONY: test-examples
 test-examples: server demo-program
@@ -188,9 +191,11 @@ test-examples: server demo-program
 # there.
 .PHONY: check-memory
 check-memory: lib
-	cd go && $(GO) test -count=1 -timeout=30m -race $$($(GO) list ./internal/... ./admission/... | grep -v internal/differential)
+	cd go && $(GO) test -count=1 -timeout=30m -race ./internal/... ./admission/...
+	cd go/testing && $(GO) test -count=1 -timeout=30m -race $$($(GO) list ./... | grep -v '/cmd/\|/differential')
 	cd go && GOEXPERIMENT=cgocheck2 $(GO) test ./internal/cabi
 	cd go && $(GO) test -count=1 -asan ./internal/cabi ./internal/policies ./admission/...
+	cd go/testing && $(GO) test -count=1 -asan ./plugins/...
 	cd go && $(GO) test -asan -tags gcstress ./internal/cabi/...
-	cd go && $(GO) test -count=1 -asan -tags gcstress -run='^TestSoak$$' ./internal/soak
+	cd go/testing && $(GO) test -count=1 -asan -tags gcstress -run='^TestSoak$$' ./soak
 	SANITIZE=1 tests/c/run

@@ -18,7 +18,7 @@ import (
 	"k8s.io/klog/v2"
 
 	"github.com/celgate/celgate/benchmarks/workloads"
-	"github.com/celgate/celgate/go/internal/measurement"
+	"github.com/celgate/celgate/go/testing/measurement"
 )
 
 func main() {

@@ -11,7 +11,7 @@ import (
 	"k8s.io/apiserver/pkg/admission"
 
 	"github.com/celgate/celgate/benchmarks/workloads"
-	"github.com/celgate/celgate/go/internal/measurement"
+	"github.com/celgate/celgate/go/testing/measurement"
 )
 
 // result is the result of one engine for one workload.

@@ -9,7 +9,7 @@ import (
 	"k8s.io/component-base/metrics/legacyregistry"
 
 	"github.com/celgate/celgate/benchmarks/workloads"
-	"github.com/celgate/celgate/go/internal/measurement"
+	"github.com/celgate/celgate/go/testing/measurement"
 )
 
 // verify is the engine of `--admission-engine=verify`. Upstream's plugin decides a request, and celgate's decides it

@@ -9,7 +9,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"github.com/celgate/celgate/go/internal/measurement"
+	"github.com/celgate/celgate/go/testing/measurement"
 )
 
 // result is the result of one engine for one case.

@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/celgate/celgate/go/internal/measurement"
+	"github.com/celgate/celgate/go/testing/measurement"
 )
 
 // report is the content of expressions.json.

@@ -24,9 +24,10 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/celgate/celgate/go/internal/measurement"
-	"github.com/celgate/celgate/go/internal/testserver"
 	"k8s.io/klog/v2"
+
+	"github.com/celgate/celgate/go/testing/measurement"
+	"github.com/celgate/celgate/go/testing/testserver"
 )
 
 type options struct {

@@ -9,10 +9,11 @@ import (
 	"strings"
 	"time"
 
-	"github.com/celgate/celgate/go/internal/measurement"
 	"gonum.org/v1/plot"
 	"gonum.org/v1/plot/plotter"
 	"gonum.org/v1/plot/vg"
+
+	"github.com/celgate/celgate/go/testing/measurement"
 )
 
 // report is the content of server.json.

@@ -9,11 +9,12 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/celgate/celgate/go/internal/testserver"
 	"golang.org/x/sys/unix"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/client-go/kubernetes"
+
+	"github.com/celgate/celgate/go/testing/testserver"
 )
 
 // measuredServer is a running server with one engine and a number of policies.

@@ -1,4 +1,4 @@
-# The webhooks at https://webhook.example.invalid are the demo's own (go/cmd/demo/webhook.go): it starts a server, and puts its address in place of
+# The webhooks at https://webhook.example.invalid are the demo's own (go/testing/cmd/demo/webhook.go): it starts a server, and puts its address in place of
 # this host, and its certificate authority into caBundle, when it applies this file. /advise allows with a warning and an audit annotation that
 # say what it was asked; /refuse denies.
 apiVersion: v1

@@ -6,6 +6,7 @@ godebug default=go1.26
 
 require (
 	github.com/celgate/celgate/go v0.0.0
+	github.com/celgate/celgate/go/testing v0.0.0
 	github.com/jstemmer/go-junit-report/v2 v2.1.0
 	github.com/owenrumney/go-sarif/v3 v3.3.1
 	github.com/spf13/cobra v1.10.2
@@ -175,3 +176,5 @@ require (
 )
 
 replace github.com/celgate/celgate/go => ../..
+
+replace github.com/celgate/celgate/go/testing => ../../testing

@@ -7,6 +7,7 @@ godebug default=go1.27
 require (
 	cel.dev/cel-go v0.33.4
 	github.com/celgate/celgate/go v0.0.0
+	github.com/celgate/celgate/go/testing v0.0.0
 	github.com/emicklei/go-restful/v3 v3.14.0
 	github.com/go-jose/go-jose/v4 v4.1.9
 	github.com/jstemmer/go-junit-report/v2 v2.1.0
@@ -162,6 +163,8 @@ require (
 )
 
 replace github.com/celgate/celgate/go => ../..
+
+replace github.com/celgate/celgate/go/testing => ../../testing
 
 replace k8s.io/api => k8s.io/api v0.38.0
 

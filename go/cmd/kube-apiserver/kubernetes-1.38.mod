@@ -11,6 +11,7 @@ tool (
 
 require (
 	github.com/celgate/celgate/go v0.0.0
+	github.com/celgate/celgate/go/testing v0.0.0
 	github.com/google/go-cmp v0.7.0
 	github.com/spf13/cobra v1.10.2
 	github.com/spf13/pflag v1.0.10
@@ -180,6 +181,7 @@ require (
 
 replace (
 	github.com/celgate/celgate/go => ../..
+	github.com/celgate/celgate/go/testing => ../../testing
 	k8s.io/api => k8s.io/api v0.38.0
 	k8s.io/apiextensions-apiserver => k8s.io/apiextensions-apiserver v0.38.0
 	k8s.io/apimachinery => k8s.io/apimachinery v0.38.0

@@ -39,7 +39,7 @@ server_link_flags = -linkmode external -extldflags -static $(library_flag)
 server_build = mkdir -p bin && cd $(server_dir) && $(GO) build $(VERBOSE) $(server_build_flags)
 
 # The demo is built in the server's module to share its build cache.
-demo_package := github.com/celgate/celgate/go/cmd/demo
+demo_package := github.com/celgate/celgate/go/testing/cmd/demo
 
 # Compiles the imports of a package. Cargo can build the core's library at the same time. If there is a server already,
 # little is left to compile, and the check would take longer. GOGC=400 makes Go's compiler faster.
@@ -54,7 +54,7 @@ compile_imports = $(if $(wildcard bin/kube-apiserver),,@$(library_placeholder); 
 # The committed go.mod files name the released k8s.io/apiserver, so that a fresh checkout opens in an editor. Builds use
 # these copies, in which the patched module replaces it. Go resolves relative paths from the committed file's directory.
 patched-apiserver: prerequisites
-	@cd go && $(GO) run $(shared_build_flags) ./cmd/patched-apiserver --patch=../patches/kubernetes-$(KUBERNETES).patch ../build/apiserver
+	@cd go/testing && $(GO) run $(shared_build_flags) ./cmd/patched-apiserver --patch=../../patches/kubernetes-$(KUBERNETES).patch ../../build/apiserver
 	$(call patched_module,$(server_dir),server,../../..)
 	$(call patched_module,benchmarks,benchmarks,..)
 
@@ -87,7 +87,7 @@ first-verdicts: demo-program
 	@bin/demo --without-server
 
 progress: prerequisites
-	@mkdir -p bin && cd go && $(GO) build $(shared_build_flags) -o ../bin/progress ./cmd/progress
+	@mkdir -p bin && cd go/testing && $(GO) build $(shared_build_flags) -o ../../bin/progress ./cmd/progress
 
 # Makes the targets $(1) and shows the progress. $(2) are the packages to compile, in order. If there is no server yet,
 # it makes several targets at once.

@@ -12,7 +12,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 
-	"github.com/celgate/celgate/go/internal/roundtrip"
+	"github.com/celgate/celgate/go/internal/mutation/roundtrip"
 )
 
 // Marshal returns an object as JSON that keeps what json.Marshal loses and decoding accepts: empty lists and maps, the

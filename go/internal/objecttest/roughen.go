@@ -10,7 +10,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 
-	"github.com/celgate/celgate/go/internal/roundtrip"
+	"github.com/celgate/celgate/go/internal/mutation/roundtrip"
 )
 
 // quantities are mostly not canonical. The text of the last one changes in two round trips.

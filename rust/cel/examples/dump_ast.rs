@@ -1,5 +1,5 @@
 //! Prints the AST of each expression from standard input, for the comparison with cel-go in
-//! `go/internal/differential/frontend`.
+//! `go/testing/differential/frontend`.
 //!
 //! Each input line is one expression in hexadecimal; each output line is one JSON object. With `--macro-calls` the calls
 //! that were expanded are kept.

@@ -1,5 +1,5 @@
 //! Prints the type checker's result for each case from standard input, for comparison with cel-go.
-//! `testCase.String` in `go/internal/differential/frontend` describes the format.
+//! `testCase.String` in `go/testing/differential/frontend` describes the format.
 
 use std::collections::BTreeSet;
 use std::io::{BufRead as _, Write};

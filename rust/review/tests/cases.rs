@@ -1,4 +1,4 @@
-//! The answers to the requests of `go/internal/harness/testdata` are those that upstream's plugin gave.
+//! The answers to the requests of `go/testing/harness/testdata` are those that upstream's plugin gave.
 #![allow(clippy::unwrap_used, clippy::panic, reason = "a test that cannot go on has failed")]
 
 mod harness;
@@ -43,7 +43,7 @@ fn lacks(case: &Case, error: &Error) -> Option<&'static str> {
 
 #[test]
 fn answers_are_upstreams() {
-    let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../go/internal/harness/testdata");
+    let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../go/testing/harness/testdata");
     let (mut compared, mut wrong) = (0, Vec::new());
     let mut left_out: BTreeMap<&str, usize> = BTreeMap::new();
     let files = std::fs::read_dir(root).unwrap().map(|entry| entry.unwrap().path());

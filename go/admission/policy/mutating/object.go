@@ -13,9 +13,9 @@ import (
 	"k8s.io/apimachinery/pkg/util/managedfields"
 	"k8s.io/apiserver/pkg/admission"
 
-	"github.com/celgate/celgate/go/internal/applyconfiguration"
-	"github.com/celgate/celgate/go/internal/jsonpatch"
-	"github.com/celgate/celgate/go/internal/roundtrip"
+	"github.com/celgate/celgate/go/internal/mutation/applyconfiguration"
+	"github.com/celgate/celgate/go/internal/mutation/jsonpatch"
+	"github.com/celgate/celgate/go/internal/mutation/roundtrip"
 )
 
 // objects are the request's object in the versions in which policies change it. As upstream, each version starts from the

@@ -13,9 +13,9 @@ import (
 	"k8s.io/apimachinery/pkg/util/managedfields"
 	"sigs.k8s.io/json"
 
-	"github.com/celgate/celgate/go/internal/applyconfiguration"
-	"github.com/celgate/celgate/go/internal/jsonpatch"
-	"github.com/celgate/celgate/go/internal/roundtrip"
+	"github.com/celgate/celgate/go/internal/mutation/applyconfiguration"
+	"github.com/celgate/celgate/go/internal/mutation/jsonpatch"
+	"github.com/celgate/celgate/go/internal/mutation/roundtrip"
 )
 
 // change is a patch that is ready to be applied.

@@ -8,20 +8,28 @@ import (
 
 	v1 "k8s.io/api/admissionregistration/v1"
 	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apiserver/pkg/admission"
+	"k8s.io/apiserver/pkg/admission/initializer"
 	celmetrics "k8s.io/apiserver/pkg/admission/plugin/policy/validating/metrics"
+	"k8s.io/apiserver/pkg/authorization/authorizerfactory"
+	utilfeature "k8s.io/apiserver/pkg/util/feature"
 	"k8s.io/apiserver/pkg/warning"
+	dynamicfake "k8s.io/client-go/dynamic/fake"
+	"k8s.io/client-go/informers"
+	"k8s.io/client-go/kubernetes/fake"
+	"k8s.io/client-go/kubernetes/scheme"
 	"k8s.io/component-base/metrics/legacyregistry"
 
 	"github.com/celgate/celgate/go/admission/policy/validating"
 	"github.com/celgate/celgate/go/internal/answer"
-	"github.com/celgate/celgate/go/internal/harness"
 )
 
 // testCluster gives policies that deny, warn and audit, and one whose expression has an error.
-func testCluster() *harness.ClusterSpec {
-	spec := &harness.ClusterSpec{Namespaces: []*corev1.Namespace{{ObjectMeta: metav1.ObjectMeta{Name: "ns"}}}}
+func testCluster() []runtime.Object {
+	objects := []runtime.Object{&corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: "ns"}}}
 	for i, policy := range []struct {
 		expression string
 		actions    []v1.ValidationAction
@@ -33,56 +41,64 @@ func testCluster() *harness.ClusterSpec {
 	} {
 		name := string(rune('a' + i))
 		all := []string{"*"}
-		spec.Policies = append(spec.Policies, &v1.ValidatingAdmissionPolicy{
+		objects = append(objects, &v1.ValidatingAdmissionPolicy{
 			ObjectMeta: metav1.ObjectMeta{Name: name, ResourceVersion: name},
 			Spec: v1.ValidatingAdmissionPolicySpec{
-				MatchConstraints: &v1.MatchResources{ResourceRules: []v1.NamedRuleWithOperations{{RuleWithOperations: v1.RuleWithOperations{
+				MatchConstraints: &v1.MatchResources{NamespaceSelector: &metav1.LabelSelector{}, ObjectSelector: &metav1.LabelSelector{}, ResourceRules: []v1.NamedRuleWithOperations{{RuleWithOperations: v1.RuleWithOperations{
 					Operations: []v1.OperationType{v1.OperationAll}, Rule: v1.Rule{APIGroups: all, APIVersions: all, Resources: all},
 				}}}},
 				Validations:      []v1.Validation{{Expression: policy.expression, MessageExpression: "'secret ' + string(object.metadata.name)"}},
 				AuditAnnotations: []v1.AuditAnnotation{{Key: "name", ValueExpression: "string(object.metadata.name)"}},
 			},
 		})
-		spec.Bindings = append(spec.Bindings, &v1.ValidatingAdmissionPolicyBinding{
+		objects = append(objects, &v1.ValidatingAdmissionPolicyBinding{
 			ObjectMeta: metav1.ObjectMeta{Name: name, ResourceVersion: name},
 			Spec:       v1.ValidatingAdmissionPolicyBindingSpec{PolicyName: name, ValidationActions: policy.actions},
 		})
 	}
-	spec.Default()
-	return spec
+	return objects
 }
 
-func start(t *testing.T) (*Plugin, *harness.Cluster) {
+// initialize gives a plugin a cluster with objects, until the test ends.
+func initialize(t *testing.T, plugin admission.Interface, objects ...runtime.Object) *fake.Clientset {
+	t.Helper()
+	client := fake.NewClientset(objects...)
+	mapper := meta.NewDefaultRESTMapper(nil)
+	mapper.Add(corev1.SchemeGroupVersion.WithKind("ConfigMap"), meta.RESTScopeNamespace)
+	factory := informers.NewSharedInformerFactory(client, 0)
+	initializer.New(withSchemas{client}, dynamicfake.NewSimpleDynamicClient(scheme.Scheme), factory, authorizerfactory.NewAlwaysAllowAuthorizer(),
+		utilfeature.DefaultFeatureGate, nil, t.Context().Done(), mapper).Initialize(plugin)
+	if err := admission.ValidateInitialization(plugin); err != nil {
+		t.Fatal(err)
+	}
+	factory.Start(t.Context().Done())
+	return client
+}
+
+func start(t *testing.T) *Plugin {
 	t.Helper()
 	plugin, err := NewPlugin(nil)
 	if err != nil {
 		t.Fatal(err)
 	}
-	ctx, cancel := context.WithCancel(context.Background())
-	t.Cleanup(cancel)
-	cluster, err := harness.Start(ctx, plugin, testCluster())
-	if err != nil {
-		t.Fatal(err)
-	}
+	ctx := t.Context()
+	initialize(t, plugin, testCluster()...)
 	validations.requests.Reset()
 	// The first request waits for the policies; celgate may know them a moment later.
-	for err := plugin.celgate.Validate(ctx, attributes(t, "first"), cluster.Objects); err != nil; {
+	for err := plugin.celgate.Validate(ctx, attributes("first"), objectInterfaces); err != nil; {
 		if !isNotReady(err) {
 			t.Fatal(err)
 		}
 		time.Sleep(10 * time.Millisecond)
-		err = plugin.celgate.Validate(ctx, attributes(t, "first"), cluster.Objects)
+		err = plugin.celgate.Validate(ctx, attributes("first"), objectInterfaces)
 	}
-	return plugin, cluster
+	return plugin
 }
 
-func attributes(t *testing.T, name string) admission.Attributes {
-	t.Helper()
-	request, err := harness.Create(&corev1.Pod{ObjectMeta: metav1.ObjectMeta{Name: name, Namespace: "ns"}})
-	if err != nil {
-		t.Fatal(err)
-	}
-	return admission.NewAttributesRecord(request.Object, nil, request.Kind, "ns", name, request.Resource, "", admission.Create, &metav1.CreateOptions{}, false, nil)
+func attributes(name string) admission.Attributes {
+	pod := &corev1.Pod{TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: "Pod"}, ObjectMeta: metav1.ObjectMeta{Name: name, Namespace: "ns"}}
+	return admission.NewAttributesRecord(pod, nil, pod.GroupVersionKind(), "ns", name, corev1.SchemeGroupVersion.WithResource("pods"), "",
+		admission.Create, &metav1.CreateOptions{}, false, nil)
 }
 
 // settled waits until all comparisons have been made, and gives their number with that result.
@@ -111,12 +127,12 @@ func counted(t *testing.T, metric string, r result) int {
 
 // The client gets upstream's answer, and both engines' answers are the same.
 func TestSame(t *testing.T) {
-	plugin, cluster := start(t)
+	plugin := start(t)
 	celmetrics.Metrics.Reset()
 	names := []string{"allowed", "denied", "twice", "warned"}
 	for _, name := range names {
 		warnings := &answer.Warnings{}
-		err := plugin.Validate(warning.WithWarningRecorder(context.Background(), warnings), attributes(t, name), cluster.Objects)
+		err := plugin.Validate(warning.WithWarningRecorder(context.Background(), warnings), attributes(name), objectInterfaces)
 		if denied := name == "denied" || name == "twice"; denied != (err != nil) {
 			t.Errorf("%s: %v", name, err)
 		}
@@ -131,9 +147,9 @@ func TestSame(t *testing.T) {
 
 // A difference is counted; a panic and an endless evaluation are, too, and the request does not notice.
 func TestNotSame(t *testing.T) {
-	plugin, cluster := start(t)
+	plugin := start(t)
 	validate := func(name string) error {
-		return plugin.Validate(context.Background(), attributes(t, name), cluster.Objects)
+		return plugin.Validate(context.Background(), attributes(name), objectInterfaces)
 	}
 	for _, test := range []struct {
 		name   string
@@ -147,7 +163,7 @@ func TestNotSame(t *testing.T) {
 		}, different},
 		{"allowed", func(context.Context, admission.Attributes, admission.ObjectInterfaces) error { panic("no") }, failed},
 		{"allowed", func(context.Context, admission.Attributes, admission.ObjectInterfaces) error {
-			return admission.NewForbidden(attributes(t, "x"), errors.New("not yet ready to handle request"))
+			return admission.NewForbidden(attributes("x"), errors.New("not yet ready to handle request"))
 		}, notReady},
 	} {
 		before := settled(t, plugin, test.want)
@@ -163,14 +179,14 @@ func TestNotSame(t *testing.T) {
 
 // As many comparisons as there are places run at once; requests beyond them are not held up.
 func TestSkipped(t *testing.T) {
-	plugin, cluster := start(t)
+	plugin := start(t)
 	release := make(chan struct{})
 	plugin.decide = func(context.Context, admission.Attributes, admission.ObjectInterfaces) error {
 		<-release
 		return nil
 	}
 	for range cap(plugin.free) + 3 {
-		if err := plugin.Validate(context.Background(), attributes(t, "allowed"), cluster.Objects); err != nil {
+		if err := plugin.Validate(context.Background(), attributes("allowed"), objectInterfaces); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -182,10 +198,10 @@ func TestSkipped(t *testing.T) {
 
 // A request whose client has gone says nothing: upstream may have been interrupted anywhere.
 func TestEndedRequestsAreSkipped(t *testing.T) {
-	plugin, cluster := start(t)
+	plugin := start(t)
 	ctx, cancel := context.WithCancel(context.Background())
 	cancel()
-	if err := plugin.Validate(ctx, attributes(t, "allowed"), cluster.Objects); err != nil {
+	if err := plugin.Validate(ctx, attributes("allowed"), objectInterfaces); err != nil {
 		t.Fatal(err)
 	}
 	if n := settled(t, plugin, skipped); n != 1 {
@@ -195,9 +211,9 @@ func TestEndedRequestsAreSkipped(t *testing.T) {
 
 // Nothing that an expression or a user wrote is in what a difference is logged with.
 func TestVerdictHasNoContent(t *testing.T) {
-	plugin, cluster := start(t)
-	o := &observed{Attributes: attributes(t, "denied"), warnings: &answer.Warnings{}}
-	o.err = plugin.Plugin.Validate(context.Background(), o, cluster.Objects)
+	plugin := start(t)
+	o := &observed{Attributes: attributes("denied"), warnings: &answer.Warnings{}}
+	o.err = plugin.Plugin.Validate(context.Background(), o, objectInterfaces)
 	if got := o.verdict(); got != `422 Invalid by policy "a", binding "a"` && got != `422 Invalid by policy "b", binding "b"` {
 		t.Error(got)
 	}

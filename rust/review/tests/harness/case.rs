@@ -1,4 +1,4 @@
-//! Files of cases: `Case` of `go/internal/harness/case.go`.
+//! Files of cases: `Case` of `go/testing/harness/case.go`.
 
 use std::collections::BTreeMap;
 

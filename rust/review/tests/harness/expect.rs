@@ -1,4 +1,4 @@
-//! Expected answers: `Expect` of `go/internal/harness/expect.go`.
+//! Expected answers: `Expect` of `go/testing/harness/expect.go`.
 
 use std::collections::BTreeMap;
 

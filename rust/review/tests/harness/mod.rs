@@ -1,4 +1,4 @@
-//! Reads the cases of `go/internal/harness/testdata`.
+//! Reads the cases of `go/testing/harness/testdata`.
 
 pub(crate) mod case;
 pub(crate) mod expect;

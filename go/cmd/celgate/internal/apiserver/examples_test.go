@@ -9,7 +9,7 @@ import (
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
-	"github.com/celgate/celgate/go/internal/examples"
+	"github.com/celgate/celgate/go/testing/examples"
 )
 
 // TestExamples compares the answers to the requests of examples/ with those that were recorded from upstream's server.

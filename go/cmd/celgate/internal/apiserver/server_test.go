@@ -32,7 +32,7 @@ import (
 	"k8s.io/client-go/tools/clientcmd"
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/manifests"
-	"github.com/celgate/celgate/go/internal/testserver"
+	"github.com/celgate/celgate/go/testing/testserver"
 )
 
 // The environment says what to compare with: a kube-apiserver to start, or the kubeconfig of one that runs already and

@@ -24,7 +24,7 @@ import (
 	"github.com/celgate/celgate/go/cmd/celgate/internal/live"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/manifests"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/report"
-	"github.com/celgate/celgate/go/internal/testserver"
+	"github.com/celgate/celgate/go/testing/testserver"
 )
 
 // objectClient writes the objects of a test.

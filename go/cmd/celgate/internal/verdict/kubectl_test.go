@@ -26,7 +26,7 @@ import (
 	"github.com/celgate/celgate/go/cmd/celgate/internal/kubectl"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/live"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/manifests"
-	"github.com/celgate/celgate/go/internal/testserver"
+	"github.com/celgate/celgate/go/testing/testserver"
 )
 
 func TestMain(m *testing.M) {

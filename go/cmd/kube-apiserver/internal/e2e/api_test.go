@@ -18,7 +18,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/util/yaml"
 
-	"github.com/celgate/celgate/go/internal/clustergen"
+	"github.com/celgate/celgate/go/testing/clustergen"
 )
 
 const applyPatch = "application/apply-patch+yaml"

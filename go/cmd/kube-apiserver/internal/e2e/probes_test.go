@@ -16,7 +16,7 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	utilnet "k8s.io/apimachinery/pkg/util/net"
 
-	"github.com/celgate/celgate/go/internal/examples"
+	"github.com/celgate/celgate/go/testing/examples"
 )
 
 // probe is a dry-run request.

@@ -20,9 +20,9 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 
 	statuses "github.com/celgate/celgate/go/internal/answer"
-	"github.com/celgate/celgate/go/internal/clustergen"
-	"github.com/celgate/celgate/go/internal/harness"
 	"github.com/celgate/celgate/go/internal/objecttest"
+	"github.com/celgate/celgate/go/testing/clustergen"
+	"github.com/celgate/celgate/go/testing/harness"
 )
 
 var (

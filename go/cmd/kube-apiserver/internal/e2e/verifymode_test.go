@@ -18,7 +18,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 	"sigs.k8s.io/yaml"
 
-	"github.com/celgate/celgate/go/internal/harness"
+	"github.com/celgate/celgate/go/testing/harness"
 )
 
 var verifyTime = flag.Duration("verify-time", 30*time.Second, "how long TestVerifyModeWhilePoliciesChange sends requests")

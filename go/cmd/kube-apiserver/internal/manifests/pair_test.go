@@ -24,7 +24,7 @@ import (
 	kubeadmission "k8s.io/kubernetes/pkg/kubeapiserver/admission"
 
 	celgate "github.com/celgate/celgate/go/admission/policy/validating"
-	"github.com/celgate/celgate/go/internal/harness"
+	"github.com/celgate/celgate/go/testing/harness"
 )
 
 // interval is how often the plugins look for changes.

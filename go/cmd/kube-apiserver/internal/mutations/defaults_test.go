@@ -9,8 +9,8 @@ import (
 	"k8s.io/kubernetes/pkg/api/legacyscheme"
 	_ "k8s.io/kubernetes/pkg/controlplane" // installs all API groups with their defaults
 
-	"github.com/celgate/celgate/go/internal/clustergen"
-	"github.com/celgate/celgate/go/internal/harness"
+	"github.com/celgate/celgate/go/testing/clustergen"
+	"github.com/celgate/celgate/go/testing/harness"
 )
 
 var (

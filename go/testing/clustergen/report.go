@@ -1,0 +1,201 @@
+package clustergen
+
+import (
+	"fmt"
+	"io"
+	"os"
+	"path/filepath"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/celgate/celgate/go/testing/harness"
+)
+
+// Report has the results of a run.
+type Report struct {
+	lock     sync.Mutex
+	start    time.Time
+	requests int
+	// kinds are the outcomes that a run classifies, and shares counts them.
+	kinds  []share
+	shares map[share]int
+	// assisted counts requests for which upstream's evaluator made changes for celgate's plugin.
+	assisted    int
+	differences []*Found
+}
+
+// Found is a cluster with a difference.
+type Found struct {
+	Cluster    int
+	Difference harness.Difference
+	// Path is the saved case, "" if there is none.
+	Path string
+}
+
+func newReport(kinds ...share) *Report {
+	return &Report{start: time.Now(), kinds: kinds, shares: map[share]int{}}
+}
+
+// save saves the script of a difference as a case.
+func (f *Found) save(options Options, script *harness.Script) error {
+	if options.Save == "" {
+		return nil
+	}
+	c, err := harness.FromScript(script)
+	if err != nil {
+		return err
+	}
+	if err := os.MkdirAll(options.Save, 0o755); err != nil {
+		return err
+	}
+	f.Path = filepath.Join(options.Save, fmt.Sprintf("cluster-%d-%d.json", options.Seed, f.Cluster))
+	return c.Save(f.Path)
+}
+
+// share is a kind of outcome.
+type share int
+
+const (
+	notMatched share = iota
+	allowed
+	denied
+	failed
+	changed
+	unchanged
+)
+
+func (s share) String() string {
+	return [...]string{"not matched", "allowed", "denied", "errors", "changed", "unchanged"}[s]
+}
+
+// minShare is the share that each kind of outcome must have. With less, the clusters test too little.
+const minShare = 0.05
+
+// errorTexts are parts of messages by which errors differ from failed validations.
+var errorTexts = []string{"resulted in error", "compilation error", "failed to configure", "cost budget", "failed messageExpression", "not found"}
+
+func shareOf(outcome *harness.Outcome, matched bool) share {
+	if !matched {
+		return notMatched
+	}
+	// A denial counts by its own text, not by additional warnings and annotations.
+	text := outcome.Status
+	if text == "" {
+		text = strings.Join(outcome.Warnings, "\n")
+		for _, value := range outcome.Annotations {
+			text += value
+		}
+	}
+	for _, sign := range errorTexts {
+		if strings.Contains(text, sign) {
+			return failed
+		}
+	}
+	if outcome.Status != "" {
+		return denied
+	}
+	return allowed
+}
+
+func (r *Report) add(played *harness.Played) {
+	r.lock.Lock()
+	defer r.lock.Unlock()
+	r.requests += len(played.Outcomes)
+	for i := range played.Outcomes {
+		r.shares[shareOf(&played.Outcomes[i], played.Matched[i])]++
+	}
+}
+
+// addWebhooks counts a request to webhooks. If there were no calls, denials or annotations, no webhook matched.
+func (r *Report) addWebhooks(outcome *harness.WebhookOutcome) {
+	r.lock.Lock()
+	defer r.lock.Unlock()
+	r.requests++
+	switch {
+	case outcome.Status == "" && len(outcome.Calls) == 0 && len(outcome.Annotations) == 0:
+		r.shares[notMatched]++
+	case outcome.Status == "":
+		r.shares[allowed]++
+	case strings.Contains(outcome.Status, "denied the request"):
+		r.shares[denied]++
+	default:
+		r.shares[failed]++
+	}
+}
+
+// addMutated counts a request that plugins may change.
+func (r *Report) addMutated(seen *harness.Mutated) {
+	r.lock.Lock()
+	defer r.lock.Unlock()
+	r.requests++
+	if seen.Assisted {
+		r.assisted++
+	}
+	switch {
+	case seen.Outcome.Status != "":
+		r.shares[denied]++
+	case seen.Changed:
+		r.shares[changed]++
+	default:
+		r.shares[unchanged]++
+	}
+}
+
+// addRequests counts requests whose outcomes are not classified.
+func (r *Report) addRequests(count int) {
+	r.lock.Lock()
+	defer r.lock.Unlock()
+	r.requests += count
+}
+
+// found records a difference, and returns the number of differences.
+func (r *Report) found(difference *Found) int {
+	r.lock.Lock()
+	defer r.lock.Unlock()
+	r.differences = append(r.differences, difference)
+	return len(r.differences)
+}
+
+func (r *Report) summary() string {
+	r.lock.Lock()
+	defer r.lock.Unlock()
+	var text strings.Builder
+	fmt.Fprintf(&text, "%d requests, %.0f requests/s:", r.requests, float64(r.requests)/time.Since(r.start).Seconds())
+	for _, s := range r.kinds {
+		fmt.Fprintf(&text, " %s %.1f %%,", s, 100*float64(r.shares[s])/float64(max(r.requests, 1)))
+	}
+	if r.assisted > 0 {
+		fmt.Fprintf(&text, " upstream's evaluator used for %.1f %%,", 100*float64(r.assisted)/float64(r.requests))
+	}
+	fmt.Fprintf(&text, " %d differences", len(r.differences))
+	return text.String()
+}
+
+// Print writes the report.
+func (r *Report) Print(out io.Writer) {
+	for _, found := range r.differences {
+		fmt.Fprintf(out, "cluster %d differs in %s at request %d\n%s\n", found.Cluster, found.Difference.What, found.Difference.Step, found.Difference.Text)
+		if found.Path != "" {
+			fmt.Fprintf(out, "saved as %s\n", found.Path)
+		}
+	}
+	fmt.Fprintln(out, r.summary())
+}
+
+// Err returns an error if there are differences, or if the clusters test too little.
+func (r *Report) Err() error {
+	if n := len(r.differences); n > 0 {
+		return fmt.Errorf("%d clusters differ", n)
+	}
+	total := 0
+	for _, count := range r.shares {
+		total += count
+	}
+	for _, s := range r.kinds {
+		if float64(r.shares[s]) < minShare*float64(total) {
+			return fmt.Errorf("the clusters test too little: only %d of %d requests have the outcome %q", r.shares[s], total, s)
+		}
+	}
+	return nil
+}
