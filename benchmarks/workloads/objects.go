@@ -31,14 +31,14 @@ var (
 )
 
 func namespaces() []*corev1.Namespace {
-	made := make([]*corev1.Namespace, namespaceCount)
-	for i := range made {
-		made[i] = &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: namespaceName(i), Labels: map[string]string{
+	all := make([]*corev1.Namespace, namespaceCount)
+	for i := range all {
+		all[i] = &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: namespaceName(i), Labels: map[string]string{
 			"kubernetes.io/metadata.name": namespaceName(i), "tenant": fmt.Sprintf("tenant-%d", i), "environment": []string{"test", "prod"}[i%2],
 			"pss.security.kolteq.com/enforce": "restricted",
 		}}}
 	}
-	return made
+	return all
 }
 
 func namespaceName(i int) string { return fmt.Sprintf("team-%d", i%namespaceCount) }

@@ -49,14 +49,14 @@ func uid(name string) types.UID { return types.UID("uid-" + name) }
 
 func binding(name, policy string, namespaceSelector *metav1.LabelSelector) *v1.ValidatingAdmissionPolicyBinding {
 	equivalent := v1.Equivalent
-	made := &v1.ValidatingAdmissionPolicyBinding{
+	policyBinding := &v1.ValidatingAdmissionPolicyBinding{
 		ObjectMeta: metav1.ObjectMeta{Name: name, ResourceVersion: "1", UID: uid(name)},
 		Spec:       v1.ValidatingAdmissionPolicyBindingSpec{PolicyName: policy, ValidationActions: []v1.ValidationAction{v1.Deny}},
 	}
 	if namespaceSelector != nil {
-		made.Spec.MatchResources = &v1.MatchResources{MatchPolicy: &equivalent, NamespaceSelector: namespaceSelector, ObjectSelector: &metav1.LabelSelector{}}
+		policyBinding.Spec.MatchResources = &v1.MatchResources{MatchPolicy: &equivalent, NamespaceSelector: namespaceSelector, ObjectSelector: &metav1.LabelSelector{}}
 	}
-	return made
+	return policyBinding
 }
 
 // add adds policy number i, with one of the checks, and its binding.

@@ -20,11 +20,11 @@ import (
 // conditions of webhook number i.
 func webhooks(n int, resource schema.GroupVersionResource, conditions func(i int) []string) func() (*Cluster, error) {
 	return clusterOf(func() *Cluster {
-		made := &v1.ValidatingWebhookConfiguration{ObjectMeta: metav1.ObjectMeta{Name: "webhooks"}}
+		configuration := &v1.ValidatingWebhookConfiguration{ObjectMeta: metav1.ObjectMeta{Name: "webhooks"}}
 		for i := range n {
-			made.Webhooks = append(made.Webhooks, webhook(i, resource, "https://192.0.2.1/never", nil, conditions(i)))
+			configuration.Webhooks = append(configuration.Webhooks, webhook(i, resource, "https://192.0.2.1/never", nil, conditions(i)))
 		}
-		return &Cluster{Webhooks: made}
+		return &Cluster{Webhooks: configuration}
 	})
 }
 
@@ -32,13 +32,13 @@ func webhooks(n int, resource schema.GroupVersionResource, conditions func(i int
 func calledWebhook() (*Cluster, error) {
 	server := webhookServer()
 	authority := pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: server.Certificate().Raw})
-	made := webhook(0, PodResource, server.URL+"/allow", authority, nil)
-	return &Cluster{Webhooks: &v1.ValidatingWebhookConfiguration{ObjectMeta: metav1.ObjectMeta{Name: "webhooks"}, Webhooks: []v1.ValidatingWebhook{made}}}, nil
+	hook := webhook(0, PodResource, server.URL+"/allow", authority, nil)
+	return &Cluster{Webhooks: &v1.ValidatingWebhookConfiguration{ObjectMeta: metav1.ObjectMeta{Name: "webhooks"}, Webhooks: []v1.ValidatingWebhook{hook}}}, nil
 }
 
 func webhook(i int, resource schema.GroupVersionResource, url string, authority []byte, conditions []string) v1.ValidatingWebhook {
 	fail, equivalent, none, all, seconds := v1.Fail, v1.Equivalent, v1.SideEffectClassNone, v1.AllScopes, int32(10)
-	made := v1.ValidatingWebhook{
+	hook := v1.ValidatingWebhook{
 		Name: fmt.Sprintf("webhook-%03d.example.com", i), ClientConfig: v1.WebhookClientConfig{URL: &url, CABundle: authority},
 		FailurePolicy: &fail, MatchPolicy: &equivalent, SideEffects: &none, TimeoutSeconds: &seconds, AdmissionReviewVersions: []string{"v1"},
 		ObjectSelector: &metav1.LabelSelector{},
@@ -50,9 +50,9 @@ func webhook(i int, resource schema.GroupVersionResource, url string, authority 
 			Rule: v1.Rule{APIGroups: []string{resource.Group}, APIVersions: []string{"*"}, Resources: []string{resource.Resource}, Scope: &all}}},
 	}
 	for k, expression := range conditions {
-		made.MatchConditions = append(made.MatchConditions, v1.MatchCondition{Name: fmt.Sprintf("condition-%d", k), Expression: expression})
+		hook.MatchConditions = append(hook.MatchConditions, v1.MatchCondition{Name: fmt.Sprintf("condition-%d", k), Expression: expression})
 	}
-	return made
+	return hook
 }
 
 func noConditions(int) []string { return nil }

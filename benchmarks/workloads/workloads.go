@@ -66,15 +66,15 @@ func podsWithContainers(n int) func() ([]admission.Attributes, error) {
 
 // Requests returns one request for each of the objects in rotation.
 func Requests(make func(i int) (object, old runtime.Object, err error), kind schema.GroupVersionKind, resource schema.GroupVersionResource) ([]admission.Attributes, error) {
-	var made []admission.Attributes
+	var requests []admission.Attributes
 	for i := range objectCount {
 		object, old, err := make(i)
 		if err != nil {
 			return nil, err
 		}
-		made = append(made, attributes(i, object, old, kind, resource))
+		requests = append(requests, attributes(i, object, old, kind, resource))
 	}
-	return made, nil
+	return requests, nil
 }
 
 // denying returns a cluster of n different policies for Pods. The last one denies all requests.

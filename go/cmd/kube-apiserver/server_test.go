@@ -19,11 +19,11 @@ import (
 
 // policyPlugin returns the type of the ValidatingAdmissionPolicy plugin.
 func policyPlugin(plugins *admission.Plugins) string {
-	var made admission.Interface
+	var initialized admission.Interface
 	// The plugin is not initialized, so InitPlugin fails, but only after the initializer has seen it.
-	look := initializerFunc(func(plugin admission.Interface) { made = plugin })
+	look := initializerFunc(func(plugin admission.Interface) { initialized = plugin })
 	_, _ = plugins.InitPlugin(upstream.PluginName, nil, look)
-	return fmt.Sprintf("%T", made)
+	return fmt.Sprintf("%T", initialized)
 }
 
 type initializerFunc func(admission.Interface)

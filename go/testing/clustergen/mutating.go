@@ -26,8 +26,8 @@ type MutatingGenerator struct {
 	*Generator
 	// focus are the kinds that most policies and requests of a cluster are about.
 	focus []*target
-	// made has the mutations of policies by name.
-	made map[string][]v1.Mutation
+	// mutationsByPolicy has the mutations of policies by name.
+	mutationsByPolicy map[string][]v1.Mutation
 	// fixed says that expressions read only the namespace and params, so that different requests give the same record.
 	fixed bool
 }
@@ -58,20 +58,20 @@ func (g *MutatingGenerator) Cluster() *harness.ClusterSpec {
 
 // Mutating makes the policies of a cluster mutating ones.
 func (g *MutatingGenerator) Mutating(cluster *harness.ClusterSpec) *harness.ClusterSpec {
-	g.made = map[string][]v1.Mutation{}
+	g.mutationsByPolicy = map[string][]v1.Mutation{}
 	g.focus, g.fixed = nil, g.oneIn(5)
 	for range 2 {
 		g.focus = append(g.focus, pick(g.Generator, pick(g.Generator, mutableTargets, builtinTargets())...))
 	}
-	made := *cluster
+	converted := *cluster
 	for _, policy := range cluster.Policies {
-		made.Mutating = append(made.Mutating, g.policy(policy))
+		converted.Mutating = append(converted.Mutating, g.policy(policy))
 	}
 	for _, binding := range cluster.Bindings {
-		made.MutatingBindings = append(made.MutatingBindings, g.binding(binding))
+		converted.MutatingBindings = append(converted.MutatingBindings, g.binding(binding))
 	}
-	made.Policies, made.Bindings, made.Static = nil, nil, g.manifestsLike(cluster.Static)
-	return &made
+	converted.Policies, converted.Bindings, converted.Static = nil, nil, g.manifestsLike(cluster.Static)
+	return &converted
 }
 
 // manifestsLike makes the policies of manifests mutating ones. like may be nil.
@@ -79,14 +79,14 @@ func (g *MutatingGenerator) manifestsLike(like *harness.Static) *harness.Static 
 	if like == nil {
 		return nil
 	}
-	made := &harness.Static{Broken: like.Broken}
+	static := &harness.Static{Broken: like.Broken}
 	for _, policy := range like.Policies {
-		made.Mutating = append(made.Mutating, g.policy(policy))
+		static.Mutating = append(static.Mutating, g.policy(policy))
 	}
 	for _, binding := range like.Bindings {
-		made.MutatingBindings = append(made.MutatingBindings, g.binding(binding))
+		static.MutatingBindings = append(static.MutatingBindings, g.binding(binding))
 	}
-	return made
+	return static
 }
 
 // Change returns a random change that the API server would accept.
@@ -127,13 +127,13 @@ func (g *MutatingGenerator) policy(like *v1.ValidatingAdmissionPolicy) *v1.Mutat
 		policy.Spec.Variables = nil
 		policy.Spec.MatchConditions = slices.DeleteFunc(policy.Spec.MatchConditions, func(c v1.MatchCondition) bool { return ofRequest.MatchString(c.Expression) })
 	}
-	if g.made[like.Name] == nil || g.oneIn(2) {
-		g.made[like.Name] = g.mutations(&policy.Spec, about.kindOf())
-		for g.fixed && slices.ContainsFunc(g.made[like.Name], readsRequest) {
-			g.made[like.Name] = g.mutations(&policy.Spec, about.kindOf())
+	if g.mutationsByPolicy[like.Name] == nil || g.oneIn(2) {
+		g.mutationsByPolicy[like.Name] = g.mutations(&policy.Spec, about.kindOf())
+		for g.fixed && slices.ContainsFunc(g.mutationsByPolicy[like.Name], readsRequest) {
+			g.mutationsByPolicy[like.Name] = g.mutations(&policy.Spec, about.kindOf())
 		}
 	}
-	policy.Spec.Mutations = g.made[like.Name]
+	policy.Spec.Mutations = g.mutationsByPolicy[like.Name]
 	g.mostlyValid(policy.Spec.MatchConstraints)
 	if match := policy.Spec.MatchConstraints; match != nil && len(match.ResourceRules) > 0 && !g.oneIn(4) {
 		rule := v1.Rule{APIGroups: []string{about.group}, APIVersions: []string{pick(g.Generator, about.version, about.version, "*")}, Resources: []string{about.resource}}
@@ -230,12 +230,12 @@ var mutableTargets = func() (all []*target) {
 // fromSchema makes an object of the request's kind, with values that fit its schema.
 func fromSchema(g *Generator, r *harness.Request) runtime.Object {
 	f := &filler{Generator: g, kindSchema: kindSchemas()[r.Kind]}
-	made := f.structure(f.root, 5)
+	content := f.structure(f.root, 5)
 	if property, known := f.root.Properties["spec"]; known {
-		made["spec"] = f.value(&property, "spec", 4)
+		content["spec"] = f.value(&property, "spec", 4)
 	}
-	made["apiVersion"], made["kind"], made["metadata"] = r.Kind.GroupVersion().String(), r.Kind.Kind, g.meta(r)
-	data, err := json.Marshal(made)
+	content["apiVersion"], content["kind"], content["metadata"] = r.Kind.GroupVersion().String(), r.Kind.Kind, g.meta(r)
+	data, err := json.Marshal(content)
 	if err != nil {
 		panic(err) // values are plain JSON
 	}

@@ -48,20 +48,20 @@ func NewMutation(expression string) v1.Mutation {
 
 // configuration returns an apply configuration.
 func (f *filler) configuration() string {
-	made := structure{}
+	applied := structure{}
 	for range 1 + f.random.IntN(2) {
 		name := pick(f.Generator, "metadata", "spec", "spec", "spec", pick(f.Generator, slices.Sorted(maps.Keys(f.root.Properties))...))
 		if property, known := f.root.Properties[name]; known && name != "kind" && name != "apiVersion" {
-			made[name] = f.value(&property, name, 1+f.random.IntN(5))
+			applied[name] = f.value(&property, name, 1+f.random.IntN(5))
 		}
 	}
-	if metadata, ok := made["metadata"].(structure); ok && f.oneIn(2) {
+	if metadata, ok := applied["metadata"].(structure); ok && f.oneIn(2) {
 		metadata["labels"] = map[string]any{pick(f.Generator, "added", "app"): f.text("label")}
 	}
 	if f.oneIn(15) {
-		f.spoil(made)
+		f.spoil(applied)
 	}
-	text := literal(made, "Object")
+	text := literal(applied, "Object")
 	if f.oneIn(8) {
 		return fmt.Sprintf("%s ? %s : Object{}", f.known("object.metadata.name == 'web'", "has(object.metadata.labels)", "variables.v0 == null", "oldObject == null"), text)
 	}

@@ -157,9 +157,9 @@ func (f *filler) distinct(items []any) []any {
 
 // structure has the required fields and a few others.
 func (f *filler) structure(s *spec.Schema, depth int) structure {
-	made := structure{}
+	fields := structure{}
 	if depth == 0 && len(s.Required) == 0 {
-		return made
+		return fields
 	}
 	others := slices.Sorted(maps.Keys(s.Properties))
 	others = slices.DeleteFunc(others, func(name string) bool { return name == "managedFields" || name == "apiVersion" && len(s.Required) == 0 })
@@ -169,12 +169,12 @@ func (f *filler) structure(s *spec.Schema, depth int) structure {
 	}
 	for _, name := range names {
 		property, known := s.Properties[name]
-		if _, done := made[name]; done || !known || f.mutation && f.isAtomic(&property) && !f.oneIn(20) {
+		if _, done := fields[name]; done || !known || f.mutation && f.isAtomic(&property) && !f.oneIn(20) {
 			continue
 		}
-		made[name] = f.value(&property, name, max(depth-1, 0))
+		fields[name] = f.value(&property, name, max(depth-1, 0))
 	}
-	return made
+	return fields
 }
 
 func (f *filler) text(field string) any {

@@ -99,7 +99,7 @@ func clone(script *harness.Script) *harness.Script {
 	copied := &harness.Script{Cluster: &cluster}
 	for _, step := range script.Steps {
 		request := *step.Request
-		made := harness.Step{Name: step.Name, Request: &request}
+		copiedStep := harness.Step{Name: step.Name, Request: &request}
 		for _, change := range step.Changes {
 			if change.Apply != nil {
 				change.Apply = change.Apply.DeepCopyObject()
@@ -107,9 +107,9 @@ func clone(script *harness.Script) *harness.Script {
 			if change.Static != nil {
 				change.Static = change.Static.DeepCopy()
 			}
-			made.Changes = append(made.Changes, change)
+			copiedStep.Changes = append(copiedStep.Changes, change)
 		}
-		copied.Steps = append(copied.Steps, made)
+		copied.Steps = append(copied.Steps, copiedStep)
 	}
 	return copied
 }

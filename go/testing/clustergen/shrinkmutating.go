@@ -65,11 +65,11 @@ func objectEdits(i int, object runtime.Object) (all []edit) {
 		for _, field := range slices.Sorted(maps.Keys(fields)) {
 			all = append(all, func(s *harness.Script) bool {
 				at := &s.Steps[i].Request.Object
-				made, err := withoutField(*at, part, field)
-				if err != nil || equality.Semantic.DeepEqual(made, *at) {
+				smaller, err := withoutField(*at, part, field)
+				if err != nil || equality.Semantic.DeepEqual(smaller, *at) {
 					return false // some fields cannot be left out
 				}
-				*at = made
+				*at = smaller
 				return true
 			})
 		}
@@ -91,6 +91,6 @@ func withoutField(object runtime.Object, path ...string) (runtime.Object, error)
 	if _, custom := object.(*unstructured.Unstructured); custom {
 		return &unstructured.Unstructured{Object: content}, nil
 	}
-	made := reflect.New(reflect.TypeOf(object).Elem()).Interface().(runtime.Object)
-	return made, runtime.DefaultUnstructuredConverter.FromUnstructured(content, made)
+	trimmed := reflect.New(reflect.TypeOf(object).Elem()).Interface().(runtime.Object)
+	return trimmed, runtime.DefaultUnstructuredConverter.FromUnstructured(content, trimmed)
 }

@@ -100,21 +100,21 @@ func (g *WebhookGenerator) Change() harness.Change {
 }
 
 func (g *WebhookGenerator) configuration(name string) *v1.ValidatingWebhookConfiguration {
-	made := g.newConfiguration(name)
-	g.configurations[name] = made
-	return made
+	configuration := g.newConfiguration(name)
+	g.configurations[name] = configuration
+	return configuration
 }
 
 func (g *WebhookGenerator) newConfiguration(name string) *v1.ValidatingWebhookConfiguration {
-	made := &v1.ValidatingWebhookConfiguration{ObjectMeta: metav1.ObjectMeta{Name: name}}
+	configuration := &v1.ValidatingWebhookConfiguration{ObjectMeta: metav1.ObjectMeta{Name: name}}
 	for i := range 1 + g.random.IntN(3) {
 		// Names are unique in one configuration, but may occur in several.
-		made.Webhooks = append(made.Webhooks, g.webhook(fmt.Sprintf("%swebhook-%d.example.com", name, i)))
+		configuration.Webhooks = append(configuration.Webhooks, g.webhook(fmt.Sprintf("%swebhook-%d.example.com", name, i)))
 	}
-	if len(made.Webhooks) > 1 && g.oneIn(15) {
-		made.Webhooks[1].Name = made.Webhooks[0].Name // as an older API server may have stored it
+	if len(configuration.Webhooks) > 1 && g.oneIn(15) {
+		configuration.Webhooks[1].Name = configuration.Webhooks[0].Name // as an older API server may have stored it
 	}
-	return made
+	return configuration
 }
 
 // manifests returns the configurations of manifests. They also apply to the API's own webhook configurations. If
@@ -122,9 +122,9 @@ func (g *WebhookGenerator) newConfiguration(name string) *v1.ValidatingWebhookCo
 func (g *WebhookGenerator) manifests(refusable bool) (all []*v1.ValidatingWebhookConfiguration) {
 	g.static = true
 	for i := range pick(g.Generator, 0, 1, 1, 2) {
-		made := g.newConfiguration(fmt.Sprintf("%sstatic-%d%s", g.prefix, i, staticSuffix))
-		for j := range made.Webhooks {
-			webhook := &made.Webhooks[j]
+		configuration := g.newConfiguration(fmt.Sprintf("%sstatic-%d%s", g.prefix, i, staticSuffix))
+		for j := range configuration.Webhooks {
+			webhook := &configuration.Webhooks[j]
 			webhook.ClientConfig = g.server.Config(g.behaviour(), false)
 			if refused := g.oneIn(10); !refused || !refusable {
 				webhook.NamespaceSelector, webhook.ObjectSelector = validSelector(webhook.NamespaceSelector), validSelector(webhook.ObjectSelector)
@@ -136,7 +136,7 @@ func (g *WebhookGenerator) manifests(refusable bool) (all []*v1.ValidatingWebhoo
 				rule.Resources = pick(g.Generator, []string{"*"}, []string{"*/*"}, []string{"validatingwebhookconfigurations"})
 			}
 		}
-		all = append(all, made)
+		all = append(all, configuration)
 	}
 	return all
 }
@@ -144,7 +144,7 @@ func (g *WebhookGenerator) manifests(refusable bool) (all []*v1.ValidatingWebhoo
 // webhook returns a webhook with all defaults, as the API server stores it.
 func (g *WebhookGenerator) webhook(name string) v1.ValidatingWebhook {
 	match := g.match()
-	made := v1.ValidatingWebhook{
+	hook := v1.ValidatingWebhook{
 		Name:                    name,
 		ClientConfig:            g.server.Config(g.behaviour(), g.oneIn(4)),
 		FailurePolicy:           pointer(pick(g.Generator, v1.Fail, v1.Fail, v1.Ignore)),
@@ -159,30 +159,30 @@ func (g *WebhookGenerator) webhook(name string) v1.ValidatingWebhook {
 		if g.oneIn(30) {
 			rule.APIVersions = []string{"v0"} // a version without kinds
 		}
-		made.Rules = append(made.Rules, rule.RuleWithOperations)
+		hook.Rules = append(hook.Rules, rule.RuleWithOperations)
 	}
 	condition, conditions := g.condition, pick(g.Generator, 0, 0, 0, 1, 1, 2, 3, 4)
 	if g.oneIn(12) {
 		condition, conditions = g.costly, pick(g.Generator, 1, 2, 3, 4, 4)
 	}
 	for i := range conditions {
-		made.MatchConditions = append(made.MatchConditions, v1.MatchCondition{Name: fmt.Sprintf("c%d", i), Expression: condition()})
+		hook.MatchConditions = append(hook.MatchConditions, v1.MatchCondition{Name: fmt.Sprintf("c%d", i), Expression: condition()})
 	}
 	switch g.random.IntN(60) {
 	case 0:
-		made.FailurePolicy = nil
+		hook.FailurePolicy = nil
 	case 1:
-		made.MatchPolicy = nil
+		hook.MatchPolicy = nil
 	case 2:
-		made.NamespaceSelector = nil
+		hook.NamespaceSelector = nil
 	case 3:
-		made.ObjectSelector = nil
+		hook.ObjectSelector = nil
 	case 4:
-		made.TimeoutSeconds, made.SideEffects = nil, nil
+		hook.TimeoutSeconds, hook.SideEffects = nil, nil
 	case 5:
-		made.Rules = nil
+		hook.Rules = nil
 	}
-	return made
+	return hook
 }
 
 // validSelector returns the selector, or one that selects everything if it is invalid.

@@ -95,11 +95,11 @@ func evaluate(x *expression.Expression, scratch *expression.Scratch, record []by
 	return string(line)
 }
 
-// outcome is the result of a comparison.
-type outcome int
+// agreement is the result of a comparison.
+type agreement int
 
 const (
-	same outcome = iota
+	same agreement = iota
 	// known is a difference that docs/differences.md lists.
 	known
 	// varying means that upstream's result changes between evaluations, and ours is one of the possible results.
@@ -114,7 +114,7 @@ const retries = 200
 const maxRetryTime = 20 * time.Second
 
 // compareVerdicts compares the results of compiling.
-func (e *Engines) compareVerdicts(c *Compiled) outcome {
+func (e *Engines) compareVerdicts(c *Compiled) agreement {
 	upstream, ours := c.UpstreamVerdict, c.OurVerdict
 	switch {
 	case upstream == ours:
@@ -137,7 +137,7 @@ func (e *Engines) compareVerdicts(c *Compiled) outcome {
 func syntaxError(verdict string) bool { return strings.Contains(verdict, "Syntax error") }
 
 // compareResults compares two result lines.
-func (c *Compiled) compareResults(in *input, upstream, ours string) outcome {
+func (c *Compiled) compareResults(in *input, upstream, ours string) agreement {
 	if upstream == ours {
 		return same
 	}

@@ -85,17 +85,17 @@ func keySorted(text string) (string, error) {
 func withSortedKeys(value any) any {
 	switch value := value.(type) {
 	case []any:
-		made := make([]any, len(value))
+		sorted := make([]any, len(value))
 		for i, element := range value {
-			made[i] = withSortedKeys(element)
+			sorted[i] = withSortedKeys(element)
 		}
-		return made
+		return sorted
 	case map[string]any:
-		made := make(map[string]any, len(value))
+		sorted := make(map[string]any, len(value))
 		for _, key := range sortedKeys(value) {
-			made[key] = withSortedKeys(value[key])
+			sorted[key] = withSortedKeys(value[key])
 		}
-		return made
+		return sorted
 	}
 	return value
 }

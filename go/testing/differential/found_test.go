@@ -17,10 +17,10 @@ import (
 // is removed.
 func TestFoundDifferenceBecomesACase(t *testing.T) {
 	for _, test := range []struct {
-		mutant string
-		made   *tree
-		change func(*content)
-		want   string
+		mutant     string
+		expression *tree
+		change     func(*content)
+		want       string
 	}{
 		{
 			"typed-mismatch-is-false",
@@ -67,16 +67,16 @@ func TestFoundDifferenceBecomesACase(t *testing.T) {
 		selected[0].Plant()
 		t.Cleanup(mutants.Remove)
 		for range 2 {
-			if _, err := w.compare(test.made, nil, []*input{in}); err != nil {
+			if _, err := w.compare(test.expression, nil, []*input{in}); err != nil {
 				t.Fatal(err)
 			}
 		}
 		text, err := os.ReadFile(options.Found)
 		if err != nil {
-			t.Fatalf("%s: nothing was saved: %v", test.made, err)
+			t.Fatalf("%s: nothing was saved: %v", test.expression, err)
 		}
 		if !strings.Contains(string(text), test.want) || strings.Count(string(text), "# upstream ") != 1 {
-			t.Errorf("%s: saved\n%s", test.made, text)
+			t.Errorf("%s: saved\n%s", test.expression, text)
 		}
 		cases, err := ReadCases(dir)
 		if err != nil {
@@ -88,7 +88,7 @@ func TestFoundDifferenceBecomesACase(t *testing.T) {
 				t.Fatal(err)
 			}
 			if found := len(report.Differences()); found != planted {
-				t.Errorf("%s: %d differences with %d bugs\n%s", test.made, found, planted, text)
+				t.Errorf("%s: %d differences with %d bugs\n%s", test.expression, found, planted, text)
 			}
 			mutants.Remove()
 		}

@@ -117,16 +117,16 @@ func (g *generator) make(want *cel.Type, size int) *tree {
 	case size <= 1 || g.oneIn(12):
 		return g.simple(want)
 	case g.oneIn(3):
-		if made := g.macro(want, size-1); made != nil {
-			return made
+		if expr := g.macro(want, size-1); expr != nil {
+			return expr
 		}
 	case g.oneIn(5):
-		if made := g.aggregate(want, size-1); made != nil {
-			return made
+		if expr := g.aggregate(want, size-1); expr != nil {
+			return expr
 		}
 	case g.oneIn(12):
-		if made := g.message(want, size-1); made != nil {
-			return made
+		if expr := g.message(want, size-1); expr != nil {
+			return expr
 		}
 	case g.oneIn(8):
 		// A field or an entry of a map.
@@ -340,16 +340,16 @@ func (g *generator) text(pool string) *tree {
 	if !g.oneIn(3) {
 		at = min(at, g.random.IntN(len(texts)), g.random.IntN(len(texts)))
 	}
-	made := leaf(g.literal(g.mutate(texts[at])))
+	literal := leaf(g.literal(g.mutate(texts[at])))
 	switch g.random.IntN(16) {
 	case 0:
-		return form("dyn($)", made)
+		return form("dyn($)", literal)
 	case 1:
-		return form("$ + ''", made)
+		return form("$ + ''", literal)
 	case 2:
 		return g.simple(cel.StringType)
 	}
-	return made
+	return literal
 }
 
 // mutate sometimes changes a few characters.
@@ -407,8 +407,8 @@ func (g *generator) literal(text string) string {
 // simple returns a literal or a variable.
 func (g *generator) simple(want *cel.Type) *tree {
 	if g.oneIn(2) {
-		if made := g.local(want); made != nil {
-			return made
+		if expr := g.local(want); expr != nil {
+			return expr
 		}
 	}
 	key := typeKey(want)
@@ -416,8 +416,8 @@ func (g *generator) simple(want *cel.Type) *tree {
 		return leaf(pick(g.random, from...))
 	}
 	if g.oneIn(3) {
-		if made := g.path(want); made != nil {
-			return made
+		if expr := g.path(want); expr != nil {
+			return expr
 		}
 	}
 	switch want.Kind() {
@@ -457,8 +457,8 @@ func (g *generator) simple(want *cel.Type) *tree {
 			return form("optional.of($)", g.simple(want.Parameters()[0]))
 		}
 	case types.DynKind:
-		if made := g.path(want); made != nil && !g.oneIn(3) {
-			return made
+		if expr := g.path(want); expr != nil && !g.oneIn(3) {
+			return expr
 		}
 	}
 	if from := literals[key]; len(from) > 0 {

@@ -31,11 +31,11 @@ func newInputs(seed uint64, n int) ([]*input, error) {
 			source = rand.NewPCG(0, uint64(i))
 		}
 		maker := inputMaker{rand: rand.New(source), unchanged: i < len(objectTexts)}
-		made, err := maker.input(i)
+		in, err := maker.input(i)
 		if err != nil {
 			return nil, fmt.Errorf("input %d: %w", i, err)
 		}
-		inputs[i] = made
+		inputs[i] = in
 	}
 	return inputs, nil
 }
@@ -51,34 +51,34 @@ func (m *inputMaker) oneIn(n int) bool { return m.rand.IntN(n) == 0 }
 
 func (m *inputMaker) input(number int) (*input, error) {
 	text := objectTexts[number%len(objectTexts)]
-	made := &content{
+	c := &content{
 		object: m.object(text, m.oneIn(4)), oldObject: m.object(text, m.oneIn(4)), namespace: m.object(namespaceText, false),
 		request: m.request(), plain: m.plain(number),
 	}
 	if m.unchanged {
-		made.oldObject.text = oldObjectChanges.Replace(text)
+		c.oldObject.text = oldObjectChanges.Replace(text)
 	}
 	if !m.unchanged && m.oneIn(8) {
-		made.oldObject = objectContent{}
+		c.oldObject = objectContent{}
 	}
 	if !m.unchanged && m.oneIn(16) {
-		made.object = objectContent{}
+		c.object = objectContent{}
 	}
 	if !m.unchanged && m.oneIn(8) {
-		made.namespace = objectContent{}
+		c.namespace = objectContent{}
 	}
 	params := m.object(objectTexts[m.rand.IntN(len(objectTexts))], m.oneIn(4))
 	if m.unchanged {
 		params = m.object(text, false)
 	}
 	var err error
-	if made.plain[rootParams], err = params.converted(); err != nil {
+	if c.plain[rootParams], err = params.converted(); err != nil {
 		return nil, err
 	}
 	if !m.unchanged && m.oneIn(4) {
-		made.plain[rootParams] = nil
+		c.plain[rootParams] = nil
 	}
-	return made.encode()
+	return c.encode()
 }
 
 // oldObjectChanges makes the old object of inputs whose objects are otherwise unchanged.
@@ -89,21 +89,21 @@ func (m *inputMaker) object(text string, unstructured bool) objectContent {
 	if m.unchanged {
 		return objectContent{text: text}
 	}
-	made := objectContent{text: text, unstructured: unstructured}
+	original := objectContent{text: text, unstructured: unstructured}
 	var value any
 	decoder := json.NewDecoder(strings.NewReader(text))
 	decoder.UseNumber()
 	if err := decoder.Decode(&value); err != nil {
-		return made
+		return original
 	}
 	for range m.rand.IntN(6) {
 		value = m.change(value, "")
 	}
-	changed := made
+	changed := original
 	changed.text = textOf(value)
 	if _, err := changed.decode(); err != nil {
 		// The changes made the object invalid.
-		return made
+		return original
 	}
 	return changed
 }
@@ -211,12 +211,12 @@ var numbers = func() []any {
 
 // customObject is an object without a Go type. It has integers, doubles, nulls and nested lists.
 var customObject = func() map[string]any {
-	made := map[string]any{}
-	if err := utiljson.Unmarshal([]byte(objectTexts[0]), &made); err != nil {
+	object := map[string]any{}
+	if err := utiljson.Unmarshal([]byte(objectTexts[0]), &object); err != nil {
 		panic(err)
 	}
-	spec := made["spec"].(map[string]any)
+	spec := object["spec"].(map[string]any)
 	spec["ratio"], spec["one"], spec["nothing"] = 1.5, 1.0, nil
 	spec["matrix"] = []any{[]any{int64(1), int64(2)}, []any{int64(3)}, []any{}}
-	return made
+	return object
 }()

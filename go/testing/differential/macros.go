@@ -32,11 +32,11 @@ func (g *generator) iterate(size int) iteration {
 			if element == nil {
 				key = cel.StringType
 			}
-			made := iteration{over: leaf(path), element: local{first, cel.DynType, element}, key: local{first, key, nil}, value: local{second, cel.DynType, element}, isMap: element == nil}
-			if made.isMap {
-				made.element.shape = nil
+			loop := iteration{over: leaf(path), element: local{first, cel.DynType, element}, key: local{first, key, nil}, value: local{second, cel.DynType, element}, isMap: element == nil}
+			if loop.isMap {
+				loop.element.shape = nil
 			}
-			return made
+			return loop
 		}
 	case 1:
 		key, value := g.keyType(), g.anyType(1)
@@ -50,9 +50,9 @@ func (g *generator) iterate(size int) iteration {
 func (g *generator) within(want *cel.Type, size int, variables ...local) *tree {
 	depth := len(g.locals)
 	g.locals = append(g.locals, variables...)
-	made := g.make(want, size)
+	body := g.make(want, size)
 	g.locals = g.locals[:depth]
-	return made
+	return body
 }
 
 // macro returns a macro call of the wanted type, nil if the chosen macro cannot have it.
@@ -78,9 +78,9 @@ func (g *generator) macro(want *cel.Type, size int) *tree {
 }
 
 // use records that an expression uses a macro.
-func (g *generator) use(name string, made *tree) *tree {
+func (g *generator) use(name string, expr *tree) *tree {
 	g.macros[name] = true
-	return made
+	return expr
 }
 
 func (g *generator) boolMacro(half int) *tree {

@@ -55,8 +55,8 @@ func record(engines *Engines, options Options) ([]*recorded, error) {
 	w := &worker{engines: engines, options: options, pool: pool, scratch: expression.NewScratch(), report: newReport(engines.upstream)}
 	var all []*recorded
 	for n := 0; n < options.Cases; {
-		made, _ := g.expression()
-		r, err := w.record(made.String(), w.choose(g, made, options.Inputs))
+		expr, _ := g.expression()
+		r, err := w.record(expr.String(), w.choose(g, expr, options.Inputs))
 		if err != nil {
 			return nil, err
 		}

@@ -11,15 +11,15 @@ import (
 // inKeyOrder returns an activation with the same values, whose maps and structs are visited by key, as in the core.
 // Upstream may happen to visit them in this order, too.
 func inKeyOrder(activation map[string]any) map[string]any {
-	made := make(map[string]any, len(activation))
+	sorted := make(map[string]any, len(activation))
 	for name, value := range activation {
 		if value, ok := value.(ref.Val); ok {
-			made[name] = ordered(value)
+			sorted[name] = ordered(value)
 			continue
 		}
-		made[name] = value
+		sorted[name] = value
 	}
-	return made
+	return sorted
 }
 
 func ordered(value ref.Val) ref.Val {

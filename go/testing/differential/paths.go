@@ -40,8 +40,8 @@ func (g *generator) local(want *cel.Type) *tree {
 			return leaf(variable.name)
 		}
 		if variable.shape != nil {
-			if made := g.walk(variable.name, variable.shape, want); made != nil {
-				return made
+			if expr := g.walk(variable.name, variable.shape, want); expr != nil {
+				return expr
 			}
 		}
 	}

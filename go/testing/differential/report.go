@@ -44,14 +44,14 @@ func newReport(env *cel.Env) *Report {
 
 func macroName(function string, args int) string { return fmt.Sprintf("%s:%d", function, args) }
 
-func (r *Report) notCompiled(verdict outcome) {
+func (r *Report) notCompiled(verdict agreement) {
 	r.mutex.Lock()
 	defer r.mutex.Unlock()
 	r.refused++
 	r.count(verdict)
 }
 
-func (r *Report) count(verdict outcome) {
+func (r *Report) count(verdict agreement) {
 	switch verdict {
 	case known:
 		r.known++
@@ -61,7 +61,7 @@ func (r *Report) count(verdict outcome) {
 }
 
 // evaluated counts an evaluation, and returns whether it gave a value.
-func (r *Report) evaluated(upstream string, verdict outcome) bool {
+func (r *Report) evaluated(upstream string, verdict agreement) bool {
 	r.mutex.Lock()
 	defer r.mutex.Unlock()
 	r.count(verdict)

@@ -110,8 +110,8 @@ func (w *worker) run(cases int, stream uint64) error {
 		return err
 	}
 	for cases > 0 && w.report.differences() < maxDifferences {
-		made, macros := g.expression()
-		ran, err := w.compare(made, macros, w.choose(g, made, cases))
+		expr, macros := g.expression()
+		ran, err := w.compare(expr, macros, w.choose(g, expr, cases))
 		if err != nil {
 			return err
 		}
@@ -122,9 +122,9 @@ func (w *worker) run(cases int, stream uint64) error {
 }
 
 // choose returns several inputs for an expression that reads variables, otherwise one.
-func (w *worker) choose(g *generator, made *tree, atMost int) []*input {
+func (w *worker) choose(g *generator, expr *tree, atMost int) []*input {
 	n := 1
-	if readsInput.MatchString(made.String()) {
+	if readsInput.MatchString(expr.String()) {
 		n = min(atMost, 4+g.random.IntN(w.options.Inputs-3))
 	}
 	inputs := make([]*input, n)
@@ -138,8 +138,8 @@ func (w *worker) choose(g *generator, made *tree, atMost int) []*input {
 var readsInput = regexp.MustCompile(`\b(object|oldObject|params|request|namespaceObject|a(Bool|Int|Uint|Double|String)|ints|strings|counts|any)\b`)
 
 // compare compares one expression, and returns the number of cases that it was.
-func (w *worker) compare(made *tree, macros map[string]bool, inputs []*input) (int, error) {
-	c, err := w.engines.Compile(made.String())
+func (w *worker) compare(expr *tree, macros map[string]bool, inputs []*input) (int, error) {
+	c, err := w.engines.Compile(expr.String())
 	if err != nil {
 		return 0, err
 	}
@@ -147,7 +147,7 @@ func (w *worker) compare(made *tree, macros map[string]bool, inputs []*input) (i
 	if verdict := w.engines.compareVerdicts(c); verdict != same || c.Program == nil {
 		w.report.notCompiled(verdict)
 		if verdict == different {
-			err = w.reportDifference(made, nil, &Difference{c.Source, c.UpstreamVerdict, c.OurVerdict})
+			err = w.reportDifference(expr, nil, &Difference{c.Source, c.UpstreamVerdict, c.OurVerdict})
 		}
 		return 1, err
 	}
@@ -163,7 +163,7 @@ func (w *worker) compare(made *tree, macros map[string]bool, inputs []*input) (i
 		isValue := w.report.evaluated(upstream, verdict)
 		valued = valued || isValue
 		if verdict == different {
-			return i + 1, w.reportDifference(made, in, &Difference{c.Source, upstream, ours})
+			return i + 1, w.reportDifference(expr, in, &Difference{c.Source, upstream, ours})
 		}
 	}
 	if valued {
@@ -173,8 +173,8 @@ func (w *worker) compare(made *tree, macros map[string]bool, inputs []*input) (i
 }
 
 // reportDifference reduces, reports and saves a difference. If it does not occur again, it is reported as it was.
-func (w *worker) reportDifference(made *tree, in *input, first *Difference) error {
-	small := smallest(made, func(candidate *tree) bool { return w.differs(candidate.String(), in) != nil })
+func (w *worker) reportDifference(expr *tree, in *input, first *Difference) error {
+	small := smallest(expr, func(candidate *tree) bool { return w.differs(candidate.String(), in) != nil })
 	found := w.differs(small.String(), in)
 	if found == nil {
 		found = first

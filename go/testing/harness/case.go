@@ -182,13 +182,13 @@ func (c *Case) Cluster() (*ClusterSpec, error) {
 }
 
 func kindsOf(kinds []CaseKind) []Kind {
-	made := []Kind{}
+	converted := []Kind{}
 	for _, kind := range kinds {
 		gvk := schema.FromAPIVersionAndKind(kind.APIVersion, kind.Kind)
 		resource, _ := meta.UnsafeGuessKindToResource(gvk)
-		made = append(made, Kind{Kind: gvk, Resource: resource, Namespaced: kind.Namespaced})
+		converted = append(converted, Kind{Kind: gvk, Resource: resource, Namespaced: kind.Namespaced})
 	}
-	return made
+	return converted
 }
 
 // Script returns the case's script.
@@ -205,11 +205,11 @@ func (c *Case) Script() (*Script, error) {
 			return nil, err
 		}
 		for _, change := range r.Changes {
-			made, err := change.change(c.Stored)
+			converted, err := change.change(c.Stored)
 			if err != nil {
 				return nil, err
 			}
-			step.Changes = append(step.Changes, made)
+			step.Changes = append(step.Changes, converted)
 		}
 		script.Steps = append(script.Steps, step)
 	}

@@ -97,8 +97,8 @@ var mutatingKind = &policyKind[*v1.MutatingAdmissionPolicy, *v1.MutatingAdmissio
 	policies: mutatingResource, bindings: mutatingBindingsResource,
 	policyAccessor: upstream.NewMutatingAdmissionPolicyAccessor, bindingAccessor: upstream.NewMutatingAdmissionPolicyBindingAccessor,
 	compile: func(policy *v1.MutatingAdmissionPolicy) (upstream.PolicyEvaluator, error) {
-		made := ordered.Compile(policy)
-		return made, made.Error
+		compiled := ordered.Compile(policy)
+		return compiled, compiled.Error
 	},
 	isFirst: ordered.IsFirst,
 }

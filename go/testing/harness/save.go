@@ -42,53 +42,53 @@ func (c *Case) Save(path string) error {
 }
 
 func caseKinds(kinds []Kind) []CaseKind {
-	made := []CaseKind{}
+	saved := []CaseKind{}
 	for _, kind := range kinds {
-		made = append(made, CaseKind{APIVersion: kind.Kind.GroupVersion().String(), Kind: kind.Kind.Kind, Namespaced: kind.Namespaced})
+		saved = append(saved, CaseKind{APIVersion: kind.Kind.GroupVersion().String(), Kind: kind.Kind.Kind, Namespaced: kind.Namespaced})
 	}
-	return made
+	return saved
 }
 
 func caseRequest(step *Step) (CaseRequest, error) {
 	r := step.Request
-	made := CaseRequest{
+	saved := CaseRequest{
 		Name: step.Name, Operation: string(r.Operation), APIVersion: r.Kind.GroupVersion().String(), Kind: r.Kind.Kind,
 		ResourceVersion: r.Resource.GroupVersion().String(), Resource: r.Resource.Resource, Subresource: r.Subresource,
 		Namespace: &r.Namespace, ObjectName: &r.Name, DryRun: r.DryRun, Ended: r.Ended, Reinvocation: r.Reinvocation,
 	}
 	if r.User != nil {
-		made.User = &user.DefaultInfo{Name: r.User.GetName(), UID: r.User.GetUID(), Groups: r.User.GetGroups(), Extra: r.User.GetExtra()}
+		saved.User = &user.DefaultInfo{Name: r.User.GetName(), UID: r.User.GetUID(), Groups: r.User.GetGroups(), Extra: r.User.GetExtra()}
 	}
 	for _, object := range []runtime.Object{r.Object, r.OldObject} {
 		if object != nil && object.GetObjectKind().GroupVersionKind().Empty() {
-			made.Kindless = true
+			saved.Kindless = true
 		}
 	}
 	for _, part := range []struct {
 		object runtime.Object
 		into   *json.RawMessage
-	}{{r.Object, &made.Object}, {r.OldObject, &made.OldObject}, {r.Options, &made.Options}} {
+	}{{r.Object, &saved.Object}, {r.OldObject, &saved.OldObject}, {r.Options, &saved.Options}} {
 		var err error
 		if *part.into, err = encode(part.object); err != nil {
-			return made, err
+			return saved, err
 		}
 	}
 	for _, change := range step.Changes {
-		made.Changes = append(made.Changes, CaseChange{Unseen: change.Unseen, Static: change.Static})
-		into := &made.Changes[len(made.Changes)-1]
+		saved.Changes = append(saved.Changes, CaseChange{Unseen: change.Unseen, Static: change.Static})
+		into := &saved.Changes[len(saved.Changes)-1]
 		if change.Kinds != nil {
 			kinds := caseKinds(change.Kinds)
 			into.Kinds = &kinds
 		}
 		var err error
 		if into.Apply, err = encode(change.Apply); err != nil {
-			return made, err
+			return saved, err
 		}
 		if into.Delete, err = encode(change.Delete); err != nil {
-			return made, err
+			return saved, err
 		}
 	}
-	return made, nil
+	return saved, nil
 }
 
 // encode returns an object as JSON with its kind.

@@ -177,9 +177,9 @@ func (k *policyKind[P, B, E]) staticHooks(policies []P, bindings []B) ([]generic
 
 // manualSource is a source of static hooks that changes only through refresh.
 type manualSource struct {
-	lock  sync.Mutex
-	hooks []upstream.PolicyHook
-	made  *Static
+	lock   sync.Mutex
+	hooks  []upstream.PolicyHook
+	loaded *Static
 }
 
 // HasSynced implements generic.HookSource.
@@ -196,12 +196,12 @@ func (s *manualSource) Hooks() []upstream.PolicyHook {
 func (s *manualSource) refresh(static *Static) error {
 	s.lock.Lock()
 	defer s.lock.Unlock()
-	if static == nil || static == s.made {
+	if static == nil || static == s.loaded {
 		return nil
 	}
 	hooks, err := validatingKind.staticHooks(static.Policies, static.Bindings)
 	if err == nil {
-		s.hooks, s.made = hooks, static
+		s.hooks, s.loaded = hooks, static
 	}
 	return err
 }

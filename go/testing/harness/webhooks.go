@@ -114,11 +114,11 @@ func loadWebhooks(dir string) ([]*v1.ValidatingWebhookConfiguration, string, err
 	if err != nil {
 		return nil, "", err
 	}
-	made := &v1.ValidatingWebhookConfiguration{}
-	if err := yaml.Unmarshal(data, made); err != nil {
+	configuration := &v1.ValidatingWebhookConfiguration{}
+	if err := yaml.Unmarshal(data, configuration); err != nil {
 		return nil, "", err
 	}
-	return []*v1.ValidatingWebhookConfiguration{made}, string(data), nil
+	return []*v1.ValidatingWebhookConfiguration{configuration}, string(data), nil
 }
 
 func (s *State) attachWebhooks(factory informers.SharedInformerFactory, plugin webhookPlugin, server *WebhookServer) error {

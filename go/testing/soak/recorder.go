@@ -75,12 +75,12 @@ func (r *recorder) cluster() *harness.ClusterSpec {
 func (r *recorder) round(ctx context.Context, more func() bool, episodes chan<- *episode) error {
 	record := func(changes []harness.Change) error {
 		for chunk := range slices.Chunk(changes, r.options.Changes) {
-			made, err := r.episode(ctx, chunk)
+			recorded, err := r.episode(ctx, chunk)
 			if err != nil {
 				return err
 			}
 			select {
-			case episodes <- made:
+			case episodes <- recorded:
 			case <-ctx.Done():
 				return ctx.Err()
 			}

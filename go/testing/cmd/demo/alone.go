@@ -99,9 +99,9 @@ func caseOf(s *examples.Scenario) (*harness.Case, error) {
 	return c, nil
 }
 
-func add[T any](all []*T, made *T, object *unstructured.Unstructured) ([]*T, error) {
-	err := runtime.DefaultUnstructuredConverter.FromUnstructuredWithValidation(object.Object, made, true)
-	return append(all, made), err
+func add[T any](all []*T, typed *T, object *unstructured.Unstructured) ([]*T, error) {
+	err := runtime.DefaultUnstructuredConverter.FromUnstructuredWithValidation(object.Object, typed, true)
+	return append(all, typed), err
 }
 
 // addKinds adds all versions of a CustomResourceDefinition.
@@ -135,11 +135,11 @@ func (c *aloneCluster) ask(ctx context.Context, request *examples.Request) (exam
 			return examples.Answer{}, err
 		}
 	}
-	made, err := sent.Request()
+	admissionRequest, err := sent.Request()
 	if err != nil {
 		return examples.Answer{}, err
 	}
-	outcome := c.cluster.Do(ctx, made)
+	outcome := c.cluster.Do(ctx, admissionRequest)
 	code := allowed
 	if outcome.Status != "" {
 		var status metav1.Status

@@ -48,11 +48,11 @@ func (c *client) as(user string) (*http.Client, error) {
 	if err != nil {
 		return nil, err
 	}
-	made, err := rest.HTTPClientFor(config)
+	httpClient, err := rest.HTTPClientFor(config)
 	if err == nil {
-		c.users[user] = made
+		c.users[user] = httpClient
 	}
-	return made, err
+	return httpClient, err
 }
 
 // response is one answer of the server.

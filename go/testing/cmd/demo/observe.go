@@ -50,17 +50,17 @@ func findEvent(log, auditID string) (map[string]string, bool, error) {
 		if event.AuditID != auditID || event.Stage != "ResponseComplete" {
 			continue
 		}
-		var made map[string]string
+		var annotations map[string]string
 		for key, value := range event.Annotations {
 			if strings.HasPrefix(key, "authorization.k8s.io/") || strings.HasPrefix(key, "pod-security.kubernetes.io/") {
 				continue
 			}
-			if made == nil {
-				made = map[string]string{}
+			if annotations == nil {
+				annotations = map[string]string{}
 			}
-			made[key] = value
+			annotations[key] = value
 		}
-		return made, true, nil
+		return annotations, true, nil
 	}
 	return nil, false, lines.Err()
 }

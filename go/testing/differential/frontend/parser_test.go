@@ -9,8 +9,8 @@ import (
 	"testing"
 )
 
-// outcome has the errors of an expression that does not parse, as both dumps print them.
-type outcome struct {
+// parseErrors has the errors of an expression that does not parse, as both dumps print them.
+type parseErrors struct {
 	Errors [][3]any `json:"errors"`
 	Text   string   `json:"text"`
 }
@@ -69,7 +69,7 @@ func differ(want, got string) string {
 	if !failed {
 		return "trees differ"
 	}
-	var wanted, gotten outcome
+	var wanted, gotten parseErrors
 	if json.Unmarshal([]byte(want), &wanted) != nil || json.Unmarshal([]byte(got), &gotten) != nil {
 		return "not JSON"
 	}
@@ -96,13 +96,13 @@ func differ(want, got string) string {
 }
 
 // firstSyntaxError returns the index of the first error that a parser (not its lexer) found, or -1.
-func firstSyntaxError(o outcome) int {
-	return slices.IndexFunc(o.Errors, isSyntaxError)
+func firstSyntaxError(e parseErrors) int {
+	return slices.IndexFunc(e.Errors, isSyntaxError)
 }
 
 // gaveUp reports whether cel-go stopped while recovering from syntax errors.
-func gaveUp(o outcome) bool {
-	return slices.ContainsFunc(o.Errors, func(err [3]any) bool {
+func gaveUp(e parseErrors) bool {
+	return slices.ContainsFunc(e.Errors, func(err [3]any) bool {
 		message, _ := err[2].(string)
 		return strings.Contains(message, "limit exceeded")
 	})

@@ -44,16 +44,16 @@ func startServer(t testing.TB) *harness.WebhookServer {
 
 // webhook is one for all pods, as the API stores it.
 func webhook(name string, config v1.WebhookClientConfig, conditions ...string) v1.ValidatingWebhook {
-	made := v1.ValidatingWebhook{
+	hook := v1.ValidatingWebhook{
 		Name: name, ClientConfig: config, FailurePolicy: pointer(v1.Fail), MatchPolicy: pointer(v1.Equivalent),
 		NamespaceSelector: &metav1.LabelSelector{}, ObjectSelector: &metav1.LabelSelector{}, SideEffects: pointer(v1.SideEffectClassNone),
 		TimeoutSeconds: pointer(int32(10)), AdmissionReviewVersions: []string{"v1"},
 		Rules: []v1.RuleWithOperations{{Operations: []v1.OperationType{v1.OperationAll}, Rule: v1.Rule{APIGroups: []string{""}, APIVersions: []string{"v1"}, Resources: []string{"pods"}, Scope: pointer(v1.AllScopes)}}},
 	}
 	for _, expression := range conditions {
-		made.MatchConditions = append(made.MatchConditions, v1.MatchCondition{Name: "c", Expression: expression})
+		hook.MatchConditions = append(hook.MatchConditions, v1.MatchCondition{Name: "c", Expression: expression})
 	}
-	return made
+	return hook
 }
 
 func configuration(name string, webhooks ...v1.ValidatingWebhook) *v1.ValidatingWebhookConfiguration {

@@ -85,11 +85,11 @@ func (f *Files) ensureAuthority(now time.Time) (*authority, error) {
 		// Clients find the issuer of a certificate by these fields.
 		template.RawSubject, template.SubjectKeyId = old.RawSubject, old.SubjectKeyId
 	}
-	made, err := issue(f.CACert, template, template, key, key)
+	cert, err := issue(f.CACert, template, template, key, key)
 	if err != nil {
 		return nil, err
 	}
-	return &authority{cert: made, key: key}, nil
+	return &authority{cert: cert, key: key}, nil
 }
 
 // usable reports whether cert was issued by ca, does not expire soon, and covers all hosts.

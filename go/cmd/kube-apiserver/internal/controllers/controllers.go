@@ -89,11 +89,11 @@ func Run(ctx context.Context, config *rest.Config, rootCA []byte) error {
 		if own.client, err = kubernetes.NewForConfig(own.config); err != nil {
 			return fmt.Errorf("%s: %w", c.account, err)
 		}
-		made, err := c.new(ctx, &own)
+		runController, err := c.new(ctx, &own)
 		if err != nil {
 			return fmt.Errorf("%s: %w", c.account, err)
 		}
-		runs = append(runs, made)
+		runs = append(runs, runController)
 	}
 	shared.resources.Start(ctx.Done())
 	close(shared.informersStarted)

@@ -49,12 +49,12 @@ func checkControllers(ctx context.Context, t *testing.T, p *process) {
 func checkNewNamespace(ctx context.Context, t *testing.T, admin kubernetes.Interface, namespace string) {
 	// Without waiting, as `kubectl apply` creates a namespace together with its pods.
 	pod := &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Name: "p"}, Spec: corev1.PodSpec{Containers: []corev1.Container{{Name: "c", Image: "i"}}}}
-	made, err := admin.CoreV1().Pods(namespace).Create(ctx, pod, metav1.CreateOptions{})
+	created, err := admin.CoreV1().Pods(namespace).Create(ctx, pod, metav1.CreateOptions{})
 	if err != nil {
 		t.Fatal(err)
 	}
-	if made.Spec.ServiceAccountName != "default" || len(made.Spec.Volumes) != 1 {
-		t.Errorf("the pod has the account %q and the volumes %v", made.Spec.ServiceAccountName, made.Spec.Volumes)
+	if created.Spec.ServiceAccountName != "default" || len(created.Spec.Volumes) != 1 {
+		t.Errorf("the pod has the account %q and the volumes %v", created.Spec.ServiceAccountName, created.Spec.Volumes)
 	}
 	eventually(t, "there is a CA for pods", func() bool {
 		ca, err := admin.CoreV1().ConfigMaps(namespace).Get(ctx, "kube-root-ca.crt", metav1.GetOptions{})

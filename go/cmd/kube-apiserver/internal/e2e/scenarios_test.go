@@ -268,15 +268,15 @@ func checkOperations[T metav1.Object, L metav1.ListInterface](ctx context.Contex
 	}
 	template.SetGenerateName("scenario-")
 	template.SetLabels(map[string]string{scenarioLabel: resource})
-	var made T
+	var created T
 	for range 3 {
-		if made, err = api.Create(ctx, template, metav1.CreateOptions{}); err != nil {
+		if created, err = api.Create(ctx, template, metav1.CreateOptions{}); err != nil {
 			t.Fatal(err)
 		}
 	}
-	name := made.GetName()
+	name := created.GetName()
 	read, err := api.Get(ctx, name, metav1.GetOptions{})
-	if err != nil || read.GetUID() != made.GetUID() {
+	if err != nil || read.GetUID() != created.GetUID() {
 		t.Fatalf("got %v, %v", read, err)
 	}
 	selected := metav1.ListOptions{LabelSelector: scenarioLabel + "=" + resource}

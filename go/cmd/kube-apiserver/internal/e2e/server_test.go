@@ -29,15 +29,15 @@ const effectTimeout = 30 * time.Second
 
 func config(t *testing.T, kubeconfig, user string) *rest.Config {
 	t.Helper()
-	made, err := clientcmd.NewNonInteractiveDeferredLoadingClientConfig(
+	restConfig, err := clientcmd.NewNonInteractiveDeferredLoadingClientConfig(
 		&clientcmd.ClientConfigLoadingRules{ExplicitPath: kubeconfig},
 		&clientcmd.ConfigOverrides{CurrentContext: user},
 	).ClientConfig()
 	if err != nil {
 		t.Fatal(err)
 	}
-	made.WarningHandler = rest.NoWarnings{}
-	return made
+	restConfig.WarningHandler = rest.NoWarnings{}
+	return restConfig
 }
 
 func client(t *testing.T, kubeconfig, user string) kubernetes.Interface {

@@ -97,7 +97,7 @@ func checkWebhooks(ctx context.Context, t *testing.T, engine string, admin kuber
 	}
 
 	api := admin.AdmissionregistrationV1().ValidatingWebhookConfigurations()
-	made, err := api.Create(ctx, &admissionregistrationv1.ValidatingWebhookConfiguration{
+	created, err := api.Create(ctx, &admissionregistrationv1.ValidatingWebhookConfiguration{
 		ObjectMeta: metav1.ObjectMeta{Name: "scenario-webhooks"},
 		Webhooks:   []admissionregistrationv1.ValidatingWebhook{server.webhook("/first", namespace, "object.metadata.name == 'a'")},
 	}, metav1.CreateOptions{})
@@ -105,12 +105,12 @@ func checkWebhooks(ctx context.Context, t *testing.T, engine string, admin kuber
 		t.Fatal(err)
 	}
 	expect("a", "/first", "b")
-	made.Webhooks[0] = server.webhook("/second", namespace, "object.metadata.name == 'b'")
-	if _, err := api.Update(ctx, made, metav1.UpdateOptions{}); err != nil {
+	created.Webhooks[0] = server.webhook("/second", namespace, "object.metadata.name == 'b'")
+	if _, err := api.Update(ctx, created, metav1.UpdateOptions{}); err != nil {
 		t.Fatal(err)
 	}
 	expect("b", "/second", "a")
-	if err := api.Delete(ctx, made.Name, metav1.DeleteOptions{}); err != nil {
+	if err := api.Delete(ctx, created.Name, metav1.DeleteOptions{}); err != nil {
 		t.Fatal(err)
 	}
 	eventually(t, "a deleted webhook is called no more", func() bool { return create(namespace, "b") == "" })

@@ -124,20 +124,20 @@ func requests(t *testing.T) map[string]*harness.Request {
 			ObjectMeta: metav1.ObjectMeta{Name: "x"},
 		},
 	}
-	made := map[string]*harness.Request{}
+	byName := map[string]*harness.Request{}
 	for name, object := range objects {
 		request, err := harness.Create(object)
 		if err != nil {
 			t.Fatal(err)
 		}
-		made[name] = request
+		byName[name] = request
 		if name == "pod" {
 			deleted := *request
 			deleted.Object, deleted.OldObject, deleted.Operation = nil, object, admission.Delete
-			made["deletion"] = &deleted
+			byName["deletion"] = &deleted
 		}
 	}
-	return made
+	return byName
 }
 
 // outcomes returns celgate's outcomes, and how upstream's differ.
