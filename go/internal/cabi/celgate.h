@@ -1,4 +1,4 @@
-// celgate: ValidatingAdmissionPolicy for kube-apiserver, decided in Rust. SPDX-License-Identifier: Apache-2.0
+// celgate: validating and mutating admission policies, evaluated in Rust. SPDX-License-Identifier: Apache-2.0
 //
 // Threads: all handles except the scratch are immutable, and any number of threads may use them at once. A scratch
 // serves one call at a time. Free a handle when no call on it is in progress. Handles made from it stay valid.
@@ -52,7 +52,7 @@ typedef int32_t celgate_status;
 #endif // __STDC_VERSION__ >= 202311L
 #endif // __cplusplus
 
-// A ValidatingAdmissionPolicyBinding with its selectors parsed. Immutable; any thread.
+// A binding of a validating or mutating policy, with its selectors parsed. Immutable; any thread.
 typedef struct celgate_binding celgate_binding;
 
 // An immutable snapshot of policies and bindings, or of webhooks; any thread.
@@ -70,7 +70,7 @@ typedef struct celgate_params celgate_params;
 // The policies or webhooks of an engine that can match one kind of request. Immutable; any thread.
 typedef struct celgate_plan celgate_plan;
 
-// A compiled ValidatingAdmissionPolicy. Immutable; any thread.
+// A compiled ValidatingAdmissionPolicy or MutatingAdmissionPolicy. Immutable; any thread.
 typedef struct celgate_policy celgate_policy;
 
 // The arena, answers and results of one request, reused for later requests. Used by one call at a time.
@@ -330,8 +330,8 @@ celgate_status celgate_plan_evaluate(const struct celgate_plan *plan,
                                      size_t out_cap,
                                      struct celgate_result *result_out);
 
-// Compiles a policy from the JSON of a ValidatingAdmissionPolicy (admissionregistration.k8s.io, any version; v1 if the
-// JSON names none).
+// Compiles a policy from the JSON of a ValidatingAdmissionPolicy or MutatingAdmissionPolicy
+// (admissionregistration.k8s.io, any version; v1 if the JSON names none). JSON without a kind is a validating policy.
 //
 // An expression that does not compile is no error here. It becomes an evaluation error under the policy's
 // failurePolicy. Returns `CELGATE_STATUS_OK` and a handle to free with `celgate_policy_free`, or
@@ -374,8 +374,8 @@ uint64_t celgate_policy_evaluations(const struct celgate_policy *policy);
 // `policy` came from `celgate_policy_new`, no call on it is in progress, and it is not used again.
 void celgate_policy_free(struct celgate_policy *policy);
 
-// Reads a binding from the JSON of a ValidatingAdmissionPolicyBinding (admissionregistration.k8s.io, any version; v1
-// if the JSON names none).
+// Reads a binding from the JSON of a ValidatingAdmissionPolicyBinding or MutatingAdmissionPolicyBinding
+// (admissionregistration.k8s.io, any version; v1 if the JSON names none).
 //
 // A selector that does not parse is no error here. It becomes a configuration error where upstream reports one.
 // Returns the same statuses as `celgate_policy_new`.

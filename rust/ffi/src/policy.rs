@@ -8,14 +8,14 @@ use crate::guard::{guard, guard_request};
 use crate::raw;
 use crate::status::celgate_status;
 
-/// A compiled ValidatingAdmissionPolicy. Immutable; any thread.
+/// A compiled ValidatingAdmissionPolicy or MutatingAdmissionPolicy. Immutable; any thread.
 pub struct celgate_policy(pub(crate) Arc<Policy>);
 
-/// A ValidatingAdmissionPolicyBinding with its selectors parsed. Immutable; any thread.
+/// A binding of a validating or mutating policy, with its selectors parsed. Immutable; any thread.
 pub struct celgate_binding(pub(crate) Arc<Binding>);
 
-/// Compiles a policy from the JSON of a ValidatingAdmissionPolicy (admissionregistration.k8s.io, any version; v1 if the
-/// JSON names none).
+/// Compiles a policy from the JSON of a ValidatingAdmissionPolicy or MutatingAdmissionPolicy
+/// (admissionregistration.k8s.io, any version; v1 if the JSON names none). JSON without a kind is a validating policy.
 ///
 /// An expression that does not compile is no error here. It becomes an evaluation error under the policy's
 /// failurePolicy. Returns `CELGATE_STATUS_OK` and a handle to free with `celgate_policy_free`, or
@@ -90,8 +90,8 @@ pub unsafe extern "C" fn celgate_policy_free(policy: *mut celgate_policy) {
     });
 }
 
-/// Reads a binding from the JSON of a ValidatingAdmissionPolicyBinding (admissionregistration.k8s.io, any version; v1
-/// if the JSON names none).
+/// Reads a binding from the JSON of a ValidatingAdmissionPolicyBinding or MutatingAdmissionPolicyBinding
+/// (admissionregistration.k8s.io, any version; v1 if the JSON names none).
 ///
 /// A selector that does not parse is no error here. It becomes a configuration error where upstream reports one.
 /// Returns the same statuses as `celgate_policy_new`.

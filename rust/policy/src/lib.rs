@@ -1,5 +1,5 @@
-//! Decides admission requests exactly as kube-apiserver does: ValidatingAdmissionPolicies, and which webhooks of a
-//! ValidatingWebhookConfiguration are called.
+//! Decides admission requests exactly as kube-apiserver does: whether ValidatingAdmissionPolicies admit them, which
+//! patches MutatingAdmissionPolicies make, and which webhooks of a ValidatingWebhookConfiguration are called.
 //!
 //! Programs that have their requests in JSON use the crate `celgate-review`, which is on top of this one.
 //!
@@ -44,6 +44,9 @@
 //! [`Plan`] is the part of an engine that can match one kind of request. [`Plan::evaluate`] decides a request. If it
 //! needs facts that only the caller has, such as the answer of an authorizer, it asks for them and is called again
 //! (docs/abi.md, "Questions and answers").
+//!
+//! A [`Policy`] is validating or mutating. This crate never changes an object: it reports each mutation as a patch,
+//! which the caller applies (docs/abi.md, "Mutations").
 //!
 //! Tests compare all results with `k8s.io/apiserver/pkg/admission/plugin/{policy,webhook}`.
 #![forbid(unsafe_code)]
