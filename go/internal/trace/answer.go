@@ -9,7 +9,7 @@ import (
 	"k8s.io/apimachinery/pkg/api/meta"
 )
 
-// Violation is a failure with the evaluation that has it.
+// Violation is a failure and the evaluation that it belongs to.
 type Violation struct {
 	*Evaluation
 	*Failure
@@ -31,7 +31,7 @@ func (t *Trace) Violations() iter.Seq[Violation] {
 	}
 }
 
-// Denial returns the violation that the client is told, unless something else denies the request first.
+// Denial returns the violation that is reported to the client, unless something else denies the request first.
 func (t *Trace) Denial() (denial Violation, found bool) {
 	for v := range t.Violations() {
 		if v.Fatal {
@@ -44,8 +44,8 @@ func (t *Trace) Denial() (denial Violation, found bool) {
 	return denial, found
 }
 
-// Matched returns the sorted names of the policies that apply to the request: a binding matches, and neither a false match
-// condition, nor an ignored error, nor the lack of params keeps the policy from deciding. t may be nil.
+// Matched returns the sorted names of the policies that apply to the request: a binding matches, and the policy is not skipped
+// because of a false match condition, an ignored error or missing params. t may be nil.
 func (t *Trace) Matched() (names []string) {
 	if t == nil {
 		return nil
@@ -85,7 +85,7 @@ func (v Violation) DenialText() string {
 	return fmt.Sprintf("%s '%s' with binding '%s' denied request: %s", kind, v.Policy, v.Binding, v.Message)
 }
 
-// WarningText returns the warning that follows from the action Warn.
+// WarningText returns the warning that the Warn action produces.
 func (v Violation) WarningText() string {
 	return fmt.Sprintf("Validation failed for ValidatingAdmissionPolicy '%s' with binding '%s': %s", v.Policy, v.Binding, v.Message)
 }

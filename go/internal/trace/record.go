@@ -7,13 +7,13 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 )
 
-// Deny are the actions of errors that deny a request whatever the actions of the binding are.
+// Deny is the action list for errors that deny a request regardless of the binding's validationActions.
 var Deny = []v1.ValidationAction{v1.Deny}
 
-// outOfBudget is upstream's message of the one decision that replaces all others of an evaluation.
+// outOfBudget is upstream's message for the single decision that replaces all others in an evaluation.
 const outOfBudget = "validation failed due to running out of cost budget, no further validation rules will be run"
 
-// OnError returns the actions that follow from an error under a failurePolicy.
+// OnError returns the actions to take for an error under a failurePolicy.
 func OnError(failurePolicy *v1.FailurePolicyType, actions []v1.ValidationAction) []v1.ValidationAction {
 	if failurePolicy != nil && *failurePolicy == v1.Ignore {
 		return nil
@@ -26,7 +26,7 @@ func (e *Evaluation) Fail(message string, actions []v1.ValidationAction) {
 	e.Failures = append(e.Failures, Failure{Index: Whole, Message: message, IsError: true, Actions: actions})
 }
 
-// FailConditions records that match conditions have an error. Message is empty if failurePolicy ignores it.
+// FailConditions records an error in the match conditions. message is empty if failurePolicy ignores the error.
 func (e *Evaluation) FailConditions(message string, actions []v1.ValidationAction) {
 	e.State = ConditionsFailed
 	if message != "" {
@@ -39,7 +39,7 @@ func (e *Evaluation) FailAnnotation(message string) {
 	e.Failures = append(e.Failures, Failure{Index: OfAnnotation, Message: message, IsError: true, Actions: Deny})
 }
 
-// AddDecision adds the failure of a validation. Upstream gives those of the whole evaluation the index 0.
+// AddDecision adds a failed validation. Upstream reports failures of the whole evaluation with index 0.
 func (e *Evaluation) AddDecision(f Failure) {
 	if e.State == ConditionsFailed || f.IsError && f.Message == outOfBudget {
 		f.Index = Whole
@@ -47,7 +47,7 @@ func (e *Evaluation) AddDecision(f Failure) {
 	e.Failures = append(e.Failures, f)
 }
 
-// AddMutation adds the next mutation, and its error unless that is nil.
+// AddMutation adds the next mutation and its error, if any.
 func (e *Evaluation) AddMutation(m Mutation, err error, failurePolicy *v1.FailurePolicyType) {
 	if err != nil {
 		m.After = m.Before

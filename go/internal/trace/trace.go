@@ -1,5 +1,5 @@
-// Package trace describes what each policy, binding and param did in one request. The plugins record a trace for requests
-// that implement Recorder. Requests of a server do not, and take a faster path.
+// Package trace describes what each policy, binding and param did in one request. The plugins record a trace for requests that
+// implement Recorder. A server's requests do not, and take a faster path.
 package trace
 
 import (
@@ -22,85 +22,85 @@ func Of(a admission.Attributes) *Trace {
 	return nil
 }
 
-// Trace has the evaluations of a request in their order. A binding without an evaluation does not match.
+// Trace lists a request's evaluations in order. A binding without an evaluation did not match.
 type Trace struct {
 	Evaluations []*Evaluation
 }
 
-// State is how far an evaluation has come.
+// State is how far an evaluation got.
 type State int
 
 // The states.
 const (
-	// Applied says that the match conditions hold, so that validations or mutations were evaluated.
+	// Applied means that the match conditions were true, so validations or mutations were evaluated.
 	Applied State = iota
-	// Excluded says that a match condition is false.
+	// Excluded means that a match condition was false.
 	Excluded
-	// ConditionsFailed says that no match condition is false, but one has an error.
+	// ConditionsFailed means that no match condition was false, but one returned an error.
 	ConditionsFailed
-	// NoParams says that the binding selects no params, and that its parameterNotFoundAction is Allow.
+	// NoParams means that the binding selects no params and its parameterNotFoundAction is Allow.
 	NoParams
-	// Misconfigured says that the policy or binding cannot be used, for example because its param is missing.
+	// Misconfigured means that the policy or binding cannot be used, for example because its param is missing.
 	Misconfigured
 )
 
-// Evaluation is that of a policy with one binding and one param.
+// Evaluation describes the evaluation of a policy with one binding and one param.
 type Evaluation struct {
 	// Binding is empty if the policy itself is misconfigured.
 	Policy, Binding string
 	Mutating        bool
-	// Reinvocation says that the evaluation belongs to the second pass of mutating policies. That pass evaluates all match
-	// conditions again, but only the mutations of policies that are due.
+	// Reinvocation is true in the second pass of mutating policies. That pass re-evaluates all match conditions, but only the
+	// mutations of policies that need reinvocation.
 	Reinvocation bool
 	// Param is nil if there is none.
 	Param runtime.Object
-	// Resource and Kind are those under which the request matches.
+	// Resource and Kind are the resource and kind that the request matched as.
 	Resource schema.GroupVersionResource
 	Kind     schema.GroupVersionKind
 	// Object is what the match conditions of a mutating policy read. Other policies read the request's object.
 	Object runtime.Object
 
 	State State
-	// FalseCondition is the index of the match condition that has excluded the request.
+	// FalseCondition is the index of the match condition that excluded the request.
 	FalseCondition int
-	// Failures are all that went wrong. Validations without one are true, unless one has the index Whole.
+	// Failures lists everything that failed. Validations that are not listed passed, unless a failure has the index Whole.
 	Failures    []Failure
 	Annotations []Annotation
-	// Mutations are in the order of the policy's.
+	// Mutations are in the same order as in the policy.
 	Mutations []Mutation
 }
 
 // The indexes of failures that belong to no single validation or mutation.
 const (
-	// Whole is that of an error that takes the place of all validations or mutations.
+	// Whole is the index of an error that replaces the results of all validations or mutations.
 	Whole = -1
-	// OfAnnotation is that of an audit annotation's error.
+	// OfAnnotation is the index of an error in an audit annotation.
 	OfAnnotation = -2
 )
 
 // Failure is a validation that is false, or an error.
 type Failure struct {
-	// Index is that of the validation or mutation, Whole or OfAnnotation.
+	// Index is the index of the validation or mutation, or Whole or OfAnnotation.
 	Index   int
 	Message string
 	IsError bool
-	// Actions are what follows from the failure. There are none if failurePolicy ignores it.
+	// Actions are the actions that the failure triggers. It is empty if failurePolicy ignores the failure.
 	Actions []v1.ValidationAction
-	// Fatal says that the error of a mutation ends the request at once, whatever the failurePolicy is. The client gets
-	// Message as it is.
+	// Fatal is true if a mutation's error ends the request immediately, regardless of failurePolicy. The client gets Message
+	// verbatim.
 	Fatal bool
 }
 
-// Causes reports whether an action follows from the failure.
+// Causes reports whether the failure triggers an action.
 func (f *Failure) Causes(action v1.ValidationAction) bool { return slices.Contains(f.Actions, action) }
 
-// Annotation is an audit annotation. Key does not have the policy's name.
+// Annotation is an audit annotation. Key is not prefixed with the policy's name.
 type Annotation struct{ Key, Value string }
 
-// Mutation is the object before and after one mutation, in the version of the evaluation. Both are the same if the
-// mutation failed. Evaluations share them, so they must not be changed.
+// Mutation holds the object before and after one mutation, in the evaluation's version. Both are the same if the mutation
+// failed. The objects are shared between evaluations and must not be modified.
 type Mutation struct {
 	Before, After runtime.Object
-	// Plain says that the expression has read the object as unstructured content, and not as a Go value.
+	// Plain is true if the expression read the object as unstructured content rather than as a Go value.
 	Plain bool
 }

@@ -13,13 +13,13 @@ import (
 	"github.com/celgate/celgate/go/internal/trace"
 )
 
-// dispatcher changes requests by the policies of a snapshot.
+// dispatcher applies the policies of a snapshot to requests.
 type dispatcher struct {
 	evaluator  dispatch.Evaluator
 	matcher    generic.PolicyMatcher
 	converters patch.TypeConverterManager
 	publisher  *publisher
-	works      sync.Pool
+	statePool  sync.Pool
 }
 
 var _ generic.Dispatcher[PolicyHook] = &dispatcher{}
@@ -31,14 +31,14 @@ func newDispatcher(evaluator dispatch.Evaluator, matcher generic.PolicyMatcher, 
 		converters: patch.NewTypeConverterManager(nil, evaluator.Namespaces.Client.Discovery().OpenAPIV3()),
 		publisher:  publisher,
 	}
-	d.works.New = func() any { return &work{Work: policies.NewWork()} }
+	d.statePool.New = func() any { return &requestState{work: policies.NewWork()} }
 	return d
 }
 
-// work is what one request needs. It is reused.
-type work struct {
-	*policies.Work
-	outcome outcome
+// requestState holds the buffers of one request. It is pooled.
+type requestState struct {
+	work   *policies.Work
+	parsed parsedReport
 }
 
 // Start keeps the schemas of objects up to date until ctx ends.
@@ -47,7 +47,7 @@ func (d *dispatcher) Start(ctx context.Context) error {
 	return nil
 }
 
-// Dispatch changes a request by the given hooks. Plugin.Admit does not call it, as it has a snapshot.
+// Dispatch applies the given hooks to a request. Plugin.Admit does not call it, because it already has a snapshot.
 func (d *dispatcher) Dispatch(ctx context.Context, a admission.Attributes, o admission.ObjectInterfaces, hooks []PolicyHook) error {
 	s, err := d.publisher.SnapshotOf(hooks)
 	if err != nil {
@@ -56,40 +56,41 @@ func (d *dispatcher) Dispatch(ctx context.Context, a admission.Attributes, o adm
 	return d.admit(ctx, a, o, s)
 }
 
-// admit changes a request by a snapshot. It returns dispatch.ErrReplaced if the snapshot is no longer in force.
+// admit applies a snapshot's policies to a request. It returns dispatch.ErrReplaced if the snapshot is no longer active.
 func (d *dispatcher) admit(ctx context.Context, a admission.Attributes, o admission.ObjectInterfaces, s *snapshot) error {
 	plan, err := s.Plan(a, o)
 	if err != nil {
-		return d.refuse(a, o, s, err)
+		return d.applyFailurePolicy(a, o, s, err)
 	}
-	if plan.Empty || isOver(a, plan) {
+	if plan.Empty || canSkipPass(a, plan) {
 		return nil
 	}
-	w := d.works.Get().(*work)
-	defer func() { w.Reset(); w.outcome.reset(); d.works.Put(w) }()
+	state := d.statePool.Get().(*requestState)
+	w := state.work
+	defer func() { w.Reset(); state.parsed.reset(); d.statePool.Put(state) }()
 	if err := w.Begin(&plan.Plan); err != nil {
 		return err
 	}
-	plan.LoadParams(w.Work)
-	defer plan.RecordParams(w.Work, a)
+	plan.LoadParams(w)
+	defer plan.RecordParams(w, a)
 	p := pass{dispatcher: d, plan: plan, work: w, ctx: ctx, objects: objects{attributes: a, interfaces: o}, evaluator: d.evaluator}
 	p.trace = trace.Of(a)
 	p.evaluator.Namespaces.Seen = &p.namespace
 	p.record = p.encode()
 	defer func() { p.record.Put() }()
-	if p.outcome = p.recall(); p.outcome != nil {
+	if p.parsed = p.loadCached(); p.parsed != nil {
 		return p.run()
 	}
 	if err := p.evaluate(); err != nil {
-		return d.refuse(a, o, plan.View, err)
+		return d.applyFailurePolicy(a, o, plan.View, err)
 	}
 	if p.isExcluded() {
 		return nil
 	}
-	p.outcome = &w.outcome
-	if err := p.outcome.read(p.report, plan); err != nil {
-		return d.refuse(a, o, plan.View, err)
+	p.parsed = &state.parsed
+	if err := p.parsed.read(p.report, plan); err != nil {
+		return d.applyFailurePolicy(a, o, plan.View, err)
 	}
-	p.remember()
+	p.storeCached()
 	return p.run()
 }

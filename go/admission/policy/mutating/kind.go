@@ -11,7 +11,7 @@ import (
 	"github.com/celgate/celgate/go/internal/policies"
 )
 
-// policyKind tells the code that all kinds of policies share about MutatingAdmissionPolicies.
+// policyKind describes MutatingAdmissionPolicies to the code that all policy kinds share.
 var policyKind = &policies.Kind[*Policy, *PolicyBinding]{
 	Name:               "MutatingAdmissionPolicy",
 	ManifestType:       metrics.MAPManifestType,

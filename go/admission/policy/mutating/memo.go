@@ -7,42 +7,43 @@ import (
 	"github.com/celgate/celgate/go/internal/wire"
 )
 
-// memo is the last outcome with mutations of a plan, and the record that led to it. Requests share it, so it never changes.
+// cachedReport is a plan's most recent report that contained mutations, with the record that produced it. It is shared between
+// requests and immutable.
 //
-// Many policies set fixed values in all objects that their selectors match. Requests in a row then have the same record. In
-// a server, the core's code has left the processor's cache between two requests, so even a short call is worth saving.
-type memo struct {
-	record  []byte
-	outcome outcome
+// Many policies set fixed values on every object that their selectors match, so consecutive requests have the same record. In a
+// server the core's code is evicted from the CPU cache between requests, so even a short call is worth avoiding.
+type cachedReport struct {
+	record []byte
+	parsed parsedReport
 }
 
-// maxMemoBytes bounds the record and report of a memo together.
-const maxMemoBytes = 32 << 10
+// maxCachedBytes limits the combined size of a cached record and report.
+const maxCachedBytes = 32 << 10
 
-// canRepeat reports whether a plan reads only labels and the namespace. Other records seldom repeat, params are not in
+// isCacheable reports whether a plan reads only labels and the namespace. Other records rarely repeat, params are not part of
 // the record, and a pass that reads objects may have to rewind the core.
-func canRepeat(plan *plan) bool {
+func isCacheable(plan *plan) bool {
 	return !plan.Needs.Object && !plan.Needs.OldObject && !plan.Needs.Request && len(plan.Params) == 0
 }
 
-// recall returns the outcome for the record of the pass, nil if the core must evaluate it. A request that has ended can
-// have another outcome, as its comprehensions are interrupted.
-func (p *pass) recall() *outcome {
-	last, ok := p.plan.Memo.Load().(*memo)
+// loadCached returns the cached report for the pass's record, or nil if the core must evaluate it. Canceled requests bypass the
+// cache: their comprehensions are interrupted, so the result may differ.
+func (p *pass) loadCached() *parsedReport {
+	last, ok := p.plan.Memo.Load().(*cachedReport)
 	if !ok || !bytes.Equal(last.record, p.record.Bytes()) || p.ctx.Err() != nil {
 		return nil
 	}
-	return &last.outcome
+	return &last.parsed
 }
 
-// remember keeps the first outcome of a pass if it follows from the record alone.
-func (p *pass) remember() {
-	if !canRepeat(p.plan) || p.work.Asked || p.ctx.Err() != nil {
+// storeCached caches the first report of a pass if it depends only on the record.
+func (p *pass) storeCached() {
+	if !isCacheable(p.plan) || p.work.Asked || p.ctx.Err() != nil {
 		return
 	}
 	record := p.record.Bytes()
 	isMutation := func(step wire.Entry) bool { return step.Kind == wire.EntryMutation }
-	if len(record)+len(p.report) <= maxMemoBytes && slices.ContainsFunc(p.outcome.steps, isMutation) {
-		p.plan.Memo.Store(&memo{record: bytes.Clone(record), outcome: p.outcome.clone()})
+	if len(record)+len(p.report) <= maxCachedBytes && slices.ContainsFunc(p.parsed.steps, isMutation) {
+		p.plan.Memo.Store(&cachedReport{record: bytes.Clone(record), parsed: p.parsed.clone()})
 	}
 }

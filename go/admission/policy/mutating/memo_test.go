@@ -85,7 +85,7 @@ func TestMemoIsNotForEndedRequests(t *testing.T) {
 }
 
 func TestMemoIsBounded(t *testing.T) {
-	p := start(t, policy("a", fmt.Sprintf(addLabel, strings.Repeat("a", maxMemoBytes)))...)
+	p := start(t, policy("a", fmt.Sprintf(addLabel, strings.Repeat("a", maxCachedBytes)))...)
 	for i := range 2 {
 		if !compareLabels(t.Context(), t, p, "default", "a") {
 			t.Errorf("request %d is not evaluated", i)

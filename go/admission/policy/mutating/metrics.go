@@ -14,20 +14,20 @@ import (
 	"github.com/celgate/celgate/go/internal/dispatch"
 )
 
-// inForce is the number of policies in force. The core counts the evaluations of all kinds of policies together.
-var inForce = metrics.NewGauge(&metrics.GaugeOpts{
+// activePolicies is the number of active policies. The core counts evaluations across all policy kinds.
+var activePolicies = metrics.NewGauge(&metrics.GaugeOpts{
 	Name:           "celgate_mutating_policies",
 	Help:           "MutatingAdmissionPolicies in force, those with at least one binding.",
 	StabilityLevel: metrics.ALPHA,
 })
 
 // registerMetrics registers the process's metrics, once.
-var registerMetrics = sync.OnceFunc(func() { legacyregistry.MustRegister(inForce) })
+var registerMetrics = sync.OnceFunc(func() { legacyregistry.MustRegister(activePolicies) })
 
-func observeSnapshot(published *snapshot) { inForce.Set(float64(len(published.Hooks))) }
+func observeSnapshot(published *snapshot) { activePolicies.Set(float64(len(published.Hooks))) }
 
-// upstreamVectors are upstream's metrics of mutations, which its package does not export. The package looks them up by their
-// labels for each mutation, which takes longer than most mutations. It is nil if the registry does not have them.
+// upstreamVectors returns upstream's unexported mutation metrics, or nil if they are not in the registry. Upstream looks them
+// up by label for every mutation, which takes longer than most mutations do.
 var upstreamVectors = sync.OnceValue(func() *vectors {
 	const subsystem = "mutating_admission_policy"
 	labels := []string{"policy", "policy_binding", "error_type"}
@@ -51,41 +51,43 @@ type vectors struct {
 	seconds *metrics.HistogramVec
 }
 
-// madeMetrics are upstream's metrics of the mutations that a policy has made without an error. They are looked up once for
-// each binding.
-type madeMetrics struct{ atomic.Pointer[boundMetrics] }
+// successMetrics caches upstream's metrics for a policy's successful mutations. They are looked up once per binding.
+type successMetrics struct {
+	atomic.Pointer[metricsByBinding]
+}
 
-type boundMetrics struct {
-	// resets are the dispatch.Resets before which the metrics were looked up.
+type metricsByBinding struct {
+	// resets is the value of dispatch.Resets when the metrics were looked up.
 	resets uint64
-	// first is for the binding that was seen first, as most policies have one. others has a *made by the name of the others.
-	first  made
+	// first is for the first binding seen, since most policies have only one. others maps the names of the remaining bindings
+	// to *bindingMetrics.
+	first  bindingMetrics
 	others sync.Map
 }
 
-type made struct {
+type bindingMetrics struct {
 	binding string
 	checks  metrics.CounterMetric
 	seconds metrics.ObserverMetric
 }
 
-// observesAsUpstream reports whether upstream's package must observe a request's mutations: it adds the trace of a sampled
-// request to them.
-func observesAsUpstream(ctx context.Context) bool {
+// needsUpstreamMetrics reports whether a request's mutations must be recorded through upstream's package, which attaches the
+// trace of a sampled request to them.
+func needsUpstreamMetrics(ctx context.Context) bool {
 	return upstreamVectors() == nil || trace.SpanContextFromContext(ctx).IsSampled()
 }
 
-// observe counts a mutation that was made. It is not for requests that upstream's package must observe.
-func (m *madeMetrics) observe(elapsed time.Duration, policy, binding string) {
+// observe records a successful mutation. It must not be used if needsUpstreamMetrics is true.
+func (m *successMetrics) observe(elapsed time.Duration, policy, binding string) {
 	found := m.of(policy, binding)
 	found.checks.Inc()
 	found.seconds.Observe(elapsed.Seconds())
 }
 
-func (m *madeMetrics) of(policy, binding string) *made {
+func (m *successMetrics) of(policy, binding string) *bindingMetrics {
 	resets, known := dispatch.Resets(), m.Load()
 	if known == nil || known.resets != resets {
-		known = &boundMetrics{resets: resets, first: lookUpMade(policy, binding)}
+		known = &metricsByBinding{resets: resets, first: lookUpBindingMetrics(policy, binding)}
 		m.Store(known)
 	}
 	if known.first.binding == binding {
@@ -93,12 +95,12 @@ func (m *madeMetrics) of(policy, binding string) *made {
 	}
 	found, ok := known.others.Load(binding)
 	if !ok {
-		found, _ = known.others.LoadOrStore(binding, new(lookUpMade(policy, binding)))
+		found, _ = known.others.LoadOrStore(binding, new(lookUpBindingMetrics(policy, binding)))
 	}
-	return found.(*made)
+	return found.(*bindingMetrics)
 }
 
-func lookUpMade(policy, binding string) made {
+func lookUpBindingMetrics(policy, binding string) bindingMetrics {
 	vectors, kind := upstreamVectors(), string(celmetrics.MutationNoError)
-	return made{binding: binding, checks: vectors.checks.WithLabelValues(policy, binding, kind), seconds: vectors.seconds.WithLabelValues(policy, binding, kind)}
+	return bindingMetrics{binding: binding, checks: vectors.checks.WithLabelValues(policy, binding, kind), seconds: vectors.seconds.WithLabelValues(policy, binding, kind)}
 }

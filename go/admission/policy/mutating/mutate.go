@@ -19,7 +19,7 @@ func paramOf(m *wire.Entry) types.NamespacedName {
 	return types.NamespacedName{Namespace: m.ParamNamespace, Name: m.ParamName}
 }
 
-// mutate makes the change of a mutation. It reports whether the object may have changed.
+// mutate applies a mutation, using the fallback if necessary. It reports whether the object may have changed.
 func (p *pass) mutate(m *wire.Entry, object *object) (changed bool, err error) {
 	if object.converter == nil {
 		object.converter = p.dispatcher.converters.GetTypeConverter(object.VersionedKind)
@@ -33,16 +33,16 @@ func (p *pass) mutate(m *wire.Entry, object *object) (changed bool, err error) {
 	}
 	if m.Patched && object.convertible {
 		if change := evaluatorOf(p.plan, m).patches[m.Mutation].prepare(m.Text, object); change != nil {
-			if changed, fits := object.apply(change); fits {
+			if changed, supported := object.apply(change); supported {
 				return changed, nil
 			}
 		}
 	}
-	return true, p.mutateAsUpstream(m, object)
+	return true, p.mutateWithFallback(m, object)
 }
 
-// mutateAsUpstream has upstream's evaluator make a change that the core or its patches do not support.
-func (p *pass) mutateAsUpstream(m *wire.Entry, object *object) error {
+// mutateWithFallback applies a mutation that the core or the patch packages do not support, using upstream's evaluator.
+func (p *pass) mutateWithFallback(m *wire.Entry, object *object) error {
 	var err error
 	request := patch.Request{
 		MatchedResource:     p.plan.Matches[m.Match].Resource,
@@ -53,9 +53,9 @@ func (p *pass) mutateAsUpstream(m *wire.Entry, object *object) error {
 	if request.Namespace, err = p.namespaceObject(); err != nil {
 		return err
 	}
-	request.OptionalVariables = plugincel.OptionalVariableBindings{Authorizer: p.evaluator.AuthorizerOf(&p.work.Work.Work)}
+	request.OptionalVariables = plugincel.OptionalVariableBindings{Authorizer: p.evaluator.AuthorizerOf(&p.work.Work)}
 	if m.ParamName != "" {
-		if request.OptionalVariables.VersionedParams, err = p.plan.Param(p.work.Work, m.Hook, paramOf(m)); err != nil {
+		if request.OptionalVariables.VersionedParams, err = p.plan.Param(p.work, m.Hook, paramOf(m)); err != nil {
 			return err
 		}
 	}
@@ -63,7 +63,7 @@ func (p *pass) mutateAsUpstream(m *wire.Entry, object *object) error {
 		//lint:ignore SA1019 upstream's match conditions set it, too
 		object.VersionedObject.UseSchemalessTypeRef, object.VersionedOldObject.UseSchemalessTypeRef = true, true
 	}
-	result, err := evaluatorOf(p.plan, m).patchAsUpstream(p.ctx, int(m.Mutation), request)
+	result, err := evaluatorOf(p.plan, m).fallbackPatch(p.ctx, int(m.Mutation), request)
 	if err != nil {
 		return err
 	}
@@ -84,7 +84,7 @@ func (p *pass) namespaceObject() (*corev1.Namespace, error) {
 	return namespace, nil
 }
 
-// missingNamespace is upstream's error for a namespace that cannot be looked up.
+// missingNamespace returns upstream's error for a failed namespace lookup.
 func missingNamespace(err error, name string) error {
 	if status := (*apierrors.StatusError)(nil); errors.As(err, &status) {
 		return status

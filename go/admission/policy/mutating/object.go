@@ -18,8 +18,8 @@ import (
 	"github.com/celgate/celgate/go/internal/mutation/roundtrip"
 )
 
-// objects are the request's object in the versions in which policies change it. As upstream, each version starts from the
-// object of the request, and the last one that is changed becomes the result.
+// objects holds the request's object in each version that policies mutate. As in upstream, each version starts from the
+// request's object, and the last one mutated becomes the result.
 type objects struct {
 	attributes admission.Attributes
 	interfaces admission.ObjectInterfaces
@@ -33,11 +33,11 @@ type object struct {
 	interfaces admission.ObjectInterfaces
 	// converter knows the object's schema. It is nil before the first mutation.
 	converter managedfields.TypeConverter
-	// convertible is the result of isConvertible, from the first mutation on.
+	// convertible caches the result of isConvertible. It is set by the first mutation.
 	convertible bool
-	// trips is what is known about the effect of each round trip on the object.
+	// trips records, for each kind of round trip, whether the object is already normalized.
 	trips [roundtrip.Count]tripState
-	views plainViews
+	views unstructuredViews
 	// snapshot is a copy of the object for a trace.
 	snapshot runtime.Object
 }
@@ -46,15 +46,15 @@ type tripState uint8
 
 const (
 	untried tripState = iota
-	// applied says that the object is a copy with defaults, and that the trip has been applied to it. Patches and defaults
-	// may have added something since that the trip would change.
+	// applied means that the object is a defaulted copy that has been through the round trip. Patches and defaulting may since
+	// have added values that another round trip would change.
 	applied
-	// stable says that they have not. For the structured trip, the object also fits its schema.
+	// stable means that another round trip would change nothing. For the structured one, the object also matches its schema.
 	stable
 )
 
-// in returns the object in a version.
-func (o *objects) in(kind schema.GroupVersionKind) (*object, error) {
+// inVersion returns the object in the given version.
+func (o *objects) inVersion(kind schema.GroupVersionKind) (*object, error) {
 	if known := o.find(kind); known != nil {
 		return known, nil
 	}
@@ -62,9 +62,9 @@ func (o *objects) in(kind schema.GroupVersionKind) (*object, error) {
 	if err != nil {
 		return nil, err
 	}
-	made := &object{VersionedAttributes: attributes, interfaces: o.interfaces}
-	o.versions = append(o.versions, made)
-	return made, nil
+	version := &object{VersionedAttributes: attributes, interfaces: o.interfaces}
+	o.versions = append(o.versions, version)
+	return version, nil
 }
 
 func (o *objects) find(kind schema.GroupVersionKind) *object {
@@ -76,7 +76,7 @@ func (o *objects) find(kind schema.GroupVersionKind) *object {
 	return nil
 }
 
-// current returns object and oldObject as expressions read them in a version, nil for those that are the request's.
+// current returns object and oldObject as expressions see them in a version. nil stands for the request's own object.
 func (o *objects) current(kind schema.GroupVersionKind) (object, oldObject runtime.Object) {
 	known := o.find(kind)
 	if known == nil {
@@ -88,7 +88,7 @@ func (o *objects) current(kind schema.GroupVersionKind) (object, oldObject runti
 	return known.views.object, known.views.oldObject
 }
 
-// finish makes the last changed version the object of the request. It reports whether there is one.
+// finish writes the last mutated version back to the request's object. It reports whether there was one.
 func (o *objects) finish() (bool, error) {
 	if o.last == nil || o.last.VersionedObject.Object() == nil || !o.last.Dirty {
 		return false, nil
@@ -111,15 +111,14 @@ func (o *object) isConvertible() bool {
 	return err == nil && reflect.TypeOf(empty) == reflect.TypeOf(current) && o.VersionedKind.GroupVersion() == o.GetKind().GroupVersion()
 }
 
-// apply makes a change. It reports whether the object may have changed. fits is false if upstream's evaluator must make the
-// change.
+// apply applies a change and reports whether the object may have changed. supported is false if the fallback is needed.
 //
-// For each mutation, upstream takes the whole object on a round trip, patches it and sets its defaults. This leaves out the
-// steps that are known to have no effect.
-func (o *object) apply(c change) (changed, fits bool) {
+// For each mutation, upstream round-trips the whole object, patches it and applies defaults. apply skips the steps that are
+// known to have no effect.
+func (o *object) apply(c change) (changed, supported bool) {
 	trip := c.trip()
-	prepared, fits := o.afterTrip(trip)
-	if !fits {
+	prepared, supported := o.normalize(trip)
+	if !supported {
 		return false, false
 	}
 	isCopy := prepared != o.VersionedObject.Object()
@@ -128,11 +127,11 @@ func (o *object) apply(c change) (changed, fits bool) {
 	case outcome == jsonpatch.Unfit:
 		return false, false
 	case outcome == jsonpatch.TestFailed && isCopy:
-		result = o.copy() // there is no trip, but there are defaults
+		result = o.copy() // upstream skips the round trip but still applies defaults
 	default:
 		o.trips[trip] = stable
 	}
-	if isCopy || outcome == jsonpatch.Changed && !c.isInert() {
+	if isCopy || outcome == jsonpatch.Changed && !c.keepsNormalized() {
 		o.interfaces.GetObjectDefaulter().Default(result)
 		for i := range o.trips {
 			o.trips[i] = min(o.trips[i], applied)
@@ -142,8 +141,9 @@ func (o *object) apply(c change) (changed, fits bool) {
 	return isCopy || outcome == jsonpatch.Changed, true
 }
 
-// afterTrip returns the object as a round trip leaves it. That is a copy unless the trip is known to have no effect.
-func (o *object) afterTrip(trip roundtrip.Trip) (result runtime.Object, fits bool) {
+// normalize returns the object as it would be after a round trip. The result is a copy unless the round trip is known to have
+// no effect.
+func (o *object) normalize(trip roundtrip.Trip) (result runtime.Object, supported bool) {
 	result = o.VersionedObject.Object()
 	if o.trips[trip] == stable {
 		return result, true
@@ -156,30 +156,30 @@ func (o *object) afterTrip(trip roundtrip.Trip) (result runtime.Object, fits boo
 	return result, trip == roundtrip.JSON || applyconfiguration.Accepts(o.converter, result)
 }
 
-// copy returns a copy of the object that changes and defaults may write to. It shares the fields of managedFields, often the
-// largest part, as these are only ever replaced.
+// copy returns a copy of the object that patches and defaulting may modify. It shares the FieldsV1 of managedFields, often the
+// largest part, because those are only ever replaced.
 func (o *object) copy() runtime.Object {
 	source := o.VersionedObject.Object()
 	typed, ok := source.(metav1.ObjectMetaAccessor)
-	// The entries are taken out for a moment, which must not happen to the request's own object.
+	// The entries are removed temporarily, which must not happen to the request's own object.
 	if !ok || source == o.Attributes.GetObject() {
 		return source.DeepCopyObject()
 	}
 	metadata := typed.GetObjectMeta()
 	entries := metadata.GetManagedFields()
 	metadata.SetManagedFields(nil)
-	made := source.DeepCopyObject()
+	copied := source.DeepCopyObject()
 	metadata.SetManagedFields(entries)
 
 	entries = slices.Clone(entries)
 	for i := range entries {
 		entries[i].Time = entries[i].Time.DeepCopy()
 	}
-	made.(metav1.ObjectMetaAccessor).GetObjectMeta().SetManagedFields(entries)
-	return made
+	copied.(metav1.ObjectMetaAccessor).GetObjectMeta().SetManagedFields(entries)
+	return copied
 }
 
-// replace takes over what upstream's evaluator returned.
+// replace sets the object to the result of the fallback.
 func (o *object) replace(result runtime.Object) error {
 	if _, custom := o.VersionedObject.Object().(*unstructured.Unstructured); !custom {
 		var err error

@@ -8,30 +8,30 @@ import (
 	"github.com/celgate/celgate/go/internal/wire"
 )
 
-// outcome is a report in parts. Its memory is reused.
-type outcome struct {
-	// steps are mutations, and match conditions that do not hold, in upstream's order. The text of such conditions is their
-	// error under failurePolicy Fail. In a trace, the beginning of each evaluation is a step, too.
+// parsedReport is a report from the core, with its entries grouped by kind. Its slices are reused.
+type parsedReport struct {
+	// steps are the mutations and the unsatisfied match conditions, in upstream's order. The Text of a match condition entry is
+	// its error under failurePolicy Fail. When tracing, the start of each evaluation is also a step.
 	steps []wire.Entry
-	// misconfigured are policies and bindings that cannot be used, under failurePolicy Fail. A trace also has the skipped ones.
+	// misconfigured are the unusable policies and bindings under failurePolicy Fail. When tracing, it includes skipped ones.
 	misconfigured []wire.Entry
-	// lacksNamespace says that the request's namespace could not be looked up.
-	lacksNamespace bool
+	// namespaceMissing is true if the lookup of the request's namespace failed.
+	namespaceMissing bool
 }
 
 var errReport = errors.New("celgate: internal error: the report does not fit the policies")
 
-func (o *outcome) reset() {
-	clear(o.steps)
-	*o = outcome{steps: o.steps[:0], misconfigured: o.misconfigured[:0]}
+func (r *parsedReport) reset() {
+	clear(r.steps)
+	*r = parsedReport{steps: r.steps[:0], misconfigured: r.misconfigured[:0]}
 }
 
-func (o *outcome) clone() outcome {
-	return outcome{steps: slices.Clone(o.steps), misconfigured: slices.Clone(o.misconfigured), lacksNamespace: o.lacksNamespace}
+func (r *parsedReport) clone() parsedReport {
+	return parsedReport{steps: slices.Clone(r.steps), misconfigured: slices.Clone(r.misconfigured), namespaceMissing: r.namespaceMissing}
 }
 
-// read takes the first report of a pass apart.
-func (o *outcome) read(report []byte, plan *plan) error {
+// read parses the first report of a pass.
+func (r *parsedReport) read(report []byte, plan *plan) error {
 	reader := wire.NewReport(report)
 	var entry wire.Entry
 	for reader.Next(&entry) {
@@ -39,43 +39,43 @@ func (o *outcome) read(report []byte, plan *plan) error {
 		if uint64(entry.Hook) >= uint64(len(plan.Policies)) || !hasBinding && (entry.Binding != wire.NoBinding || entry.Kind != wire.EntryConfigurationError && entry.Kind != wire.EntrySkipped) {
 			return errReport
 		}
-		if err := o.add(&entry, plan); err != nil {
+		if err := r.add(&entry, plan); err != nil {
 			return err
 		}
 	}
 	return reader.Err()
 }
 
-// readNext replaces the steps by those of a later report. What a policy matches does not depend on changes, so the first
-// report has had all errors of matching.
-func (o *outcome) readNext(report []byte, plan *plan) error {
-	clear(o.steps)
-	o.steps = o.steps[:0]
-	known := o.misconfigured
-	if err := o.read(report, plan); err != nil {
+// readNext replaces the steps with those of a later report. Matching does not depend on mutations, so the first report already
+// contained all matching errors.
+func (r *parsedReport) readNext(report []byte, plan *plan) error {
+	clear(r.steps)
+	r.steps = r.steps[:0]
+	known := r.misconfigured
+	if err := r.read(report, plan); err != nil {
 		return err
 	}
 	isNew := func(entry wire.Entry) bool { return !slices.Contains(known, entry) }
-	if o.lacksNamespace || slices.ContainsFunc(o.misconfigured[len(known):], isNew) {
+	if r.namespaceMissing || slices.ContainsFunc(r.misconfigured[len(known):], isNew) {
 		return errReport
 	}
-	o.misconfigured = known
+	r.misconfigured = known
 	return nil
 }
 
-func (o *outcome) add(entry *wire.Entry, plan *plan) error {
+func (r *parsedReport) add(entry *wire.Entry, plan *plan) error {
 	switch entry.Kind {
 	case wire.EntryConfigurationError, wire.EntrySkipped:
-		o.misconfigured = append(o.misconfigured, *entry)
+		r.misconfigured = append(r.misconfigured, *entry)
 	case wire.EntryNamespaceError:
-		o.lacksNamespace = true
+		r.namespaceMissing = true
 	case wire.EntryMatchConditions, wire.EntryEvaluation:
-		o.steps = append(o.steps, *entry)
+		r.steps = append(r.steps, *entry)
 	case wire.EntryDecision:
-		if len(o.steps) == 0 {
+		if len(r.steps) == 0 {
 			return errReport
 		}
-		last := &o.steps[len(o.steps)-1]
+		last := &r.steps[len(r.steps)-1]
 		if last.Kind != wire.EntryMatchConditions || last.Hook != entry.Hook || last.Binding != entry.Binding {
 			return errReport
 		}
@@ -84,7 +84,7 @@ func (o *outcome) add(entry *wire.Entry, plan *plan) error {
 		if uint64(entry.Match) >= uint64(len(plan.Matches)) || uint64(entry.Mutation) >= uint64(len(evaluatorOf(plan, entry).patches)) {
 			return errReport
 		}
-		o.steps = append(o.steps, *entry)
+		r.steps = append(r.steps, *entry)
 	default:
 		return fmt.Errorf("%w: an entry of kind %d", errReport, entry.Kind)
 	}

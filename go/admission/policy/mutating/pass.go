@@ -13,31 +13,32 @@ import (
 	celmetrics "k8s.io/apiserver/pkg/admission/plugin/policy/mutating/metrics"
 
 	"github.com/celgate/celgate/go/internal/dispatch"
+	"github.com/celgate/celgate/go/internal/policies"
 	"github.com/celgate/celgate/go/internal/trace"
 	"github.com/celgate/celgate/go/internal/wire"
 )
 
-// pass is one pass of a request through the policies. There is a second one if an object has been changed.
+// pass is one run of a request through the policies. A second pass follows if the object was changed.
 type pass struct {
 	dispatcher *dispatcher
 	plan       *plan
-	work       *work
+	work       *policies.Work
 	ctx        context.Context
 	objects    objects
-	// evaluator keeps the namespace that the pass has seen first.
+	// evaluator caches the namespace as the pass first saw it.
 	evaluator dispatch.Evaluator
 	namespace dispatch.SeenNamespace
 	evaluation
-	// observesAsUpstream and hasLateConditions are known once mutations begin.
-	observesAsUpstream, hasLateConditions bool
-	refusals                              refusals
+	// needsUpstreamMetrics and hasLateConditions are set before the first mutation.
+	needsUpstreamMetrics, hasLateConditions bool
+	policyErrors                            policyErrors
 	// trace is nil unless the request records one. traced is the evaluation that the current step belongs to.
 	trace  *trace.Trace
 	traced *trace.Evaluation
 }
 
-// isExcluded reports whether match conditions exclude the request from all policies, without an error. It updates their
-// metrics in this case. Most requests end here.
+// isExcluded reports whether match conditions exclude the request from all policies without an error, and if so updates their
+// metrics. Most requests end here.
 func (p *pass) isExcluded() bool {
 	report := wire.NewReport(p.report)
 	if !report.ExclusionsOnly() {
@@ -46,20 +47,20 @@ func (p *pass) isExcluded() bool {
 	observer := p.plan.Conditions.Observer(p.ctx, p.objects.attributes.GetOperation(), p.elapsed)
 	for hook, ok := report.Exclusion(); ok; hook, ok = report.Exclusion() {
 		if uint64(hook) >= uint64(len(p.plan.Policies)) {
-			return false // the full reading of the report says what is wrong
+			return false // parsing the full report returns the error
 		}
 		observer.Exclude(hook)
 	}
 	return true
 }
 
-// run invokes the policies that apply, in their order, and returns why the request is denied, if it is.
+// run invokes the matching policies in order. It returns an error if the request is denied.
 func (p *pass) run() error {
 	a := p.objects.attributes
-	for i := range p.outcome.misconfigured {
-		entry := &p.outcome.misconfigured[i]
+	for i := range p.parsed.misconfigured {
+		entry := &p.parsed.misconfigured[i]
 		if entry.Kind == wire.EntryConfigurationError {
-			p.refusals.add(p.plan, entry.Hook, entry.Binding, "", errors.New(entry.Text))
+			p.policyErrors.add(p.plan, entry.Hook, entry.Binding, "", errors.New(entry.Text))
 		}
 		if p.trace != nil {
 			if err := p.beginTrace(entry); err != nil {
@@ -67,18 +68,18 @@ func (p *pass) run() error {
 			}
 		}
 	}
-	if p.outcome.lacksNamespace {
+	if p.parsed.namespaceMissing {
 		return missingNamespace(p.work.NamespaceError, a.GetNamespace())
 	}
-	if len(p.outcome.steps) > 0 {
-		p.observesAsUpstream = observesAsUpstream(p.ctx)
-		p.hasLateConditions = hasLateConditions(p.outcome.steps)
+	if len(p.parsed.steps) > 0 {
+		p.needsUpstreamMetrics = needsUpstreamMetrics(p.ctx)
+		p.hasLateConditions = hasLateConditions(p.parsed.steps)
 		reinvocations := reinvocationsOf(a)
 		reinvocations.begin(a)
 		defer reinvocations.end(a)
 		err := p.invokeAll(reinvocations)
 		if failure, ok := errors.AsType[*coreError](err); ok {
-			err = p.dispatcher.refuse(a, p.objects.interfaces, p.plan.View, failure.error)
+			err = p.dispatcher.applyFailurePolicy(a, p.objects.interfaces, p.plan.View, failure.error)
 		}
 		if err != nil {
 			return err
@@ -91,10 +92,10 @@ func (p *pass) run() error {
 			return err
 		}
 	}
-	return p.refusals.status(a)
+	return p.policyErrors.status(a)
 }
 
-// invokeAll takes all steps. An error ends the request; those that failurePolicy decides about are among the refusals.
+// invokeAll runs all steps. A returned error ends the request; errors subject to failurePolicy go to p.policyErrors.
 func (p *pass) invokeAll(reinvocations *reinvocations) error {
 	for {
 		step, err := p.next()
@@ -120,27 +121,27 @@ func (p *pass) exclude(step *wire.Entry) {
 	observer := p.plan.Conditions.Observer(p.ctx, p.objects.attributes.GetOperation(), p.elapsed)
 	observer.Observe(step)
 	if step.Text != "" {
-		p.refusals.add(p.plan, step.Hook, step.Binding, metav1.StatusReasonInvalid, errors.New(step.Text))
+		p.policyErrors.add(p.plan, step.Hook, step.Binding, metav1.StatusReasonInvalid, errors.New(step.Text))
 	}
 	if p.trace != nil && !step.Excluded {
 		p.traced.FailConditions(step.Text, trace.Deny)
 	}
 }
 
-// invoke invokes a policy with one binding and param, from its first mutation on. If the pass skips the policy, it skips
-// this one step.
+// invoke invokes a policy with one binding and param, starting at its first mutation. If the policy is skipped in this pass,
+// only this step is consumed.
 func (p *pass) invoke(step *wire.Entry, reinvocations *reinvocations) error {
 	policy, binding := evaluatorOf(p.plan, step), p.plan.BindingNames[step.Binding]
 	key := reinvocationKey{policy: policy.name, binding: binding, param: paramOf(step)}
 	if reinvocations.skips(key) {
 		return nil
 	}
-	object, err := p.objects.in(p.plan.Matches[step.Match].Kind)
+	object, err := p.objects.inVersion(p.plan.Matches[step.Match].Kind)
 	if err != nil {
 		return apierrors.NewInternalError(err)
 	}
 	var before runtime.Object
-	if p.hasVersions() && object.VersionedObject.Object() != nil {
+	if p.hasMultipleVersions() && object.VersionedObject.Object() != nil {
 		before = object.VersionedObject.Object().DeepCopyObject()
 	}
 	err = p.mutateAll(step, object)
@@ -153,13 +154,13 @@ func (p *pass) invoke(step *wire.Entry, reinvocations *reinvocations) error {
 	return err
 }
 
-// hasVersions reports whether policies change the object in several versions. Only then a change can matter that is not in the
-// last one, which becomes the result.
-func (p *pass) hasVersions() bool {
+// hasMultipleVersions reports whether policies mutate the object in more than one version. Only then can there be a relevant
+// change outside the last version, which becomes the result.
+func (p *pass) hasMultipleVersions() bool {
 	return slices.ContainsFunc(p.plan.Matches, func(match dispatch.Match) bool { return match.Kind != p.plan.Matches[0].Kind })
 }
 
-// mutateAll makes the mutations of a policy in their order. step is the first.
+// mutateAll applies a policy's mutations in order, starting with step.
 func (p *pass) mutateAll(step *wire.Entry, object *object) (err error) {
 	p.objects.last = object
 	binding := step.Binding
@@ -185,12 +186,12 @@ func (p *pass) mutateAll(step *wire.Entry, object *object) (err error) {
 			return status
 		}
 		if err != nil {
-			p.refusals.add(p.plan, step.Hook, step.Binding, metav1.StatusReasonInvalid, err)
+			p.policyErrors.add(p.plan, step.Hook, step.Binding, metav1.StatusReasonInvalid, err)
 		} else if changed {
 			p.stale = true
 		}
 		if p.hasLateConditions {
-			object.keepViews(step, err != nil)
+			object.cacheViews(step, err != nil)
 			p.stale = true
 		}
 	}
@@ -203,9 +204,9 @@ func (p *pass) observe(step *wire.Entry, elapsed time.Duration, err error) {
 	switch {
 	case err != nil:
 		celmetrics.Metrics.ObserveRejection(p.ctx, elapsed, policy.name, binding, ErrorType(err))
-	case p.observesAsUpstream:
+	case p.needsUpstreamMetrics:
 		celmetrics.Metrics.ObserveAdmission(p.ctx, elapsed, policy.name, binding, celmetrics.MutationNoError)
 	default:
-		policy.made.observe(elapsed, policy.name, binding)
+		policy.successes.observe(elapsed, policy.name, binding)
 	}
 }

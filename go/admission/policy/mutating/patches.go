@@ -20,28 +20,28 @@ import (
 
 // change is a patch that is ready to be applied.
 type change interface {
-	// trip is the form in which upstream applies the patch.
+	// trip returns the round trip that upstream performs to apply the patch.
 	trip() roundtrip.Trip
-	// apply returns the changed object. The given object, which belongs to the caller with all memory that it refers to, may
-	// have become that object. It stays as it is unless the outcome is Changed.
+	// apply returns the patched object. The caller must own the given object and all memory reachable from it, because it may
+	// be modified in place. It is left untouched unless the outcome is Changed.
 	apply(object runtime.Object) (runtime.Object, jsonpatch.Outcome)
-	// isInert reports whether the change gives neither defaults nor round trips anything to do. That holds for setting labels
-	// and annotations of Pods, whose defaults depend on their spec only.
-	isInert() bool
+	// keepsNormalized reports whether defaulting and round trips have nothing to do after the change. This is true for setting
+	// labels and annotations on Pods, whose defaults depend only on their spec.
+	keepsNormalized() bool
 }
 
 type configurationChange struct {
 	*applyconfiguration.Change
-	ofPodLabels bool
+	onlyPodLabels bool
 }
 
 func (configurationChange) trip() roundtrip.Trip { return roundtrip.Structured }
 
-func (c configurationChange) isInert() bool { return c.ofPodLabels }
+func (c configurationChange) keepsNormalized() bool { return c.onlyPodLabels }
 
 func (c configurationChange) apply(object runtime.Object) (runtime.Object, jsonpatch.Outcome) {
-	switch changed, fits := c.ApplyTo(object); {
-	case !fits:
+	switch changed, supported := c.ApplyTo(object); {
+	case !supported:
 		return object, jsonpatch.Unfit
 	case changed:
 		return object, jsonpatch.Changed
@@ -51,19 +51,19 @@ func (c configurationChange) apply(object runtime.Object) (runtime.Object, jsonp
 
 type jsonChange struct {
 	*jsonpatch.Patch
-	ofPodLabels bool
+	onlyPodLabels bool
 }
 
 func (jsonChange) trip() roundtrip.Trip { return roundtrip.JSON }
 
-func (c jsonChange) isInert() bool { return c.ofPodLabels }
+func (c jsonChange) keepsNormalized() bool { return c.onlyPodLabels }
 
 func (c jsonChange) apply(object runtime.Object) (runtime.Object, jsonpatch.Outcome) {
 	return c.Apply(object)
 }
 
-// lastPatch is the patch that a mutation last evaluated to. Most expressions always give the same one.
-type lastPatch struct {
+// patchCache holds the patch that a mutation last evaluated to. Most expressions always produce the same one.
+type patchCache struct {
 	atomic.Pointer[preparedPatch]
 	patchType v1.PatchType
 }
@@ -73,12 +73,12 @@ type preparedPatch struct {
 	text      string
 	kind      schema.GroupVersionKind
 	converter managedfields.TypeConverter
-	// change is nil if upstream's evaluator must make it.
+	// change is nil if the patch needs the fallback.
 	change change
 }
 
-// prepare returns the change that a patch makes to objects like this one, nil if upstream's evaluator must make it.
-func (l *lastPatch) prepare(text string, o *object) change {
+// prepare compiles a patch for objects of o's kind. It returns nil if the patch needs the fallback.
+func (l *patchCache) prepare(text string, o *object) change {
 	last := l.Load()
 	if last == nil || last.text != text || last.kind != o.VersionedKind || last.converter != o.converter {
 		last = &preparedPatch{text: text, kind: o.VersionedKind, converter: o.converter}
@@ -94,20 +94,20 @@ func (l *lastPatch) prepare(text string, o *object) change {
 
 func newConfigurationChange(text string, object runtime.Object, converter managedfields.TypeConverter) change {
 	if strings.ContainsRune(text, utf8.RuneError) {
-		return nil // it may stand for invalid UTF-8 in an object, whose bytes upstream copies
+		return nil // U+FFFD may stand for invalid UTF-8 in the object, which upstream copies verbatim
 	}
 	var configuration map[string]any
 	if json.UnmarshalCaseSensitivePreserveInts([]byte(text), &configuration) != nil || hasEmptyList(configuration) {
 		return nil
 	}
-	if made := applyconfiguration.Compile(converter, object, configuration); made != nil {
+	if compiled := applyconfiguration.Compile(converter, object, configuration); compiled != nil {
 		_, isPod := object.(*corev1.Pod)
-		return configurationChange{Change: made, ofPodLabels: isPod && setsOnlyLabels(configuration)}
+		return configurationChange{Change: compiled, onlyPodLabels: isPod && setsOnlyLabels(configuration)}
 	}
 	return nil
 }
 
-// setsOnlyLabels reports whether a configuration does no more than set some labels or annotations.
+// setsOnlyLabels reports whether a configuration only sets labels or annotations.
 func setsOnlyLabels(configuration map[string]any) bool {
 	metadata, _ := configuration["metadata"].(map[string]any)
 	for name, value := range metadata {
@@ -118,8 +118,8 @@ func setsOnlyLabels(configuration map[string]any) bool {
 	return metadata != nil && len(configuration) == 1
 }
 
-// hasEmptyList reports whether a configuration has an empty list. Upstream converts it to one that is nil, and so can write
-// null where there was an empty list.
+// hasEmptyList reports whether a configuration contains an empty list. Upstream converts it to a nil list, and so may write
+// null in place of an empty list.
 func hasEmptyList(value any) bool {
 	switch value := value.(type) {
 	case []any:
@@ -149,15 +149,15 @@ func newJSONChange(text string, object runtime.Object) change {
 			return nil
 		}
 	}
-	if made := jsonpatch.Compile(object, patch); made != nil {
+	if compiled := jsonpatch.Compile(object, patch); compiled != nil {
 		_, isPod := object.(*corev1.Pod)
-		return jsonChange{Patch: made, ofPodLabels: isPod && !slices.ContainsFunc(patch, isMoreThanLabel)}
+		return jsonChange{Patch: compiled, onlyPodLabels: isPod && !slices.ContainsFunc(patch, changesMoreThanLabel)}
 	}
 	return nil
 }
 
-// isMoreThanLabel reports whether an operation changes anything else than the value of one label or annotation.
-func isMoreThanLabel(o jsonpatch.Operation) bool {
+// changesMoreThanLabel reports whether an operation changes anything other than the value of one label or annotation.
+func changesMoreThanLabel(o jsonpatch.Operation) bool {
 	isLabel := strings.HasPrefix(o.Path, "/metadata/labels/") || strings.HasPrefix(o.Path, "/metadata/annotations/")
 	return o.Op != "test" && (o.Op == "remove" || !isLabel)
 }

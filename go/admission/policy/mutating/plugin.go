@@ -24,10 +24,10 @@ func Register(plugins *admission.Plugins) {
 	})
 }
 
-// lifecycle is the part that the plugins of all kinds of policies share.
+// lifecycle is shared by the plugins of all policy kinds.
 type lifecycle = policies.Lifecycle[*Policy, *PolicyBinding]
 
-// Plugin changes requests by MutatingAdmissionPolicies.
+// Plugin applies MutatingAdmissionPolicies to requests.
 type Plugin struct {
 	*lifecycle
 	dispatcher *dispatcher
@@ -42,8 +42,7 @@ var (
 	_ initializer.WantsManifestLoaders            = &Plugin{}
 )
 
-// NewPlugin makes the plugin from its configuration, which may be nil. It fails if the binary does not contain the
-// engine.
+// NewPlugin creates the plugin from its configuration, which may be nil. It fails if the binary was built without the engine.
 func NewPlugin(configFile io.Reader) (*Plugin, error) {
 	if err := cabi.Available(); err != nil {
 		return nil, err
@@ -54,7 +53,7 @@ func NewPlugin(configFile io.Reader) (*Plugin, error) {
 	}
 	registerMetrics()
 	p := &Plugin{}
-	// Upstream does not handle deletions, either: they have no object to change.
+	// Like upstream, skip deletions: they have no object to mutate.
 	operations := admission.NewHandler(admission.Create, admission.Update, admission.Connect)
 	p.lifecycle = policies.NewLifecycle(policyKind, operations, cfg.StaticManifestsDir, func(evaluator dispatch.Evaluator, matcher generic.PolicyMatcher, publisher *publisher) generic.Dispatcher[PolicyHook] {
 		p.dispatcher = newDispatcher(evaluator, matcher, publisher)
@@ -75,12 +74,12 @@ func (p *Plugin) SetManifestLoaders(loaders *initializer.ManifestLoaders) {
 	}
 }
 
-// Admit changes a request by the last published policies.
+// Admit applies the most recently published policies to a request.
 func (p *Plugin) Admit(ctx context.Context, a admission.Attributes, o admission.ObjectInterfaces) error {
 	return policies.Decide(p.lifecycle, a, func(s *snapshot) error { return p.dispatcher.admit(ctx, a, o, s) })
 }
 
-// Dispatch is Admit. Callers of upstream's generic plugin get the same snapshot.
+// Dispatch calls Admit, so that callers of upstream's generic plugin use the same snapshot.
 func (p *Plugin) Dispatch(ctx context.Context, a admission.Attributes, o admission.ObjectInterfaces) error {
 	return p.Admit(ctx, a, o)
 }

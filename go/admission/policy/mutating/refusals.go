@@ -15,24 +15,24 @@ import (
 	"github.com/celgate/celgate/go/internal/wire"
 )
 
-// refusals are the errors of policies that deny a request, in upstream's order.
-type refusals []generic.PolicyError
+// policyErrors are the errors that deny a request, in upstream's order.
+type policyErrors []generic.PolicyError
 
-// add notes an error of a policy, unless its failurePolicy ignores errors. binding may be wire.NoBinding.
-func (r *refusals) add(p *plan, hook, binding uint32, reason metav1.StatusReason, err error) {
+// add records a policy's error unless its failurePolicy is Ignore. binding may be wire.NoBinding.
+func (r *policyErrors) add(p *plan, hook, binding uint32, reason metav1.StatusReason, err error) {
 	policy := p.Policies[hook]
 	if policy.Spec.FailurePolicy != nil && *policy.Spec.FailurePolicy == v1.Ignore {
 		return
 	}
-	refusal := generic.PolicyError{Policy: NewMutatingAdmissionPolicyAccessor(policy), Message: err, Reason: reason}
+	policyErr := generic.PolicyError{Policy: NewMutatingAdmissionPolicyAccessor(policy), Message: err, Reason: reason}
 	if binding != wire.NoBinding {
-		refusal.Binding = NewMutatingAdmissionPolicyBindingAccessor(p.Bindings[binding])
+		policyErr.Binding = NewMutatingAdmissionPolicyBindingAccessor(p.Bindings[binding])
 	}
-	*r = append(*r, refusal)
+	*r = append(*r, policyErr)
 }
 
-// status is the error that the client gets, nil if there are no refusals. The first one decides its message and reason.
-func (r refusals) status(a admission.Attributes) error {
+// status returns the error for the client, or nil if the list is empty. The first entry sets the message and reason.
+func (r policyErrors) status(a admission.Attributes) error {
 	if len(r) == 0 {
 		return nil
 	}
@@ -45,24 +45,24 @@ func (r refusals) status(a admission.Attributes) error {
 	if r[0].Reason != "" {
 		status.ErrStatus.Reason = r[0].Reason
 	}
-	for _, refusal := range r {
-		status.ErrStatus.Details.Causes = append(status.ErrStatus.Details.Causes, metav1.StatusCause{Message: refusal.Error()})
+	for _, policyErr := range r {
+		status.ErrStatus.Details.Causes = append(status.ErrStatus.Details.Causes, metav1.StatusCause{Message: policyErr.Error()})
 	}
 	return status
 }
 
-// refuse answers a request that the core could not decide, by the failurePolicies. The first matching policy with Fail
-// denies. Policies with Ignore leave the object as it is.
-func (d *dispatcher) refuse(a admission.Attributes, o admission.ObjectInterfaces, view *snapshot, cause error) error {
+// applyFailurePolicy handles a request that the core could not evaluate. The first matching policy with failurePolicy Fail
+// denies it. Policies with Ignore leave the object unchanged.
+func (d *dispatcher) applyFailurePolicy(a admission.Attributes, o admission.ObjectInterfaces, view *snapshot, cause error) error {
 	policies.CountFailure()
 	utilruntime.HandleError(fmt.Errorf("request for %s could not be evaluated: %w", a.GetResource(), cause))
 	policy, binding, found := view.FailingPolicy(d.matcher, a, o)
 	if !found {
 		return nil
 	}
-	refusal := generic.PolicyError{Policy: NewMutatingAdmissionPolicyAccessor(policy), Message: cause}
+	policyErr := generic.PolicyError{Policy: NewMutatingAdmissionPolicyAccessor(policy), Message: cause}
 	if binding != nil {
-		refusal.Binding = NewMutatingAdmissionPolicyBindingAccessor(binding)
+		policyErr.Binding = NewMutatingAdmissionPolicyBindingAccessor(binding)
 	}
-	return refusals{refusal}.status(a)
+	return policyErrors{policyErr}.status(a)
 }

@@ -9,13 +9,13 @@ import (
 	"k8s.io/apiserver/pkg/admission"
 )
 
-// reinvocations are the policies that are invoked again when other plugins or policies change the object after them. They
-// follow upstream's policyReinvokeContext.
+// reinvocations tracks the policies to reinvoke when other plugins or policies change the object after them. It mirrors
+// upstream's policyReinvokeContext.
 type reinvocations struct {
 	context admission.ReinvocationContext
-	// output is the object after the plugin's last pass. It is nil if no policy waits for a change of it.
+	// output is the object after the plugin's last pass. It is nil if no policy is waiting.
 	output runtime.Object
-	// waiting were invoked, and must be invoked again after a change. due must be.
+	// waiting policies have been invoked and must be reinvoked if the object changes. due policies must be reinvoked.
 	waiting, due map[reinvocationKey]struct{}
 }
 
@@ -31,14 +31,14 @@ func reinvocationsOf(a admission.Attributes) *reinvocations {
 	if known, ok := context.Value(PluginName).(*reinvocations); ok {
 		return known
 	}
-	made := &reinvocations{context: context}
-	context.SetValue(PluginName, made)
-	return made
+	state := &reinvocations{context: context}
+	context.SetValue(PluginName, state)
+	return state
 }
 
-// isOver reports whether a pass of a request has nothing to do: no policy is to be invoked again, and no match condition or
-// param can fail.
-func isOver(a admission.Attributes, plan *plan) bool {
+// canSkipPass reports whether a pass has nothing to do: no policy needs reinvocation, and no match condition or param lookup
+// can fail.
+func canSkipPass(a admission.Attributes, plan *plan) bool {
 	context := a.GetReinvocationContext()
 	if !context.IsReinvoke() {
 		return false
@@ -46,13 +46,13 @@ func isOver(a admission.Attributes, plan *plan) bool {
 	if known, ok := context.Value(PluginName).(*reinvocations); ok && len(known.due)+len(known.waiting) > 0 {
 		return false
 	}
-	return !slices.ContainsFunc(plan.States, func(state any) bool { return state.(*evaluator).canFailAgain })
+	return !slices.ContainsFunc(plan.States, func(state any) bool { return state.(*evaluator).canFailOnReinvocation })
 }
 
-// begin begins a pass. An object that other plugins have changed makes the waiting policies due.
+// begin starts a pass. If other plugins have changed the object, the waiting policies become due.
 func (r *reinvocations) begin(a admission.Attributes) {
 	if r.context.IsReinvoke() && len(r.waiting) > 0 && !apiequality.Semantic.DeepEqual(r.output, a.GetObject()) {
-		r.require()
+		r.markWaitingDue()
 	}
 }
 
@@ -70,7 +70,7 @@ func (r *reinvocations) skips(key reinvocationKey) bool {
 	return r.context.IsReinvoke() && !due
 }
 
-// wait has a policy invoked again after a change.
+// wait marks a policy for reinvocation if the object changes.
 func (r *reinvocations) wait(key reinvocationKey) {
 	if r.waiting == nil {
 		r.waiting = map[reinvocationKey]struct{}{}
@@ -78,13 +78,13 @@ func (r *reinvocations) wait(key reinvocationKey) {
 	r.waiting[key] = struct{}{}
 }
 
-// changed notes a change of the object. There will be another pass of all plugins.
+// changed records that the object changed, which triggers another pass of all plugins.
 func (r *reinvocations) changed() {
-	r.require()
+	r.markWaitingDue()
 	r.context.SetShouldReinvoke()
 }
 
-func (r *reinvocations) require() {
+func (r *reinvocations) markWaitingDue() {
 	if len(r.waiting) == 0 {
 		return
 	}

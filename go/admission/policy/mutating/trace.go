@@ -7,9 +7,9 @@ import (
 	"github.com/celgate/celgate/go/internal/wire"
 )
 
-// beginTrace adds the evaluation that an entry begins to the request's trace.
+// beginTrace adds the evaluation that starts at entry to the request's trace.
 func (p *pass) beginTrace(entry *wire.Entry) error {
-	e, err := p.plan.NewEvaluation(p.work.Work, entry)
+	e, err := p.plan.NewEvaluation(p.work, entry)
 	if err != nil {
 		return apierrors.NewInternalError(err)
 	}
@@ -18,7 +18,7 @@ func (p *pass) beginTrace(entry *wire.Entry) error {
 	if entry.Kind != wire.EntryEvaluation {
 		return nil
 	}
-	object, err := p.objects.in(e.Kind)
+	object, err := p.objects.inVersion(e.Kind)
 	if err != nil {
 		return apierrors.NewInternalError(err)
 	}
@@ -29,7 +29,7 @@ func (p *pass) beginTrace(entry *wire.Entry) error {
 	return nil
 }
 
-// traceMutation adds a mutation that has just been made, or has failed.
+// traceMutation records a mutation that has just been applied or has failed.
 func (p *pass) traceMutation(step *wire.Entry, object *object, err error) {
 	before := object.snapshot
 	if err == nil {

@@ -32,7 +32,7 @@ type Mutator = upstream.Mutator
 // MutationEvaluationFunc is upstream's type of this name. Neither plugin uses it.
 type MutationEvaluationFunc = upstream.MutationEvaluationFunc
 
-// ErrorType returns the label that the error of a mutation has in metrics.
+// ErrorType returns the metric label for a mutation's error.
 func ErrorType(err error) celmetrics.MutationErrorType { return upstream.ErrorType(err) }
 
 type (

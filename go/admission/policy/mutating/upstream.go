@@ -14,38 +14,38 @@ import (
 	"github.com/celgate/celgate/go/internal/wire"
 )
 
-// evaluator is what a policy needs besides the core: the patches that it made last, and upstream's evaluator if it is used.
+// evaluator is a policy's state outside the core: its cached patches, and its fallback evaluator, compiled on first use.
 type evaluator struct {
-	// name and reinvoked repeat the policy. Its object is large, and seldom in the processor's cache when a request comes.
+	// name and reinvoked are copied from the policy, which is large and rarely in the CPU cache when a request arrives.
 	name      string
 	reinvoked bool
 	// patches has an element for each mutation.
-	patches  []lastPatch
-	upstream func() upstream.PolicyEvaluator
-	made     madeMetrics
-	// canFailAgain says that the policy can fail in a second pass even if it is not invoked there.
-	canFailAgain bool
+	patches   []patchCache
+	fallback  func() upstream.PolicyEvaluator
+	successes successMetrics
+	// canFailOnReinvocation is true if the policy can fail in a second pass even when it is not reinvoked.
+	canFailOnReinvocation bool
 }
 
 func newEvaluator(policy *Policy) any {
-	patches := make([]lastPatch, len(policy.Spec.Mutations))
+	patches := make([]patchCache, len(policy.Spec.Mutations))
 	for i := range patches {
 		patches[i].patchType = policy.Spec.Mutations[i].PatchType
 	}
 	return &evaluator{
-		name:         policy.Name,
-		reinvoked:    policy.Spec.ReinvocationPolicy == v1.IfNeededReinvocationPolicy,
-		patches:      patches,
-		upstream:     sync.OnceValue(func() upstream.PolicyEvaluator { return ordered.Compile(policy) }),
-		canFailAgain: len(policy.Spec.MatchConditions) > 0 || policy.Spec.ParamKind != nil,
+		name:                  policy.Name,
+		reinvoked:             policy.Spec.ReinvocationPolicy == v1.IfNeededReinvocationPolicy,
+		patches:               patches,
+		fallback:              sync.OnceValue(func() upstream.PolicyEvaluator { return ordered.Compile(policy) }),
+		canFailOnReinvocation: len(policy.Spec.MatchConditions) > 0 || policy.Spec.ParamKind != nil,
 	}
 }
 
 func evaluatorOf(plan *plan, step *wire.Entry) *evaluator { return plan.States[step.Hook].(*evaluator) }
 
-// patchAsUpstream has upstream's evaluator evaluate a mutation, and returns the changed object.
-func (e *evaluator) patchAsUpstream(ctx context.Context, mutation int, request patch.Request) (runtime.Object, error) {
-	evaluator := e.upstream()
+// fallbackPatch evaluates a mutation with upstream's evaluator and returns the patched object.
+func (e *evaluator) fallbackPatch(ctx context.Context, mutation int, request patch.Request) (runtime.Object, error) {
+	evaluator := e.fallback()
 	if evaluator.Error != nil {
 		return nil, evaluator.Error
 	}

@@ -40,8 +40,8 @@ func TestJSONPatchesWithNewManagedFieldsNeedNoUpstream(t *testing.T) {
 // forbidUpstream fails the test when a mutation is left to upstream's evaluator.
 func forbidUpstream(t *testing.T, plugin *Plugin) {
 	for _, state := range plugin.dispatcher.publisher.Load().States {
-		compile := state.(*evaluator).upstream
-		state.(*evaluator).upstream = func() upstream.PolicyEvaluator {
+		compile := state.(*evaluator).fallback
+		state.(*evaluator).fallback = func() upstream.PolicyEvaluator {
 			t.Error("upstream's evaluator makes the change")
 			return compile()
 		}

@@ -23,7 +23,7 @@ func BenchmarkApply(b *testing.B) {
 			change := Compile(builtin(), object, configuration)
 			b.ReportAllocs()
 			for b.Loop() {
-				if _, _, fits := change.Apply(object); !fits {
+				if _, _, supported := change.Apply(object); !supported {
 					b.Fatal("does not fit")
 				}
 			}

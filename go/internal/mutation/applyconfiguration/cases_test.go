@@ -37,7 +37,7 @@ func TestCases(t *testing.T) {
 		name          string
 		object        runtime.Object
 		configuration string
-		fits          bool
+		supported     bool
 	}{
 		{"the kind is that of the object", pod(), `{"apiVersion":"apps/v1","kind":"Deployment"}`, true},
 		{"labels that are null", podWith(func(p *corev1.Pod) { p.Labels = nil }), label, true},
@@ -93,8 +93,8 @@ func TestCases(t *testing.T) {
 		{"a pointer to the zero value", podWith(func(p *corev1.Pod) { p.Spec.Priority = ptr.To[int32](1) }), `{"spec":{"priority":0}}`, true},
 	} {
 		t.Run(test.name, func(t *testing.T) {
-			if got := compare(t, test.object, parse(t, test.configuration)); got.fits != test.fits {
-				t.Errorf("fits: %t (upstream refuses: %t)", got.fits, got.refused)
+			if got := compare(t, test.object, parse(t, test.configuration)); got.supported != test.supported {
+				t.Errorf("fits: %t (upstream refuses: %t)", got.supported, got.refused)
 			}
 		})
 	}

@@ -13,15 +13,15 @@ import (
 // Change is a configuration that is ready to be applied to objects of one kind. It may be used concurrently.
 type Change struct {
 	kind *kind
-	// typ is that of the objects, a pointer.
+	// typ is the objects' pointer type.
 	typ  reflect.Type
 	root change
-	// configuration is what custom resources get.
+	// configuration is merged into custom resources.
 	configuration map[string]any
 }
 
-// Compile prepares a configuration for objects of one kind. It returns nil if upstream's way has to apply it, be it that
-// upstream refuses it.
+// Compile prepares a configuration for objects of one kind. It returns nil if the caller must fall back to upstream, which
+// includes configurations that upstream rejects.
 func Compile(converter managedfields.TypeConverter, object runtime.Object, configuration map[string]any) *Change {
 	k := kindOf(converter, object)
 	if k == nil {
@@ -29,7 +29,7 @@ func Compile(converter managedfields.TypeConverter, object runtime.Object, confi
 	}
 	c := &Change{kind: k, typ: reflect.TypeOf(object)}
 	if k.root == nil {
-		c.configuration = k.plainConfiguration(configuration)
+		c.configuration = k.unstructuredConfiguration(configuration)
 		if c.configuration == nil {
 			return nil
 		}
@@ -43,23 +43,23 @@ func Compile(converter managedfields.TypeConverter, object runtime.Object, confi
 	return c
 }
 
-// Apply returns the changed object, or the given object and false if nothing changes. The given object stays as it is,
-// and the result shares all memory with it that the changes do not concern. fits is false if upstream's way has to apply
-// the configuration to this object. The object must pass Accepts, and be as roundtrip.Structured leaves it.
+// Apply returns the changed object, or the given object and false if nothing changes. The given object is not modified, and the
+// result shares all unchanged memory with it. supported is false if the caller must fall back to upstream for this object. The
+// object must pass Accepts and be normalized by roundtrip.Structured.
 //
-// Defaulting the result may write to shared memory: hostNetwork sets the ports of all containers, for instance.
-func (c *Change) Apply(object runtime.Object) (result runtime.Object, changed, fits bool) {
+// Defaulting the result may write to shared memory: hostNetwork sets the ports of all containers, for example.
+func (c *Change) Apply(object runtime.Object) (result runtime.Object, changed, supported bool) {
 	if !c.isFor(object) {
 		return object, false, false
 	}
 	if custom, ok := object.(*unstructured.Unstructured); ok {
-		return c.applyPlain(custom)
+		return c.applyUnstructured(custom)
 	}
 	v := reflect.ValueOf(object).Elem()
 	switch c.root.effect(v) {
-	case unfit:
+	case needsFallback:
 		return object, false, false
-	case none:
+	case noChange:
 		return object, false, true
 	}
 	changedObject := reflect.New(v.Type())
@@ -73,28 +73,28 @@ func (c *Change) isFor(object runtime.Object) bool {
 	if reflect.TypeOf(object) != c.typ {
 		return false
 	}
-	if said, ok := object.GetObjectKind().(*metav1.TypeMeta); ok {
-		return said.Kind == c.kind.gvk.Kind && said.APIVersion == c.kind.apiVersion // without parsing the version
+	if typeMeta, ok := object.GetObjectKind().(*metav1.TypeMeta); ok {
+		return typeMeta.Kind == c.kind.gvk.Kind && typeMeta.APIVersion == c.kind.apiVersion // without parsing the version
 	}
 	return object.GetObjectKind().GroupVersionKind() == c.kind.gvk
 }
 
-// change is what a part of a configuration does to the value that it is for.
+// change is a compiled part of a configuration. It applies to the corresponding value in an object.
 type change interface {
-	// effect looks at a value without changing it.
+	// effect reports what apply would do, without modifying the value.
 	effect(v reflect.Value) effect
-	// apply changes a value that nobody else sees, while the memory that it refers to may be shared. The value is
-	// known to fit.
+	// apply modifies a value that the caller owns, although the memory it refers to may be shared. The value's effect must not
+	// be needsFallback.
 	apply(v reflect.Value)
 }
 
 type effect uint8
 
 const (
-	none effect = iota
-	some
-	// unfit values are left to upstream.
-	unfit
+	noChange effect = iota
+	hasChange
+	// needsFallback means that upstream must merge the value.
+	needsFallback
 )
 
 // structChange changes fields.
@@ -106,7 +106,7 @@ type fieldChange struct {
 }
 
 func (c structChange) effect(v reflect.Value) effect {
-	result := none
+	result := noChange
 	for i := range c {
 		result = max(result, c[i].change.effect(v.FieldByIndex(c[i].index)))
 	}
@@ -119,7 +119,7 @@ func (c structChange) apply(v reflect.Value) {
 	}
 }
 
-// pointerChange changes what a pointer refers to, which is new if the pointer is nil.
+// pointerChange changes the target of a pointer, allocating it if the pointer is nil.
 type pointerChange struct {
 	change
 	elem reflect.Type
@@ -127,13 +127,13 @@ type pointerChange struct {
 
 func (c pointerChange) effect(v reflect.Value) effect {
 	if v.IsNil() {
-		return some
+		return hasChange
 	}
 	return c.change.effect(v.Elem())
 }
 
 func (c pointerChange) apply(v reflect.Value) {
-	if !v.IsNil() && c.change.effect(v.Elem()) == none {
+	if !v.IsNil() && c.change.effect(v.Elem()) == noChange {
 		return
 	}
 	target := reflect.New(c.elem)
@@ -149,12 +149,12 @@ type scalarChange struct{ to reflect.Value }
 
 func (c scalarChange) effect(v reflect.Value) effect {
 	if equal(v, c.to) {
-		return none
+		return noChange
 	}
-	return some
+	return hasChange
 }
 
-// apply copies what a scalar refers to, as others may change the result.
+// apply deep-copies the scalar, because callers may modify the result.
 func (c scalarChange) apply(v reflect.Value) {
 	switch {
 	case v.Type() == quantityType:
@@ -166,14 +166,14 @@ func (c scalarChange) apply(v reflect.Value) {
 	}
 }
 
-// removal is null for a value that is replaced as a whole.
+// removal applies null to an atomic value.
 type removal struct{}
 
 func (removal) effect(v reflect.Value) effect {
 	if v.IsZero() {
-		return none
+		return noChange
 	}
-	return some
+	return hasChange
 }
 
 func (removal) apply(v reflect.Value) { v.SetZero() }

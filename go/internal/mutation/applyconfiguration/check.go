@@ -8,8 +8,8 @@ import (
 	"k8s.io/apimachinery/pkg/util/managedfields"
 )
 
-// Accepts reports whether upstream is certain to accept an object by its schema. A configuration can end that: it can set the
-// only key of a list element to a value that JSON omits.
+// Accepts reports whether an object is certain to pass upstream's schema validation. Applying a configuration can invalidate an
+// object, by setting the only key of a list element to a value that JSON omits.
 func Accepts(converter managedfields.TypeConverter, object runtime.Object) bool {
 	k := kindOf(converter, object)
 	if k == nil {
@@ -18,14 +18,14 @@ func Accepts(converter managedfields.TypeConverter, object runtime.Object) bool 
 	if custom, ok := object.(*unstructured.Unstructured); ok {
 		return k.isValid(k.typeRef, custom.Object) || validate(converter.ObjectToTyped, object) == nil
 	}
-	return k.check == nil || k.check.holds(reflect.ValueOf(object).Elem())
+	return k.check == nil || k.check.passes(reflect.ValueOf(object).Elem())
 }
 
-// check finds the values that upstream may refuse: list elements without keys, and fields that do not fit the schema. Most
-// types have none, and no check either: a nil check always holds.
+// check detects values that upstream may reject: list elements without keys, and fields that do not match the schema. Most
+// types cannot have such values and have a nil check, which always passes.
 type check struct {
 	shape shape
-	// value looks at the value itself.
+	// value checks the value itself.
 	value  func(reflect.Value) bool
 	fields []fieldCheck
 	elem   *check
@@ -36,28 +36,28 @@ type fieldCheck struct {
 	check *check
 }
 
-func (c *check) holds(v reflect.Value) bool {
+func (c *check) passes(v reflect.Value) bool {
 	if c.value != nil && !c.value(v) {
 		return false
 	}
 	switch c.shape {
 	case shapePointer:
-		return v.IsNil() || c.elem.holds(v.Elem())
+		return v.IsNil() || c.elem.passes(v.Elem())
 	case shapeStruct:
 		for i := range c.fields {
-			if !c.fields[i].check.holds(v.FieldByIndex(c.fields[i].index)) {
+			if !c.fields[i].check.passes(v.FieldByIndex(c.fields[i].index)) {
 				return false
 			}
 		}
 	case shapeList:
 		for i := range v.Len() {
-			if c.elem != nil && !c.elem.holds(v.Index(i)) {
+			if c.elem != nil && !c.elem.passes(v.Index(i)) {
 				return false
 			}
 		}
 	case shapeMap:
 		for entries := v.MapRange(); entries.Next(); {
-			if !c.elem.holds(entries.Value()) {
+			if !c.elem.passes(entries.Value()) {
 				return false
 			}
 		}
@@ -69,7 +69,7 @@ func never(reflect.Value) bool { return false }
 
 func isZero(v reflect.Value) bool { return v.IsZero() }
 
-// checkBuilder has the checks of all structs so far.
+// checkBuilder caches the checks of the structs visited so far.
 type checkBuilder map[*node]*check
 
 func (b checkBuilder) of(n *node) *check {
@@ -103,7 +103,7 @@ func (b checkBuilder) ofStruct(n *node) *check {
 	if known, ok := b[n]; ok {
 		return known
 	}
-	// A type that contains itself finds this one.
+	// A recursive reference to the type gets this placeholder.
 	b[n] = &check{value: isZero}
 	b[n] = b.ofFields(n)
 	return b[n]
@@ -160,7 +160,7 @@ func hasKey(keys []*field, element reflect.Value) bool {
 	return false
 }
 
-// isRawJSON reports whether the schema allows any JSON object for a type. Package roundtrip refuses other content.
+// isRawJSON reports whether the schema allows any JSON object for a type. Package roundtrip rejects other content.
 func isRawJSON(t reflect.Type) bool {
 	return t == fieldsType || t == reflect.TypeFor[runtime.RawExtension]()
 }

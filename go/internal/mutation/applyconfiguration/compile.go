@@ -38,7 +38,7 @@ func (n *node) compile(configuration any) (change, bool) {
 	return nil, false
 }
 
-// compileNull removes an atomic value. Upstream keeps any other that is not empty.
+// compileNull removes an atomic value. Upstream keeps non-atomic values unless they are empty.
 func (n *node) compileNull() (change, bool) {
 	if n.atomic && n.shape != shapeStruct {
 		return removal{}, true
@@ -57,7 +57,7 @@ func (n *node) compilePointer(configuration any) (change, bool) {
 	return pointerChange{elem, n.elem.typ}, ok
 }
 
-// compileStruct ignores the kind of a whole object, as upstream sets it.
+// compileStruct ignores apiVersion and kind at the top level, because upstream sets them.
 func (n *node) compileStruct(configuration map[string]any, isObject bool) (change, bool) {
 	result := make(structChange, 0, len(configuration))
 	for name, value := range configuration {
@@ -77,7 +77,7 @@ func (n *node) compileStruct(configuration map[string]any, isObject bool) (chang
 	return result, true
 }
 
-// with adds the change of a field. Those of an inner struct become its own, which saves a step for each object.
+// with adds a field's change. Changes to a nested struct are flattened, which saves a step per object.
 func (c structChange) with(index []int, part change) structChange {
 	inner, ok := part.(structChange)
 	if !ok {

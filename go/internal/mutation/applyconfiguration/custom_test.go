@@ -31,7 +31,7 @@ func TestCustomResources(t *testing.T) {
 	}
 	for _, test := range []struct {
 		spec, configuration string
-		fits                bool
+		supported           bool
 	}{
 		{`{"size":1}`, `{"size":2,"ratio":0.5,"port":"http"}`, true},
 		{`{"port":"http"}`, `{"port":80}`, true},
@@ -61,8 +61,8 @@ func TestCustomResources(t *testing.T) {
 	} {
 		object := &unstructured.Unstructured{Object: map[string]any{"apiVersion": "example.com/v1", "kind": "Widget", "spec": parse(t, test.spec)}}
 		got := compareWith(t, converter, object, map[string]any{"spec": parse(t, test.configuration)})
-		if got.fits != test.fits {
-			t.Errorf("%s and %s fit: %t (upstream refuses: %t)", test.spec, test.configuration, got.fits, got.refused)
+		if got.supported != test.supported {
+			t.Errorf("%s and %s fit: %t (upstream refuses: %t)", test.spec, test.configuration, got.supported, got.refused)
 		}
 	}
 }

@@ -52,11 +52,11 @@ func received(t testing.TB, object runtime.Object) runtime.Object {
 // tally counts outcomes.
 type tally struct{ total, refused, fit int }
 
-func (c *tally) add(got outcome) {
+func (c *tally) add(got comparison) {
 	c.total++
 	if got.refused {
 		c.refused++
-	} else if got.fits {
+	} else if got.supported {
 		c.fit++
 	}
 }

@@ -153,16 +153,16 @@ func (g *generator) elements(l *schema.List, object, other []any) []any {
 		if g.Intn(3) == 0 {
 			continue
 		}
-		made := g.configuration(l.ElementType, element, element)
-		if values, ok := made.(map[string]any); ok && g.Intn(20) > 0 {
+		generated := g.configuration(l.ElementType, element, element)
+		if values, ok := generated.(map[string]any); ok && g.Intn(20) > 0 {
 			for _, key := range l.Keys {
 				if value, ok := element.(map[string]any)[key]; ok {
 					values[key] = value
 				}
 			}
 		}
-		if !g.repeats(l, result, made) || g.Intn(20) == 0 {
-			result = append(result, made)
+		if !g.repeats(l, result, generated) || g.Intn(20) == 0 {
+			result = append(result, generated)
 		}
 	}
 	g.Shuffle(len(result), func(i, k int) { result[i], result[k] = result[k], result[i] })

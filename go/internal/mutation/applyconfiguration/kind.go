@@ -11,14 +11,14 @@ import (
 	"sigs.k8s.io/structured-merge-diff/v6/schema"
 )
 
-// maxKinds bounds the cache of kinds. Clusters have some hundred.
+// maxKinds bounds the cache of kinds. Clusters have a few hundred.
 const maxKinds = 2000
 
-// kind is what is known about the objects of one kind.
+// kind holds the schema and type information for one kind.
 type kind struct {
 	converter managedfields.TypeConverter
 	gvk       runtimeschema.GroupVersionKind
-	// apiVersion is the group and version as in objects.
+	// apiVersion is the group and version, formatted as in an object.
 	apiVersion string
 	schema     *schema.Schema
 	typeRef    schema.TypeRef
@@ -27,7 +27,7 @@ type kind struct {
 	check *check
 }
 
-// kindKey has no converter, so that a kind's new schema replaces its old one.
+// kindKey omits the converter, so that a kind's new schema replaces its old one.
 type kindKey struct {
 	gvk runtimeschema.GroupVersionKind
 	typ reflect.Type
@@ -42,16 +42,16 @@ var (
 func kindOf(converter managedfields.TypeConverter, object runtime.Object) *kind {
 	key := kindKey{object.GetObjectKind().GroupVersionKind(), reflect.TypeOf(object)}
 	kindsLock.RLock()
-	known := kinds[key]
+	cached := kinds[key]
 	kindsLock.RUnlock()
-	if known != nil && known.converter == converter {
-		return known
+	if cached != nil && cached.converter == converter {
+		return cached
 	}
 	if converter == nil || !reflect.TypeOf(converter).Comparable() {
 		return nil
 	}
-	made := newKind(converter, key)
-	if made == nil {
+	created := newKind(converter, key)
+	if created == nil {
 		return nil
 	}
 	kindsLock.Lock()
@@ -59,12 +59,12 @@ func kindOf(converter managedfields.TypeConverter, object runtime.Object) *kind 
 	if len(kinds) >= maxKinds {
 		clear(kinds)
 	}
-	kinds[key] = made
-	return made
+	kinds[key] = created
+	return created
 }
 
 func newKind(converter managedfields.TypeConverter, key kindKey) *kind {
-	// An object with nothing but its kind tells the schema.
+	// Convert an object that has only its kind set, to obtain the schema.
 	bare := &unstructured.Unstructured{Object: map[string]any{}}
 	bare.SetGroupVersionKind(key.gvk)
 	value, err := converter.ObjectToTyped(bare)
@@ -72,7 +72,7 @@ func newKind(converter managedfields.TypeConverter, key kindKey) *kind {
 		return nil
 	}
 	k := &kind{converter: converter, gvk: key.gvk, apiVersion: key.gvk.GroupVersion().String(), typeRef: toV6[schema.TypeRef](value.TypeRef())}
-	if k.schema = knownSchema(converter); k.schema == nil {
+	if k.schema = cachedSchema(converter); k.schema == nil {
 		k.schema = toV6[*schema.Schema](value.Schema())
 	}
 	if key.typ == reflect.TypeFor[*unstructured.Unstructured]() {
@@ -90,13 +90,14 @@ func newKind(converter managedfields.TypeConverter, key kindKey) *kind {
 	return k
 }
 
-// knownSchema returns the schema of another kind of the converter, so that all kinds of an API group share one copy.
-func knownSchema(converter managedfields.TypeConverter) *schema.Schema {
+// cachedSchema returns the schema of another cached kind with the same converter, so that all kinds of an API group share one
+// copy.
+func cachedSchema(converter managedfields.TypeConverter) *schema.Schema {
 	kindsLock.RLock()
 	defer kindsLock.RUnlock()
-	for _, known := range kinds {
-		if known.converter == converter {
-			return known.schema
+	for _, cached := range kinds {
+		if cached.converter == converter {
+			return cached.schema
 		}
 	}
 	return nil

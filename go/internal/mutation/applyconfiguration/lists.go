@@ -23,7 +23,7 @@ func keyOf(v reflect.Value) keyValue {
 	return keyValue{set: true, number: v.Int()}
 }
 
-// keyOf is the field's part of an element's key.
+// keyOf returns the field's part of an element's key.
 func (f *field) keyOf(element reflect.Value) keyValue {
 	v := element.FieldByIndex(f.index)
 	if f.omitEmpty && v.IsZero() {
@@ -84,7 +84,7 @@ func (n *node) compileList(configuration []any) (change, bool) {
 	return c, true
 }
 
-// keyOf is the key of an element of a configuration. An element without any key is an error upstream.
+// keyOf returns the key of an element of a configuration. Upstream rejects an element without any key.
 func (n *node) keyOf(element map[string]any) ([]keyValue, bool) {
 	key := make([]keyValue, len(n.keys))
 	hasKey := false
@@ -151,17 +151,17 @@ func (c *listChange) effect(v reflect.Value) effect {
 	var buffer [32]int
 	items, ok := c.find(v, buffer[:0])
 	if !ok {
-		return unfit
+		return needsFallback
 	}
-	var order [32]merged
+	var order [32]mergedElement
 	all := mergeOrder(items, len(c.items), order[:0])
-	result := none
+	result := noChange
 	if len(all) != v.Len() {
-		result = some
+		result = hasChange
 	}
 	for i, m := range all {
 		if m.element != i {
-			result = max(result, some)
+			result = max(result, hasChange)
 		}
 		if m.element >= 0 && m.item >= 0 {
 			result = max(result, c.items[m.item].change.effect(v.Index(m.element)))
@@ -171,7 +171,7 @@ func (c *listChange) effect(v reflect.Value) effect {
 }
 
 func (c *listChange) apply(v reflect.Value) {
-	if c.effect(v) == none {
+	if c.effect(v) == noChange {
 		return
 	}
 	items, _ := c.find(v, nil)
@@ -188,12 +188,12 @@ func (c *listChange) apply(v reflect.Value) {
 	v.Set(changed)
 }
 
-// merged is an element of a merged list: one of the list, an item of the configuration, or both. The other is -1.
-type merged struct{ element, item int }
+// mergedElement is an element of a merged list. It comes from the list, the configuration or both; a missing index is -1.
+type mergedElement struct{ element, item int }
 
 // mergeOrder orders a merged list as the visitListItems of structured-merge-diff does. itemOf has the item for each
 // element, or -1. No item belongs to two elements.
-func mergeOrder(itemOf []int, items int, out []merged) []merged {
+func mergeOrder(itemOf []int, items int, out []mergedElement) []mergedElement {
 	elementOf := func(item int) int {
 		for element, of := range itemOf {
 			if of == item {
@@ -208,13 +208,13 @@ func mergeOrder(itemOf []int, items int, out []merged) []merged {
 		}
 		return item
 	}
-	// shared is the next item that the list has too, or items if there is none.
+	// shared is the next item that is also in the list, or items if there is none.
 	shared := nextShared(0)
 	for element, item := 0, 0; element < len(itemOf) || item < items; {
 		if element < len(itemOf) && item < items {
 			of := itemOf[element]
 			if of == item {
-				out = append(out, merged{element, item})
+				out = append(out, mergedElement{element, item})
 				element++
 				item++
 				shared = nextShared(shared + 1)
@@ -227,7 +227,7 @@ func mergeOrder(itemOf []int, items int, out []merged) []merged {
 		}
 		if element < len(itemOf) {
 			if itemOf[element] < 0 {
-				out = append(out, merged{element, -1})
+				out = append(out, mergedElement{element, -1})
 				element++
 				continue
 			}
@@ -237,7 +237,7 @@ func mergeOrder(itemOf []int, items int, out []merged) []merged {
 			}
 		}
 		if item < items {
-			out = append(out, merged{elementOf(item), item})
+			out = append(out, mergedElement{elementOf(item), item})
 			if shared == item {
 				shared = nextShared(shared + 1)
 			}

@@ -11,14 +11,14 @@ func (c labelsChange) effect(v reflect.Value) effect {
 	labels := v.Interface().(map[string]string)
 	for i := range c {
 		if value, ok := labels[c[i].key]; !ok || value != c[i].value {
-			return some
+			return hasChange
 		}
 	}
-	return none
+	return noChange
 }
 
 func (c labelsChange) apply(v reflect.Value) {
-	if c.effect(v) == none {
+	if c.effect(v) == noChange {
 		return
 	}
 	labels := v.Interface().(map[string]string)
@@ -41,11 +41,11 @@ type entryChange struct {
 }
 
 func (c mapChange) effect(v reflect.Value) effect {
-	result := none
+	result := noChange
 	for i := range c {
 		value := v.MapIndex(c[i].key)
 		if !value.IsValid() {
-			result = max(result, some)
+			result = max(result, hasChange)
 			continue
 		}
 		result = max(result, c[i].change.effect(value))
@@ -54,7 +54,7 @@ func (c mapChange) effect(v reflect.Value) effect {
 }
 
 func (c mapChange) apply(v reflect.Value) {
-	if c.effect(v) == none {
+	if c.effect(v) == noChange {
 		return
 	}
 	changed := reflect.MakeMapWithSize(v.Type(), v.Len()+len(c))
@@ -77,9 +77,9 @@ type emptyChange struct{}
 
 func (emptyChange) effect(v reflect.Value) effect {
 	if v.IsNil() {
-		return some
+		return hasChange
 	}
-	return none
+	return noChange
 }
 
 func (c emptyChange) apply(v reflect.Value) {

@@ -11,11 +11,11 @@ import (
 	"sigs.k8s.io/structured-merge-diff/v6/value"
 )
 
-// shape says how a type merges.
+// shape determines how a type is merged.
 type shape uint8
 
 const (
-	// shapeOpaque types are left to upstream.
+	// shapeOpaque types need the fallback to upstream.
 	shapeOpaque shape = iota
 	shapeScalar
 	shapePointer
@@ -32,11 +32,11 @@ type node struct {
 	atomic bool
 	elem   *node
 	fields map[string]*field
-	// keys tell the elements of an associative list apart. Sets have none.
+	// keys identify the elements of an associative list. Sets have none.
 	keys []*field
 }
 
-// field is a JSON field of a struct, those of inlined structs included.
+// field is a JSON field of a struct, including fields of inlined structs.
 type field struct {
 	name      string
 	index     []int
@@ -63,13 +63,13 @@ var (
 	intOrStringType = reflect.TypeFor[intstr.IntOrString]()
 	quantityType    = reflect.TypeFor[resource.Quantity]()
 	fieldsType      = reflect.TypeFor[metav1.FieldsV1]()
-	// scalarConverters are types with their own JSON form, which is a string, a number or null.
+	// scalarConverters are types with a custom JSON encoding as a string, a number or null.
 	scalarConverters = map[reflect.Type]bool{
 		timeType: true, microTimeType: true, intOrStringType: true, quantityType: true, reflect.TypeFor[metav1.Duration](): true,
 	}
 )
 
-// nodeKey identifies a type that the schema names. Types may contain themselves through such names only.
+// nodeKey identifies a named type of the schema. Only named types can be recursive.
 type nodeKey struct {
 	typ          reflect.Type
 	name         string
@@ -101,7 +101,7 @@ func (b *nodeBuilder) build(t reflect.Type, ref schema.TypeRef) *node {
 		return n
 	}
 	if entry := value.TypeReflectEntryOf(t); entry.CanConvertToUnstructured() || entry.CanConvertFromUnstructured() {
-		if scalarConverters[t] && atom.Scalar != nil && convertedFits(t, *atom.Scalar) {
+		if scalarConverters[t] && atom.Scalar != nil && convertedMatches(t, *atom.Scalar) {
 			n.shape = shapeScalar
 		}
 		return n
@@ -110,11 +110,11 @@ func (b *nodeBuilder) build(t reflect.Type, ref schema.TypeRef) *node {
 	return n
 }
 
-// complete fills in a node whose type has no JSON form of its own.
+// complete fills in a node whose type has no custom JSON encoding.
 func (b *nodeBuilder) complete(n *node, atom schema.Atom) {
 	switch kind := n.typ.Kind(); {
 	case isScalar(n.typ):
-		if atom.Scalar != nil && scalarFits(n.typ, *atom.Scalar) {
+		if atom.Scalar != nil && scalarMatches(n.typ, *atom.Scalar) {
 			n.shape = shapeScalar
 		}
 	case kind == reflect.Struct && atom.Map != nil:
@@ -137,7 +137,7 @@ func (b *nodeBuilder) complete(n *node, atom schema.Atom) {
 	}
 }
 
-// addKeys reports whether the elements of an associative list can be told apart here.
+// addKeys resolves the keys of an associative list and reports whether they are supported.
 func (b *nodeBuilder) addKeys(n *node, keys []string) bool {
 	if len(keys) == 0 {
 		return n.elem.shape == shapeScalar && isKey(n.elem.typ)
@@ -155,8 +155,8 @@ func (b *nodeBuilder) addKeys(n *node, keys []string) bool {
 	return true
 }
 
-// addFields follows structured-merge-diff's buildStructCacheEntry: inlined structs are flattened, and the last field of
-// a name wins. It reports false for structs whose fields may lie behind an embedded pointer or get lost.
+// addFields mirrors structured-merge-diff's buildStructCacheEntry: inlined structs are flattened, and the last field with a
+// given name wins. It reports false for structs whose fields may be behind an embedded pointer or be dropped.
 func (b *nodeBuilder) addFields(n *node, t reflect.Type, index []int, m *schema.Map) bool {
 	for i := range t.NumField() {
 		f := t.Field(i)
@@ -175,20 +175,20 @@ func (b *nodeBuilder) addFields(n *node, t reflect.Type, index []int, m *schema.
 		if name == "" {
 			return false
 		}
-		made := &field{name: name, index: at, omitEmpty: strings.Contains(options, "omitempty")}
+		jsonField := &field{name: name, index: at, omitEmpty: strings.Contains(options, "omitempty")}
 		declared, ok := m.FindField(name)
 		ref := declared.Type
 		if !ok {
 			ref = m.ElementType
-			made.undeclared = ref == schema.TypeRef{}
+			jsonField.undeclared = ref == schema.TypeRef{}
 		}
-		made.def, _ = plainKey(declared.Default)
-		if made.undeclared {
-			made.node = &node{typ: f.Type}
+		jsonField.def, _ = normalizeKey(declared.Default)
+		if jsonField.undeclared {
+			jsonField.node = &node{typ: f.Type}
 		} else {
-			made.node = b.build(f.Type, ref)
+			jsonField.node = b.build(f.Type, ref)
 		}
-		n.fields[name] = made
+		n.fields[name] = jsonField
 	}
 	return true
 }

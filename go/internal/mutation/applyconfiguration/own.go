@@ -7,48 +7,48 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 )
 
-// ApplyTo is Apply for an object that belongs to the caller, with all memory that it refers to. It changes this object, and
-// copies less.
-func (c *Change) ApplyTo(object runtime.Object) (changed, fits bool) {
+// ApplyTo is like Apply but modifies the object in place, which copies less. The caller must own the object and all memory
+// reachable from it.
+func (c *Change) ApplyTo(object runtime.Object) (changed, supported bool) {
 	if custom, ok := object.(*unstructured.Unstructured); ok {
-		result, changed, fits := c.Apply(custom)
+		result, changed, supported := c.Apply(custom)
 		if changed {
 			custom.Object = result.(*unstructured.Unstructured).Object
 		}
-		return changed, fits
+		return changed, supported
 	}
 	if !c.isFor(object) {
 		return false, false
 	}
 	v := reflect.ValueOf(object).Elem()
 	switch c.root.effect(v) {
-	case unfit:
+	case needsFallback:
 		return false, false
-	case none:
+	case noChange:
 		return false, true
 	}
-	applyOwn(c.root, v)
+	applyInPlace(c.root, v)
 	return true, true
 }
 
-// ownChange is a change that copies less if the value and all memory that it refers to belong to the caller.
-type ownChange interface{ applyOwn(v reflect.Value) }
+// inPlaceChange is a change that copies less if the caller owns the value and all memory reachable from it.
+type inPlaceChange interface{ applyInPlace(v reflect.Value) }
 
-func applyOwn(c change, v reflect.Value) {
-	if own, ok := c.(ownChange); ok {
-		own.applyOwn(v)
+func applyInPlace(c change, v reflect.Value) {
+	if own, ok := c.(inPlaceChange); ok {
+		own.applyInPlace(v)
 		return
 	}
 	c.apply(v)
 }
 
-func (c structChange) applyOwn(v reflect.Value) {
+func (c structChange) applyInPlace(v reflect.Value) {
 	for i := range c {
-		applyOwn(c[i].change, v.FieldByIndex(c[i].index))
+		applyInPlace(c[i].change, v.FieldByIndex(c[i].index))
 	}
 }
 
-func (c labelsChange) applyOwn(v reflect.Value) {
+func (c labelsChange) applyInPlace(v reflect.Value) {
 	labels := v.Interface().(map[string]string)
 	if labels == nil {
 		c.apply(v)

@@ -25,8 +25,8 @@ func isKey(t reflect.Type) bool {
 	return isScalar(t) && t.Kind() != reflect.Slice && t.Kind() != reflect.Float64
 }
 
-// scalarFits mirrors structured-merge-diff's validateScalar.
-func scalarFits(t reflect.Type, s schema.Scalar) bool {
+// scalarMatches mirrors structured-merge-diff's validateScalar.
+func scalarMatches(t reflect.Type, s schema.Scalar) bool {
 	switch t.Kind() {
 	case reflect.String, reflect.Slice:
 		return s == schema.String || s == schema.Untyped
@@ -36,12 +36,12 @@ func scalarFits(t reflect.Type, s schema.Scalar) bool {
 	return s == schema.Numeric || s == schema.Untyped
 }
 
-// convertedFits is scalarFits for scalarConverters. All but IntOrString are strings.
-func convertedFits(t reflect.Type, s schema.Scalar) bool {
+// convertedMatches is scalarMatches for scalarConverters. All except IntOrString are strings.
+func convertedMatches(t reflect.Type, s schema.Scalar) bool {
 	return s == schema.Untyped || s == schema.String && t != intOrStringType
 }
 
-// scalarOf converts a value of a configuration, or reports false if upstream cannot convert it or would cut it off.
+// scalarOf converts a value of a configuration. It reports false if upstream cannot convert the value or would truncate it.
 func scalarOf(t reflect.Type, from any) (reflect.Value, bool) {
 	to := reflect.New(t).Elem()
 	if scalarConverters[t] {
@@ -94,7 +94,7 @@ func equal(a, b reflect.Value) bool {
 	return a.Equal(b)
 }
 
-// as returns a value of type T, without an allocation if it lies in memory.
+// as returns v as a T. It does not allocate if v is addressable.
 func as[T any](v reflect.Value) T {
 	if v.CanAddr() {
 		return *v.Addr().Interface().(*T)

@@ -8,8 +8,8 @@ import (
 	"sigs.k8s.io/structured-merge-diff/v6/schema"
 )
 
-// plainConfiguration returns the configuration for a custom resource, or nil if upstream returns an error.
-func (k *kind) plainConfiguration(configuration map[string]any) map[string]any {
+// unstructuredConfiguration returns the configuration for a custom resource, or nil if upstream returns an error.
+func (k *kind) unstructuredConfiguration(configuration map[string]any) map[string]any {
 	patch := &unstructured.Unstructured{Object: maps.Clone(configuration)}
 	if patch.Object == nil {
 		patch.Object = map[string]any{}
@@ -61,10 +61,10 @@ func (k *kind) hasAtomic(ref schema.TypeRef, value any) bool {
 	return false
 }
 
-func (c *Change) applyPlain(object *unstructured.Unstructured) (result runtime.Object, changed, fits bool) {
+func (c *Change) applyUnstructured(object *unstructured.Unstructured) (result runtime.Object, changed, supported bool) {
 	merged, effect := c.kind.merge(c.kind.typeRef, object.Object, c.configuration)
-	if effect != some {
-		return object, false, effect == none
+	if effect != hasChange {
+		return object, false, effect == noChange
 	}
 	return &unstructured.Unstructured{Object: merged.(map[string]any)}, true, true
 }
@@ -73,7 +73,7 @@ func (c *Change) applyPlain(object *unstructured.Unstructured) (result runtime.O
 func (k *kind) merge(ref schema.TypeRef, value, configuration any) (any, effect) {
 	atom, ok := k.schema.Resolve(ref)
 	if !ok {
-		return nil, unfit
+		return nil, needsFallback
 	}
 	switch configuration := configuration.(type) {
 	case nil:
@@ -82,7 +82,7 @@ func (k *kind) merge(ref schema.TypeRef, value, configuration any) (any, effect)
 		values, _ := value.(map[string]any)
 		switch {
 		case atom.Map == nil:
-			return nil, unfit
+			return nil, needsFallback
 		case len(values) == 0 || atom.Map.ElementRelationship == schema.Atomic:
 			return replace(value, configuration)
 		}
@@ -91,16 +91,16 @@ func (k *kind) merge(ref schema.TypeRef, value, configuration any) (any, effect)
 		values, _ := value.([]any)
 		switch {
 		case atom.List == nil:
-			return nil, unfit
+			return nil, needsFallback
 		case len(values) == 0 || atom.List.ElementRelationship == schema.Atomic:
 			return replace(value, configuration)
 		}
 		return k.mergeList(atom.List, values, configuration)
 	}
 	if value == configuration {
-		return value, none
+		return value, noChange
 	}
-	return configuration, some
+	return configuration, hasChange
 }
 
 // mergeNull keeps maps and lists that are not empty, unless they are atomic. Null may be of any type that the schema
@@ -108,26 +108,26 @@ func (k *kind) merge(ref schema.TypeRef, value, configuration any) (any, effect)
 func mergeNull(atom schema.Atom, value any) (any, effect) {
 	switch {
 	case value == nil:
-		return nil, none
+		return nil, noChange
 	case atom.Map != nil:
 		if values, ok := value.(map[string]any); ok && len(values) > 0 && atom.Map.ElementRelationship != schema.Atomic {
-			return value, none
+			return value, noChange
 		}
 	case atom.Scalar != nil:
 	case atom.List != nil:
 		if values, ok := value.([]any); ok && len(values) > 0 && atom.List.ElementRelationship != schema.Atomic {
-			return value, none
+			return value, noChange
 		}
 	}
-	return nil, some
+	return nil, hasChange
 }
 
-// replace copies the configuration, as others may change the result.
+// replace copies the configuration, because callers may modify the result.
 func replace(value, configuration any) (any, effect) {
 	if sameJSON(value, configuration) {
-		return value, none
+		return value, noChange
 	}
-	return runtime.DeepCopyJSONValue(configuration), some
+	return runtime.DeepCopyJSONValue(configuration), hasChange
 }
 
 func sameJSON(a, b any) bool {
@@ -163,7 +163,7 @@ func sameJSON(a, b any) bool {
 }
 
 func (k *kind) mergeMap(m *schema.Map, values, configuration map[string]any) (any, effect) {
-	result := none
+	result := noChange
 	merged := values
 	for name, part := range configuration {
 		ref := m.ElementType
@@ -172,14 +172,14 @@ func (k *kind) mergeMap(m *schema.Map, values, configuration map[string]any) (an
 		}
 		before, present := values[name]
 		after, effect := k.merge(ref, before, part)
-		if effect == unfit {
-			return nil, unfit
+		if effect == needsFallback {
+			return nil, needsFallback
 		}
-		if effect == none && present {
+		if effect == noChange && present {
 			continue
 		}
-		if result == none {
-			result = some
+		if result == noChange {
+			result = hasChange
 			merged = make(map[string]any, len(values)+len(configuration))
 			maps.Copy(merged, values)
 		}
@@ -200,7 +200,7 @@ func (k *kind) mergeList(l *schema.List, values, configuration []any) (any, effe
 		for item := range configuration {
 			equal, ok := k.sameKey(l, value, configuration[item])
 			if !ok || equal && elementOf[item] >= 0 {
-				return nil, unfit
+				return nil, needsFallback
 			}
 			if equal {
 				itemOf[i], elementOf[item] = item, i
@@ -209,9 +209,9 @@ func (k *kind) mergeList(l *schema.List, values, configuration []any) (any, effe
 	}
 	order := mergeOrder(itemOf, len(configuration), nil)
 	merged := make([]any, len(order))
-	result := none
+	result := noChange
 	if len(order) != len(values) {
-		result = some
+		result = hasChange
 	}
 	for i, m := range order {
 		var change effect
@@ -224,21 +224,21 @@ func (k *kind) mergeList(l *schema.List, values, configuration []any) (any, effe
 			merged[i], change = k.merge(l.ElementType, values[m.element], configuration[m.item])
 		}
 		if m.element != i {
-			change = max(change, some)
+			change = max(change, hasChange)
 		}
 		result = max(result, change)
 	}
-	if result == none {
-		return values, none
+	if result == noChange {
+		return values, noChange
 	}
 	return merged, result
 }
 
-// sameKey reports whether two elements have the same key, and false if that is not certain.
+// sameKey reports whether two elements have the same key. ok is false if that cannot be determined.
 func (k *kind) sameKey(l *schema.List, a, b any) (same, ok bool) {
 	if len(l.Keys) == 0 {
-		a, okA := plainKey(a)
-		b, okB := plainKey(b)
+		a, okA := normalizeKey(a)
+		b, okB := normalizeKey(b)
 		return a == b, okA && okB
 	}
 	elementA, okA := a.(map[string]any)
@@ -261,19 +261,19 @@ func (k *kind) sameKey(l *schema.List, a, b any) (same, ok bool) {
 	return true, true
 }
 
-// keyField is nil if the element has no such field and the schema no default for it.
+// keyField returns nil if the element lacks the field and the schema has no default for it.
 func keyField(element map[string]any, name string, def any) (any, bool) {
 	if value, ok := element[name]; ok {
-		return plainKey(value)
+		return normalizeKey(value)
 	}
 	if def == nil {
 		return nil, true
 	}
-	return plainKey(def)
+	return normalizeKey(def)
 }
 
-// plainKey makes whole numbers integers, as structured-merge-diff compares numbers by value.
-func plainKey(value any) (any, bool) {
+// normalizeKey converts whole numbers to integers, because structured-merge-diff compares numbers by value.
+func normalizeKey(value any) (any, bool) {
 	switch value := value.(type) {
 	case string, bool, int64:
 		return value, true

@@ -79,23 +79,23 @@ func upstream(converter managedfields.TypeConverter, object runtime.Object, conf
 	return result, nil
 }
 
-// outcome of comparing one configuration with upstream.
-type outcome struct {
+// comparison is the result of comparing one configuration with upstream.
+type comparison struct {
 	// refused says that upstream returns an error.
 	refused bool
-	// fits says that this package applies the configuration.
-	fits bool
+	// supported is true if this package applies the configuration.
+	supported bool
 	// next is the object after the configuration.
 	next runtime.Object
 }
 
 // compare applies a configuration both ways.
-func compare(t testing.TB, object runtime.Object, configuration map[string]any) outcome {
+func compare(t testing.TB, object runtime.Object, configuration map[string]any) comparison {
 	t.Helper()
 	return compareWith(t, converterFor(object), object, configuration)
 }
 
-func compareWith(t testing.TB, converter managedfields.TypeConverter, object runtime.Object, configuration map[string]any) outcome {
+func compareWith(t testing.TB, converter managedfields.TypeConverter, object runtime.Object, configuration map[string]any) comparison {
 	t.Helper()
 	before := object.DeepCopyObject()
 	describe := func() string {
@@ -105,8 +105,8 @@ func compareWith(t testing.TB, converter managedfields.TypeConverter, object run
 	}
 	unchanged, err := upstream(converter, object.DeepCopyObject(), nil)
 	normalized := object.DeepCopyObject()
-	fits := roundtrip.Structured.Apply(normalized) && Accepts(converter, normalized)
-	if fits {
+	supported := roundtrip.Structured.Apply(normalized) && Accepts(converter, normalized)
+	if supported {
 		if err != nil {
 			t.Fatalf("upstream refuses a normalized object: %v\n%s", err, describe())
 		}
@@ -115,8 +115,8 @@ func compareWith(t testing.TB, converter managedfields.TypeConverter, object run
 		}
 	}
 	want, err := upstream(converter, object.DeepCopyObject(), configuration)
-	result := outcome{refused: err != nil, next: want}
-	if !fits {
+	result := comparison{refused: err != nil, next: want}
+	if !supported {
 		return result
 	}
 	frozen := normalized.DeepCopyObject()
@@ -124,8 +124,8 @@ func compareWith(t testing.TB, converter managedfields.TypeConverter, object run
 	if compiled == nil {
 		return result
 	}
-	got, changed, fits := compiled.Apply(normalized)
-	if !fits {
+	got, changed, supported := compiled.Apply(normalized)
+	if !supported {
 		return result
 	}
 	if err != nil {
@@ -147,7 +147,7 @@ func compareWith(t testing.TB, converter managedfields.TypeConverter, object run
 	if d := objecttest.Diff(own, got); d != "" {
 		t.Fatalf("in place\n%s\n%s", d, describe())
 	}
-	return outcome{fits: true, next: got}
+	return comparison{supported: true, next: got}
 }
 
 // parse reads a JSON object as Kubernetes does.

@@ -157,7 +157,7 @@ func TestUsualConfigurationsFit(t *testing.T) {
 	for _, kind := range usual {
 		for _, text := range kind.configurations {
 			object := kind.object()
-			if got := compare(t, object, parse(t, text)); !got.fits {
+			if got := compare(t, object, parse(t, text)); !got.supported {
 				t.Errorf("%T does not fit: %s (upstream refuses: %t)", object, text, got.refused)
 			}
 			count++

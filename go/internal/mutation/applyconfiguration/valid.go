@@ -2,7 +2,7 @@ package applyconfiguration
 
 import "sigs.k8s.io/structured-merge-diff/v6/schema"
 
-// isValid reports whether a value is certain to pass upstream's validation by its schema, duplicates allowed.
+// isValid reports whether a value is certain to pass upstream's schema validation, with duplicates allowed.
 func (k *kind) isValid(ref schema.TypeRef, value any) bool {
 	atom, ok := k.schema.Resolve(ref)
 	if !ok {
@@ -36,24 +36,24 @@ func (k *kind) isValidMap(m *schema.Map, values map[string]any) bool {
 
 func (k *kind) isValidList(l *schema.List, values []any) bool {
 	for _, value := range values {
-		if l.ElementRelationship == schema.Associative && !k.hasPlainKey(l, value) || !k.isValid(l.ElementType, value) {
+		if l.ElementRelationship == schema.Associative && !k.hasScalarKey(l, value) || !k.isValid(l.ElementType, value) {
 			return false
 		}
 	}
 	return true
 }
 
-// hasPlainKey is stricter than upstream, which takes any of several keys and their defaults.
-func (k *kind) hasPlainKey(l *schema.List, element any) bool {
+// hasScalarKey is stricter than upstream, which accepts any of several keys or their defaults.
+func (k *kind) hasScalarKey(l *schema.List, element any) bool {
 	if len(l.Keys) == 0 {
-		_, ok := plainKey(element)
+		_, ok := normalizeKey(element)
 		return ok
 	}
 	values, ok := element.(map[string]any)
 	if !ok {
 		return false
 	}
-	_, ok = plainKey(values[l.Keys[0]])
+	_, ok = normalizeKey(values[l.Keys[0]])
 	return ok
 }
 

@@ -9,7 +9,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 )
 
-// edit applies the operation to a JSON value, which tokens lead through. It returns a copy if the value changes.
+// edit applies the operation at the path tokens within a JSON value. It returns a copy if the value changes.
 func (o *operation) edit(v any, tokens []string) (any, Outcome) {
 	switch v := v.(type) {
 	case map[string]any:
@@ -70,14 +70,14 @@ func (o *operation) editList(list []any, tokens []string) (any, Outcome) {
 	return list, Changed
 }
 
-// editMember returns what a member of a map or list becomes. tokens lead from there, and are empty if the operation is
-// about the member itself.
+// editMember returns the new value of a map or list member. tokens is the path relative to the member, and is empty if the
+// operation targets the member itself.
 func (o *operation) editMember(old any, present bool, tokens []string) (any, Outcome) {
 	switch {
 	case len(tokens) > 0:
 		return o.edit(old, tokens)
 	case o.action == test:
-		// Upstream tells the null of a document from that of a patch.
+		// Upstream distinguishes null in a document from null in a patch.
 		if present && old == nil {
 			return nil, Unfit
 		}

@@ -6,17 +6,17 @@ import (
 	"slices"
 )
 
-// editor writes into a copy of an object. Whatever lies on the way to a changed place is copied first.
+// editor modifies an object copy-on-write: everything on the path to a changed value is copied first.
 type editor struct {
-	// root is the struct: the given one, or its copy once copied is set.
+	// root is the original struct, or its copy once copied is set.
 	root   reflect.Value
 	copied bool
-	// owned has the addresses of what was copied last. Anything older would be copied again.
+	// owned holds the addresses of the most recent copies. Older ones would be copied again.
 	owned  [8]uintptr
 	copies int
 }
 
-// write does what the operation says. Its place exists.
+// write applies an operation whose target is known to exist.
 func (e *editor) write(o *operation) {
 	if !e.copied {
 		c := reflect.New(e.root.Type()).Elem()

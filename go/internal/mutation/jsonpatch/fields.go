@@ -10,7 +10,7 @@ import (
 	"github.com/celgate/celgate/go/internal/mutation/roundtrip"
 )
 
-// field is a JSON field of a struct, those of embedded structs included.
+// field is a JSON field of a struct, including fields of embedded structs.
 type field struct {
 	index     []int
 	typ       reflect.Type
@@ -18,18 +18,18 @@ type field struct {
 	omitZero  func(reflect.Value) bool
 }
 
-// fieldsByType has the fields of all structs that paths led through: map[string]*field by reflect.Type. A program has
-// finitely many.
+// fieldsByType caches the fields of every struct that a path has traversed, as a map[string]*field per reflect.Type. It is
+// bounded by the number of types in the program.
 var fieldsByType sync.Map
 
-// fieldsOf returns a struct's fields by JSON name. Fields that need more than this package knows are nil.
+// fieldsOf returns a struct's fields by JSON name. Unsupported fields are nil.
 func fieldsOf(t reflect.Type) map[string]*field {
 	if known, ok := fieldsByType.Load(t); ok {
 		return known.(map[string]*field)
 	}
 	fields := map[string]*field{}
 	collectFields(t, nil, true, fields)
-	// All readers get the same fields, because steps are compared by them.
+	// All callers must get the same pointers, because steps are compared by them.
 	known, _ := fieldsByType.LoadOrStore(t, fields)
 	return known.(map[string]*field)
 }
@@ -99,15 +99,15 @@ func isEmpty(v reflect.Value) bool {
 	return false
 }
 
-// converters has whether a type converts itself: bool by reflect.Type.
-var converters sync.Map
+// customJSONTypes caches hasCustomJSON, as a bool per reflect.Type.
+var customJSONTypes sync.Map
 
-// convertsItself reports whether a type has its own form in JSON, so that its fields say nothing about it.
-func convertsItself(t reflect.Type) bool {
-	if known, ok := converters.Load(t); ok {
+// hasCustomJSON reports whether a type has a custom JSON encoding, which cannot be derived from its fields.
+func hasCustomJSON(t reflect.Type) bool {
+	if known, ok := customJSONTypes.Load(t); ok {
 		return known.(bool)
 	}
 	result := roundtrip.HasOwnJSON(t)
-	converters.Store(t, result)
+	customJSONTypes.Store(t, result)
 	return result
 }

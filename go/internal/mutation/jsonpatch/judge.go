@@ -7,8 +7,8 @@ import (
 	kjson "sigs.k8s.io/json"
 )
 
-// judge finds out what the operation does to the struct, map or slice that has its place.
-func (o *operation) judge(parent reflect.Value) Outcome {
+// dryRun returns the operation's outcome without applying it. parent is the struct, map or slice that holds its target.
+func (o *operation) dryRun(parent reflect.Value) Outcome {
 	s := o.last()
 	var old reflect.Value
 	var present bool
@@ -17,7 +17,7 @@ func (o *operation) judge(parent reflect.Value) Outcome {
 		old, present = s.field.of(parent)
 	case inMap:
 		if labels, ok := parent.Interface().(map[string]string); ok && o.action != test {
-			return o.judgeLabel(labels)
+			return o.dryRunLabel(labels)
 		}
 		old = parent.MapIndex(s.key)
 		present = old.IsValid()
@@ -51,7 +51,7 @@ func (o *operation) judge(parent reflect.Value) Outcome {
 	return Changed
 }
 
-func (o *operation) judgeLabel(labels map[string]string) Outcome {
+func (o *operation) dryRunLabel(labels map[string]string) Outcome {
 	old, present := labels[o.last().name]
 	switch {
 	case o.action == remove && !present:
@@ -74,7 +74,7 @@ func same(a, b reflect.Value) bool {
 	return reflect.DeepEqual(a.Interface(), b.Interface())
 }
 
-// test compares the value at the operation's place with the operation's.
+// test compares the value at the operation's target with the operation's value.
 func (o *operation) test(v reflect.Value, present bool) Outcome {
 	if !present {
 		return o.testJSON(nil)
@@ -88,7 +88,7 @@ func (o *operation) test(v reflect.Value, present bool) Outcome {
 
 // toJSON returns the member's value as it is read back from JSON.
 func (s *step) toJSON(v reflect.Value) (any, bool) {
-	if !s.convertsItself {
+	if !s.hasCustomJSON {
 		switch v.Kind() {
 		case reflect.String:
 			return v.String(), true
@@ -98,7 +98,7 @@ func (s *step) toJSON(v reflect.Value) (any, bool) {
 			return v.Int(), true
 		}
 	}
-	// Raw JSON in it would get sorted keys upstream, even if the test passes.
+	// Upstream would sort the keys of any raw JSON in the value, even if the test passes.
 	c := reflect.New(v.Type())
 	c.Elem().Set(v)
 	if !unshare(c.Elem()) {
@@ -131,7 +131,7 @@ func (o *operation) testJSON(v any) Outcome {
 	return TestFailed
 }
 
-// equal is json-patch's lazyNode.equal. It is not certain where that panics, or depends on how a number is written.
+// equal mirrors json-patch's lazyNode.equal. certain is false where that panics or depends on a number's formatting.
 func equal(v, wanted any) (result, certain bool) {
 	switch v := v.(type) {
 	case map[string]any:

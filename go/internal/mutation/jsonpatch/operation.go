@@ -18,7 +18,7 @@ const (
 
 var actions = map[string]action{"add": add, "replace": replace, "remove": remove, "test": test}
 
-// operation is an operation whose path is split. Those for typed objects have steps, too.
+// operation is an Operation with a parsed path. For typed objects it also has steps.
 type operation struct {
 	action   action
 	hasValue bool
@@ -27,11 +27,11 @@ type operation struct {
 	tokens []string
 	value  any
 	steps  []step
-	// template is the value in the Go type of its place.
+	// template is the value, decoded into the Go type of the target.
 	template reflect.Value
 }
 
-// unescaper is json-patch's.
+// unescaper is the same as in json-patch.
 var unescaper = strings.NewReplacer("~1", "/", "~0", "~")
 
 func parse(given *Operation) (operation, bool) {
@@ -49,14 +49,14 @@ func parse(given *Operation) (operation, bool) {
 	return o, ok
 }
 
-// split returns a path's reference tokens. It reports false for the whole document and for what decides the object's
-// type.
+// split returns a path's reference tokens. It reports false for the whole document and for kind and apiVersion, which determine
+// the object's type.
 func split(path string) ([]string, bool) {
 	if path == "" || path[0] != '/' {
 		return nil, false
 	}
 	for i := range len(path) {
-		// Upstream quotes paths by Go's rules, which are not JSON's for all characters.
+		// Upstream quotes paths by Go's rules, which differ from JSON's for some characters.
 		if path[i] < ' ' || path[i] > '~' {
 			return nil, false
 		}
@@ -70,10 +70,10 @@ func split(path string) ([]string, bool) {
 	return tokens, tokens[0] != "kind" && tokens[0] != "apiVersion"
 }
 
-// maxExact is the largest integer that upstream passes on as a number. CEL makes strings of larger ones.
+// maxExact is the largest integer that upstream passes on as a number. CEL converts larger ones to strings.
 const maxExact = 1<<53 - 1
 
-// normalize returns a value as it is read back from JSON: whole numbers are int64. It reports false if JSON does not keep
+// normalize returns a value as it is read back from JSON: whole numbers are int64. It reports false if JSON does not preserve
 // the value.
 func normalize(value any) (any, bool) {
 	switch v := value.(type) {
@@ -88,7 +88,7 @@ func normalize(value any) (any, bool) {
 		if v == 0 && !math.Signbit(v) || magnitude >= 1 && magnitude <= maxExact && v == math.Trunc(v) {
 			return int64(v), true
 		}
-		// Others have an exponent, or none that all readers agree on.
+		// Other numbers are written with an exponent, or in a form that not all parsers agree on.
 		return v, magnitude >= 1e-6 && magnitude <= maxExact
 	case []any:
 		return normalizeList(v)

@@ -12,7 +12,7 @@ type Operation struct {
 	Op, Path, From string
 	// Value is made of nil, bool, int64, float64, string, []any and map[string]any.
 	Value any
-	// HasValue tells a null from no value.
+	// HasValue distinguishes null from a missing value.
 	HasValue bool
 }
 
@@ -20,7 +20,7 @@ type Operation struct {
 type Outcome uint8
 
 const (
-	// Unfit means that upstream's way has to apply the patch to this object, or would return an error.
+	// Unfit means that the caller must fall back to upstream for this object, which includes patches that fail there.
 	Unfit Outcome = iota
 	// TestFailed means that a test operation failed. Upstream returns the given object, without a round trip through
 	// JSON.
@@ -42,7 +42,7 @@ var unstructuredType = reflect.TypeFor[*unstructured.Unstructured]()
 // maxOperations bounds Compile, which compares each operation with the earlier ones.
 const maxOperations = 256
 
-// Compile prepares a patch for objects of the given object's Go type. It returns nil if upstream's way has to apply it.
+// Compile prepares a patch for objects of the given object's Go type. It returns nil if the caller must fall back to upstream.
 func Compile(object runtime.Object, operations []Operation) *Patch {
 	t := reflect.TypeOf(object)
 	if t == nil || t.Kind() != reflect.Pointer || t.Elem().Kind() != reflect.Struct || len(operations) > maxOperations {
@@ -58,7 +58,7 @@ func Compile(object runtime.Object, operations []Operation) *Patch {
 			if !o.resolve(t.Elem()) {
 				return nil
 			}
-			merged, ok := p.relate(&o)
+			merged, ok := p.resolveOverlaps(&o)
 			if !ok {
 				return nil
 			}
@@ -78,11 +78,11 @@ func Compile(object runtime.Object, operations []Operation) *Patch {
 	return p
 }
 
-// Apply returns the object as the patch changes it, or the given object unless the outcome is Changed.
+// Apply returns the patched object, or the given object unless the outcome is Changed.
 //
-// The given object is not modified, nor is memory reachable from it. The result shares all memory with it that the
-// patch does not change. Defaulting writes into an object, so a caller that sets defaults in the result must know that
-// the given object has them, or copy the result first.
+// Neither the given object nor memory reachable from it is modified. The result shares all unchanged memory with it. Defaulting
+// writes into an object, so a caller that defaults the result must either know that the given object is already defaulted, or
+// copy the result first.
 func (p *Patch) Apply(object runtime.Object) (runtime.Object, Outcome) {
 	if custom, ok := object.(*unstructured.Unstructured); ok && p.typ == unstructuredType {
 		return p.applyUnstructured(custom)
@@ -98,7 +98,7 @@ func (p *Patch) Apply(object runtime.Object) (runtime.Object, Outcome) {
 		if !ok {
 			return object, Unfit
 		}
-		switch outcome := o.judge(parent); outcome {
+		switch outcome := o.dryRun(parent); outcome {
 		case Unfit, TestFailed:
 			return object, outcome
 		case Changed:
@@ -112,7 +112,7 @@ func (p *Patch) Apply(object runtime.Object) (runtime.Object, Outcome) {
 }
 
 func (p *Patch) applyUnstructured(object *unstructured.Unstructured) (runtime.Object, Outcome) {
-	// Upstream decodes no object without a kind.
+	// Upstream cannot decode an object without a kind.
 	if object == nil || object.GetKind() == "" {
 		return object, Unfit
 	}

@@ -1,11 +1,11 @@
 package jsonpatch
 
-// relate compares an operation for typed objects with the earlier ones. What an earlier operation wrote is no guide to
-// what the JSON has: upstream keeps an empty value that was written, and has no field that was not. So an operation on
-// an earlier one's value is merged into that value. relate reports false if neither merging nor the order of execution
-// gives a certain result.
-func (p *Patch) relate(o *operation) (merged, ok bool) {
-	// moved is set if elements of a list may have other indexes than when the earlier operation wrote.
+// resolveOverlaps checks an operation on a typed object against the earlier ones. The Go value that an earlier operation wrote
+// does not show what the JSON contains: upstream keeps an empty value that was written, and lacks any field that was not. An
+// operation within an earlier one's value is therefore merged into that value. ok is false if neither merging nor running the
+// operations in order gives a certain result.
+func (p *Patch) resolveOverlaps(o *operation) (merged, ok bool) {
+	// moved is set if list indexes may have shifted since the earlier operation.
 	moved := false
 	for i := len(p.operations) - 1; i >= 0; i-- {
 		w := &p.operations[i]
@@ -21,18 +21,19 @@ func (p *Patch) relate(o *operation) (merged, ok bool) {
 		inside := common == len(w.steps)
 		switch {
 		case !inside && common < len(o.steps):
-			// They work in different places.
+			// The targets do not overlap.
 			continue
 		case o.action == test:
 			return false, false
 		case !inside:
-			// The operation changes the place as a whole.
+			// The operation overwrites the earlier target as a whole.
 			continue
 		}
 		last := w.last()
 		shifts := last.kind == inList && w.action != replace && last.index != atEnd
 		if len(o.steps) == len(w.steps) {
-			// In the same place, only removing a field asks whether it exists. Maps and lists know their members.
+			// With the same target, only removing a struct field depends on whether it exists. Maps and lists track their
+			// members.
 			if last.kind == inStruct && o.action == remove {
 				return false, false
 			}
@@ -50,14 +51,14 @@ func (p *Patch) relate(o *operation) (merged, ok bool) {
 		case literal:
 			return true, w.merge(o)
 		default:
-			// It is another element of the list.
+			// The target is in a different list element.
 			moved = shifts
 		}
 	}
 	return false, true
 }
 
-// commonSteps returns how many steps two ways may have in common. They are literal if no list has different indexes.
+// commonSteps returns the length of the prefix that two paths may share. literal is true if their list indexes are equal, too.
 func commonSteps(a, b []step) (n int, literal bool) {
 	literal = true
 	for n < min(len(a), len(b)) {

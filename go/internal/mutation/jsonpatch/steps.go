@@ -19,10 +19,10 @@ const atEnd = -1
 // step leads from a struct, map or slice to one of its members.
 type step struct {
 	kind stepKind
-	// exists is set if an earlier operation went the same way, so that the member exists even if it is empty now.
+	// exists is set if an earlier operation traversed this member, so that it exists even if it is empty now.
 	exists bool
-	// convertsItself is that of typ.
-	convertsItself bool
+	// hasCustomJSON caches hasCustomJSON(typ).
+	hasCustomJSON bool
 	// typ is the member's type.
 	typ   reflect.Type
 	field *field
@@ -33,14 +33,14 @@ type step struct {
 	appended int
 }
 
-// resolve finds the way to the operation's place in a struct type. Maps are only entered in the last step.
+// resolve resolves the operation's path against a struct type. Maps are supported only in the last step.
 func (o *operation) resolve(t reflect.Type) bool {
 	o.steps = make([]step, len(o.tokens))
 	for i, token := range o.tokens {
 		if i > 0 && t.Kind() == reflect.Pointer {
 			t = t.Elem()
 		}
-		if convertsItself(t) {
+		if hasCustomJSON(t) {
 			return false
 		}
 		last := i == len(o.tokens)-1
@@ -52,7 +52,7 @@ func (o *operation) resolve(t reflect.Type) bool {
 			}
 			s.typ = s.field.typ
 		case reflect.Map:
-			if !last || t.Key().Kind() != reflect.String || convertsItself(t.Key()) {
+			if !last || t.Key().Kind() != reflect.String || hasCustomJSON(t.Key()) {
 				return false
 			}
 			s.kind, s.typ, s.name, s.key = inMap, t.Elem(), token, reflect.ValueOf(token).Convert(t.Key())
@@ -78,13 +78,13 @@ func (o *operation) resolve(t reflect.Type) bool {
 		t = s.typ
 	}
 	s := o.last()
-	s.convertsItself = convertsItself(s.typ)
+	s.hasCustomJSON = hasCustomJSON(s.typ)
 	return true
 }
 
 func (o *operation) last() *step { return &o.steps[len(o.steps)-1] }
 
-// find returns the struct, map or slice that has the operation's place.
+// find returns the struct, map or slice that holds the operation's target.
 func (o *operation) find(v reflect.Value) (reflect.Value, bool) {
 	for i := range o.steps[:len(o.steps)-1] {
 		s := &o.steps[i]

@@ -9,8 +9,8 @@ import (
 	"k8s.io/apimachinery/pkg/util/intstr"
 )
 
-// unshare copies all memory that a value refers to. It reports false for types that it does not know, among them those
-// of raw JSON, whose text depends on the whole round trip.
+// unshare deep-copies all memory that a value refers to, in place. It reports false for unsupported types, including raw JSON,
+// whose text depends on the whole round trip.
 func unshare(v reflect.Value) bool {
 	switch v.Kind() {
 	case reflect.Pointer, reflect.Slice, reflect.Map, reflect.Interface:
@@ -20,11 +20,11 @@ func unshare(v reflect.Value) bool {
 	}
 	l := layoutOf(v.Type())
 	switch l.sharing {
-	case nothing:
+	case sharesNothing:
 		return true
-	case unknown:
+	case sharesUnknown:
 		return v.IsZero()
-	case quantity:
+	case sharesQuantity:
 		q := v.Addr().Interface().(*resource.Quantity)
 		*q = q.DeepCopy()
 		return true
@@ -52,7 +52,7 @@ func unshareList(v reflect.Value) bool {
 	c := reflect.MakeSlice(v.Type(), v.Len(), v.Len())
 	reflect.Copy(c, v)
 	v.Set(c)
-	if layoutOf(v.Type().Elem()).sharing == nothing {
+	if layoutOf(v.Type().Elem()).sharing == sharesNothing {
 		return true
 	}
 	for i := range c.Len() {
@@ -77,16 +77,16 @@ func unshareMap(v reflect.Value) bool {
 	return true
 }
 
-// sharing says what a copy of a value shares with it.
+// sharing describes what a shallow copy of a value shares with the original.
 type sharing uint8
 
 const (
-	nothing sharing = iota
-	// members are what a pointer, slice, map or struct refers to.
-	members
-	quantity
-	// unknown types convert themselves to JSON, or hide what they have.
-	unknown
+	sharesNothing sharing = iota
+	// sharesMembers is for pointers, slices, maps and structs, which share what they refer to.
+	sharesMembers
+	sharesQuantity
+	// sharesUnknown is for types with a custom JSON encoding or with contents that cannot be inspected.
+	sharesUnknown
 )
 
 type layout struct {
@@ -96,11 +96,11 @@ type layout struct {
 }
 
 var (
-	// layouts has *layout by reflect.Type.
+	// layouts caches a *layout per reflect.Type.
 	layouts sync.Map
-	// knownLayouts are those of types that convert themselves to JSON.
+	// knownLayouts are the layouts of the supported types with a custom JSON encoding.
 	knownLayouts = map[reflect.Type]*layout{
-		reflect.TypeFor[resource.Quantity]():  {sharing: quantity},
+		reflect.TypeFor[resource.Quantity]():  {sharing: sharesQuantity},
 		reflect.TypeFor[metav1.Time]():        {},
 		reflect.TypeFor[metav1.MicroTime]():   {},
 		reflect.TypeFor[metav1.Duration]():    {},
@@ -121,28 +121,28 @@ func newLayout(t reflect.Type) *layout {
 	if known, ok := knownLayouts[t]; ok {
 		return known
 	}
-	// A pointer's conversion is its element's.
-	if t.Kind() != reflect.Pointer && convertsItself(t) {
-		return &layout{sharing: unknown}
+	// A pointer is encoded like its element.
+	if t.Kind() != reflect.Pointer && hasCustomJSON(t) {
+		return &layout{sharing: sharesUnknown}
 	}
 	switch t.Kind() {
 	case reflect.Pointer, reflect.Slice, reflect.Map:
-		return &layout{sharing: members}
+		return &layout{sharing: sharesMembers}
 	case reflect.Struct:
 		l := &layout{}
 		for i := range t.NumField() {
 			f := t.Field(i)
-			if layoutOf(f.Type).sharing == nothing {
+			if layoutOf(f.Type).sharing == sharesNothing {
 				continue
 			}
 			if !f.IsExported() {
-				return &layout{sharing: unknown}
+				return &layout{sharing: sharesUnknown}
 			}
-			l.sharing, l.fields = members, append(l.fields, i)
+			l.sharing, l.fields = sharesMembers, append(l.fields, i)
 		}
 		return l
 	case reflect.Array, reflect.Interface, reflect.Chan, reflect.Func, reflect.UnsafePointer:
-		return &layout{sharing: unknown}
+		return &layout{sharing: sharesUnknown}
 	}
 	return &layout{}
 }

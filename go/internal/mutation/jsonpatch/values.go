@@ -7,13 +7,13 @@ import (
 	kjson "sigs.k8s.io/json"
 )
 
-// decode reads the operation's value into the type of its place, as strictly as upstream reads the whole object.
+// decode decodes the operation's value into the type of its target, as strictly as upstream decodes the whole object.
 func (o *operation) decode() bool {
 	if o.action != add && o.action != replace {
 		return true
 	}
 	s := o.last()
-	if text, ok := o.value.(string); ok && s.typ.Kind() == reflect.String && !s.convertsItself {
+	if text, ok := o.value.(string); ok && s.typ.Kind() == reflect.String && !s.hasCustomJSON {
 		o.template, o.scalar = reflect.ValueOf(text).Convert(s.typ), true
 		return true
 	}
@@ -34,7 +34,7 @@ func (o *operation) decode() bool {
 	return unshare(o.template)
 }
 
-// newValue returns a value that no other object has.
+// newValue returns a value that shares no memory with any other object.
 func (o *operation) newValue() reflect.Value {
 	if o.scalar {
 		return o.template

@@ -9,7 +9,7 @@ import (
 	"sigs.k8s.io/structured-merge-diff/v6/value"
 )
 
-// fieldsStep is for a *metav1.FieldsV1. It replaces the pointer, as other objects may share the fields.
+// fieldsStep normalizes a *metav1.FieldsV1. It replaces the pointer, because other objects may share the fields.
 func (t Trip) fieldsStep(w *walk, v reflect.Value) {
 	fields := at[*metav1.FieldsV1](v)
 	if !w.write || *fields == nil || isNormalized((*fields).GetRawBytes(), t == Structured) {
@@ -32,11 +32,11 @@ func (t Trip) marshalFields(fields *metav1.FieldsV1) ([]byte, error) {
 	return json.Marshal(content)
 }
 
-// maxFieldsDepth bounds what isNormalized looks at. Fields are as deep as the schema of their kind.
+// maxFieldsDepth limits the nesting that isNormalized inspects. Fields are as deep as the schema of their kind.
 const maxFieldsDepth = 32
 
-// isNormalized reports whether encoding/json would write the fields just so: no space, no needless escapes and, if
-// sorted is set, keys in order. Anything but nested objects, and any rare character, counts as not normalized.
+// isNormalized reports whether raw is exactly what encoding/json would write: no whitespace, no unnecessary escapes and, if
+// sorted is set, keys in order. Anything other than nested objects, and any unusual character, counts as not normalized.
 func isNormalized(raw []byte, sorted bool) bool {
 	// previous has the last key at each depth so far, from its first byte to its closing quote.
 	var previous [maxFieldsDepth]struct{ start, end int }
@@ -78,11 +78,11 @@ func isNormalized(raw []byte, sorted bool) bool {
 	return false
 }
 
-// keyEnd returns the position of the quote that ends the string from i on, or -1 if the string has anything else that
-// encoding/json may write in another way.
+// keyEnd returns the position of the closing quote of the string that starts at i, or -1 if the string contains anything that
+// encoding/json may write differently.
 func keyEnd(raw []byte, i int) int {
 	for ; i < len(raw); i++ {
-		if plainBytes[raw[i]] {
+		if unescapedBytes[raw[i]] {
 			continue
 		}
 		if raw[i] == '"' {
@@ -96,15 +96,15 @@ func keyEnd(raw []byte, i int) int {
 	return -1
 }
 
-// plainBytes stand for themselves in the strings that encoding/json writes.
-var plainBytes = func() (plain [256]bool) {
+// unescapedBytes are the bytes that encoding/json writes verbatim in strings.
+var unescapedBytes = func() (plain [256]bool) {
 	for b := ' '; b < 0x7F; b++ {
 		plain[b] = !strings.ContainsRune(`"\<>&`, b)
 	}
 	return plain
 }()
 
-// isLess compares two keys as they are without escapes. It reports false if their order is hard to tell.
+// isLess compares two keys by their unescaped values. It reports false if the order is not easy to determine.
 func isLess(a, b []byte) bool {
 	for i := range min(len(a), len(b)) {
 		if a[i] == b[i] {

@@ -13,7 +13,7 @@ import (
 	"sigs.k8s.io/structured-merge-diff/v6/value"
 )
 
-// step does to an addressable value what the trip does. It is nil for types that always survive.
+// step applies the effect of the round trip to an addressable value. It is nil for types that are never affected.
 type step func(w *walk, v reflect.Value)
 
 func unsupported(w *walk, _ reflect.Value) { w.require(false) }
@@ -26,7 +26,7 @@ func clearValue(w *walk, v reflect.Value) {
 	}
 }
 
-// plans have a step by reflect.Type. A program has finitely many types.
+// plans caches a step per reflect.Type. It is bounded by the number of types in the program.
 var plans [Count]sync.Map
 
 func (t Trip) planOf(typ reflect.Type) step {
@@ -126,7 +126,7 @@ func (p *planner) ofMap(t reflect.Type) step {
 	}
 }
 
-// ofEntries has special steps for the most frequent maps, as reflection allocates for each entry.
+// ofEntries specializes the most common map types, because reflection allocates for each entry.
 func (p *planner) ofEntries(t reflect.Type) step {
 	key, elem := p.of(t.Key()), p.of(t.Elem())
 	switch {
@@ -158,14 +158,14 @@ func (p *planner) ofStruct(t reflect.Type) step {
 		return known
 	}
 	var plan step
-	// A type that contains itself gets this step. It is not nil in the end, as this very step is part of it.
+	// Recursive references get this step. plan ends up non-nil in that case, because it contains this step.
 	p.structs[t] = func(w *walk, v reflect.Value) { plan(w, v) }
 	plan = p.ofFields(t, map[string]bool{})
 	p.structs[t] = plan
 	return plan
 }
 
-// ofFields returns the step for a struct. names are those of the struct that embeds it.
+// ofFields returns the step for a struct. names holds the field names of the struct that embeds it.
 func (p *planner) ofFields(t reflect.Type, names map[string]bool) step {
 	type fieldStep struct {
 		index int
@@ -241,12 +241,12 @@ func omittingZero(isOmitted func(reflect.Value) bool, inner step) step {
 	}
 }
 
-var ownJSON = []reflect.Type{
+var customJSONInterfaces = []reflect.Type{
 	reflect.TypeFor[json.Marshaler](), reflect.TypeFor[json.Unmarshaler](),
 	reflect.TypeFor[encoding.TextMarshaler](), reflect.TypeFor[encoding.TextUnmarshaler](),
 }
 
-// HasOwnJSON reports whether a type has its own form in JSON, so that its fields say nothing about it.
+// HasOwnJSON reports whether a type has a custom JSON encoding, which cannot be derived from its fields.
 func HasOwnJSON(t reflect.Type) bool {
-	return slices.ContainsFunc(ownJSON, reflect.PointerTo(t).Implements)
+	return slices.ContainsFunc(customJSONInterfaces, reflect.PointerTo(t).Implements)
 }

@@ -13,7 +13,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/intstr"
 )
 
-// scalarSteps are for the types with their own JSON form. Both trips take these through JSON.
+// scalarSteps handle the types with a custom JSON encoding. Both round trips convert these through JSON.
 var scalarSteps = map[reflect.Type]step{
 	reflect.TypeFor[metav1.Time]():          func(w *walk, v reflect.Value) { w.truncate(&at[metav1.Time](v).Time, time.Second) },
 	reflect.TypeFor[metav1.MicroTime]():     func(w *walk, v reflect.Value) { w.truncate(&at[metav1.MicroTime](v).Time, time.Microsecond) },
@@ -42,7 +42,7 @@ func nullTest(t reflect.Type) func(reflect.Value) bool {
 	return nil
 }
 
-// RFC 3339 has the years 1 to 9999. Their first second is the zero time, which is written as null.
+// RFC 3339 covers the years 1 to 9999. The first second is the zero time, which is written as null.
 const firstSecond, lastSecond = -62135596800, 253402300799
 
 func (w *walk) truncate(t *time.Time, precision time.Duration) {
@@ -57,7 +57,7 @@ func (w *walk) truncate(t *time.Time, precision time.Duration) {
 	}
 }
 
-// reparse returns a quantity as it is parsed from its text, and whether to write that.
+// reparse formats and parses a quantity, and reports whether to write the result back.
 func (w *walk) reparse(q resource.Quantity) (parsed resource.Quantity, write bool) {
 	text := textOf(q)
 	parsed, err := resource.ParseQuantity(text)
@@ -75,7 +75,7 @@ func quantityStep(w *walk, v reflect.Value) {
 	}
 }
 
-// textOf takes a copy, in which String caches its result.
+// textOf takes its argument by value, because String caches its result in the receiver.
 func textOf(q resource.Quantity) string { return q.String() }
 
 func resourceListStep(w *walk, v reflect.Value) {
@@ -93,13 +93,13 @@ func intOrStringStep(w *walk, v reflect.Value) {
 	w.require(i.Type == intstr.Int && i.StrVal == "" || i.Type == intstr.String && i.IntVal == 0 && utf8.ValidString(i.StrVal))
 }
 
-// floatStep also refuses -0, which omitempty makes 0.
+// floatStep also rejects -0, which omitempty turns into 0.
 func floatStep(w *walk, v reflect.Value) {
 	f := v.Float()
 	w.require(!math.IsNaN(f) && !math.IsInf(f, 0) && (f != 0 || !math.Signbit(f)))
 }
 
-// stringStep refuses invalid UTF-8, which a client can send in protobuf.
+// stringStep rejects invalid UTF-8, which a client can send in protobuf.
 func stringStep(w *walk, v reflect.Value) { w.require(utf8.ValidString(v.String())) }
 
 func stringMapStep(w *walk, v reflect.Value) {

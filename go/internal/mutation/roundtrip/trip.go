@@ -8,28 +8,28 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 )
 
-// Trip is the form in which upstream patches an object.
+// Trip is a kind of round trip: the representation that upstream converts an object to in order to patch it.
 type Trip uint8
 
 const (
-	// Structured is the trip of an apply configuration, through the values of structured-merge-diff.
+	// Structured is the round trip of an apply configuration, through the values of structured-merge-diff.
 	Structured Trip = iota
-	// JSON is the trip of a JSON patch.
+	// JSON is the round trip of a JSON patch.
 	JSON
-	// Count is the number of trips.
+	// Count is the number of kinds of round trip.
 	Count
 )
 
-// Apply makes an object what the trip would return. The object must be a deep copy, except that it may share the FieldsV1 of
-// its managedFields. Apply reports false if the object is unsupported; it may then be changed in part.
+// Apply normalizes an object in place, as the round trip would. The object must be a deep copy, except that it may share the
+// FieldsV1 of its managedFields. Apply reports false if the object is unsupported; it may then be partially modified.
 func (t Trip) Apply(object runtime.Object) bool {
 	w := walk{write: true}
 	t.run(&w, object)
 	return !w.unsupported
 }
 
-// Keeps reports whether the trip would return an object as it is. The object must have been through Apply with its present
-// managedFields. Their FieldsV1, often the largest part of an object, are not read again.
+// Keeps reports whether the round trip would leave an object unchanged. The object must have been through Apply with its
+// current managedFields. Their FieldsV1, often the largest part of an object, are not read again.
 func (t Trip) Keeps(object runtime.Object) bool {
 	w := walk{}
 	w.maps = w.buffer[:0]
@@ -49,18 +49,18 @@ func (t Trip) run(w *walk, object runtime.Object) {
 	}
 }
 
-// walk is the state of one visit of an object.
+// walk is the state of one traversal of an object.
 type walk struct {
 	// write is false if the object is only read.
 	write       bool
 	unsupported bool
 	changes     int
-	// maps are the addresses of the object's maps. Only a walk that reads collects them.
+	// maps are the addresses of the object's maps. Only a read-only walk collects them.
 	maps   []uintptr
 	buffer [16]uintptr
 }
 
-// change counts a value that the trip changes, and reports whether to write it.
+// change counts a value that the round trip changes, and reports whether to write it.
 func (w *walk) change() bool {
 	w.changes++
 	return w.write
