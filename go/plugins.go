@@ -63,11 +63,11 @@ func registerNewer(plugins *admission.Plugins) {
 // newPlugin makes a plugin of a set. The set's only function that does so also initializes the plugin and checks the
 // result. This one leaves both to the caller, so the check's error has no meaning.
 func newPlugin(set *admission.Plugins, name string, config io.Reader) (admission.Interface, error) {
-	var made keeper
-	if _, err := set.InitPlugin(name, config, &made); made.plugin == nil {
+	var captured keeper
+	if _, err := set.InitPlugin(name, config, &captured); captured.plugin == nil {
 		return nil, err
 	}
-	return made.plugin, nil
+	return captured.plugin, nil
 }
 
 // keeper keeps a plugin instead of initializing it.

@@ -47,9 +47,9 @@ func (o *observed) Initialize(plugin admission.Interface) { o.name = fmt.Sprintf
 
 // typeOf returns the type of a plugin. Its initialization fails, as nothing initializes it.
 func typeOf(plugins *admission.Plugins, name string) string {
-	var made observed
-	_, _ = plugins.InitPlugin(name, nil, &made)
-	return made.name
+	var observer observed
+	_, _ = plugins.InitPlugin(name, nil, &observer)
+	return observer.name
 }
 
 // An apiserver's options initialize all plugins. They fail if a plugin is missing that they enable by default.

@@ -54,12 +54,12 @@ func (c *Cache[P]) Add(key *Key, create func() (*P, error)) (*P, error) {
 	if found := c.Find(key); found != nil {
 		return found, nil
 	}
-	made, err := create()
+	plan, err := create()
 	if err != nil {
 		return nil, err
 	}
-	c.table.Store(c.table.Load().with(Entry[P]{hash: key.hash(), Key: *key, Plan: made}))
-	return made, nil
+	c.table.Store(c.table.Load().with(Entry[P]{hash: key.hash(), Key: *key, Plan: plan}))
+	return plan, nil
 }
 
 // Entries are all plans.

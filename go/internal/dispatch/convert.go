@@ -68,8 +68,8 @@ func (v *version) target(creater runtime.ObjectCreater) (*target, error) {
 	t := &target{object: object, creater: creater}
 	// Others may not be comparable.
 	if reflect.TypeOf(creater).Kind() == reflect.Pointer {
-		if made := reflect.Indirect(reflect.ValueOf(object)); made.Kind() == reflect.Struct && made.CanSet() && made.IsZero() {
-			t.empty = made
+		if value := reflect.Indirect(reflect.ValueOf(object)); value.Kind() == reflect.Struct && value.CanSet() && value.IsZero() {
+			t.empty = value
 		}
 	}
 	return t, nil

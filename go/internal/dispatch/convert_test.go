@@ -65,21 +65,21 @@ func TestConvert(t *testing.T) {
 type creater struct{ runtime.ObjectCreater }
 
 func (creater) New(kind schema.GroupVersionKind) (runtime.Object, error) {
-	made := &unstructured.Unstructured{}
-	made.SetGroupVersionKind(kind)
-	return made, nil
+	created := &unstructured.Unstructured{}
+	created.SetGroupVersionKind(kind)
+	return created, nil
 }
 
 // What is not an empty struct at first cannot be used again.
 func TestConvertIntoWhatIsNotEmpty(t *testing.T) {
 	v := newVersion(examplev1.SchemeGroupVersion.WithKind("Pod"))
 	for _, c := range []runtime.ObjectCreater{creater{}, &creater{}} {
-		made, err := v.target(c)
-		if err != nil || made.empty.IsValid() {
-			t.Errorf("%+v, %v", made, err)
+		created, err := v.target(c)
+		if err != nil || created.empty.IsValid() {
+			t.Errorf("%+v, %v", created, err)
 		}
-		v.release(made)
-		if made.object.GetObjectKind().GroupVersionKind() != v.kind {
+		v.release(created)
+		if created.object.GetObjectKind().GroupVersionKind() != v.kind {
 			t.Error("it was emptied")
 		}
 	}

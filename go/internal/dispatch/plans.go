@@ -18,14 +18,14 @@ func (p *Plans) For(a admission.Attributes, o admission.ObjectInterfaces, engine
 		if from == nil {
 			return &Plan{Empty: true}, nil
 		}
-		made, err := MakePlan(from, &key)
+		plan, err := MakePlan(from, &key)
 		if err != nil {
 			return nil, err
 		}
-		if made.Empty {
+		if plan.Empty {
 			return &Plan{Empty: true}, nil
 		}
-		return &made, nil
+		return &plan, nil
 	}
 	if !cacheable {
 		return create()
@@ -40,8 +40,8 @@ func (p *Plans) For(a admission.Attributes, o admission.ObjectInterfaces, engine
 func (p *Plans) Retire() {
 	var plans []*cabi.Plan
 	for _, entry := range p.cache.Entries() {
-		if entry.Plan.Plan != nil {
-			plans = append(plans, entry.Plan.Plan)
+		if handle := entry.Plan.Plan; handle != nil {
+			plans = append(plans, handle)
 		}
 	}
 	cabi.Retire(plans...)

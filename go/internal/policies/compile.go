@@ -100,7 +100,7 @@ type compiled[O Object, H any] struct {
 
 type compiledEntry[O Object, H any] struct {
 	object O
-	made   H
+	result H
 	round  uint64
 }
 
@@ -108,18 +108,18 @@ type compiledEntry[O Object, H any] struct {
 func (c *compiled[O, H]) get(object O, create func(O) (H, error)) (H, error) {
 	entry, found := c.entries[object.GetName()]
 	if !found || !sameVersion(entry.object, object) {
-		made, err := create(object)
+		result, err := create(object)
 		if err != nil {
-			return made, err
+			return result, err
 		}
-		entry.made = made
+		entry.result = result
 	}
 	entry.object, entry.round = object, c.round
 	if c.entries == nil {
 		c.entries = map[string]compiledEntry[O, H]{}
 	}
 	c.entries[object.GetName()] = entry
-	return entry.made, nil
+	return entry.result, nil
 }
 
 // fill compiles the objects that are missing, on all processors. get reports what fails.
@@ -131,14 +131,14 @@ func (c *compiled[O, H]) fill(objects []O, create func(O) (H, error)) {
 	if len(missing) < 2 {
 		return
 	}
-	made := make([]H, len(missing))
+	results := make([]H, len(missing))
 	errs := make([]error, len(missing))
 	var next atomic.Int64
 	var workers sync.WaitGroup
 	for range min(runtime.GOMAXPROCS(0), len(missing)) {
 		workers.Go(func() {
 			for i := next.Add(1) - 1; i < int64(len(missing)); i = next.Add(1) - 1 {
-				made[i], errs[i] = create(missing[i])
+				results[i], errs[i] = create(missing[i])
 			}
 		})
 	}
@@ -148,7 +148,7 @@ func (c *compiled[O, H]) fill(objects []O, create func(O) (H, error)) {
 	}
 	for i, object := range missing {
 		if errs[i] == nil {
-			c.entries[object.GetName()] = compiledEntry[O, H]{object: object, made: made[i], round: c.round}
+			c.entries[object.GetName()] = compiledEntry[O, H]{object: object, result: results[i], round: c.round}
 		}
 	}
 }

@@ -15,8 +15,8 @@ func storedPolicy(name, uid, version string) *v1.ValidatingAdmissionPolicy {
 }
 
 func TestCompiledOncePerVersion(t *testing.T) {
-	made := 0
-	create := func(*v1.ValidatingAdmissionPolicy) (int, error) { made++; return made, nil }
+	compilations := 0
+	create := func(*v1.ValidatingAdmissionPolicy) (int, error) { compilations++; return compilations, nil }
 	var cache compiled[*v1.ValidatingAdmissionPolicy, int]
 	first := storedPolicy("a", "u", "1")
 	for _, step := range []struct {

@@ -83,12 +83,12 @@ func (c *changes) affect(key *dispatch.Key, exempt *Exemptions) (bool, error) {
 	if resource := key.Resource.GroupResource(); exempt.FromAll(resource) || exempt.FromAPI(resource) {
 		return false, nil
 	}
-	made, err := dispatch.MakePlan(c.engine, key)
+	plan, err := dispatch.MakePlan(c.engine, key)
 	if err != nil {
 		return false, err
 	}
-	c.plans = append(c.plans, made.Plan)
-	return !made.Empty, nil
+	c.plans = append(c.plans, plan.Plan)
+	return !plan.Empty, nil
 }
 
 // retire frees the core's objects.
@@ -143,11 +143,11 @@ func (p *Plan[P, B]) keep(before, next *Snapshot[P, B]) *Plan[P, B] {
 func (s *Snapshot[P, B]) retirePlans(next *Snapshot[P, B]) {
 	kept := map[*cabi.Plan]struct{}{}
 	for _, entry := range next.plans.Entries() {
-		kept[entry.Plan.Plan.Plan] = struct{}{}
+		kept[entry.Plan.handle()] = struct{}{}
 	}
 	var replaced []*cabi.Plan
 	for _, entry := range s.plans.Entries() {
-		if handle := entry.Plan.Plan.Plan; handle != nil {
+		if handle := entry.Plan.handle(); handle != nil {
 			if _, ok := kept[handle]; !ok {
 				replaced = append(replaced, handle)
 			}

@@ -24,7 +24,7 @@ func evaluators(c *validatingCluster) map[string]*Evaluator {
 func plans(c *validatingCluster) map[string]*cabi.Plan {
 	found := map[string]*cabi.Plan{}
 	for _, entry := range c.publisher.Load().plans.Entries() {
-		found[entry.Key.Resource.Resource] = entry.Plan.Plan.Plan
+		found[entry.Key.Resource.Resource] = entry.Plan.handle()
 	}
 	return found
 }

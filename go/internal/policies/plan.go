@@ -7,6 +7,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apiserver/pkg/admission"
 
+	"github.com/celgate/celgate/go/internal/cabi"
 	"github.com/celgate/celgate/go/internal/dispatch"
 )
 
@@ -26,6 +27,9 @@ type Plan[P, B Object] struct {
 	used atomic.Bool
 	idle int
 }
+
+// handle returns the core's plan, or nil if nothing can match.
+func (p *Plan[P, B]) handle() *cabi.Plan { return p.Plan.Plan }
 
 // LoadParams gives a request the current params.
 func (p *Plan[P, B]) LoadParams(w *Work) { w.loadParams(p.sets, p.Params) }
@@ -68,17 +72,17 @@ func (s *Snapshot[P, B]) newPlan(key dispatch.Key) (*Plan[P, B], error) {
 	if view == nil || view.engine == nil {
 		return nothing[P, B](), nil
 	}
-	made, err := dispatch.MakePlan(view.engine, &key)
+	plan, err := dispatch.MakePlan(view.engine, &key)
 	if err != nil {
 		return nil, err
 	}
-	if made.Empty {
+	if plan.Empty {
 		return nothing[P, B](), nil
 	}
-	for _, set := range made.Params {
+	for _, set := range plan.Params {
 		if int(set) >= len(view.sets) {
 			return nil, fmt.Errorf("celgate: plan: there is no param set %d", set)
 		}
 	}
-	return &Plan[P, B]{Plan: made, View: view, Numbers: view.Numbers}, nil
+	return &Plan[P, B]{Plan: plan, View: view, Numbers: view.Numbers}, nil
 }

@@ -72,13 +72,13 @@ func newSnapshot[P, B Object](kind *Kind[P, B], exempt *Exemptions, hooks []Hook
 		raw := cabi.Hook{FirstBinding: uint32(len(s.Bindings)), Params: cabi.None}
 		err := s.addParams(&raw, &hooks[i])
 		for _, binding := range hooks[i].Bindings {
-			made, bindingErr := cache.get(binding, kind.newBinding)
+			rawBinding, bindingErr := cache.get(binding, kind.newBinding)
 			if bindingErr != nil {
 				err = fmt.Errorf("failed to read binding %q: %w", binding.GetName(), bindingErr)
 				continue
 			}
 			s.Bindings, s.BindingNames = append(s.Bindings, binding), append(s.BindingNames, binding.GetName())
-			rawBindings = append(rawBindings, made)
+			rawBindings = append(rawBindings, rawBinding)
 		}
 		raw.Bindings = uint32(len(s.Bindings)) - raw.FirstBinding
 		s.Policies = append(s.Policies, hooks[i].Policy)

@@ -83,11 +83,11 @@ func (w *Work) fetch(set uint32, namespace, name string) *fetchedParam {
 			return known
 		}
 	}
-	made := fetchedParam{set: set, namespace: namespace, name: name}
-	if made.object, made.err = w.sets[set].fetch(namespace, name); made.err == nil {
-		made.record, made.err = w.sets[set].encode(nil, made.object)
+	param := fetchedParam{set: set, namespace: namespace, name: name}
+	if param.object, param.err = w.sets[set].fetch(namespace, name); param.err == nil {
+		param.record, param.err = w.sets[set].encode(nil, param.object)
 	}
-	w.fetched = append(w.fetched, made)
+	w.fetched = append(w.fetched, param)
 	return &w.fetched[len(w.fetched)-1]
 }
 

@@ -62,14 +62,14 @@ func (p *Projection) reading(t reflect.Type) *reading {
 		if t == requestNode.typ {
 			n = requestNode
 		}
-		made := newReading(n, p)
+		created := newReading(n, p)
 		var all []*reading
 		if known != nil {
 			all = slices.Clone(*known)
 		}
-		all = append(all, made)
+		all = append(all, created)
 		if p.readings.CompareAndSwap(known, &all) {
-			return made
+			return created
 		}
 	}
 }

@@ -53,7 +53,7 @@ func (d *dispatcher) Dispatch(ctx context.Context, a admission.Attributes, o adm
 func (d *dispatcher) decide(ctx context.Context, a admission.Attributes, o admission.ObjectInterfaces, s *snapshot) error {
 	p, err := s.Plan(a, o)
 	if err != nil {
-		return d.refuse(a, o, s, err)
+		return d.applyFailurePolicy(a, o, s, err)
 	}
 	if p.Empty {
 		return nil
@@ -77,7 +77,7 @@ func (d *dispatcher) evaluate(ctx context.Context, a admission.Attributes, o adm
 	p.LoadParams(w)
 	report, evaluations, err := d.evaluator.Evaluate(ctx, &w.Work, &p.Plan, a, record, w)
 	if err != nil {
-		return d.refuse(a, o, p.View, err)
+		return d.applyFailurePolicy(a, o, p.View, err)
 	}
 	if len(report) == 0 {
 		return nil

@@ -53,7 +53,7 @@ func TestRefuse(t *testing.T) {
 		v1.Ignore: "",
 	} {
 		before := policies.Failures()
-		err := brokenDispatcher().refuse(podAttributes(), admission.NewObjectInterfacesFromScheme(clientgoscheme.Scheme), podView(t, failurePolicy), errors.New("celgate: internal error: x"))
+		err := brokenDispatcher().applyFailurePolicy(podAttributes(), admission.NewObjectInterfacesFromScheme(clientgoscheme.Scheme), podView(t, failurePolicy), errors.New("celgate: internal error: x"))
 		if (err == nil) != (denied == "") || err != nil && !strings.Contains(err.Error(), denied) {
 			t.Errorf("%s: %v", failurePolicy, err)
 		}

@@ -21,9 +21,9 @@ import (
 	"github.com/celgate/celgate/go/internal/wire"
 )
 
-// outcome turns the entries of a report into the effects of upstream's dispatcher.Dispatch. Warnings and metrics come
+// reportReplayer turns the entries of a report into the effects of upstream's dispatcher.Dispatch. Warnings and metrics come
 // at once, audit annotations at the end of each policy, and the failures' annotation and the first denial at the end.
-type outcome struct {
+type reportReplayer struct {
 	ctx        context.Context
 	attributes admission.Attributes
 	// witness is the attributes if they implement Witness.
@@ -59,52 +59,52 @@ type denial struct {
 
 // replay turns a report into the request's outcome.
 func (d *dispatcher) replay(ctx context.Context, a admission.Attributes, o admission.ObjectInterfaces, p *plan, w *policies.Work, report []byte, elapsed time.Duration) error {
-	out := outcome{ctx: ctx, attributes: a, plan: p, elapsed: elapsed}
-	out.witness, _ = a.(Witness)
+	r := reportReplayer{ctx: ctx, attributes: a, plan: p, elapsed: elapsed}
+	r.witness, _ = a.(Witness)
 	traced := trace.Of(a)
-	out.uncounted = out.witness != nil || traced != nil
+	r.uncounted = r.witness != nil || traced != nil
 	reader := wire.NewReport(report)
 	var entry wire.Entry
 	for reader.Next(&entry) {
 		if entry.Kind == wire.EntryNamespaceError {
 			if w.NamespaceError == nil {
-				return d.refuse(a, o, p.View, errors.New("celgate: internal error: a namespace is missing that was not looked up"))
+				return d.applyFailurePolicy(a, o, p.View, errors.New("celgate: internal error: a namespace is missing that was not looked up"))
 			}
-			out.leave(entry.Hook)
+			r.leave(entry.Hook)
 			return w.NamespaceError
 		}
-		if err := out.add(&entry); err != nil {
-			return d.refuse(a, o, p.View, err)
+		if err := r.add(&entry); err != nil {
+			return d.applyFailurePolicy(a, o, p.View, err)
 		}
 		if traced != nil {
 			if err := record(traced, p, w, &entry); err != nil {
-				return d.refuse(a, o, p.View, err)
+				return d.applyFailurePolicy(a, o, p.View, err)
 			}
 		}
 	}
 	if err := reader.Err(); err != nil {
-		return d.refuse(a, o, p.View, fmt.Errorf("celgate: internal error: %w", err))
+		return d.applyFailurePolicy(a, o, p.View, fmt.Errorf("celgate: internal error: %w", err))
 	}
-	return out.finish()
+	return r.finish()
 }
 
 // add handles one entry.
-func (out *outcome) add(entry *wire.Entry) error {
-	if uint64(entry.Hook) >= uint64(len(out.plan.Policies)) || entry.Binding != wire.NoBinding && uint64(entry.Binding) >= uint64(len(out.plan.Bindings)) {
+func (r *reportReplayer) add(entry *wire.Entry) error {
+	if uint64(entry.Hook) >= uint64(len(r.plan.Policies)) || entry.Binding != wire.NoBinding && uint64(entry.Binding) >= uint64(len(r.plan.Bindings)) {
 		return fmt.Errorf("celgate: internal error: report about policy %d, binding %d", entry.Hook, entry.Binding)
 	}
-	out.leave(entry.Hook)
-	policy := out.plan.Policies[entry.Hook]
+	r.leave(entry.Hook)
+	policy := r.plan.Policies[entry.Hook]
 	var binding *PolicyBinding
 	if entry.Binding != wire.NoBinding {
-		binding = out.plan.Bindings[entry.Binding]
+		binding = r.plan.Bindings[entry.Binding]
 	}
 	switch entry.Kind {
 	case wire.EntryConfigurationError:
-		out.deny(policy, binding, "", entry.Text)
+		r.deny(policy, binding, "", entry.Text)
 		return nil
 	case wire.EntryMatchConditions:
-		out.matchConditions(policy, entry)
+		r.matchConditions(policy, entry)
 		return nil
 	case wire.EntrySkipped:
 		return nil
@@ -114,53 +114,53 @@ func (out *outcome) add(entry *wire.Entry) error {
 	}
 	switch entry.Kind {
 	case wire.EntryDecision:
-		out.decision(policy, binding, entry)
+		r.decision(policy, binding, entry)
 	case wire.EntryAnnotation:
-		out.annotations.add(entry.Key, entry.Text)
+		r.annotations.add(entry.Key, entry.Text)
 	case wire.EntryAnnotationError:
-		out.deny(policy, binding, "", entry.Text)
-		out.count(rejected, policy, binding, errorType(entry.Text))
+		r.deny(policy, binding, "", entry.Text)
+		r.count(rejected, policy, binding, errorType(entry.Text))
 	}
 	return nil
 }
 
 // leave ends the current policy if the next entry belongs to another.
-func (out *outcome) leave(hook uint32) {
-	if hook != out.hook {
-		out.publishAnnotations()
-		out.hook = hook
+func (r *reportReplayer) leave(hook uint32) {
+	if hook != r.hook {
+		r.publishAnnotations()
+		r.hook = hook
 	}
 }
 
-func (out *outcome) publishAnnotations() {
-	if len(out.annotations.keys) > 0 {
-		out.annotations.publish(out.plan.Policies[out.hook].Name, out.attributes)
+func (r *reportReplayer) publishAnnotations() {
+	if len(r.annotations.keys) > 0 {
+		r.annotations.publish(r.plan.Policies[r.hook].Name, r.attributes)
 	}
 }
 
-func (out *outcome) decision(policy *Policy, binding *PolicyBinding, entry *wire.Entry) {
+func (r *reportReplayer) decision(policy *Policy, binding *PolicyBinding, entry *wire.Entry) {
 	kind := errorType(entry.Text)
 	if !entry.Deny {
-		out.count(admitted, policy, binding, kind)
+		r.count(admitted, policy, binding, kind)
 		return
 	}
 	for _, action := range binding.Spec.ValidationActions {
 		switch action {
 		case v1.Deny:
-			out.deny(policy, binding, metav1.StatusReason(entry.Reason), entry.Text)
-			out.count(rejected, policy, binding, kind)
+			r.deny(policy, binding, metav1.StatusReason(entry.Reason), entry.Text)
+			r.count(rejected, policy, binding, kind)
 		case v1.Audit:
-			out.failures = append(out.failures, ValidationFailureValue{
+			r.failures = append(r.failures, ValidationFailureValue{
 				ExpressionIndex:   int(entry.Expression),
 				Message:           entry.Text,
 				ValidationActions: binding.Spec.ValidationActions,
 				Binding:           binding.Name,
 				Policy:            binding.Spec.PolicyName,
 			})
-			out.count(audited, policy, binding, kind)
+			r.count(audited, policy, binding, kind)
 		case v1.Warn:
-			warning.AddWarning(out.ctx, "", fmt.Sprintf("Validation failed for ValidatingAdmissionPolicy '%s' with binding '%s': %s", policy.Name, binding.Name, entry.Text))
-			out.count(warned, policy, binding, kind)
+			warning.AddWarning(r.ctx, "", fmt.Sprintf("Validation failed for ValidatingAdmissionPolicy '%s' with binding '%s': %s", policy.Name, binding.Name, entry.Text))
+			r.count(warned, policy, binding, kind)
 		}
 	}
 }
@@ -173,47 +173,47 @@ var (
 	warned   = (*celmetrics.ValidatingAdmissionPolicyMetrics).ObserveWarn
 )
 
-func (out *outcome) count(observe func(*celmetrics.ValidatingAdmissionPolicyMetrics, context.Context, time.Duration, string, string, celmetrics.ValidationErrorType),
+func (r *reportReplayer) count(observe func(*celmetrics.ValidatingAdmissionPolicyMetrics, context.Context, time.Duration, string, string, celmetrics.ValidationErrorType),
 	policy *Policy, binding *PolicyBinding, kind celmetrics.ValidationErrorType) {
-	if !out.uncounted {
-		observe(celmetrics.Metrics, out.ctx, out.elapsed, policy.Name, binding.Name, kind)
+	if !r.uncounted {
+		observe(celmetrics.Metrics, r.ctx, r.elapsed, policy.Name, binding.Name, kind)
 	}
 }
 
-func (out *outcome) matchConditions(policy *Policy, entry *wire.Entry) {
-	if out.uncounted {
+func (r *reportReplayer) matchConditions(policy *Policy, entry *wire.Entry) {
+	if r.uncounted {
 		return
 	}
 	const kind, step = "policy", "validate"
-	operation := string(out.attributes.GetOperation())
+	operation := string(r.attributes.GetOperation())
 	for range entry.EvaluationErrors {
-		admissionmetrics.Metrics.ObserveMatchConditionEvalError(out.ctx, policy.Name, kind, step, operation)
+		admissionmetrics.Metrics.ObserveMatchConditionEvalError(r.ctx, policy.Name, kind, step, operation)
 	}
 	if entry.Observed {
-		admissionmetrics.Metrics.ObserveMatchConditionEvaluationTime(out.ctx, out.elapsed, policy.Name, kind, step, operation)
+		admissionmetrics.Metrics.ObserveMatchConditionEvaluationTime(r.ctx, r.elapsed, policy.Name, kind, step, operation)
 	}
 }
 
-func (out *outcome) deny(policy *Policy, binding *PolicyBinding, reason metav1.StatusReason, message string) {
-	if out.denied != nil && out.witness == nil {
+func (r *reportReplayer) deny(policy *Policy, binding *PolicyBinding, reason metav1.StatusReason, message string) {
+	if r.denied != nil && r.witness == nil {
 		return
 	}
 	denied := &denial{policy: policy, binding: binding, reason: reason, message: message}
-	if out.denied == nil {
-		out.denied = denied
+	if r.denied == nil {
+		r.denied = denied
 	}
-	if out.witness != nil {
-		out.witness.Denied(denied.error(out.attributes))
+	if r.witness != nil {
+		r.witness.Denied(denied.error(r.attributes))
 	}
 }
 
-func (out *outcome) finish() error {
-	out.publishAnnotations()
-	publishFailures(out.attributes, out.failures)
-	if out.denied == nil {
+func (r *reportReplayer) finish() error {
+	r.publishAnnotations()
+	publishFailures(r.attributes, r.failures)
+	if r.denied == nil {
 		return nil
 	}
-	return out.denied.error(out.attributes)
+	return r.denied.error(r.attributes)
 }
 
 // error is the status that the client gets.

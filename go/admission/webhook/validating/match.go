@@ -31,15 +31,15 @@ func (v *versions) VersionedAttribute(kind schema.GroupVersionKind) (*admission.
 	if known := v.converted[kind]; known != nil {
 		return known, nil
 	}
-	made, err := admission.NewVersionedAttributes(v.attributes, kind, v.objects)
+	versioned, err := admission.NewVersionedAttributes(v.attributes, kind, v.objects)
 	if err != nil {
 		return nil, err
 	}
 	if v.converted == nil {
 		v.converted = map[schema.GroupVersionKind]*admission.VersionedAttributes{}
 	}
-	v.converted[kind] = made
-	return made, nil
+	v.converted[kind] = versioned
+	return versioned, nil
 }
 
 // decide calls the webhooks of a snapshot that the request matches. It returns dispatch.ErrReplaced if the snapshot is

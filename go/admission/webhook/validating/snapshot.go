@@ -89,14 +89,14 @@ func (c *snapshots) build(static, api []webhook.WebhookAccessor) (*snapshot, err
 	handles := make([]*cabi.Webhook, len(s.hooks))
 	s.metrics.Labels = make([]dispatch.ConditionLabels, len(s.hooks))
 	for i, hook := range s.hooks {
-		made := c.compiled[hook]
-		if made == nil {
+		handle := c.compiled[hook]
+		if handle == nil {
 			var err error
-			if made, err = compile(hook); err != nil {
+			if handle, err = compile(hook); err != nil {
 				return nil, fmt.Errorf("celgate: failed to read webhook %q of %q: %w", hook.GetName(), hook.GetConfigurationName(), err)
 			}
 		}
-		compiled[hook], handles[i] = made, made
+		compiled[hook], handles[i] = handle, handle
 		s.metrics.Labels[i] = dispatch.ConditionLabels{Name: hook.GetName(), Kind: "webhook", Type: conditionsType, ExclusionType: hook.GetType()}
 	}
 	var err error
