@@ -30,7 +30,9 @@ func Status(err error) string {
 }
 
 // fieldLists match the errors of a patch that list fields, until their message ends, which is a JSON string.
-var fieldLists = regexp.MustCompile(`(to typed object:|failed to merge patch:|atomic arrays, maps or structs:|type mismatch: unexpected type name)(?:[^"\\]|\\.)*`)
+var fieldLists = regexp.MustCompile(
+	`(to typed object:|failed to merge patch:|atomic arrays, maps or structs:|type mismatch: unexpected type name)(?:[^"\\]|\\.)*`,
+)
 
 // WithoutFieldLists returns a status without the fields that upstream's patches complain about. These come in the random order of
 // Go's maps, and a list can end with any unknown field. In celgate, too, such errors come from upstream's code.

@@ -19,7 +19,9 @@ import (
 // (BenchmarkExcluded). It is nil if the registry does not have them.
 var conditionVectors = sync.OnceValue(func() *vectors {
 	// The registry returns the vector that it has with this name, help and labels.
-	const subsystem, common = "admission", "count, identified by name of resource containing the match condition and broken out for each kind containing matchConditions (webhook or policy), operation and admission type (validate or admit)."
+	const subsystem = "admission"
+	const common = "count, identified by name of resource containing the match condition and broken out for each kind " +
+		"containing matchConditions (webhook or policy), operation and admission type (validate or admit)."
 	labels := []string{"name", "kind", "type", "operation"}
 	exclusions := Registered(metrics.NewCounterVec(&metrics.CounterOpts{
 		Namespace: "apiserver", Subsystem: subsystem, Name: "match_condition_exclusions_total", StabilityLevel: metrics.ALPHA,
@@ -27,7 +29,8 @@ var conditionVectors = sync.OnceValue(func() *vectors {
 	}, labels))
 	seconds := Registered(metrics.NewHistogramVec(&metrics.HistogramOpts{
 		Namespace: "apiserver", Subsystem: subsystem, Name: "match_condition_evaluation_seconds", StabilityLevel: metrics.ALPHA,
-		Help: "Admission match condition evaluation time in seconds, identified by name and broken out for each kind containing matchConditions (webhook or policy), operation and type (validate or admit).",
+		Help: "Admission match condition evaluation time in seconds, identified by name and broken out for each kind " +
+			"containing matchConditions (webhook or policy), operation and type (validate or admit).",
 	}, labels))
 	if exclusions == nil || seconds == nil {
 		return nil

@@ -32,7 +32,9 @@ type ParamAnswerer interface {
 // Evaluate evaluates a request's record by a plan. It returns the core's report, which is valid until the work's next
 // use, and how many policies or webhooks were evaluated. The error is a failure of the core, not of the request. params
 // may be nil if the plan has none.
-func (v *Evaluator) Evaluate(ctx context.Context, w *Work, plan *Plan, a admission.Attributes, record []byte, params ParamAnswerer) (report []byte, evaluations uint64, err error) {
+func (v *Evaluator) Evaluate(
+	ctx context.Context, w *Work, plan *Plan, a admission.Attributes, record []byte, params ParamAnswerer,
+) (report []byte, evaluations uint64, err error) {
 	ended := false
 	for range maxRounds {
 		if !ended && ctx.Err() != nil {

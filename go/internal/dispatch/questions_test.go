@@ -17,7 +17,8 @@ import (
 
 func TestQuestionFields(t *testing.T) {
 	var q Question
-	if err := json.Unmarshal([]byte(`{"id":0,"kind":"param","params":3,"namespace":"a","name":"b"}`), &q); err != nil || q.Params != 3 || q.Namespace != "a" || q.Name != "b" {
+	if err := json.Unmarshal([]byte(`{"id":0,"kind":"param","params":3,"namespace":"a","name":"b"}`), &q); err != nil ||
+		q.Params != 3 || q.Namespace != "a" || q.Name != "b" {
 		t.Errorf("%+v %v", q, err)
 	}
 }
@@ -41,7 +42,10 @@ func (r *recordingAuthorizer) Authorize(_ context.Context, a authorizer.Attribut
 func answered(t *testing.T, r *recordingAuthorizer, questions string) (*Work, error) {
 	t.Helper()
 	v, w := &Evaluator{Authorizer: r}, &Work{}
-	alice := admission.NewAttributesRecord(nil, nil, schema.GroupVersionKind{}, "ns", "n", schema.GroupVersionResource{}, "", admission.Create, nil, false, &user.DefaultInfo{Name: "alice"})
+	alice := admission.NewAttributesRecord(
+		nil, nil, schema.GroupVersionKind{}, "ns", "n", schema.GroupVersionResource{}, "", admission.Create, nil, false,
+		&user.DefaultInfo{Name: "alice"},
+	)
 	return w, v.answer(context.Background(), w, alice, nil, []byte(questions))
 }
 
@@ -49,9 +53,11 @@ func TestAuthorizeAsksAsUpstream(t *testing.T) {
 	r := &recordingAuthorizer{decision: authorizer.DecisionDeny}
 	w, err := answered(t, r, `[
 		{"id":0,"kind":"authorize","verb":"get","path":"/healthz"},
-		{"id":1,"kind":"authorize","serviceAccount":{"namespace":"kube-system","name":"sa"},"verb":"list","group":"apps","resource":"deployments","subresource":"scale",
+		{"id":1,"kind":"authorize","serviceAccount":{"namespace":"kube-system","name":"sa"},
+			"verb":"list","group":"apps","resource":"deployments","subresource":"scale",
 		 "namespace":"ns","name":"n","fieldSelector":"spec.nodeName=a","labelSelector":"a in (b)"},
-		{"id":2,"kind":"authorize","verb":"list","group":"","resource":"pods","subresource":"","namespace":"","name":"","fieldSelector":"a","labelSelector":"=="},
+		{"id":2,"kind":"authorize","verb":"list","group":"","resource":"pods","subresource":"","namespace":"","name":"",
+			"fieldSelector":"a","labelSelector":"=="},
 		{"id":3,"kind":"authorize","verb":"get","path":"/healthz"}]`)
 	if err != nil {
 		t.Fatal(err)

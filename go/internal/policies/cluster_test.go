@@ -159,7 +159,8 @@ func denying(resource, name, version string) *v1.ValidatingAdmissionPolicy {
 
 // bind returns the only binding of a policy, with the policy's name.
 func bind(policy string) *v1.ValidatingAdmissionPolicyBinding {
-	return &v1.ValidatingAdmissionPolicyBinding{ObjectMeta: metav1.ObjectMeta{Name: policy, ResourceVersion: "1"}, Spec: v1.ValidatingAdmissionPolicyBindingSpec{
-		PolicyName: policy, ValidationActions: []v1.ValidationAction{v1.Deny},
-	}}
+	return &v1.ValidatingAdmissionPolicyBinding{ObjectMeta: metav1.ObjectMeta{Name: policy, ResourceVersion: "1"},
+		Spec: v1.ValidatingAdmissionPolicyBindingSpec{
+			PolicyName: policy, ValidationActions: []v1.ValidationAction{v1.Deny},
+		}}
 }

@@ -30,7 +30,9 @@ func (s *Snapshot[P, B]) FailingPolicy(matcher generic.PolicyMatcher, a admissio
 }
 
 // anyMatch returns a binding by which a policy matches. An error in matching counts as a match.
-func (s *Snapshot[P, B]) anyMatch(matcher generic.PolicyMatcher, a admission.Attributes, o admission.ObjectInterfaces, policy generic.PolicyAccessor, bindings []B) (binding B, found bool) {
+func (s *Snapshot[P, B]) anyMatch(
+	matcher generic.PolicyMatcher, a admission.Attributes, o admission.ObjectInterfaces, policy generic.PolicyAccessor, bindings []B,
+) (binding B, found bool) {
 	matches, _, _, err := matcher.DefinitionMatches(a, o, policy)
 	if err != nil {
 		return binding, true

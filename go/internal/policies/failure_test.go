@@ -23,7 +23,9 @@ func TestFailingPolicy(t *testing.T) {
 		return hook{Policy: policy, Bindings: bindings}
 	}
 	binding, elsewhere := bind("b"), bind("elsewhere")
-	elsewhere.Spec.MatchResources = &v1.MatchResources{NamespaceSelector: &metav1.LabelSelector{}, ObjectSelector: &metav1.LabelSelector{MatchLabels: map[string]string{"a": "b"}}}
+	elsewhere.Spec.MatchResources = &v1.MatchResources{
+		NamespaceSelector: &metav1.LabelSelector{}, ObjectSelector: &metav1.LabelSelector{MatchLabels: map[string]string{"a": "b"}},
+	}
 	malformed := hookFor("malformed", "secrets", v1.Fail)
 	malformed.Policy.Spec.MatchConstraints = nil
 	exempt := newExemptions()
@@ -42,7 +44,8 @@ func TestFailingPolicy(t *testing.T) {
 	} {
 		s := &validatingSnapshot{Hooks: c.hooks, kind: validatingKind, exempt: &exempt}
 		policy, binding, found := s.FailingPolicy(matcher, create(c.kind), objectInterfaces)
-		if found != (c.policy != "") || found && policy.Name != c.policy || (binding != nil) != (c.binding != "") || binding != nil && binding.Name != c.binding {
+		if found != (c.policy != "") || found && policy.Name != c.policy || (binding != nil) != (c.binding != "") ||
+			binding != nil && binding.Name != c.binding {
 			t.Errorf("%s: policy %v, binding %v", name, policy, binding)
 		}
 	}

@@ -43,7 +43,9 @@ func TestPlansAreKept(t *testing.T) {
 	c := startCluster(t, validatingKind, nil, objects...)
 	check := func(secrets string) {
 		t.Helper()
-		for kind, want := range map[string][]string{"Pod": {"pods/pods: pods 1"}, "ConfigMap": {"configmaps/configmaps: configmaps 1"}, "Service": nil, "Secret": {secrets}} {
+		for kind, want := range map[string][]string{
+			"Pod": {"pods/pods: pods 1"}, "ConfigMap": {"configmaps/configmaps: configmaps 1"}, "Service": nil, "Secret": {secrets},
+		} {
 			if got := c.report(t, create(kind)); len(got) < len(want) || !slices.Equal(got[:len(want)], want) {
 				t.Errorf("%s: %q, want %q", kind, got, want)
 			}
@@ -102,7 +104,9 @@ func TestPlansAreMadeAhead(t *testing.T) {
 	c := startCluster(t, validatingKind, nil, denying("pods", "p", "1"), bind("p"))
 	change := func(version string) {
 		c.untilChanged(t, func() error {
-			_, err := c.client.AdmissionregistrationV1().ValidatingAdmissionPolicies().Update(t.Context(), denying("pods", "p", version), metav1.UpdateOptions{})
+			_, err := c.client.AdmissionregistrationV1().ValidatingAdmissionPolicies().Update(
+				t.Context(), denying("pods", "p", version), metav1.UpdateOptions{},
+			)
 			return err
 		})
 	}

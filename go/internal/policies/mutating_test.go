@@ -43,7 +43,9 @@ func TestMutatingPoliciesArePublished(t *testing.T) {
 		MatchConditions:  []v1.MatchCondition{{Name: "c", Expression: "object.metadata.nosuch == 'x'"}},
 		Mutations:        []v1.Mutation{{PatchType: v1.PatchTypeApplyConfiguration, ApplyConfiguration: &v1.ApplyConfiguration{Expression: "Object{}"}}},
 	}}
-	binding := &v1.MutatingAdmissionPolicyBinding{ObjectMeta: metav1.ObjectMeta{Name: "b", ResourceVersion: "1"}, Spec: v1.MutatingAdmissionPolicyBindingSpec{PolicyName: "p"}}
+	binding := &v1.MutatingAdmissionPolicyBinding{
+		ObjectMeta: metav1.ObjectMeta{Name: "b", ResourceVersion: "1"}, Spec: v1.MutatingAdmissionPolicyBindingSpec{PolicyName: "p"},
+	}
 	c := startCluster(t, mutatingKind, nil, policy, binding)
 	if hooks := c.publisher.Load().Hooks; len(hooks) != 1 || hooks[0].Policy.Name != "p" || hooks[0].Evaluator.CompileError() != nil {
 		t.Fatalf("%+v", hooks)
@@ -55,7 +57,8 @@ func TestMutatingPoliciesArePublished(t *testing.T) {
 	if p.Empty || !slices.Equal(p.Bindings, c.publisher.Load().Hooks[0].Bindings) {
 		t.Errorf("plan for pods: %+v", p)
 	}
-	if got := c.report(t, create("Pod")); len(got) == 0 || !strings.HasPrefix(got[len(got)-1], "p/b: ") || !strings.Contains(got[len(got)-1], "no such key: nosuch") {
+	if got := c.report(t, create("Pod")); len(got) == 0 || !strings.HasPrefix(got[len(got)-1], "p/b: ") ||
+		!strings.Contains(got[len(got)-1], "no such key: nosuch") {
 		t.Errorf("the error of the match condition is not reported: %q", got)
 	}
 	c.untilChanged(t, func() error {

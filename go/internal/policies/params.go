@@ -44,7 +44,10 @@ type paramRegistry struct {
 const maxLooks = 30
 
 func newParamRegistry(factory informers.SharedInformerFactory, client dynamic.Interface, restMapper meta.RESTMapper) *paramRegistry {
-	return &paramRegistry{factory: factory, client: client, restMapper: restMapper, sets: map[schema.GroupVersionKind]*paramSet{}, lookedFor: map[schema.GroupVersionKind]int{}, missing: map[schema.GroupVersionKind]error{}}
+	return &paramRegistry{
+		factory: factory, client: client, restMapper: restMapper, sets: map[schema.GroupVersionKind]*paramSet{},
+		lookedFor: map[schema.GroupVersionKind]int{}, missing: map[schema.GroupVersionKind]error{},
+	}
 }
 
 // beginRefresh allows one more reset of discovery.

@@ -51,10 +51,15 @@ type Source[P, B Object] struct {
 	compiled   compiled[P, *Evaluator]
 }
 
-var _ generic.Source[Hook[*v1.ValidatingAdmissionPolicy, *v1.ValidatingAdmissionPolicyBinding]] = &Source[*v1.ValidatingAdmissionPolicy, *v1.ValidatingAdmissionPolicyBinding]{}
+var _ generic.Source[Hook[*v1.ValidatingAdmissionPolicy, *v1.ValidatingAdmissionPolicyBinding]] = &Source[
+	*v1.ValidatingAdmissionPolicy, *v1.ValidatingAdmissionPolicyBinding,
+]{}
 
 // NewSource makes a source that gives its hooks to publish. If publish fails, the source tries again.
-func NewSource[P, B Object](kind *Kind[P, B], factory informers.SharedInformerFactory, client dynamic.Interface, restMapper meta.RESTMapper, publish func([]Hook[P, B]) error) *Source[P, B] {
+func NewSource[P, B Object](
+	kind *Kind[P, B], factory informers.SharedInformerFactory, client dynamic.Interface, restMapper meta.RESTMapper,
+	publish func([]Hook[P, B]) error,
+) *Source[P, B] {
 	s := &Source[P, B]{
 		kind:          kind,
 		params:        newParamRegistry(factory, client, restMapper),

@@ -40,7 +40,9 @@ func CompileValidatingWith(compiler *plugincel.CompositedCompiler, policy *valid
 	return compileValidating(compiler, policy, nil)
 }
 
-func compileValidating(compiler *plugincel.CompositedCompiler, policy *validating.Policy, observe func(matchconditions.Matcher) matchconditions.Matcher) validating.Validator {
+func compileValidating(
+	compiler *plugincel.CompositedCompiler, policy *validating.Policy, observe func(matchconditions.Matcher) matchconditions.Matcher,
+) validating.Validator {
 	spec := &policy.Spec
 	options := plugincel.OptionalVariableDeclarations{HasParams: spec.ParamKind != nil, HasAuthorizer: true}
 	storeVariables(compiler, spec.Variables, options)
@@ -74,12 +76,16 @@ func compileValidating(compiler *plugincel.CompositedCompiler, policy *validatin
 func CompileMutating(policy *mutating.Policy) mutating.PolicyEvaluator {
 	compiler, err := NewCompiler()
 	if err != nil {
-		return mutating.PolicyEvaluator{Error: &apiservercel.Error{Type: apiservercel.ErrorTypeInternal, Detail: fmt.Sprintf("failed to initialize CEL compiler: %v", err)}}
+		return mutating.PolicyEvaluator{Error: &apiservercel.Error{
+			Type: apiservercel.ErrorTypeInternal, Detail: fmt.Sprintf("failed to initialize CEL compiler: %v", err),
+		}}
 	}
 	spec := &policy.Spec
 	options := plugincel.OptionalVariableDeclarations{HasParams: spec.ParamKind != nil, HasAuthorizer: true}
 	storeVariables(compiler, spec.Variables, options)
-	evaluator := mutating.PolicyEvaluator{CompositedCompiler: compiler, Matcher: compileConditions(compiler, spec.MatchConditions, options, spec.FailurePolicy, policy.Name)}
+	evaluator := mutating.PolicyEvaluator{
+		CompositedCompiler: compiler, Matcher: compileConditions(compiler, spec.MatchConditions, options, spec.FailurePolicy, policy.Name),
+	}
 
 	options.HasPatchTypes = true
 	compile := func(expression plugincel.ExpressionAccessor) plugincel.MutatingEvaluator {
@@ -90,7 +96,10 @@ func CompileMutating(policy *mutating.Policy) mutating.PolicyEvaluator {
 		case m.PatchType == v1.PatchTypeJSONPatch && m.JSONPatch != nil:
 			evaluator.Mutators = append(evaluator.Mutators, patch.NewJSONPatcher(compile(&patch.JSONPatchCondition{Expression: m.JSONPatch.Expression})))
 		case m.PatchType == v1.PatchTypeApplyConfiguration && m.ApplyConfiguration != nil:
-			evaluator.Mutators = append(evaluator.Mutators, patch.NewApplyConfigurationPatcher(compile(&patch.ApplyConfigurationCondition{Expression: m.ApplyConfiguration.Expression})))
+			evaluator.Mutators = append(
+				evaluator.Mutators,
+				patch.NewApplyConfigurationPatcher(compile(&patch.ApplyConfigurationCondition{Expression: m.ApplyConfiguration.Expression})),
+			)
 		}
 	}
 	return evaluator
@@ -103,7 +112,10 @@ func storeVariables(compiler *plugincel.CompositedCompiler, variables []v1.Varia
 }
 
 // compileConditions returns nil if there are none. Upstream's metrics have the type "validate" for both kinds of policies.
-func compileConditions(compiler *plugincel.CompositedCompiler, conditions []v1.MatchCondition, options plugincel.OptionalVariableDeclarations, failurePolicy *v1.FailurePolicyType, policy string) matchconditions.Matcher {
+func compileConditions(
+	compiler *plugincel.CompositedCompiler, conditions []v1.MatchCondition, options plugincel.OptionalVariableDeclarations,
+	failurePolicy *v1.FailurePolicyType, policy string,
+) matchconditions.Matcher {
 	if len(conditions) == 0 {
 		return nil
 	}
@@ -111,5 +123,7 @@ func compileConditions(compiler *plugincel.CompositedCompiler, conditions []v1.M
 	for i := range conditions {
 		expressions[i] = (*matchconditions.MatchCondition)(&conditions[i])
 	}
-	return matchconditions.NewMatcher(compiler.CompileCondition(expressions, options, environment.StoredExpressions), failurePolicy, "policy", "validate", policy)
+	return matchconditions.NewMatcher(
+		compiler.CompileCondition(expressions, options, environment.StoredExpressions), failurePolicy, "policy", "validate", policy,
+	)
 }

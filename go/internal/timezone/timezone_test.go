@@ -12,7 +12,10 @@ import (
 // An answer holds for all of its period, also where Go's own bounds are rough.
 func TestPeriods(t *testing.T) {
 	random := rand.New(rand.NewPCG(1, 2))
-	for _, name := range []string{"UTC", "Local", "Europe/Berlin", "America/Santiago", "Africa/Casablanca", "Asia/Kolkata", "Pacific/Apia", "America/Nuuk", "Australia/Lord_Howe"} {
+	for _, name := range []string{
+		"UTC", "Local", "Europe/Berlin", "America/Santiago", "Africa/Casablanca", "Asia/Kolkata", "Pacific/Apia", "America/Nuuk",
+		"Australia/Lord_Howe",
+	} {
 		location, err := load(name)
 		if err != nil {
 			t.Fatal(err)

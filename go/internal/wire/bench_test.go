@@ -63,7 +63,9 @@ func podSpec() corev1.PodSpec {
 			{Name: "config", VolumeSource: corev1.VolumeSource{ConfigMap: &corev1.ConfigMapVolumeSource{
 				LocalObjectReference: corev1.LocalObjectReference{Name: "web"}, DefaultMode: ptr.To[int32](420)}}},
 			{Name: "kube-api-access", VolumeSource: corev1.VolumeSource{Projected: &corev1.ProjectedVolumeSource{DefaultMode: ptr.To[int32](420),
-				Sources: []corev1.VolumeProjection{{ServiceAccountToken: &corev1.ServiceAccountTokenProjection{ExpirationSeconds: ptr.To[int64](3607), Path: "token"}}}}}}},
+				Sources: []corev1.VolumeProjection{{ServiceAccountToken: &corev1.ServiceAccountTokenProjection{
+					ExpirationSeconds: ptr.To[int64](3607), Path: "token",
+				}}}}}}},
 		RestartPolicy: "Always", DNSPolicy: "ClusterFirst", ServiceAccountName: "web", DeprecatedServiceAccount: "web", SchedulerName: "default-scheduler",
 		TerminationGracePeriodSeconds: ptr.To[int64](30), EnableServiceLinks: ptr.To(true), Priority: ptr.To[int32](0),
 		PreemptionPolicy: ptr.To(corev1.PreemptLowerPriority), NodeSelector: map[string]string{"kubernetes.io/os": "linux"},
@@ -109,8 +111,13 @@ func configMap() *corev1.ConfigMap {
 
 func samples() map[string]any {
 	return map[string]any{"Pod": pod(), "Deployment": deployment(), "ConfigMap": configMap(), "CustomResource": customResource(),
-		"Namespace":             &corev1.Namespace{ObjectMeta: meta("team-a"), Status: corev1.NamespaceStatus{Phase: "Active"}},
-		"PersistentVolumeClaim": &corev1.PersistentVolumeClaim{Spec: corev1.PersistentVolumeClaimSpec{Resources: corev1.VolumeResourceRequirements{Requests: corev1.ResourceList{"storage": *resource.NewQuantity(10<<30, resource.BinarySI), "decimal": *resource.NewMilliQuantity(1500, resource.DecimalSI)}}}},
+		"Namespace": &corev1.Namespace{ObjectMeta: meta("team-a"), Status: corev1.NamespaceStatus{Phase: "Active"}},
+		"PersistentVolumeClaim": &corev1.PersistentVolumeClaim{Spec: corev1.PersistentVolumeClaimSpec{
+			Resources: corev1.VolumeResourceRequirements{Requests: corev1.ResourceList{
+				"storage": *resource.NewQuantity(10<<30, resource.BinarySI),
+				"decimal": *resource.NewMilliQuantity(1500, resource.DecimalSI),
+			}},
+		}},
 	}
 }
 

@@ -37,7 +37,8 @@ func TestUnstructuredIsUpstreamsValue(t *testing.T) {
 		{"deep": []any{[]any{map[string]any{"a": []any{nil, map[string]any{"b": 1.0}}}}, int64(1), "x", false}},
 		{"int": 1, "i32": int32(2), "uint": uint(3), "u64": uint64(math.MaxUint64), "u8": uint8(1), "f32": float32(1.5)},
 		{"strings": []string{"a", "b"}, "labels": map[string]string{"a": "b"}, "maps": []map[string]any{{"a": int64(1)}},
-			"numbers": []any{json.Number("1.5"), json.Number("7"), json.Number("1e999"), json.Number("x")}, "named": named("n"), "flag": flagged(true), "text": &text},
+			"numbers": []any{json.Number("1.5"), json.Number("7"), json.Number("1e999"), json.Number("x")}, "named": named("n"),
+			"flag": flagged(true), "text": &text},
 		{"nilText": (*string)(nil), "struct": single{}},
 		{"inf": math.Inf(1), "nan": math.NaN()},
 	} {

@@ -205,7 +205,9 @@ func (e *Encoder) readMap(r *reading, m unsafe.Pointer, at int) cell {
 	if r.op == opMapString {
 		return readEntries(e, r.projection, asMap[string](&m), flagTyped, at, func(_ *Projection, v string, _ int) cell { return e.stringCell(v) })
 	}
-	return readEntries(e, r.projection, asMap[resource.Quantity](&m), flagTyped, at, func(_ *Projection, v resource.Quantity, _ int) cell { return e.quantity(&v) })
+	return readEntries(e, r.projection, asMap[resource.Quantity](&m), flagTyped, at, func(_ *Projection, v resource.Quantity, _ int) cell {
+		return e.quantity(&v)
+	})
 }
 
 // readPlain is the cell of a value of unstructured content.

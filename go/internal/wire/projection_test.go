@@ -162,7 +162,8 @@ func TestProjectionsAreRead(t *testing.T) {
 
 // What is left out is neither written nor looked at, and nothing is allocated.
 func TestProjectionsLeaveOutTheRest(t *testing.T) {
-	p, err := ParseProjection([]byte(`{"nonempty": true, "fields": {"metadata": {"fields": {"labels": {"fields": {"app": true}}}}, "spec": {"fields": {"containers": {"elements": {"fields": {"image": true}}}}}}}`))
+	p, err := ParseProjection([]byte(`{"nonempty": true, "fields": {"metadata": {"fields": {"labels": {"fields": {"app": true}}}},
+		"spec": {"fields": {"containers": {"elements": {"fields": {"image": true}}}}}}}`))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -195,10 +196,12 @@ func TestProjectionsLeaveOutTheRest(t *testing.T) {
 // What public policies read of a Pod.
 func BenchmarkProjected(b *testing.B) {
 	for _, policies := range []struct{ name, reads string }{
-		{"one", `{"fields": {"spec": {"fields": {"containers": {"elements": {"fields": {"image": true, "securityContext": {"fields": {"privileged": true}}}}}, "hostNetwork": true}}}}`},
+		{"one", `{"fields": {"spec": {"fields": {"containers": {"elements": {"fields": {"image": true, "securityContext": {"fields": {"privileged": true}}}}},
+			"hostNetwork": true}}}}`},
 		{"ten", `{"fields": {"metadata": {"fields": {"name": true, "labels": {"fields": {"owner": true}}}},
 		"spec": {"fields": {"hostNetwork": true, "volumes": {"elements": {"fields": {"hostPath": {}}}}, "securityContext": {"fields": {"runAsUser": true}},
-			"containers": {"elements": {"fields": {"image": true, "ports": {"elements": {"fields": {"hostPort": true}}}, "resources": {"fields": {"limits": {"fields": {"memory": {}}}}},
+			"containers": {"elements": {"fields": {"image": true, "ports": {"elements": {"fields": {"hostPort": true}}},
+				"resources": {"fields": {"limits": {"fields": {"memory": {}}}}},
 				"securityContext": {"fields": {"privileged": true, "capabilities": {"fields": {"drop": {"elements": true}}}}}}}}}}}}`},
 	} {
 		b.Run(policies.name, func(b *testing.B) {

@@ -61,7 +61,8 @@ func (d *decoder) value(index int) any {
 	flags, n, payload := c[1], int(binary.LittleEndian.Uint32(c[4:])), binary.LittleEndian.Uint64(c[8:])
 	number := int(binary.LittleEndian.Uint16(c[2:]))
 	shaped := flags&flagShaped != 0
-	if isStruct := c[0] == tagStruct; !shaped && (!isStruct && flags&flagTyped != 0 && number != 0 || isStruct && n > 0 && number == 0) || shaped && !isStruct && c[0] != tagMap {
+	if isStruct := c[0] == tagStruct; !shaped && (!isStruct && flags&flagTyped != 0 && number != 0 || isStruct && n > 0 && number == 0) ||
+		shaped && !isStruct && c[0] != tagMap {
 		d.t.Fatalf("cell %d: tag %d with number %d, flags %d", index, c[0], number, flags)
 	}
 	if c[0] < tagString && (flags != 0 && (c[0] != tagNull || flags != flagBytes) || n != 0) {

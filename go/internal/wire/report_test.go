@@ -39,7 +39,10 @@ func TestReport(t *testing.T) {
 		{Kind: EntryAnnotationError, Hook: 3, Binding: 7, Key: "k2", Text: "bad"},
 		{Kind: EntryConfigurationError, Hook: 5, Binding: NoBinding, Text: "failed to configure policy: x"},
 		{Kind: EntryMatchConditions, Hook: 6, Binding: 9, Excluded: true, EvaluationErrors: 2, Observed: true},
-		{Kind: EntryMutation, Hook: 7, Binding: 11, Match: 2, Mutation: 1, Patched: true, Plain: true, ParamNamespace: "ns", ParamName: "param", Text: `{"a":1}`},
+		{
+			Kind: EntryMutation, Hook: 7, Binding: 11, Match: 2, Mutation: 1, Patched: true, Plain: true, ParamNamespace: "ns",
+			ParamName: "param", Text: `{"a":1}`,
+		},
 		{Kind: EntryNamespaceError, Hook: 8, Binding: 10},
 	}
 	var got []Entry

@@ -45,12 +45,13 @@ func TestLimitsAreErrorsUnderTheFailurePolicy(t *testing.T) {
 		"replace": patching("variables.v12", long...),
 	} {
 		t.Run(want, func(t *testing.T) {
-			if got := admitted(t.Context(), t, start(t, objects...).celgate); !strings.HasPrefix(got, "policy 'a' with binding 'a' denied") || !strings.Contains(got, want) {
+			got := admitted(t.Context(), t, start(t, objects...).celgate)
+			if !strings.HasPrefix(got, "policy 'a' with binding 'a' denied") || !strings.Contains(got, want) {
 				t.Errorf("with Fail: %.2000s", got)
 			}
 			objects[0].(*Policy).Spec.FailurePolicy = new(v1.Ignore)
 			next := policy("b", fmt.Sprintf(addLabel, "b"))
-			got := admitted(t.Context(), t, start(t, append(objects, next...)...).celgate)
+			got = admitted(t.Context(), t, start(t, append(objects, next...)...).celgate)
 			if want := admitted(t.Context(), t, start(t, next...).upstream); got != want {
 				t.Errorf("with Ignore: %.2000s\nwant %s", got, want)
 			}
@@ -82,7 +83,9 @@ func TestCostLimitIsUpstreams(t *testing.T) {
 				t.Fatalf("the limit is not between %d and %d", least, least+span)
 			}
 			for _, cost := range []int{least + passing - 1, least + passing} {
-				if ours, theirs := admittedPod(t.Context(), t, p.celgate, costing(cost)), admittedPod(t.Context(), t, p.upstream, costing(cost)); ours != theirs {
+				ours := admittedPod(t.Context(), t, p.celgate, costing(cost))
+				theirs := admittedPod(t.Context(), t, p.upstream, costing(cost))
+				if ours != theirs {
 					t.Errorf("at %d, celgate:\n%s\nupstream:\n%s", cost, ours, theirs)
 				}
 			}

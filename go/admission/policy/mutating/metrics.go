@@ -102,5 +102,8 @@ func (m *successMetrics) of(policy, binding string) *bindingMetrics {
 
 func lookUpBindingMetrics(policy, binding string) bindingMetrics {
 	vectors, kind := upstreamVectors(), string(celmetrics.MutationNoError)
-	return bindingMetrics{binding: binding, checks: vectors.checks.WithLabelValues(policy, binding, kind), seconds: vectors.seconds.WithLabelValues(policy, binding, kind)}
+	return bindingMetrics{
+		binding: binding, checks: vectors.checks.WithLabelValues(policy, binding, kind),
+		seconds: vectors.seconds.WithLabelValues(policy, binding, kind),
+	}
 }

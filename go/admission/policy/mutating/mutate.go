@@ -26,7 +26,10 @@ func (p *pass) mutate(m *wire.Entry, object *object) (changed bool, err error) {
 		object.convertible = object.isConvertible()
 	}
 	if object.converter == nil {
-		return false, apierrors.NewServiceUnavailable(fmt.Sprintf("Resource kind %s not found. There can be a delay between when CustomResourceDefinitions are created and when they are available.", object.VersionedKind))
+		return false, apierrors.NewServiceUnavailable(fmt.Sprintf(
+			"Resource kind %s not found. There can be a delay between when CustomResourceDefinitions are created and when they are available.",
+			object.VersionedKind,
+		))
 	}
 	if m.Failed {
 		return false, errors.New(m.Text)

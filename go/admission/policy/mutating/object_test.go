@@ -77,7 +77,8 @@ func TestObjectsAreUpstreamsGoValues(t *testing.T) {
 		copyName    = "Object{spec: Object.spec{hostname: object.spec.subdomain}}"
 	)
 	for _, expressions := range [][]string{
-		{label}, {patchLabel}, {failingTest}, {failingTest, label}, {label, failingTest}, {removeLabel}, {removeLabel, "[JSONPatch{op: 'test', path: '/metadata/name', value: 'a'}]"}, {removeLabel, "Object{}"},
+		{label}, {patchLabel}, {failingTest}, {failingTest, label}, {label, failingTest}, {removeLabel},
+		{removeLabel, "[JSONPatch{op: 'test', path: '/metadata/name', value: 'a'}]"}, {removeLabel, "Object{}"},
 		{share}, {share, label}, {share, "Object{}"}, {share, failingTest}, {quantity}, {quantity, label}, {quantity, quantity}, {copyName},
 	} {
 		t.Run(strings.Join(expressions, " "), func(t *testing.T) {

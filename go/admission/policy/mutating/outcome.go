@@ -36,7 +36,8 @@ func (r *parsedReport) read(report []byte, plan *plan) error {
 	var entry wire.Entry
 	for reader.Next(&entry) {
 		hasBinding := uint64(entry.Binding) < uint64(len(plan.Bindings))
-		if uint64(entry.Hook) >= uint64(len(plan.Policies)) || !hasBinding && (entry.Binding != wire.NoBinding || entry.Kind != wire.EntryConfigurationError && entry.Kind != wire.EntrySkipped) {
+		if uint64(entry.Hook) >= uint64(len(plan.Policies)) ||
+			!hasBinding && (entry.Binding != wire.NoBinding || entry.Kind != wire.EntryConfigurationError && entry.Kind != wire.EntrySkipped) {
 			return errReport
 		}
 		if err := r.add(&entry, plan); err != nil {

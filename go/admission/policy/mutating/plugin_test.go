@@ -38,17 +38,21 @@ const addLabel = "Object{metadata: Object.metadata{labels: {'%s': 'b'}}}"
 // policy is bound, and applies a configuration to the ConfigMaps and Pods that its conditions match.
 func policy(name, configuration string, conditions ...string) []runtime.Object {
 	p := &v1.MutatingAdmissionPolicy{ObjectMeta: metav1.ObjectMeta{Name: name, UID: "1", ResourceVersion: "1"}, Spec: v1.MutatingAdmissionPolicySpec{
-		MatchConstraints: &v1.MatchResources{NamespaceSelector: &metav1.LabelSelector{}, ObjectSelector: &metav1.LabelSelector{}, ResourceRules: []v1.NamedRuleWithOperations{{RuleWithOperations: v1.RuleWithOperations{
-			Operations: []v1.OperationType{v1.Create, v1.Update},
-			Rule:       v1.Rule{APIGroups: []string{""}, APIVersions: []string{"v1"}, Resources: []string{"configmaps", "pods"}},
-		}}}},
+		MatchConstraints: &v1.MatchResources{NamespaceSelector: &metav1.LabelSelector{}, ObjectSelector: &metav1.LabelSelector{},
+			ResourceRules: []v1.NamedRuleWithOperations{{RuleWithOperations: v1.RuleWithOperations{
+				Operations: []v1.OperationType{v1.Create, v1.Update},
+				Rule:       v1.Rule{APIGroups: []string{""}, APIVersions: []string{"v1"}, Resources: []string{"configmaps", "pods"}},
+			}}}},
 		Mutations:          []v1.Mutation{{PatchType: v1.PatchTypeApplyConfiguration, ApplyConfiguration: &v1.ApplyConfiguration{Expression: configuration}}},
 		ReinvocationPolicy: v1.NeverReinvocationPolicy,
 	}}
 	for i, condition := range conditions {
 		p.Spec.MatchConditions = append(p.Spec.MatchConditions, v1.MatchCondition{Name: fmt.Sprint("c", i), Expression: condition})
 	}
-	binding := &v1.MutatingAdmissionPolicyBinding{ObjectMeta: metav1.ObjectMeta{Name: name, UID: "1", ResourceVersion: "1"}, Spec: v1.MutatingAdmissionPolicyBindingSpec{PolicyName: name}}
+	binding := &v1.MutatingAdmissionPolicyBinding{
+		ObjectMeta: metav1.ObjectMeta{Name: name, UID: "1", ResourceVersion: "1"},
+		Spec:       v1.MutatingAdmissionPolicyBindingSpec{PolicyName: name},
+	}
 	return []runtime.Object{p, binding}
 }
 
@@ -81,7 +85,10 @@ func startWithStatic(t testing.TB, static, objects []runtime.Object) *plugins {
 	}
 	p.celgate.SetEnabled(true)
 	p.upstream.SetEnabled(true)
-	wants := initializer.New(withSchemas{p.client}, dynamicfake.NewSimpleDynamicClient(scheme.Scheme), factory, authorizerfactory.NewAlwaysAllowAuthorizer(), utilfeature.DefaultFeatureGate, nil, t.Context().Done(), meta.NewDefaultRESTMapper(nil))
+	wants := initializer.New(
+		withSchemas{p.client}, dynamicfake.NewSimpleDynamicClient(scheme.Scheme), factory, authorizerfactory.NewAlwaysAllowAuthorizer(),
+		utilfeature.DefaultFeatureGate, nil, t.Context().Done(), meta.NewDefaultRESTMapper(nil),
+	)
 	for _, plugin := range []admission.InitializationValidator{p.celgate, p.upstream} {
 		wants.Initialize(plugin.(admission.Interface))
 		if err := plugin.ValidateInitialization(); err != nil {
@@ -121,12 +128,17 @@ func update(object, old *corev1.Pod) admission.Attributes {
 
 // pod has some of the fields that most have.
 func pod() *corev1.Pod {
-	object := &corev1.Pod{TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: "Pod"}, ObjectMeta: metav1.ObjectMeta{Name: "a", Namespace: "default", Labels: map[string]string{"app": "a"}}}
+	object := &corev1.Pod{
+		TypeMeta:   metav1.TypeMeta{APIVersion: "v1", Kind: "Pod"},
+		ObjectMeta: metav1.ObjectMeta{Name: "a", Namespace: "default", Labels: map[string]string{"app": "a"}},
+	}
 	for i := range 2 {
 		object.Spec.Containers = append(object.Spec.Containers, corev1.Container{
 			Name: fmt.Sprint("c", i), Image: "registry.example.com/app:1", Ports: []corev1.ContainerPort{{ContainerPort: 80, Protocol: corev1.ProtocolTCP}},
-			Env:            []corev1.EnvVar{{Name: "A", Value: "b"}, {Name: "C", Value: "d"}},
-			Resources:      corev1.ResourceRequirements{Limits: corev1.ResourceList{corev1.ResourceMemory: resource.MustParse("64Mi"), corev1.ResourceCPU: resource.MustParse("100m")}},
+			Env: []corev1.EnvVar{{Name: "A", Value: "b"}, {Name: "C", Value: "d"}},
+			Resources: corev1.ResourceRequirements{Limits: corev1.ResourceList{
+				corev1.ResourceMemory: resource.MustParse("64Mi"), corev1.ResourceCPU: resource.MustParse("100m"),
+			}},
 			VolumeMounts:   []corev1.VolumeMount{{Name: "data", MountPath: "/data"}},
 			ReadinessProbe: &corev1.Probe{ProbeHandler: corev1.ProbeHandler{HTTPGet: &corev1.HTTPGetAction{Path: "/ready", Port: intstr.FromInt32(80)}}},
 		})
@@ -167,8 +179,9 @@ func TestAdmitsAsUpstream(t *testing.T) {
 		"an error in a mutation": policy("a", "Object{metadata: Object.metadata{name: object.data.x}}"),
 		"does not compile":       policy("a", "nothing"),
 		"an atomic list":         policy("a", "Object{spec: Object.spec{tolerations: [Object.spec.tolerations{key: 'a'}]}}"),
-		"a container":            policy("a", "Object{spec: Object.spec{containers: object.spec.containers.map(c, Object.spec.containers{name: c.name, env: [Object.spec.containers.env{name: 'E', value: 'f'}]})}}"),
-		"params":                 withParams,
+		"a container": policy("a", "Object{spec: Object.spec{containers: object.spec.containers.map(c, "+
+			"Object.spec.containers{name: c.name, env: [Object.spec.containers.env{name: 'E', value: 'f'}]})}}"),
+		"params": withParams,
 	} {
 		t.Run(name, func(t *testing.T) {
 			p := start(t, policies...)
@@ -184,7 +197,10 @@ func TestPoliciesSeeEarlierChanges(t *testing.T) {
 	const count = "Object{metadata: Object.metadata{labels: {'%s': string(size(object.metadata.labels))}}}"
 	twice := policy("b", fmt.Sprintf(count, "b"), "'a' in object.metadata.labels", "!('b' in object.metadata.labels)")
 	spec := &twice[0].(*Policy).Spec
-	spec.Mutations = append(spec.Mutations, v1.Mutation{PatchType: v1.PatchTypeApplyConfiguration, ApplyConfiguration: &v1.ApplyConfiguration{Expression: fmt.Sprintf(count, "b2")}})
+	spec.Mutations = append(
+		spec.Mutations,
+		v1.Mutation{PatchType: v1.PatchTypeApplyConfiguration, ApplyConfiguration: &v1.ApplyConfiguration{Expression: fmt.Sprintf(count, "b2")}},
+	)
 	p := start(t, slices.Concat(
 		policy("a", fmt.Sprintf(count, "a"), "true"),
 		twice,
@@ -266,10 +282,14 @@ func TestMutationsAreCounted(t *testing.T) {
 		for range 3 {
 			admitted(t.Context(), t, p.celgate)
 		}
-		want := "# HELP apiserver_mutating_admission_policy_check_total [ALPHA] Mutation admission policy check total, labeled by policy and further identified by binding.\n" +
+		want := "# HELP apiserver_mutating_admission_policy_check_total [ALPHA] " +
+			"Mutation admission policy check total, labeled by policy and further identified by binding.\n" +
 			"# TYPE apiserver_mutating_admission_policy_check_total counter\n" +
-			"apiserver_mutating_admission_policy_check_total{error_type=\"no_error\",policy=\"m1\",policy_binding=\"m1\"} 3\napiserver_mutating_admission_policy_check_total{error_type=\"no_error\",policy=\"m2\",policy_binding=\"m2\"} 3\n"
-		if err := testutil.GatherAndCompare(legacyregistry.DefaultGatherer, strings.NewReader(want), "apiserver_mutating_admission_policy_check_total"); err != nil {
+			"apiserver_mutating_admission_policy_check_total{error_type=\"no_error\",policy=\"m1\",policy_binding=\"m1\"} 3\n" +
+			"apiserver_mutating_admission_policy_check_total{error_type=\"no_error\",policy=\"m2\",policy_binding=\"m2\"} 3\n"
+		if err := testutil.GatherAndCompare(
+			legacyregistry.DefaultGatherer, strings.NewReader(want), "apiserver_mutating_admission_policy_check_total",
+		); err != nil {
 			t.Error(err)
 		}
 	}

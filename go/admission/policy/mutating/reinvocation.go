@@ -31,9 +31,9 @@ func reinvocationsOf(a admission.Attributes) *reinvocations {
 	if known, ok := context.Value(PluginName).(*reinvocations); ok {
 		return known
 	}
-	state := &reinvocations{context: context}
-	context.SetValue(PluginName, state)
-	return state
+	r := &reinvocations{context: context}
+	context.SetValue(PluginName, r)
+	return r
 }
 
 // canSkipPass reports whether a pass has nothing to do: no policy needs reinvocation, and no match condition or param lookup

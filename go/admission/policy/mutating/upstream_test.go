@@ -26,7 +26,9 @@ func TestJSONPatchesWithNewManagedFieldsNeedNoUpstream(t *testing.T) {
 			forbidUpstream(t, p.celgate)
 			result := func(plugin admission.MutationInterface) string {
 				object := pod()
-				object.ManagedFields = []metav1.ManagedFieldsEntry{{Manager: "m", Time: new(metav1.Unix(1e9, 5)), FieldsV1: metav1.NewFieldsV1(`{"f:spec":{}}`)}}
+				object.ManagedFields = []metav1.ManagedFieldsEntry{{
+					Manager: "m", Time: new(metav1.Unix(1e9, 5)), FieldsV1: metav1.NewFieldsV1(`{"f:spec":{}}`),
+				}}
 				text := admittedPod(t.Context(), t, plugin, object)
 				return text + object.ManagedFields[0].Time.String()
 			}

@@ -68,7 +68,10 @@ func publishFailures(attributes admission.Attributes, failures []ValidationFailu
 		return
 	}
 	if len(failures) > MaxFailures {
-		klog.Warningf("Validation failures count %d for resource %s exceeds limit of %d; truncating audit annotation", len(failures), attributes.GetResource().String(), MaxFailures)
+		klog.Warningf(
+			"Validation failures count %d for resource %s exceeds limit of %d; truncating audit annotation", len(failures),
+			attributes.GetResource().String(), MaxFailures,
+		)
 		failures = failures[:MaxFailures]
 	}
 	value, err := utiljson.Marshal(failures)

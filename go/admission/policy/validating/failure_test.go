@@ -28,18 +28,21 @@ func brokenDispatcher() *dispatcher {
 // podView is a snapshot of a policy p for pods.
 func podView(t *testing.T, failurePolicy v1.FailurePolicyType) *snapshot {
 	t.Helper()
-	policy := &Policy{ObjectMeta: metav1.ObjectMeta{Name: "p"}, Spec: v1.ValidatingAdmissionPolicySpec{FailurePolicy: &failurePolicy, MatchConstraints: &v1.MatchResources{
-		NamespaceSelector: &metav1.LabelSelector{}, ObjectSelector: &metav1.LabelSelector{},
-		ResourceRules: []v1.NamedRuleWithOperations{{RuleWithOperations: v1.RuleWithOperations{
-			Operations: []v1.OperationType{v1.OperationAll},
-			Rule:       v1.Rule{APIGroups: []string{"*"}, APIVersions: []string{"*"}, Resources: []string{"pods"}},
-		}}},
-	}}}
+	policy := &Policy{ObjectMeta: metav1.ObjectMeta{Name: "p"},
+		Spec: v1.ValidatingAdmissionPolicySpec{FailurePolicy: &failurePolicy, MatchConstraints: &v1.MatchResources{
+			NamespaceSelector: &metav1.LabelSelector{}, ObjectSelector: &metav1.LabelSelector{},
+			ResourceRules: []v1.NamedRuleWithOperations{{RuleWithOperations: v1.RuleWithOperations{
+				Operations: []v1.OperationType{v1.OperationAll},
+				Rule:       v1.Rule{APIGroups: []string{"*"}, APIVersions: []string{"*"}, Resources: []string{"pods"}},
+			}}},
+		}}}
 	evaluator, err := policyKind.Compile(policy)
 	if err != nil {
 		t.Fatal(err)
 	}
-	view, err := policies.NewPublisher(policyKind).SnapshotOf([]PolicyHook{{Policy: policy, Bindings: []*PolicyBinding{testBinding("p", "b", v1.Warn)}, Evaluator: evaluator}})
+	view, err := policies.NewPublisher(policyKind).SnapshotOf([]PolicyHook{{
+		Policy: policy, Bindings: []*PolicyBinding{testBinding("p", "b", v1.Warn)}, Evaluator: evaluator,
+	}})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -53,7 +56,10 @@ func TestRefuse(t *testing.T) {
 		v1.Ignore: "",
 	} {
 		before := policies.Failures()
-		err := brokenDispatcher().applyFailurePolicy(podAttributes(), admission.NewObjectInterfacesFromScheme(clientgoscheme.Scheme), podView(t, failurePolicy), errors.New("celgate: internal error: x"))
+		err := brokenDispatcher().applyFailurePolicy(
+			podAttributes(), admission.NewObjectInterfacesFromScheme(clientgoscheme.Scheme), podView(t, failurePolicy),
+			errors.New("celgate: internal error: x"),
+		)
 		if (err == nil) != (denied == "") || err != nil && !strings.Contains(err.Error(), denied) {
 			t.Errorf("%s: %v", failurePolicy, err)
 		}
@@ -74,7 +80,10 @@ func TestMalformedReports(t *testing.T) {
 	noLookUp.numbers(6, 0, 0)
 	view := podView(t, v1.Fail)
 	for name, report := range map[string]reportBuilder{"policy": far, "binding": farBinding, "no binding": nobody, "cut": cut, "namespace": noLookUp} {
-		err := brokenDispatcher().replay(context.Background(), podAttributes(), admission.NewObjectInterfacesFromScheme(clientgoscheme.Scheme), &plan{View: view, Numbers: view.Numbers}, &policies.Work{}, report, 0)
+		err := brokenDispatcher().replay(
+			context.Background(), podAttributes(), admission.NewObjectInterfacesFromScheme(clientgoscheme.Scheme),
+			&plan{View: view, Numbers: view.Numbers}, &policies.Work{}, report, 0,
+		)
 		if err == nil || !strings.Contains(err.Error(), "celgate: internal error") {
 			t.Errorf("%s: %v", name, err)
 		}

@@ -27,9 +27,11 @@ var counted = []struct {
 	desc *metrics.Desc
 	of   func(cabi.Totals) uint64
 }{
-	{describe("celgate_evaluations_total", "Policies evaluated, counted once per request and distinct param."), func(t cabi.Totals) uint64 { return t.Evaluations }},
+	{describe("celgate_evaluations_total", "Policies evaluated, counted once per request and distinct param."),
+		func(t cabi.Totals) uint64 { return t.Evaluations }},
 	{describe("celgate_requests_total", "Requests that policies could match, so that the core was called."), func(t cabi.Totals) uint64 { return t.Requests }},
-	{describe("celgate_input_rounds_total", "Times that the core stopped for answers of the API server: authorization checks, params, namespaces."), func(t cabi.Totals) uint64 { return t.Questions }},
+	{describe("celgate_input_rounds_total", "Times that the core stopped for answers of the API server: authorization checks, params, namespaces."),
+		func(t cabi.Totals) uint64 { return t.Questions }},
 	{describe("celgate_yields_total", "Times that the core paused a long evaluation."), func(t cabi.Totals) uint64 { return t.Yields }},
 	{describe("celgate_encoded_bytes_total", "Bytes of requests encoded for the core."), func(t cabi.Totals) uint64 { return t.Bytes }},
 }
@@ -37,8 +39,9 @@ var counted = []struct {
 var (
 	failuresDesc = describe("celgate_core_failures_total", "Requests that the core could not decide because of a bug; failurePolicy decided.")
 	policiesDesc = describe("celgate_policies", "Policies in force, those with at least one binding.")
-	policyDesc   = metrics.NewDesc("celgate_policy_evaluations_total", "Evaluations of a policy in force, those that admitted included, counted once per request and distinct param. "+
-		"Policies of one name count together.", []string{"policy"}, nil, metrics.ALPHA, "")
+	policyDesc   = metrics.NewDesc("celgate_policy_evaluations_total",
+		"Evaluations of a policy in force, those that admitted included, counted once per request and distinct param. "+
+			"Policies of one name count together.", []string{"policy"}, nil, metrics.ALPHA, "")
 	handlesDesc = describe("celgate_core_handles", "Objects that the core holds: policies, bindings, param sets, snapshots, plans.")
 )
 

@@ -58,7 +58,10 @@ type denial struct {
 }
 
 // replay turns a report into the request's outcome.
-func (d *dispatcher) replay(ctx context.Context, a admission.Attributes, o admission.ObjectInterfaces, p *plan, w *policies.Work, report []byte, elapsed time.Duration) error {
+func (d *dispatcher) replay(
+	ctx context.Context, a admission.Attributes, o admission.ObjectInterfaces, p *plan, w *policies.Work, report []byte,
+	elapsed time.Duration,
+) error {
 	r := reportReplayer{ctx: ctx, attributes: a, plan: p, elapsed: elapsed}
 	r.witness, _ = a.(Witness)
 	traced := trace.Of(a)
@@ -159,7 +162,10 @@ func (r *reportReplayer) decision(policy *Policy, binding *PolicyBinding, entry 
 			})
 			r.count(audited, policy, binding, kind)
 		case v1.Warn:
-			warning.AddWarning(r.ctx, "", fmt.Sprintf("Validation failed for ValidatingAdmissionPolicy '%s' with binding '%s': %s", policy.Name, binding.Name, entry.Text))
+			warning.AddWarning(
+				r.ctx, "",
+				fmt.Sprintf("Validation failed for ValidatingAdmissionPolicy '%s' with binding '%s': %s", policy.Name, binding.Name, entry.Text),
+			)
 			r.count(warned, policy, binding, kind)
 		}
 	}
@@ -173,7 +179,8 @@ var (
 	warned   = (*celmetrics.ValidatingAdmissionPolicyMetrics).ObserveWarn
 )
 
-func (r *reportReplayer) count(observe func(*celmetrics.ValidatingAdmissionPolicyMetrics, context.Context, time.Duration, string, string, celmetrics.ValidationErrorType),
+func (r *reportReplayer) count(
+	observe func(*celmetrics.ValidatingAdmissionPolicyMetrics, context.Context, time.Duration, string, string, celmetrics.ValidationErrorType),
 	policy *Policy, binding *PolicyBinding, kind celmetrics.ValidationErrorType) {
 	if !r.uncounted {
 		observe(celmetrics.Metrics, r.ctx, r.elapsed, policy.Name, binding.Name, kind)

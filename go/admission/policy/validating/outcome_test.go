@@ -75,7 +75,10 @@ type recordedWarnings []string
 func (r *recordedWarnings) AddWarning(_, text string) { *r = append(*r, text) }
 
 func testBinding(policy, name string, actions ...v1.ValidationAction) *PolicyBinding {
-	return &PolicyBinding{ObjectMeta: metav1.ObjectMeta{Name: name}, Spec: v1.ValidatingAdmissionPolicyBindingSpec{PolicyName: policy, ValidationActions: actions}}
+	return &PolicyBinding{
+		ObjectMeta: metav1.ObjectMeta{Name: name},
+		Spec:       v1.ValidatingAdmissionPolicyBindingSpec{PolicyName: policy, ValidationActions: actions},
+	}
 }
 
 // testPlan has two policies: p0 with the bindings deny (0) and audit-warn (1), p1 with warn (2).
@@ -92,7 +95,9 @@ func replayed(t *testing.T, report reportBuilder, namespaceError error) ([]strin
 	var warnings recordedWarnings
 	ctx := warning.WithWarningRecorder(context.Background(), &warnings)
 	attributes := podAttributes()
-	err := (&dispatcher{}).replay(ctx, attributes, nil, testPlan(), &policies.Work{Work: dispatch.Work{NamespaceError: namespaceError}}, report, time.Millisecond)
+	err := (&dispatcher{}).replay(
+		ctx, attributes, nil, testPlan(), &policies.Work{Work: dispatch.Work{NamespaceError: namespaceError}}, report, time.Millisecond,
+	)
 	return warnings, attributes.annotations, err
 }
 

@@ -55,10 +55,11 @@ func NewPlugin(configFile io.Reader) (*Plugin, error) {
 	registerMetrics()
 	p := &Plugin{}
 	operations := admission.NewHandler(admission.Connect, admission.Create, admission.Delete, admission.Update)
-	p.lifecycle = policies.NewLifecycle(policyKind, operations, cfg.StaticManifestsDir, func(evaluator dispatch.Evaluator, matcher generic.PolicyMatcher, publisher *publisher) generic.Dispatcher[PolicyHook] {
-		p.dispatcher = newDispatcher(evaluator, matcher, publisher)
-		return p.dispatcher
-	})
+	p.lifecycle = policies.NewLifecycle(policyKind, operations, cfg.StaticManifestsDir,
+		func(evaluator dispatch.Evaluator, matcher generic.PolicyMatcher, publisher *publisher) generic.Dispatcher[PolicyHook] {
+			p.dispatcher = newDispatcher(evaluator, matcher, publisher)
+			return p.dispatcher
+		})
 	p.SetEnabled(true)
 	return p, nil
 }

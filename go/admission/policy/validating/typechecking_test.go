@@ -35,8 +35,10 @@ func (*publishedSchemas) OpenAPIV3() openapi.Client { return openapitest.NewEmbe
 
 var customSchemas = map[string]string{
 	"Widget": `{"type":"object","properties":{"kind":{"type":"string"},"apiVersion":{"type":"string"},"spec":{"type":"object","properties":{
-		"size":{"type":"integer"},"port":{"x-kubernetes-int-or-string":true},"namespace":{"type":"string"},"my-key":{"type":"string"},"any":{"x-kubernetes-preserve-unknown-fields":true},
-		"parts":{"type":"array","items":{"type":"object","properties":{"name":{"type":"string"},"weight":{"type":"number"},"made":{"type":"string","format":"date-time"}}}},
+		"size":{"type":"integer"},"port":{"x-kubernetes-int-or-string":true},"namespace":{"type":"string"},"my-key":{"type":"string"},
+		"any":{"x-kubernetes-preserve-unknown-fields":true},
+		"parts":{"type":"array","items":{"type":"object","properties":{"name":{"type":"string"},"weight":{"type":"number"},
+			"made":{"type":"string","format":"date-time"}}}},
 		"labels":{"type":"object","additionalProperties":{"type":"string"}},"open":{"type":"object","additionalProperties":true}}}}}`,
 	"Deployment": `{"type":"object","properties":{"replicas":{"type":"integer"}}}`,
 	"Untyped":    `{"x-kubernetes-preserve-unknown-fields":true}`,
@@ -138,8 +140,17 @@ var constraints = [][]v1.NamedRuleWithOperations{
 	{rule("nowhere.io", "v1", "things"), rule("example.com", "v1", "widgets")},
 	{rule("example.com", "v1", "widgets"), rule("nowhere.io", "v1", "things")},
 	// More than ten: in one rule, and in several.
-	{rule("", "v1", "pods,services,configmaps,secrets,nodes,namespaces,events,resourcequotas,limitranges,endpoints,persistentvolumes,serviceaccounts"), rule("apps", "v1", "deployments")},
-	{rule("", "v1", "pods,services,configmaps,secrets,nodes,namespaces"), rule("apps,batch", "v1", "deployments,replicasets,statefulsets,daemonsets,jobs,cronjobs")},
+	{
+		rule(
+			"", "v1",
+			"pods,services,configmaps,secrets,nodes,namespaces,events,resourcequotas,limitranges,endpoints,persistentvolumes,serviceaccounts",
+		),
+		rule("apps", "v1", "deployments"),
+	},
+	{
+		rule("", "v1", "pods,services,configmaps,secrets,nodes,namespaces"),
+		rule("apps,batch", "v1", "deployments,replicasets,statefulsets,daemonsets,jobs,cronjobs"),
+	},
 	{rule("", "v1", "pods,pods,pods,pods,pods,pods,pods,pods,pods,services,configmaps")},
 	{rule("-", "v1", "pods")}, {rule("", "-", "pods")}, {rule("", "v1", "-")},
 	{}, nil,
@@ -147,30 +158,58 @@ var constraints = [][]v1.NamedRuleWithOperations{
 
 var paramKinds = []*v1.ParamKind{
 	nil, nil, {APIVersion: "v1", Kind: "ConfigMap"}, {APIVersion: "example.com/v1", Kind: "Widget"}, {APIVersion: "example.com/v1", Kind: "Missing"},
-	{APIVersion: "a/b/c", Kind: "Widget"}, {APIVersion: "example.com/v1", Kind: "Broken"}, {APIVersion: "example.com/v1", Kind: "Untyped"}, {APIVersion: "apps/v1", Kind: "Deployment"}, {},
+	{APIVersion: "a/b/c", Kind: "Widget"}, {APIVersion: "example.com/v1", Kind: "Broken"}, {APIVersion: "example.com/v1", Kind: "Untyped"},
+	{APIVersion: "apps/v1", Kind: "Deployment"}, {},
 }
 
 var variableSets = [][]v1.Variable{
 	nil, nil,
-	{{Name: "replicas", Expression: "object.spec.replicas"}, {Name: "big", Expression: "variables.replicas > 100"}, {Name: "name", Expression: "object.metadata.name"}},
+	{
+		{Name: "replicas", Expression: "object.spec.replicas"}, {Name: "big", Expression: "variables.replicas > 100"},
+		{Name: "name", Expression: "object.metadata.name"},
+	},
 	{{Name: "replicas", Expression: "object.replicas"}, {Name: "big", Expression: "variables.replicas + 'x'"}, {Name: "name", Expression: "nothing"}},
-	{{Name: "replicas", Expression: "params.spec.size"}, {Name: "name", Expression: "[object.metadata.name, 'a']"}, {Name: "name", Expression: "object.metadata.labels"}, {Name: "big", Expression: "object.spec"}},
-	{{Name: "__namespace__", Expression: "1"}, {Name: "big", Expression: "variables.namespace"}, {Name: "replicas", Expression: "quantity('1')"}, {Name: "name", Expression: "optional.of(object.metadata.name)"}},
+	{
+		{Name: "replicas", Expression: "params.spec.size"}, {Name: "name", Expression: "[object.metadata.name, 'a']"},
+		{Name: "name", Expression: "object.metadata.labels"}, {Name: "big", Expression: "object.spec"},
+	},
+	{
+		{Name: "__namespace__", Expression: "1"}, {Name: "big", Expression: "variables.namespace"},
+		{Name: "replicas", Expression: "quantity('1')"}, {Name: "name", Expression: "optional.of(object.metadata.name)"},
+	},
 }
 
 var policyExpressions = []string{
-	"object.replicas > 1", "object.spec.replicas > 1", "object.spec.replicas > '1'", "object.spec.replicas + 1 > 2 && object.metadata.name", "oldObject.spec.replicas == object.spec.replicas",
-	"oldObject == null || object.metadata.namespace == oldObject.metadata.namespace", "object.spec.template.spec.containers.all(c, c.image.startsWith('a'))", "object.spec.template.spec.containers.all(c, c.imag == 1)",
-	"object.spec.containers.exists(c, c.ports.exists(p, p.containerPort == '80'))", "object.metadata.labels.app == 1", "object.metadata.labels['app'].matches('[')", "has(object.metadata.labels) && 'a' in object.metadata.labels",
-	"params.data.key == object.metadata.name", "params.spec.size < object.spec.replicas", "params.spec.parts.all(p, p.weight < 1 && p.made == 'x')", "params == null || params.spec.nothing", "params.spec.`my-key` == 1", "params.spec.namespace == 1",
-	"request.userInfo.username == 1", "request.namespace.size() + 'x'", "request.object", "request.operation in ['CREATE', 1]", "namespaceObject.metadata.labels.env == 1", "namespaceObject.spec.nothing", "namespaceObject == object",
-	"authorizer.group('').resource('pods').check('get').allowed() + 1", "authorizer.requestResource.check('get').allowed()", "authorizer.nothing", "authorizer.allowed()", "variables.replicas > 1", "variables.replicas == 'a'", "variables.big", "variables.name.startsWith('a')",
-	"variables.name[0] + 1", "variables.nothing", "variables", "variables.namespace + 'a'", "variables.name.app == 1", "undeclared", "undeclared.f(x, y)", "object.f()", "object.spec.replicas.f(1, 'a')", "f(object)", "1", "'text' + 1", "'a' + object.metadata.name",
-	"object", "type(object)", "object.spec == params.spec", "object == params", "[object.metadata.name, object.spec]", "{'a': object.spec, 'b': 1}", "object.spec.nothing.more", "object.data.all(k, v, v.size() > k)", "object.data.map(k, object.data[k] + 1)", "dyn(object).anything",
-	"object.spec.size + 'a'", "object.spec.port + 1 > 'a'", "object.spec.any.thing", "has(object.spec.open)", "object.spec.open.thing + 'a'", "object.spec.parts.map(p, p.name).join(1)", "object.status.conditions.filter(c, c.type == 'Ready')[0].lastTransitionTime + 1", "object.all(k, object[k].replicas > 'a')",
-	"object.spec.replicas >\n  1 +\n\t'tab'", "'é' + object.spec.replicas + '界'", "object.spec.selector.matchLabels.size() < 'a' ? object : params", "duration('x') == object.metadata.creationTimestamp", "object.metadata.creationTimestamp - 1",
-	"object.metadata.managedFields[0].time.getHours('UTC') == ''", "object.metadata.ownerReferences.exists_one(o, o.controller > 1)", "object.spec.?replicas.orValue('a') > 1", "optional.of(object.spec).?replicas.hasValue() + 1", "cel.bind(a, 1, a)", "object.spec.template{}",
-	"object.spec.selector == {'a': 'b'}", "object.spec.suspend || object.spec.suspend > 1", "[1, 'a']", "[object.metadata.name, 1].size() > 0", "'%d'.format([object.metadata.name])",
+	"object.replicas > 1", "object.spec.replicas > 1", "object.spec.replicas > '1'", "object.spec.replicas + 1 > 2 && object.metadata.name",
+	"oldObject.spec.replicas == object.spec.replicas",
+	"oldObject == null || object.metadata.namespace == oldObject.metadata.namespace",
+	"object.spec.template.spec.containers.all(c, c.image.startsWith('a'))", "object.spec.template.spec.containers.all(c, c.imag == 1)",
+	"object.spec.containers.exists(c, c.ports.exists(p, p.containerPort == '80'))", "object.metadata.labels.app == 1",
+	"object.metadata.labels['app'].matches('[')", "has(object.metadata.labels) && 'a' in object.metadata.labels",
+	"params.data.key == object.metadata.name", "params.spec.size < object.spec.replicas",
+	"params.spec.parts.all(p, p.weight < 1 && p.made == 'x')", "params == null || params.spec.nothing", "params.spec.`my-key` == 1",
+	"params.spec.namespace == 1",
+	"request.userInfo.username == 1", "request.namespace.size() + 'x'", "request.object", "request.operation in ['CREATE', 1]",
+	"namespaceObject.metadata.labels.env == 1", "namespaceObject.spec.nothing", "namespaceObject == object",
+	"authorizer.group('').resource('pods').check('get').allowed() + 1", "authorizer.requestResource.check('get').allowed()",
+	"authorizer.nothing", "authorizer.allowed()", "variables.replicas > 1", "variables.replicas == 'a'", "variables.big",
+	"variables.name.startsWith('a')",
+	"variables.name[0] + 1", "variables.nothing", "variables", "variables.namespace + 'a'", "variables.name.app == 1", "undeclared",
+	"undeclared.f(x, y)", "object.f()", "object.spec.replicas.f(1, 'a')", "f(object)", "1", "'text' + 1", "'a' + object.metadata.name",
+	"object", "type(object)", "object.spec == params.spec", "object == params", "[object.metadata.name, object.spec]",
+	"{'a': object.spec, 'b': 1}", "object.spec.nothing.more", "object.data.all(k, v, v.size() > k)",
+	"object.data.map(k, object.data[k] + 1)", "dyn(object).anything",
+	"object.spec.size + 'a'", "object.spec.port + 1 > 'a'", "object.spec.any.thing", "has(object.spec.open)",
+	"object.spec.open.thing + 'a'", "object.spec.parts.map(p, p.name).join(1)",
+	"object.status.conditions.filter(c, c.type == 'Ready')[0].lastTransitionTime + 1", "object.all(k, object[k].replicas > 'a')",
+	"object.spec.replicas >\n  1 +\n\t'tab'", "'é' + object.spec.replicas + '界'",
+	"object.spec.selector.matchLabels.size() < 'a' ? object : params", "duration('x') == object.metadata.creationTimestamp",
+	"object.metadata.creationTimestamp - 1",
+	"object.metadata.managedFields[0].time.getHours('UTC') == ''", "object.metadata.ownerReferences.exists_one(o, o.controller > 1)",
+	"object.spec.?replicas.orValue('a') > 1", "optional.of(object.spec).?replicas.hasValue() + 1", "cel.bind(a, 1, a)",
+	"object.spec.template{}",
+	"object.spec.selector == {'a': 'b'}", "object.spec.suspend || object.spec.suspend > 1", "[1, 'a']",
+	"[object.metadata.name, 1].size() > 0", "'%d'.format([object.metadata.name])",
 }
 
 // typeNames are the names that upstream makes unique with the time.
@@ -226,7 +265,9 @@ func numbersVariables(warnings []v1.ExpressionWarning) bool {
 	return slices.ContainsFunc(warnings, func(w v1.ExpressionWarning) bool { return strings.Contains(w.Warning, "_var") })
 }
 
-func typeCheckPolicy(rules []v1.NamedRuleWithOperations, params *v1.ParamKind, variables []v1.Variable, validations ...v1.Validation) *v1.ValidatingAdmissionPolicy {
+func typeCheckPolicy(
+	rules []v1.NamedRuleWithOperations, params *v1.ParamKind, variables []v1.Variable, validations ...v1.Validation,
+) *v1.ValidatingAdmissionPolicy {
 	policy := &v1.ValidatingAdmissionPolicy{Spec: v1.ValidatingAdmissionPolicySpec{
 		MatchConstraints: &v1.MatchResources{ResourceRules: rules}, ParamKind: params, Variables: variables, Validations: validations,
 		// Neither of these is checked.

@@ -75,7 +75,8 @@ func (u *upstreamInputs[P, B, E]) agreesWith(ours *policies.Inputs, a admission.
 		}
 	}
 	hooks, dispatched := ours.Hooks.([]policies.Hook[P, B])
-	return u.namespace == u.namespaceVersion(a) && (!dispatched || reflect.DeepEqual(matchingPolicies(u.recorder, u.hooks, a, o), matchingPolicies(u.recorder, hooks, a, o)))
+	return u.namespace == u.namespaceVersion(a) &&
+		(!dispatched || reflect.DeepEqual(matchingPolicies(u.recorder, u.hooks, a, o), matchingPolicies(u.recorder, hooks, a, o)))
 }
 
 func (u *upstreamInputs[P, B, E]) policyNames(a admission.Attributes, o admission.ObjectInterfaces) []string {
@@ -91,7 +92,9 @@ type heldPolicy struct {
 
 // matchingPolicies returns the policies whose constraints may match a request, by name. Changes of other policies do not excuse
 // a difference.
-func matchingPolicies[P, B policies.Object, E, Evaluator any](r *recorder[P, B, E], hooks []generic.PolicyHook[P, B, Evaluator], a admission.Attributes, o admission.ObjectInterfaces) map[string][]heldPolicy {
+func matchingPolicies[P, B policies.Object, E, Evaluator any](
+	r *recorder[P, B, E], hooks []generic.PolicyHook[P, B, Evaluator], a admission.Attributes, o admission.ObjectInterfaces,
+) map[string][]heldPolicy {
 	held := map[string][]heldPolicy{}
 	for _, hook := range hooks {
 		if matches, _, _, err := r.matcher.DefinitionMatches(a, o, r.engine.policyAccessor(hook.Policy)); err == nil && !matches {

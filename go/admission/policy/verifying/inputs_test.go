@@ -93,7 +93,9 @@ func TestUnrelatedChangesHideNoDifference(t *testing.T) {
 		t.Fatal(err)
 	}
 	ctx, api := t.Context(), client.AdmissionregistrationV1()
-	if _, err := client.CoreV1().ConfigMaps("ns").Create(ctx, &corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{Name: "other", ResourceVersion: "2"}}, metav1.CreateOptions{}); err != nil {
+	if _, err := client.CoreV1().ConfigMaps("ns").Create(
+		ctx, &corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{Name: "other", ResourceVersion: "2"}}, metav1.CreateOptions{},
+	); err != nil {
 		t.Fatal(err)
 	}
 	// Only the Pod "y" shows that celgate has the change.
@@ -128,7 +130,10 @@ func TestErrorsInRandomOrderAreTheSame(t *testing.T) {
 		"Object{spec: Object.spec{nodeSelector: {'a': 'b'}, tolerations: [Object.spec.tolerations{key: 'a'}]}}",
 		"Object{spec: Object.one{}, metadata: Object.other{}}",
 	} {
-		policy.Spec.Mutations = append(policy.Spec.Mutations, v1.Mutation{PatchType: v1.PatchTypeApplyConfiguration, ApplyConfiguration: &v1.ApplyConfiguration{Expression: expression}})
+		policy.Spec.Mutations = append(
+			policy.Spec.Mutations,
+			v1.Mutation{PatchType: v1.PatchTypeApplyConfiguration, ApplyConfiguration: &v1.ApplyConfiguration{Expression: expression}},
+		)
 	}
 	plugin, _ := startMutating(t, policy)
 	const requests = 100

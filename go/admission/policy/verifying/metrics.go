@@ -42,11 +42,13 @@ type results struct {
 // Existing programs read the metrics of validations, so mutations have metrics of their own.
 var (
 	validations = newResults("celgate_verify", "Requests"+byResult)
-	mutations   = newResults("celgate_verify_mutating", "Requests in MutatingAdmissionPolicy,"+byResult+" A request counts twice if it has been changed, as it then passes admission twice.")
+	mutations   = newResults("celgate_verify_mutating", "Requests in MutatingAdmissionPolicy,"+byResult+
+		" A request counts twice if it has been changed, as it then passes admission twice.")
 )
 
 const byResult = " by how celgate's answer compares with upstream's: same, order (upstream's answer depends on its random order), " +
-	"out_of_sync (the engines had different policies or params), different, not_ready, skipped (too many at once, or the client was gone), failed (panic or too slow)."
+	"out_of_sync (the engines had different policies or params), different, not_ready, " +
+	"skipped (too many at once, or the client was gone), failed (panic or too slow)."
 
 func newResults(prefix, help string) *results {
 	r := &results{
@@ -77,7 +79,8 @@ func (r *results) observe(theirs, ours time.Duration) {
 // logDifference logs what differs, but nothing of the object: neither its name nor the texts of expressions.
 func logDifference(c *comparison, theirs, ours *observed, differences []string) {
 	request := c.request()
-	klog.ErrorS(nil, "celgate decides otherwise than upstream", "differs", differences, "resource", request.GetResource(), "subresource", request.GetSubresource(),
+	klog.ErrorS(nil, "celgate decides otherwise than upstream", "differs", differences,
+		"resource", request.GetResource(), "subresource", request.GetSubresource(),
 		"operation", request.GetOperation(), "namespace", request.GetNamespace(), "upstream", theirs.verdict(), "celgate", ours.verdict(),
 		"upstreamWarnings", len(theirs.warnings.Texts()), "celgateWarnings", len(ours.warnings.Texts()), "policies", c.policyNames())
 }

@@ -50,7 +50,9 @@ var mutatingEngine = &upstreamEngine[*upstream.Policy, *upstream.PolicyBinding, 
 	policyAccessor:  upstream.NewMutatingAdmissionPolicyAccessor,
 	bindingAccessor: upstream.NewMutatingAdmissionPolicyBindingAccessor,
 	compile:         reference.CompileMutating,
-	newDispatcher: func(authz authorizer.UnconditionalAuthorizer, matcher *matching.Matcher, client kubernetes.Interface) generic.Dispatcher[upstream.PolicyHook] {
+	newDispatcher: func(
+		authz authorizer.UnconditionalAuthorizer, matcher *matching.Matcher, client kubernetes.Interface,
+	) generic.Dispatcher[upstream.PolicyHook] {
 		return upstream.NewDispatcher(authz, matcher, patch.NewTypeConverterManager(nil, client.Discovery().OpenAPIV3()))
 	},
 	sort: func(hooks []upstream.PolicyHook) []upstream.PolicyHook { return ordered.Hooks(hooks, ordered.IsFirst) },

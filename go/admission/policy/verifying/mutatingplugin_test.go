@@ -28,10 +28,11 @@ import (
 // mutation is a policy that sets labels of Pods to the values of expressions.
 func mutation(name, labels string) *v1.MutatingAdmissionPolicy {
 	return &v1.MutatingAdmissionPolicy{ObjectMeta: metav1.ObjectMeta{Name: name, ResourceVersion: "1"}, Spec: v1.MutatingAdmissionPolicySpec{
-		MatchConstraints: &v1.MatchResources{NamespaceSelector: &metav1.LabelSelector{}, ObjectSelector: &metav1.LabelSelector{}, ResourceRules: []v1.NamedRuleWithOperations{{RuleWithOperations: v1.RuleWithOperations{
-			Operations: []v1.OperationType{v1.Create},
-			Rule:       v1.Rule{APIGroups: []string{""}, APIVersions: []string{"v1"}, Resources: []string{"pods"}},
-		}}}},
+		MatchConstraints: &v1.MatchResources{NamespaceSelector: &metav1.LabelSelector{}, ObjectSelector: &metav1.LabelSelector{},
+			ResourceRules: []v1.NamedRuleWithOperations{{RuleWithOperations: v1.RuleWithOperations{
+				Operations: []v1.OperationType{v1.Create},
+				Rule:       v1.Rule{APIGroups: []string{""}, APIVersions: []string{"v1"}, Resources: []string{"pods"}},
+			}}}},
 		Mutations: []v1.Mutation{{PatchType: v1.PatchTypeApplyConfiguration, ApplyConfiguration: &v1.ApplyConfiguration{
 			Expression: "Object{metadata: Object.metadata{labels: {" + labels + "}}}",
 		}}},
@@ -60,7 +61,8 @@ func startMutating(t *testing.T, policies ...*v1.MutatingAdmissionPolicy) (*Muta
 	objects = append(objects, param)
 	for _, policy := range policies {
 		objects = append(objects, policy, &v1.MutatingAdmissionPolicyBinding{
-			ObjectMeta: metav1.ObjectMeta{Name: policy.Name, ResourceVersion: "1"}, Spec: v1.MutatingAdmissionPolicyBindingSpec{PolicyName: policy.Name, ParamRef: &v1.ParamRef{Name: param.Name}},
+			ObjectMeta: metav1.ObjectMeta{Name: policy.Name, ResourceVersion: "1"},
+			Spec:       v1.MutatingAdmissionPolicyBindingSpec{PolicyName: policy.Name, ParamRef: &v1.ParamRef{Name: param.Name}},
 		})
 	}
 	plugin, err := NewMutatingPlugin(nil)
@@ -89,8 +91,14 @@ var objectInterfaces = admission.NewObjectInterfacesFromScheme(scheme.Scheme)
 
 // admit has a Pod pass admission as in a server: twice if it has been changed. Another plugin changes it in between.
 func admit(ctx context.Context, plugin admission.MutationInterface, name string) (*corev1.Pod, error) {
-	pod := &corev1.Pod{TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: "Pod"}, ObjectMeta: metav1.ObjectMeta{Name: name, Namespace: "ns", Labels: map[string]string{"secret-key": "secret-value"}}}
-	a := admission.NewAttributesRecord(pod, nil, corev1.SchemeGroupVersion.WithKind("Pod"), "ns", name, corev1.SchemeGroupVersion.WithResource("pods"), "", admission.Create, &metav1.CreateOptions{}, false, &user.DefaultInfo{Name: "alice"})
+	pod := &corev1.Pod{
+		TypeMeta:   metav1.TypeMeta{APIVersion: "v1", Kind: "Pod"},
+		ObjectMeta: metav1.ObjectMeta{Name: name, Namespace: "ns", Labels: map[string]string{"secret-key": "secret-value"}},
+	}
+	a := admission.NewAttributesRecord(
+		pod, nil, corev1.SchemeGroupVersion.WithKind("Pod"), "ns", name, corev1.SchemeGroupVersion.WithResource("pods"), "",
+		admission.Create, &metav1.CreateOptions{}, false, &user.DefaultInfo{Name: "alice"},
+	)
 	if err := plugin.Admit(ctx, a, objectInterfaces); err != nil {
 		return pod, err
 	}
@@ -104,7 +112,10 @@ func admit(ctx context.Context, plugin admission.MutationInterface, name string)
 
 // Both engines make the same of both passes. The second policy reads what the other plugin has set between them.
 func TestSameMutations(t *testing.T) {
-	plugin, _ := startMutating(t, mutation("a", "'a': 'b'"), mutation("b", "'seen': object.metadata.labels[?'other-plugin'].orValue('nothing')"), mutation("c", "'c': 'd'"))
+	plugin, _ := startMutating(
+		t, mutation("a", "'a': 'b'"), mutation("b", "'seen': object.metadata.labels[?'other-plugin'].orValue('nothing')"),
+		mutation("c", "'c': 'd'"),
+	)
 	pod, err := admit(t.Context(), plugin, "x")
 	if err != nil || pod.Labels["a"] != "b" || pod.Labels["seen"] != "x" {
 		t.Errorf("%v %v", pod.Labels, err)

@@ -89,7 +89,9 @@ func (l paramLister) ByNamespace(namespace string) cache.GenericNamespaceLister 
 
 // Get implements cache.GenericLister.
 func (l paramLister) Get(name string) (runtime.Object, error) {
-	return l.reads.cached.once(types.NamespacedName{Namespace: l.namespace, Name: name}, func() (runtime.Object, error) { return l.GenericNamespaceLister.Get(name) })
+	return l.reads.cached.once(types.NamespacedName{Namespace: l.namespace, Name: name}, func() (runtime.Object, error) {
+		return l.GenericNamespaceLister.Get(name)
+	})
 }
 
 // List implements cache.GenericLister.

@@ -72,7 +72,10 @@ func NewPlugin(configFile io.Reader) (*Plugin, error) {
 	operations := admission.NewHandler(admission.Connect, admission.Create, admission.Delete, admission.Update)
 	decides := &upstream.Plugin{Plugin: validatingEngine.newPlugin(operations, celgate.GetStaticManifestsDir())}
 	decides.SetEnabled(true)
-	return &Plugin{Plugin: decides, engines: engines{decides, celgate}, comparisons: newComparisons(validations), celgate: celgate, decide: celgate.Validate}, nil
+	return &Plugin{
+		Plugin: decides, engines: engines{decides, celgate}, comparisons: newComparisons(validations), celgate: celgate,
+		decide: celgate.Validate,
+	}, nil
 }
 
 // SetManifestLoaders sets the functions that read static policies.

@@ -44,9 +44,10 @@ func testCluster() []runtime.Object {
 		objects = append(objects, &v1.ValidatingAdmissionPolicy{
 			ObjectMeta: metav1.ObjectMeta{Name: name, ResourceVersion: name},
 			Spec: v1.ValidatingAdmissionPolicySpec{
-				MatchConstraints: &v1.MatchResources{NamespaceSelector: &metav1.LabelSelector{}, ObjectSelector: &metav1.LabelSelector{}, ResourceRules: []v1.NamedRuleWithOperations{{RuleWithOperations: v1.RuleWithOperations{
-					Operations: []v1.OperationType{v1.OperationAll}, Rule: v1.Rule{APIGroups: all, APIVersions: all, Resources: all},
-				}}}},
+				MatchConstraints: &v1.MatchResources{NamespaceSelector: &metav1.LabelSelector{}, ObjectSelector: &metav1.LabelSelector{},
+					ResourceRules: []v1.NamedRuleWithOperations{{RuleWithOperations: v1.RuleWithOperations{
+						Operations: []v1.OperationType{v1.OperationAll}, Rule: v1.Rule{APIGroups: all, APIVersions: all, Resources: all},
+					}}}},
 				Validations:      []v1.Validation{{Expression: policy.expression, MessageExpression: "'secret ' + string(object.metadata.name)"}},
 				AuditAnnotations: []v1.AuditAnnotation{{Key: "name", ValueExpression: "string(object.metadata.name)"}},
 			},

@@ -37,11 +37,15 @@ type upstreamEngine[P, B policies.Object, E any] struct {
 func (e *upstreamEngine[P, B, E]) newPlugin(operations *admission.Handler, manifests string) *generic.Plugin[generic.PolicyHook[P, B, E]] {
 	r := &recorder[P, B, E]{engine: e}
 	plugin := generic.NewPlugin(operations,
-		func(factory informers.SharedInformerFactory, _ kubernetes.Interface, client dynamic.Interface, mapper meta.RESTMapper) generic.Source[generic.PolicyHook[P, B, E]] {
+		func(
+			factory informers.SharedInformerFactory, _ kubernetes.Interface, client dynamic.Interface, mapper meta.RESTMapper,
+		) generic.Source[generic.PolicyHook[P, B, E]] {
 			r.namespaces = factory.Core().V1().Namespaces().Lister()
 			policies, bindings := e.informers(factory)
 			shared := &sharedFactory{SharedInformerFactory: factory}
-			return source[generic.PolicyHook[P, B, E]]{generic.NewPolicySource(policies, bindings, e.policyAccessor, e.bindingAccessor, e.compile, shared, client, mapper), shared}
+			return source[generic.PolicyHook[P, B, E]]{
+				generic.NewPolicySource(policies, bindings, e.policyAccessor, e.bindingAccessor, e.compile, shared, client, mapper), shared,
+			}
 		},
 		func(authz authorizer.UnconditionalAuthorizer, matcher *matching.Matcher, client kubernetes.Interface) generic.Dispatcher[generic.PolicyHook[P, B, E]] {
 			r.Dispatcher, r.matcher = e.newDispatcher(authz, matcher, client), generic.NewPolicyMatcher(matcher)

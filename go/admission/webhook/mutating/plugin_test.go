@@ -47,7 +47,13 @@ func TestWaitsAsUpstream(t *testing.T) {
 		synctest.Test(t, func(t *testing.T) {
 			answer := func(plugin admission.MutationInterface) string {
 				began := time.Now()
-				err := plugin.Admit(t.Context(), admission.NewAttributesRecord(nil, nil, resource.GroupVersion().WithKind(kind), "", "a", resource, "", admission.Delete, nil, false, nil), nil)
+				err := plugin.Admit(
+					t.Context(),
+					admission.NewAttributesRecord(
+						nil, nil, resource.GroupVersion().WithKind(kind), "", "a", resource, "", admission.Delete, nil, false, nil,
+					),
+					nil,
+				)
 				return fmt.Sprint(err, " after ", time.Since(began))
 			}
 			if ours, theirs := answer(p), answer(p.Plugin); ours != theirs {
@@ -73,9 +79,14 @@ func TestWebhooksAreCalled(t *testing.T) {
 		t.Fatal(err)
 	}
 	configuration := &v1.MutatingWebhookConfiguration{ObjectMeta: metav1.ObjectMeta{Name: "w"}, Webhooks: []v1.MutatingWebhook{{
-		Name: "w.example.com", ClientConfig: v1.WebhookClientConfig{URL: ptr.To("https://127.0.0.1:1/")}, FailurePolicy: ptr.To(v1.Fail), MatchPolicy: ptr.To(v1.Equivalent),
-		SideEffects: ptr.To(v1.SideEffectClassNone), AdmissionReviewVersions: []string{"v1"}, NamespaceSelector: &metav1.LabelSelector{}, ObjectSelector: &metav1.LabelSelector{},
-		Rules: []v1.RuleWithOperations{{Operations: []v1.OperationType{v1.Create}, Rule: v1.Rule{APIGroups: []string{""}, APIVersions: []string{"v1"}, Resources: []string{"configmaps"}}}},
+		Name: "w.example.com", ClientConfig: v1.WebhookClientConfig{URL: ptr.To("https://127.0.0.1:1/")}, FailurePolicy: ptr.To(v1.Fail),
+		MatchPolicy: ptr.To(v1.Equivalent),
+		SideEffects: ptr.To(v1.SideEffectClassNone), AdmissionReviewVersions: []string{"v1"}, NamespaceSelector: &metav1.LabelSelector{},
+		ObjectSelector: &metav1.LabelSelector{},
+		Rules: []v1.RuleWithOperations{{
+			Operations: []v1.OperationType{v1.Create},
+			Rule:       v1.Rule{APIGroups: []string{""}, APIVersions: []string{"v1"}, Resources: []string{"configmaps"}},
+		}},
 	}}}
 	if _, err := client.AdmissionregistrationV1().MutatingWebhookConfigurations().Create(t.Context(), configuration, metav1.CreateOptions{}); err != nil {
 		t.Fatal(err)

@@ -55,7 +55,8 @@ func (p *Plugin) decide(ctx context.Context, a admission.Attributes, o admission
 	}
 	if failure := (*coreError)(nil); errors.As(err, &failure) {
 		// A bug must not decide, so upstream's own matching does.
-		klog.ErrorS(failure, "celgate could not match webhooks, upstream's matching decides", "resource", a.GetResource(), "subresource", a.GetSubresource(), "operation", a.GetOperation())
+		klog.ErrorS(failure, "celgate could not match webhooks, upstream's matching decides",
+			"resource", a.GetResource(), "subresource", a.GetSubresource(), "operation", a.GetOperation())
 		coreFailures.Inc()
 		err = p.matchAsUpstream(&m, s)
 	}

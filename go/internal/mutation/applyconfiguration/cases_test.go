@@ -23,7 +23,8 @@ func podWith(change func(*corev1.Pod)) runtime.Object {
 }
 
 func webhooks(bundle []byte) runtime.Object {
-	return &admissionv1.ValidatingWebhookConfiguration{TypeMeta: metav1.TypeMeta{APIVersion: "admissionregistration.k8s.io/v1", Kind: "ValidatingWebhookConfiguration"},
+	return &admissionv1.ValidatingWebhookConfiguration{
+		TypeMeta: metav1.TypeMeta{APIVersion: "admissionregistration.k8s.io/v1", Kind: "ValidatingWebhookConfiguration"},
 		Webhooks: []admissionv1.ValidatingWebhook{{Name: "a", ClientConfig: admissionv1.WebhookClientConfig{CABundle: bundle}}}}
 }
 
@@ -65,7 +66,10 @@ func TestCases(t *testing.T) {
 		{"managed fields out of order", podWith(func(p *corev1.Pod) {
 			p.ManagedFields[0].FieldsV1 = metav1.NewFieldsV1(`{"f:spec":{"f:ports":{"k:{\"port\":80}":{},"k:{\"port\":443}":{}}},"f:metadata":{}}`)
 		}), label, true},
-		{"managed fields as a server stamps them", podWith(func(p *corev1.Pod) { p.ManagedFields[0].Time = &metav1.Time{Time: time.Now().UTC()} }), label, true},
+		{
+			"managed fields as a server stamps them",
+			podWith(func(p *corev1.Pod) { p.ManagedFields[0].Time = &metav1.Time{Time: time.Now().UTC()} }), label, true,
+		},
 		{"managed fields without fields or time", podWith(func(p *corev1.Pod) {
 			p.ManagedFields[0].Time, p.ManagedFields[0].FieldsV1 = &metav1.Time{}, &metav1.FieldsV1{}
 		}), label, false},
@@ -84,10 +88,14 @@ func TestCases(t *testing.T) {
 		{"a time", lease, `{"spec":{"renewTime":"2026-01-02T03:04:05.000006Z"}}`, true},
 		{"a time that is too precise", lease, `{"spec":{"renewTime":"2026-01-02T03:04:05.000006007Z"}}`, false},
 		{"raw JSON that is null", revision, `{"revision":2}`, true},
-		{"raw JSON", &appsv1.ControllerRevision{TypeMeta: revision.TypeMeta, Data: runtime.RawExtension{Raw: []byte(`{"b":1,"a":2}`)}}, `{"revision":2}`, false},
+		{
+			"raw JSON", &appsv1.ControllerRevision{TypeMeta: revision.TypeMeta, Data: runtime.RawExtension{Raw: []byte(`{"b":1,"a":2}`)}},
+			`{"revision":2}`, false,
+		},
 		{"a list that is null", &rbacv1.Role{TypeMeta: role}, label, true},
 		{"a list that is empty", &rbacv1.Role{TypeMeta: role, Rules: []rbacv1.PolicyRule{}}, label, true},
-		{"a list whose default depends on nil", &autoscalingv2.HorizontalPodAutoscaler{TypeMeta: metav1.TypeMeta{APIVersion: "autoscaling/v2", Kind: "HorizontalPodAutoscaler"},
+		{"a list whose default depends on nil", &autoscalingv2.HorizontalPodAutoscaler{
+			TypeMeta: metav1.TypeMeta{APIVersion: "autoscaling/v2", Kind: "HorizontalPodAutoscaler"},
 			Spec: autoscalingv2.HorizontalPodAutoscalerSpec{Behavior: &autoscalingv2.HorizontalPodAutoscalerBehavior{
 				ScaleUp: &autoscalingv2.HPAScalingRules{Policies: []autoscalingv2.HPAScalingPolicy{}}}}}, label, true},
 		{"a pointer to the zero value", podWith(func(p *corev1.Pod) { p.Spec.Priority = ptr.To[int32](1) }), `{"spec":{"priority":0}}`, true},

@@ -65,7 +65,9 @@ func podSpec() corev1.PodSpec {
 		RestartPolicy: "Always", DNSPolicy: "ClusterFirst", ServiceAccountName: "web", SchedulerName: "default-scheduler",
 		TerminationGracePeriodSeconds: ptr.To[int64](30), EnableServiceLinks: ptr.To(true), SecurityContext: &corev1.PodSecurityContext{},
 		NodeSelector: map[string]string{"kubernetes.io/os": "linux"},
-		Tolerations:  []corev1.Toleration{{Key: "node.kubernetes.io/not-ready", Operator: "Exists", Effect: "NoExecute", TolerationSeconds: ptr.To[int64](300)}},
+		Tolerations: []corev1.Toleration{{
+			Key: "node.kubernetes.io/not-ready", Operator: "Exists", Effect: "NoExecute", TolerationSeconds: ptr.To[int64](300),
+		}},
 	}
 }
 
@@ -123,7 +125,10 @@ var usual = []struct {
 			Data: map[string]string{"a": "b"}, BinaryData: map[string][]byte{"blob": {1, 2, 3}}}
 	}, append([]string{`{"data":{"c":"d"}}`, `{"immutable":true}`}, metadataConfigurations...)},
 	{func() runtime.Object {
-		return &corev1.Secret{TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: "Secret"}, ObjectMeta: metadata("key"), Data: map[string][]byte{"a": {1}, "b": {}}}
+		return &corev1.Secret{
+			TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: "Secret"}, ObjectMeta: metadata("key"),
+			Data: map[string][]byte{"a": {1}, "b": {}},
+		}
 	}, append([]string{`{"data":{"a":"AQ==","c":"AQID"}}`, `{"stringData":{"c":"d"}}`}, metadataConfigurations...)},
 	{func() runtime.Object {
 		return &corev1.Namespace{TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: "Namespace"}, ObjectMeta: metadata("team-a"),

@@ -36,7 +36,8 @@ var usual = []struct {
 		op("add", "/spec/template/metadata/labels/a", "1")}},
 	{"add a label that exists", "pod", Changed, []Operation{op("add", "/metadata/labels/app", "other")}},
 	{"replace a label by the same value", "pod", Unchanged, []Operation{op("replace", "/metadata/labels/app", "web")}},
-	{"create labels, then add one", "config map", Changed, []Operation{op("add", "/metadata/labels", object{}), op("add", "/metadata/labels/example.com~1a", "1"),
+	{"create labels, then add one", "config map", Changed, []Operation{op("add", "/metadata/labels", object{}),
+		op("add", "/metadata/labels/example.com~1a", "1"),
 		op("add", "/metadata/labels/b", "2")}},
 	{"rename a label", "namespace", Changed, []Operation{op("remove", "/metadata/labels/team"), op("add", "/metadata/labels/owner", "shop")}},
 	{"remove an annotation", "pod", Changed, []Operation{op("remove", "/metadata/annotations/checksum~1config")}},
@@ -46,12 +47,18 @@ var usual = []struct {
 	{"test fails after a change", "pod", TestFailed, []Operation{op("add", "/metadata/labels/a", "1"), op("test", "/spec/nodeName", "x")}},
 	{"test for a missing label", "pod", TestFailed, []Operation{op("test", "/metadata/labels/none", "x")}},
 	{"set a missing scalar", "pod", Changed, []Operation{op("add", "/spec/priorityClassName", "high")}},
-	{"set an optional scalar", "bare pod", Changed, []Operation{op("add", "/spec/automountServiceAccountToken", false), op("add", "/spec/enableServiceLinks", false)}},
+	{
+		"set an optional scalar", "bare pod", Changed,
+		[]Operation{op("add", "/spec/automountServiceAccountToken", false), op("add", "/spec/enableServiceLinks", false)},
+	},
 	{"set a scalar to what it is", "bare pod", Unchanged, []Operation{op("add", "/spec/hostNetwork", false)}},
 	{"append a container", "pod", Changed, []Operation{op("add", "/spec/containers/-", sidecar)}},
 	{"insert a container", "pod", Changed, []Operation{op("add", "/spec/containers/1", sidecar)}},
 	{"create init containers", "pod", Changed, []Operation{op("add", "/spec/initContainers", list{sidecar})}},
-	{"create init containers, then append", "pod", Changed, []Operation{op("add", "/spec/initContainers", list{}), op("add", "/spec/initContainers/-", sidecar)}},
+	{
+		"create init containers, then append", "pod", Changed,
+		[]Operation{op("add", "/spec/initContainers", list{}), op("add", "/spec/initContainers/-", sidecar)},
+	},
 	{"add variables to all containers", "pod", Changed, []Operation{op("add", "/spec/containers/0/env/-", object{"name": "A", "value": "a"}),
 		op("add", "/spec/containers/1/env", list{}), op("add", "/spec/containers/1/env/-", object{"name": "A", "value": "a"})}},
 	{"add a container, a volume and its mount", "pod", Changed, []Operation{op("add", "/spec/containers/-", sidecar),
@@ -63,7 +70,10 @@ var usual = []struct {
 	{"replace a pull policy", "pod", Changed, []Operation{op("replace", "/spec/containers/0/imagePullPolicy", "Always")}},
 	{"set a limit", "pod", Changed, []Operation{op("add", "/spec/containers/0/resources/limits/cpu", "1")}},
 	{"set resources", "bare pod", Changed, []Operation{op("add", "/spec/containers/0/resources", object{"requests": object{"cpu": 0.5}})}},
-	{"set a security context", "bare pod", Changed, []Operation{op("add", "/spec/securityContext", object{"runAsNonRoot": true, "seccompProfile": object{"type": "RuntimeDefault"}})}},
+	{
+		"set a security context", "bare pod", Changed,
+		[]Operation{op("add", "/spec/securityContext", object{"runAsNonRoot": true, "seccompProfile": object{"type": "RuntimeDefault"}})},
+	},
 	{"set a member of a security context", "pod", Changed, []Operation{op("add", "/spec/containers/0/securityContext/privileged", false)}},
 	{"add a topology constraint", "deployment", Changed, []Operation{op("add", "/spec/template/spec/topologySpreadConstraints", list{object{"maxSkew": int64(1),
 		"topologyKey": "zone", "whenUnsatisfiable": "DoNotSchedule", "labelSelector": object{"matchLabels": object{"app": "web"}}}})}},
@@ -74,7 +84,10 @@ var usual = []struct {
 	{"add secret data", "secret", Changed, []Operation{op("add", "/data/token", "dG9rZW4=")}},
 	{"change a claim", "claim", Changed, []Operation{op("add", "/spec/storageClassName", "fast"), op("replace", "/spec/resources/requests/storage", "2Gi")}},
 	{"change a role", "role", Changed, []Operation{op("add", "/rules/0/verbs/-", "list"), op("remove", "/rules/0/resources/0")}},
-	{"change an ingress", "ingress", Changed, []Operation{op("add", "/spec/ingressClassName", "nginx"), op("add", "/spec/tls", list{object{"hosts": list{"a"}}})}},
+	{
+		"change an ingress", "ingress", Changed,
+		[]Operation{op("add", "/spec/ingressClassName", "nginx"), op("add", "/spec/tls", list{object{"hosts": list{"a"}}})},
+	},
 	{"change a custom object", "custom object", Changed, []Operation{op("add", "/metadata/labels/c", "d"), op("replace", "/spec/size", 4.0),
 		op("add", "/spec/parts/-", object{"name": "y"}), op("add", "/spec/parts/1/new", object{}), op("add", "/spec/parts/1/new/x", 0.5)}},
 	{"test a custom object", "custom object", TestFailed, []Operation{op("test", "/spec/ratio", 0.5), op("test", "/spec/parts/0", object{"name": "y"})}},
@@ -138,7 +151,10 @@ func TestExactness(t *testing.T) {
 		{"a removed field that its type always has", "bare pod", Unfit,
 			[]Operation{op("remove", "/spec/containers/0/resources"), op("remove", "/spec/containers/0/resources")}},
 		{"emptied labels still exist", "namespace", TestFailed, []Operation{op("remove", "/metadata/labels/team"), op("test", "/metadata/labels/x", "y")}},
-		{"emptied labels compare as an object", "namespace", Unfit, []Operation{op("remove", "/metadata/labels/team"), op("test", "/metadata/labels", object{})}},
+		{
+			"emptied labels compare as an object", "namespace", Unfit,
+			[]Operation{op("remove", "/metadata/labels/team"), op("test", "/metadata/labels", object{})},
+		},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			if got := compare(t, decodeObject(t, c.object), c.operations); got != c.want {

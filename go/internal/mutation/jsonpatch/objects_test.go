@@ -42,16 +42,17 @@ spec:
 `
 
 var objects = map[string]string{
-	"pod":           podObject,
-	"bare pod":      `{apiVersion: v1, kind: Pod, metadata: {name: bare}, spec: {containers: [{name: main, image: nginx}]}}`,
-	"service":       `{apiVersion: v1, kind: Service, metadata: {name: web}, spec: {type: LoadBalancer, ports: [{port: 80, targetPort: http}]}}`,
-	"config map":    `{apiVersion: v1, kind: ConfigMap, metadata: {name: web}, data: {mode: production, a.conf: "x = <1>\n"}}`,
-	"secret":        `{apiVersion: v1, kind: Secret, metadata: {name: web}, data: {password: c2VjcmV0}}`,
-	"namespace":     `{apiVersion: v1, kind: Namespace, metadata: {name: shop, labels: {team: shop}}}`,
-	"claim":         `{apiVersion: v1, kind: PersistentVolumeClaim, metadata: {name: data}, spec: {resources: {requests: {storage: 1Gi}}}}`,
-	"role":          `{apiVersion: rbac.authorization.k8s.io/v1, kind: Role, metadata: {name: r}, rules: [{verbs: [get], apiGroups: [""], resources: [pods]}]}`,
-	"ingress":       `{apiVersion: networking.k8s.io/v1, kind: Ingress, metadata: {name: web}, spec: {rules: [{host: shop.example.com}]}}`,
-	"custom object": `{apiVersion: example.com/v1, kind: Widget, metadata: {name: w, labels: {a: b}}, spec: {size: 3, ratio: 0.5, parts: [{name: x}], none: null}}`,
+	"pod":        podObject,
+	"bare pod":   `{apiVersion: v1, kind: Pod, metadata: {name: bare}, spec: {containers: [{name: main, image: nginx}]}}`,
+	"service":    `{apiVersion: v1, kind: Service, metadata: {name: web}, spec: {type: LoadBalancer, ports: [{port: 80, targetPort: http}]}}`,
+	"config map": `{apiVersion: v1, kind: ConfigMap, metadata: {name: web}, data: {mode: production, a.conf: "x = <1>\n"}}`,
+	"secret":     `{apiVersion: v1, kind: Secret, metadata: {name: web}, data: {password: c2VjcmV0}}`,
+	"namespace":  `{apiVersion: v1, kind: Namespace, metadata: {name: shop, labels: {team: shop}}}`,
+	"claim":      `{apiVersion: v1, kind: PersistentVolumeClaim, metadata: {name: data}, spec: {resources: {requests: {storage: 1Gi}}}}`,
+	"role":       `{apiVersion: rbac.authorization.k8s.io/v1, kind: Role, metadata: {name: r}, rules: [{verbs: [get], apiGroups: [""], resources: [pods]}]}`,
+	"ingress":    `{apiVersion: networking.k8s.io/v1, kind: Ingress, metadata: {name: web}, spec: {rules: [{host: shop.example.com}]}}`,
+	"custom object": `{apiVersion: example.com/v1, kind: Widget, metadata: {name: w, labels: {a: b}}, ` +
+		`spec: {size: 3, ratio: 0.5, parts: [{name: x}], none: null}}`,
 	"deployment": `
 apiVersion: apps/v1
 kind: Deployment

@@ -76,10 +76,13 @@ func withFields(text string) gadget {
 // cases returns new objects each time.
 func cases() map[string]gadget {
 	return map[string]gadget{
-		"empty lists":                {Kept: []string{}, Omitted: []string{}, Bytes: []byte{}, Pointer: &[]string{}},
-		"empty maps":                 {Metadata: metav1.ObjectMeta{Labels: map[string]string{}}, Parts: map[string]part{}},
-		"values of maps":             {Parts: map[string]part{"a": {Next: &part{Next: &part{Names: []string{}}}}}},
-		"quantities":                 {Sizes: map[string]resource.Quantity{"a": resource.MustParse("1000m")}, Limits: corev1.ResourceList{"a": resource.MustParse("1.5Gi")}},
+		"empty lists":    {Kept: []string{}, Omitted: []string{}, Bytes: []byte{}, Pointer: &[]string{}},
+		"empty maps":     {Metadata: metav1.ObjectMeta{Labels: map[string]string{}}, Parts: map[string]part{}},
+		"values of maps": {Parts: map[string]part{"a": {Next: &part{Next: &part{Names: []string{}}}}}},
+		"quantities": {
+			Sizes:  map[string]resource.Quantity{"a": resource.MustParse("1000m")},
+			Limits: corev1.ResourceList{"a": resource.MustParse("1.5Gi")},
+		},
 		"large quantities":           {Limits: corev1.ResourceList{"a": resource.MustParse("123456789012345678901234567890")}, Omitted: []string{}},
 		"times":                      {Time: new(metav1.Unix(1e9, 5e8)), Micro: metav1.NewMicroTime(time.Unix(1e9, 1001).UTC())},
 		"the zero time in some zone": {Metadata: metav1.ObjectMeta{CreationTimestamp: metav1.NewTime(time.Time{}.Local())}},
