@@ -34,7 +34,8 @@ func testCorpus(t *testing.T) *Corpus {
 
 // Both plugins decide generated requests in generated clusters alike.
 func TestClusters(t *testing.T) {
-	report, err := Run(context.Background(), Options{Clusters: 100, Requests: 50, Seed: 1, Workers: 2, Corpus: testCorpus(t), Save: t.TempDir(), Shrunk: 3, Progress: io.Discard})
+	report, err := Run(context.Background(),
+		Options{Clusters: 100, Requests: 50, Seed: 1, Workers: 2, Corpus: testCorpus(t), Save: t.TempDir(), Shrunk: 3, Progress: io.Discard})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -58,7 +59,8 @@ func TestWebhookClusters(t *testing.T) {
 
 // Both plugins for MutatingAdmissionPolicies change generated requests alike.
 func TestMutatingClusters(t *testing.T) {
-	report, err := RunMutating(context.Background(), Options{Clusters: 20, Requests: 50, Seed: 1, Workers: 2, Corpus: testCorpus(t), Shrunk: 3, Progress: io.Discard})
+	report, err := RunMutating(context.Background(),
+		Options{Clusters: 20, Requests: 50, Seed: 1, Workers: 2, Corpus: testCorpus(t), Shrunk: 3, Progress: io.Discard})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -196,7 +198,9 @@ func TestManifestsDecide(t *testing.T) {
 		}
 	}
 	if usual < 20 || admission < 10 || changed < 10 || broken < 3 {
-		t.Errorf("too few cases: static policies decide %d usual requests and %d about admission configuration; manifests change %d times, %d times to broken ones", usual, admission, changed, broken)
+		t.Errorf("too few cases: static policies decide %d usual requests and %d about admission configuration; "+
+			"manifests change %d times, %d times to broken ones",
+			usual, admission, changed, broken)
 	}
 	t.Logf("%d, %d; %d, %d", usual, admission, changed, broken)
 }

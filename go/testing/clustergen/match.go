@@ -62,11 +62,15 @@ func (g *Generator) empty(match *v1.MatchResources) {
 func (g *Generator) rule() v1.NamedRuleWithOperations {
 	all := []v1.OperationType{v1.OperationAll}
 	rule := v1.NamedRuleWithOperations{RuleWithOperations: v1.RuleWithOperations{
-		Operations: pick(g, all, all, all, all, all, []v1.OperationType{v1.Create}, []v1.OperationType{v1.Create, v1.Update}, []v1.OperationType{v1.Delete, v1.Connect}),
+		Operations: pick(g, all, all, all, all, all, []v1.OperationType{v1.Create},
+			[]v1.OperationType{v1.Create, v1.Update}, []v1.OperationType{v1.Delete, v1.Connect}),
 		Rule: v1.Rule{
-			APIGroups:   pick(g, []string{"*"}, []string{"*"}, []string{"*"}, []string{"", "apps"}, []string{"apps", "example.com"}),
-			APIVersions: pick(g, []string{"*"}, []string{"*"}, []string{"*"}, []string{"*"}, []string{"v1"}, []string{"v1beta1", "v2"}, []string{"v3"}, []string{"v0", "v1"}),
-			Resources: pick(g, []string{"*"}, []string{"*"}, []string{"*/*"}, []string{"*/*"}, []string{"*/*"}, []string{"*/*"}, []string{"*/*"}, []string{"pods", "deployments"}, []string{"pods", "deployments", "widgets"}, []string{"widgets", "configmaps"}, []string{"namespaces", "nodes"},
+			APIGroups: pick(g, []string{"*"}, []string{"*"}, []string{"*"}, []string{"", "apps"}, []string{"apps", "example.com"}),
+			APIVersions: pick(g, []string{"*"}, []string{"*"}, []string{"*"}, []string{"*"},
+				[]string{"v1"}, []string{"v1beta1", "v2"}, []string{"v3"}, []string{"v0", "v1"}),
+			Resources: pick(g, []string{"*"}, []string{"*"}, []string{"*/*"}, []string{"*/*"}, []string{"*/*"},
+				[]string{"*/*"}, []string{"*/*"}, []string{"pods", "deployments"}, []string{"pods", "deployments", "widgets"},
+				[]string{"widgets", "configmaps"}, []string{"namespaces", "nodes"},
 				[]string{"pods/*", "*/status"}, []string{"*/scale", "deployments/status"}, []string{"pods/exec", "pods/eviction", "serviceaccounts/token"}),
 		},
 	}}

@@ -39,7 +39,8 @@ func RunReal(ctx context.Context, options Options) (*Report, error) {
 }
 
 // runSmall compares clusters, several at the same time. It saves scripts as they are, as they are small.
-func runSmall(ctx context.Context, options Options, together int, compare func(ctx context.Context, cluster int) (*harness.Script, *harness.Difference, error)) (*Report, error) {
+func runSmall(ctx context.Context, options Options, together int,
+	compare func(ctx context.Context, cluster int) (*harness.Script, *harness.Difference, error)) (*Report, error) {
 	report := newReport()
 	err := eachCluster(ctx, options, together, func(ctx context.Context, _, cluster int) error {
 		script, difference, err := compare(ctx, cluster)

@@ -125,7 +125,9 @@ func (g *MutatingGenerator) policy(like *v1.ValidatingAdmissionPolicy) *v1.Mutat
 	}
 	if g.fixed {
 		policy.Spec.Variables = nil
-		policy.Spec.MatchConditions = slices.DeleteFunc(policy.Spec.MatchConditions, func(c v1.MatchCondition) bool { return ofRequest.MatchString(c.Expression) })
+		policy.Spec.MatchConditions = slices.DeleteFunc(policy.Spec.MatchConditions, func(c v1.MatchCondition) bool {
+			return ofRequest.MatchString(c.Expression)
+		})
 	}
 	if g.mutationsByPolicy[like.Name] == nil || g.oneIn(2) {
 		g.mutationsByPolicy[like.Name] = g.mutations(&policy.Spec, about.kindOf())
@@ -136,8 +138,12 @@ func (g *MutatingGenerator) policy(like *v1.ValidatingAdmissionPolicy) *v1.Mutat
 	policy.Spec.Mutations = g.mutationsByPolicy[like.Name]
 	g.mostlyValid(policy.Spec.MatchConstraints)
 	if match := policy.Spec.MatchConstraints; match != nil && len(match.ResourceRules) > 0 && !g.oneIn(4) {
-		rule := v1.Rule{APIGroups: []string{about.group}, APIVersions: []string{pick(g.Generator, about.version, about.version, "*")}, Resources: []string{about.resource}}
-		match.ResourceRules = []v1.NamedRuleWithOperations{{RuleWithOperations: v1.RuleWithOperations{Operations: []v1.OperationType{v1.OperationAll}, Rule: rule}}}
+		rule := v1.Rule{
+			APIGroups: []string{about.group}, APIVersions: []string{pick(g.Generator, about.version, about.version, "*")}, Resources: []string{about.resource},
+		}
+		match.ResourceRules = []v1.NamedRuleWithOperations{
+			{RuleWithOperations: v1.RuleWithOperations{Operations: []v1.OperationType{v1.OperationAll}, Rule: rule}},
+		}
 	}
 	return policy
 }
@@ -174,7 +180,10 @@ func (g *MutatingGenerator) Request() *harness.Request {
 		r := g.Generator.Request()
 		if !g.oneIn(10) {
 			about := pick(g.Generator, g.focus...)
-			r = &harness.Request{Namespace: pick(g.Generator, "prod", "prod", "prod", "prod", "dev", "dev", "dev", "plain", "plain", "late"), Name: r.Name, DryRun: r.DryRun, User: r.User}
+			r = &harness.Request{
+				Namespace: pick(g.Generator, "prod", "prod", "prod", "prod", "dev", "dev", "dev", "plain", "plain", "late"),
+				Name:      r.Name, DryRun: r.DryRun, User: r.User,
+			}
 			about.about(g.Generator, r)
 			g.objectsOf(r, about)
 			g.options(r)
@@ -197,7 +206,9 @@ func (t *target) kindOf() schema.GroupVersionKind {
 
 // builtinTargets have each built-in kind once, in each version. Their scope does not matter to mutations.
 var builtinTargets = sync.OnceValue(func() (all []*target) {
-	for _, kind := range slices.SortedFunc(maps.Keys(kindSchemas()), func(a, b schema.GroupVersionKind) int { return strings.Compare(a.String(), b.String()) }) {
+	for _, kind := range slices.SortedFunc(maps.Keys(kindSchemas()), func(a, b schema.GroupVersionKind) int {
+		return strings.Compare(a.String(), b.String())
+	}) {
 		all = append(all, schemaTarget(kind, false))
 	}
 	return all
@@ -206,7 +217,10 @@ var builtinTargets = sync.OnceValue(func() (all []*target) {
 func schemaTarget(kind schema.GroupVersionKind, cluster bool) *target {
 	resource, _ := meta.UnsafeGuessKindToResource(kind)
 	changes := []admission.Operation{admission.Create, admission.Create, admission.Update}
-	return &target{group: resource.Group, version: resource.Version, kind: kind.Kind, resource: resource.Resource, cluster: cluster, operations: changes, build: fromSchema}
+	return &target{
+		group: resource.Group, version: resource.Version, kind: kind.Kind,
+		resource: resource.Resource, cluster: cluster, operations: changes, build: fromSchema,
+	}
 }
 
 // mutableTargets are the resources that most policies are about.
@@ -216,7 +230,8 @@ var mutableTargets = func() (all []*target) {
 			all = append(all, schemaTarget(schema.FromAPIVersionAndKind(apiVersion, kind), cluster))
 		}
 	}
-	add("v1", false, "Pod", "Pod", "Pod", "Pod", "ConfigMap", "Secret", "Service", "Service", "ServiceAccount", "PersistentVolumeClaim", "ReplicationController", "ResourceQuota", "LimitRange", "Endpoints", "Namespace")
+	add("v1", false, "Pod", "Pod", "Pod", "Pod", "ConfigMap", "Secret", "Service", "Service", "ServiceAccount",
+		"PersistentVolumeClaim", "ReplicationController", "ResourceQuota", "LimitRange", "Endpoints", "Namespace")
 	add("v1", true, "Node", "PersistentVolume")
 	add("apps/v1", false, "Deployment", "Deployment", "Deployment", "StatefulSet", "DaemonSet", "ReplicaSet")
 	add("apps/v1beta1", false, "Deployment")

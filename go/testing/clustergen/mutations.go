@@ -63,7 +63,8 @@ func (f *filler) configuration() string {
 	}
 	text := literal(applied, "Object")
 	if f.oneIn(8) {
-		return fmt.Sprintf("%s ? %s : Object{}", f.known("object.metadata.name == 'web'", "has(object.metadata.labels)", "variables.v0 == null", "oldObject == null"), text)
+		return fmt.Sprintf("%s ? %s : Object{}",
+			f.known("object.metadata.name == 'web'", "has(object.metadata.labels)", "variables.v0 == null", "oldObject == null"), text)
 	}
 	return text
 }
@@ -75,7 +76,8 @@ func (f *filler) spoil(s structure) {
 		f.spoil(inner)
 		return
 	}
-	s[name] = pick[any](f.Generator, nil, nil, int64(7), "text", 1.5, true, []any{"a"}, []any{}, map[string]any{"a": "b"}, []any{nil}, structure{"unknown": "x"})
+	s[name] = pick[any](f.Generator, nil, nil, int64(7), "text", 1.5, true, []any{"a"},
+		[]any{}, map[string]any{"a": "b"}, []any{nil}, structure{"unknown": "x"})
 }
 
 // literal returns a value as an expression. Structures have the type that Kubernetes names after the path.
@@ -122,7 +124,8 @@ func (f *filler) patch() string {
 	}
 	text := "[" + strings.Join(operations, ", ") + "]"
 	if f.oneIn(8) {
-		return fmt.Sprintf("%s ? %s : []", f.known("object.metadata.name == 'web'", "has(object.metadata.labels)", "variables.v0 == null", "oldObject == null"), text)
+		return fmt.Sprintf("%s ? %s : []",
+			f.known("object.metadata.name == 'web'", "has(object.metadata.labels)", "variables.v0 == null", "oldObject == null"), text)
 	}
 	return text
 }
@@ -131,7 +134,8 @@ func (f *filler) operation() string {
 	at := f.location()
 	value := literal(f.value(at.schema, at.field, f.random.IntN(3)), at.object)
 	if f.oneIn(25) {
-		value = pick(f.Generator, "null", "7", "'text'", "{}", "[]", "{'a': dyn(1), 'b': dyn('c')}", "2.0", "object.metadata", "dyn([null])", "b'abc'", "duration('1h')")
+		value = pick(f.Generator, "null", "7", "'text'", "{}", "[]", "{'a': dyn(1), 'b': dyn('c')}",
+			"2.0", "object.metadata", "dyn([null])", "b'abc'", "duration('1h')")
 	}
 	switch f.random.IntN(12) {
 	case 0:
@@ -143,8 +147,10 @@ func (f *filler) operation() string {
 	case 4:
 		return fmt.Sprintf("JSONPatch{op: '%s', from: %s, path: %s}", pick(f.Generator, "move", "copy"), f.location().pointer, at.pointer)
 	case 5:
-		return pick(f.Generator, "JSONPatch{op: 'test', path: '/metadata/name', value: 'web'}", "JSONPatch{op: 'test', path: '/metadata/labels/app', value: 'web'}",
-			"JSONPatch{op: 'copy', from: '/metadata/name', path: '/metadata/labels'}", "JSONPatch{op: 'move', from: '/metadata/labels', path: '/metadata/annotations'}", "JSONPatch{op: 'nothing', path: '/metadata'}")
+		return pick(f.Generator, "JSONPatch{op: 'test', path: '/metadata/name', value: 'web'}",
+			"JSONPatch{op: 'test', path: '/metadata/labels/app', value: 'web'}",
+			"JSONPatch{op: 'copy', from: '/metadata/name', path: '/metadata/labels'}",
+			"JSONPatch{op: 'move', from: '/metadata/labels', path: '/metadata/annotations'}", "JSONPatch{op: 'nothing', path: '/metadata'}")
 	default:
 		return fmt.Sprintf("JSONPatch{op: 'add', path: %s, value: %s}", at.pointer, value)
 	}
@@ -218,16 +224,21 @@ var mutationPool = []string{
 	"Object{metadata: Object.metadata{labels: object.metadata.labels}}",
 	"Object{metadata: Object.metadata{labels: params.data}}",
 	"Object{metadata: Object.metadata{annotations: {'managed': string(object.metadata.?managedFields[0].?time.orValue('never'))}}}",
-	"Object{metadata: Object.metadata{annotations: {'same': string(oldObject != null && object.metadata.?managedFields == oldObject.metadata.?managedFields)}}}",
+	"Object{metadata: Object.metadata{annotations: {'same': string(oldObject != null && " +
+		"object.metadata.?managedFields == oldObject.metadata.?managedFields)}}}",
 	"Object{metadata: Object.metadata{labels: namespaceObject.metadata.labels}}",
 	"Object{metadata: Object.metadata{annotations: {'old': oldObject == null ? 'none' : string(oldObject.metadata.?labels.app.orValue('none'))}}}",
 	"Object{metadata: Object.metadata{annotations: {'allowed': string(authorizer.group('').resource('secrets').check('allow').allowed())}}}",
 	"Object{spec: Object.spec{containers: object.spec.containers.map(c, Object.spec.containers{name: c.name, imagePullPolicy: 'Always'})}}",
-	"Object{spec: Object.spec{containers: object.spec.containers.map(c, Object.spec.containers{name: c.name, env: [Object.spec.containers.env{name: 'REGION', value: 'eu'}]})}}",
-	"Object{spec: Object.spec{containers: object.spec.containers.filter(c, !has(c.resources) || !has(c.resources.limits)).map(c, Object.spec.containers{name: c.name, resources: Object.spec.containers.resources{limits: {'memory': '128Mi'}}})}}",
-	"Object{spec: Object.spec{containers: [Object.spec.containers{name: 'sidecar', image: 'proxy:1', ports: [Object.spec.containers.ports{containerPort: 9090}]}]}}",
+	"Object{spec: Object.spec{containers: object.spec.containers.map(c, " +
+		"Object.spec.containers{name: c.name, env: [Object.spec.containers.env{name: 'REGION', value: 'eu'}]})}}",
+	"Object{spec: Object.spec{containers: object.spec.containers.filter(c, !has(c.resources) || " +
+		"!has(c.resources.limits)).map(c, Object.spec.containers{name: c.name, resources: Object.spec.containers.resources{limits: {'memory': '128Mi'}}})}}",
+	"Object{spec: Object.spec{containers: [Object.spec.containers{name: 'sidecar', " +
+		"image: 'proxy:1', ports: [Object.spec.containers.ports{containerPort: 9090}]}]}}",
 	"Object{spec: Object.spec{volumes: [Object.spec.volumes{name: 'scratch', emptyDir: Object.spec.volumes.emptyDir{sizeLimit: '1Gi'}}]}}",
-	"Object{spec: Object.spec{template: Object.spec.template{spec: Object.spec.template.spec{containers: object.spec.template.spec.containers.map(c, Object.spec.template.spec.containers{name: c.name, tty: true})}}}}",
+	"Object{spec: Object.spec{template: Object.spec.template{spec: Object.spec.template.spec{containers: object.spec.template.spec.containers.map(c, " +
+		"Object.spec.template.spec.containers{name: c.name, tty: true})}}}}",
 	"Object{spec: Object.spec{replicas: object.spec.replicas + 1}}",
 	"Object{spec: Object.spec{template: Object.spec.template{metadata: Object.spec.template.metadata{labels: {'inner': 'yes'}}}}}",
 	"Object{metadata: Object.metadata{annotations: {}}}",
@@ -236,7 +247,8 @@ var mutationPool = []string{
 	"Object{kind: 'Other', apiVersion: 'v2'}",
 	"Object{}",
 	"nothing",
-	"has(object.metadata.labels) ? [JSONPatch{op: 'add', path: '/metadata/labels/patched', value: 'yes'}] : [JSONPatch{op: 'add', path: '/metadata/labels', value: {'patched': 'yes'}}]",
+	"has(object.metadata.labels) ? [JSONPatch{op: 'add', path: '/metadata/labels/patched', value: 'yes'}] : " +
+		"[JSONPatch{op: 'add', path: '/metadata/labels', value: {'patched': 'yes'}}]",
 	"[JSONPatch{op: 'test', path: '/metadata/labels/app', value: 'web'}, JSONPatch{op: 'add', path: '/metadata/labels/tested', value: 'yes'}]",
 	"[JSONPatch{op: 'add', path: '/spec/containers/-', value: Object.spec.containers{name: 'extra', image: 'extra:1'}}]",
 	"[JSONPatch{op: 'add', path: '/spec/containers/0/env', value: [Object.spec.containers.env{name: 'A', value: 'b'}]}]",

@@ -35,7 +35,10 @@ func (g *Generator) params() []runtime.Object {
 
 // param returns a param of a random kind. Namespaces, which are params too, come with the cluster.
 func (g *Generator) param() runtime.Object {
-	meta := metav1.ObjectMeta{Name: pick(g, "one", "one", "two"), Labels: pick(g, nil, map[string]string{"use": "yes"}, map[string]string{"use": "yes"}, map[string]string{"use": "no"})}
+	meta := metav1.ObjectMeta{
+		Name:   pick(g, "one", "one", "two"),
+		Labels: pick(g, nil, map[string]string{"use": "yes"}, map[string]string{"use": "yes"}, map[string]string{"use": "no"}),
+	}
 	namespaced := meta
 	namespaced.Namespace = pick(g, "prod", "prod", "dev")
 	switch g.random.IntN(10) {
@@ -61,7 +64,9 @@ func (g *Generator) param() runtime.Object {
 func (g *Generator) custom(apiVersion, kind string, meta metav1.ObjectMeta) *unstructured.Unstructured {
 	param := &unstructured.Unstructured{Object: map[string]any{}}
 	if !g.oneIn(8) {
-		param.Object["spec"] = map[string]any{"max": pick[any](g, int64(1), 3.0, 2.5, "many", nil), "name": pick(g, "web", "db"), "list": []any{int64(1), 2.0, "x"}}
+		param.Object["spec"] = map[string]any{
+			"max": pick[any](g, int64(1), 3.0, 2.5, "many", nil), "name": pick(g, "web", "db"), "list": []any{int64(1), 2.0, "x"},
+		}
 	}
 	param.SetGroupVersionKind(schema.FromAPIVersionAndKind(apiVersion, kind))
 	param.SetName(meta.Name)

@@ -144,7 +144,8 @@ func (g *Generator) validation(expression string) v1.Validation {
 		validation.MessageExpression = pick(g, messagePool...)
 	}
 	if g.oneIn(4) {
-		validation.Reason = pointer(pick(g, metav1.StatusReasonForbidden, metav1.StatusReasonUnauthorized, metav1.StatusReasonInvalid, metav1.StatusReasonRequestEntityTooLarge))
+		validation.Reason = pointer(pick(g, metav1.StatusReasonForbidden, metav1.StatusReasonUnauthorized,
+			metav1.StatusReasonInvalid, metav1.StatusReasonRequestEntityTooLarge))
 	}
 	return validation
 }
@@ -152,8 +153,10 @@ func (g *Generator) validation(expression string) v1.Validation {
 func (g *Generator) binding(policy *v1.ValidatingAdmissionPolicy, name string) *v1.ValidatingAdmissionPolicyBinding {
 	binding := &v1.ValidatingAdmissionPolicyBinding{ObjectMeta: metav1.ObjectMeta{Name: name}}
 	binding.Spec.PolicyName = policy.Name
-	binding.Spec.ValidationActions = pick(g, []v1.ValidationAction{v1.Deny}, []v1.ValidationAction{v1.Deny}, []v1.ValidationAction{v1.Deny}, []v1.ValidationAction{v1.Warn},
-		[]v1.ValidationAction{v1.Audit}, []v1.ValidationAction{v1.Warn, v1.Audit}, []v1.ValidationAction{v1.Deny, v1.Audit}, []v1.ValidationAction{v1.Audit, v1.Deny})
+	binding.Spec.ValidationActions = pick(g, []v1.ValidationAction{v1.Deny},
+		[]v1.ValidationAction{v1.Deny}, []v1.ValidationAction{v1.Deny}, []v1.ValidationAction{v1.Warn},
+		[]v1.ValidationAction{v1.Audit}, []v1.ValidationAction{v1.Warn, v1.Audit},
+		[]v1.ValidationAction{v1.Deny, v1.Audit}, []v1.ValidationAction{v1.Audit, v1.Deny})
 	if g.oneIn(4) {
 		binding.Spec.MatchResources = g.match()
 		if g.oneIn(10) {
@@ -167,7 +170,9 @@ func (g *Generator) binding(policy *v1.ValidatingAdmissionPolicy, name string) *
 		}
 	}
 	if namesParams(policy) {
-		binding.Spec.ParamRef = &v1.ParamRef{Name: pick(g, "one", "two"), Namespace: pick(g, "", "prod", "dev"), ParameterNotFoundAction: pointer(v1.AllowAction)}
+		binding.Spec.ParamRef = &v1.ParamRef{
+			Name: pick(g, "one", "two"), Namespace: pick(g, "", "prod", "dev"), ParameterNotFoundAction: pointer(v1.AllowAction),
+		}
 	} else if policy.Spec.ParamKind != nil && !g.oneIn(6) || g.oneIn(20) {
 		binding.Spec.ParamRef = g.paramRef()
 	}
@@ -182,7 +187,9 @@ func (g *Generator) paramRef() *v1.ParamRef {
 	if ref.Name == "" || g.oneIn(12) {
 		ref.Selector = pick(g, &metav1.LabelSelector{}, &metav1.LabelSelector{MatchLabels: map[string]string{"use": "yes"}},
 			&metav1.LabelSelector{MatchExpressions: []metav1.LabelSelectorRequirement{{Key: "use", Operator: metav1.LabelSelectorOpExists}}},
-			&metav1.LabelSelector{MatchExpressions: []metav1.LabelSelectorRequirement{{Key: "use", Operator: metav1.LabelSelectorOpIn, Values: []string{"no", "yes"}}}},
+			&metav1.LabelSelector{
+				MatchExpressions: []metav1.LabelSelectorRequirement{{Key: "use", Operator: metav1.LabelSelectorOpIn, Values: []string{"no", "yes"}}},
+			},
 			&metav1.LabelSelector{MatchLabels: map[string]string{"use": "never"}},
 			&metav1.LabelSelector{MatchExpressions: []metav1.LabelSelectorRequirement{{Key: "use", Operator: "Near"}}})
 	}

@@ -99,7 +99,8 @@ func compareWebhooks(ctx context.Context, options Options, cluster int, prefix s
 }
 
 // makePair returns both plugins. In some clusters they have manifests, otherwise the manifests are nil.
-func makePair(ctx context.Context, g *WebhookGenerator, state *harness.State, server *harness.WebhookServer) (*harness.WebhookPair, *harness.WebhookManifests, error) {
+func makePair(ctx context.Context, g *WebhookGenerator, state *harness.State,
+	server *harness.WebhookServer) (*harness.WebhookPair, *harness.WebhookManifests, error) {
 	if !g.oneIn(3) {
 		pair, err := harness.NewWebhookPair(state, server)
 		return pair, nil, err

@@ -56,7 +56,8 @@ func (k *kindSchema) resolve(s *spec.Schema) (resolved *spec.Schema, name string
 func (k *kindSchema) isAtomic(s *spec.Schema) bool {
 	resolved, _ := k.resolve(s)
 	if resolved.Type.Contains("array") {
-		return s.Extensions["x-kubernetes-list-type"] != "map" && s.Extensions["x-kubernetes-list-type"] != "set" && s.Extensions["x-kubernetes-patch-strategy"] == nil
+		return s.Extensions["x-kubernetes-list-type"] != "map" &&
+			s.Extensions["x-kubernetes-list-type"] != "set" && s.Extensions["x-kubernetes-patch-strategy"] == nil
 	}
 	return s.Extensions["x-kubernetes-map-type"] == "atomic" || resolved.Extensions["x-kubernetes-map-type"] == "atomic"
 }

@@ -12,7 +12,8 @@ import (
 )
 
 // shrink reduces a script while compare finds that the same parts of an outcome differ.
-func shrink(ctx context.Context, script *harness.Script, difference *harness.Difference, compare func(*harness.Script) (*harness.Difference, error)) (*harness.Script, *harness.Difference) {
+func shrink(ctx context.Context, script *harness.Script, difference *harness.Difference,
+	compare func(*harness.Script) (*harness.Difference, error)) (*harness.Script, *harness.Difference) {
 	s := &shrinker{ctx: ctx, compare: compare, best: script, difference: difference}
 	s.steps()
 	for changed := true; changed && ctx.Err() == nil; {

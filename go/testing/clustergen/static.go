@@ -25,7 +25,8 @@ func (g *Generator) manifests() *harness.Static {
 			rule := &policy.Spec.MatchConstraints.ResourceRules[0]
 			rule.Operations, rule.Scope, rule.ResourceNames = []v1.OperationType{v1.OperationAll}, nil, nil
 			rule.APIGroups, rule.APIVersions = pick(g, []string{"*"}, []string{v1.GroupName}), []string{"*"}
-			rule.Resources = pick(g, []string{"*"}, []string{"*/*"}, []string{"validatingadmissionpolicies/*", "validatingadmissionpolicybindings", "mutatingadmissionpolicies"})
+			rule.Resources = pick(g, []string{"*"}, []string{"*/*"},
+				[]string{"validatingadmissionpolicies/*", "validatingadmissionpolicybindings", "mutatingadmissionpolicies"})
 		}
 		static.Policies = append(static.Policies, policy)
 		// A policy without a binding never applies.
@@ -72,9 +73,24 @@ func mutatingBinding(g *Generator, r *harness.Request) runtime.Object {
 
 // admissionTargets are the resources that the API's policies cannot intercept, but static policies can.
 var admissionTargets = []*target{
-	{group: v1.GroupName, version: "v1", kind: "ValidatingAdmissionPolicy", resource: "validatingadmissionpolicies", cluster: true, operations: usual, build: policyObject},
-	{group: v1.GroupName, version: "v1", kind: "ValidatingAdmissionPolicy", resource: "validatingadmissionpolicies", subresource: "status", cluster: true, operations: update, build: policyObject},
-	{group: v1.GroupName, version: "v1", kind: "ValidatingAdmissionPolicyBinding", resource: "validatingadmissionpolicybindings", cluster: true, operations: usual, build: bindingOfPolicies},
-	{group: v1.GroupName, version: "v1", kind: "MutatingAdmissionPolicy", resource: "mutatingadmissionpolicies", cluster: true, operations: usual, build: mutatingPolicy},
-	{group: v1.GroupName, version: "v1", kind: "MutatingAdmissionPolicyBinding", resource: "mutatingadmissionpolicybindings", cluster: true, operations: usual, build: mutatingBinding},
+	{
+		group: v1.GroupName, version: "v1", kind: "ValidatingAdmissionPolicy",
+		resource: "validatingadmissionpolicies", cluster: true, operations: usual, build: policyObject,
+	},
+	{
+		group: v1.GroupName, version: "v1", kind: "ValidatingAdmissionPolicy", resource: "validatingadmissionpolicies",
+		subresource: "status", cluster: true, operations: update, build: policyObject,
+	},
+	{
+		group: v1.GroupName, version: "v1", kind: "ValidatingAdmissionPolicyBinding",
+		resource: "validatingadmissionpolicybindings", cluster: true, operations: usual, build: bindingOfPolicies,
+	},
+	{
+		group: v1.GroupName, version: "v1", kind: "MutatingAdmissionPolicy",
+		resource: "mutatingadmissionpolicies", cluster: true, operations: usual, build: mutatingPolicy,
+	},
+	{
+		group: v1.GroupName, version: "v1", kind: "MutatingAdmissionPolicyBinding",
+		resource: "mutatingadmissionpolicybindings", cluster: true, operations: usual, build: mutatingBinding,
+	},
 }

@@ -36,12 +36,24 @@ var targets = []*target{
 	{weight: 2, group: "example.com", version: "v1", kind: harness.WidgetKind, resource: "widgets", subresource: "status", operations: update, build: widget},
 	{weight: 2, version: "v1", kind: "Namespace", resource: "namespaces", subresource: "finalize", operations: update, build: namespaceObject},
 	{weight: 2, group: "apps", version: "v1", kind: "Deployment", resource: "deployments", subresource: "status", operations: update, build: deployment},
-	{weight: 2, group: "apps", version: "v1", kind: "Scale", resource: "deployments", subresource: "scale", kindGroup: "autoscaling", kindVers: "v1", operations: update, build: scale},
-	{weight: 2, group: "example.com", version: "v1", kind: "Scale", resource: "widgets", subresource: "scale", kindGroup: "autoscaling", kindVers: "v1", operations: update, build: scale},
+	{
+		weight: 2, group: "apps", version: "v1", kind: "Scale", resource: "deployments",
+		subresource: "scale", kindGroup: "autoscaling", kindVers: "v1", operations: update, build: scale,
+	},
+	{
+		weight: 2, group: "example.com", version: "v1", kind: "Scale", resource: "widgets",
+		subresource: "scale", kindGroup: "autoscaling", kindVers: "v1", operations: update, build: scale,
+	},
 	{weight: 2, group: "apps", version: "v1beta1", kind: "Scale", resource: "deployments", subresource: "scale", operations: update, build: oldScale},
-	{weight: 2, version: "v1", kind: "Eviction", resource: "pods", subresource: "eviction", kindGroup: "policy", kindVers: "v1", operations: create, build: eviction},
+	{
+		weight: 2, version: "v1", kind: "Eviction", resource: "pods", subresource: "eviction",
+		kindGroup: "policy", kindVers: "v1", operations: create, build: eviction,
+	},
 	{weight: 2, version: "v1", kind: "Binding", resource: "pods", subresource: "binding", operations: create, build: bindingObject},
-	{weight: 2, version: "v1", kind: "TokenRequest", resource: "serviceaccounts", subresource: "token", kindGroup: "authentication.k8s.io", kindVers: "v1", operations: create, build: token},
+	{
+		weight: 2, version: "v1", kind: "TokenRequest", resource: "serviceaccounts", subresource: "token",
+		kindGroup: "authentication.k8s.io", kindVers: "v1", operations: create, build: token,
+	},
 	{weight: 2, version: "v1", kind: "PodExecOptions", resource: "pods", subresource: "exec", operations: connect, build: exec},
 	{weight: 2, version: "v1", kind: "PodAttachOptions", resource: "pods", subresource: "attach", operations: connect, build: attach},
 	{weight: 2, version: "v1", kind: "PodPortForwardOptions", resource: "pods", subresource: "portforward", operations: connect, build: portForward},
@@ -51,9 +63,18 @@ var targets = []*target{
 	{weight: 2, group: "example.com", version: "v1", kind: "Namespace", resource: "namespaces", cluster: true, operations: usual, build: widget},
 	// Resources that no policy can intercept.
 	{weight: 3, group: "authentication.k8s.io", version: "v1", kind: "TokenReview", resource: "tokenreviews", cluster: true, operations: create, build: review},
-	{weight: 3, group: "authorization.k8s.io", version: "v1", kind: "SubjectAccessReview", resource: "subjectaccessreviews", cluster: true, operations: create, build: accessReview},
-	{weight: 3, group: v1.GroupName, version: "v1", kind: "ValidatingAdmissionPolicy", resource: "validatingadmissionpolicies", cluster: true, operations: usual, build: policyObject},
-	{weight: 3, group: v1.GroupName, version: "v1", kind: "ValidatingAdmissionPolicy", resource: "validatingadmissionpolicies", subresource: "status", cluster: true, operations: update, build: policyObject},
+	{
+		weight: 3, group: "authorization.k8s.io", version: "v1", kind: "SubjectAccessReview",
+		resource: "subjectaccessreviews", cluster: true, operations: create, build: accessReview,
+	},
+	{
+		weight: 3, group: v1.GroupName, version: "v1", kind: "ValidatingAdmissionPolicy",
+		resource: "validatingadmissionpolicies", cluster: true, operations: usual, build: policyObject,
+	},
+	{
+		weight: 3, group: v1.GroupName, version: "v1", kind: "ValidatingAdmissionPolicy",
+		resource: "validatingadmissionpolicies", subresource: "status", cluster: true, operations: update, build: policyObject,
+	},
 }
 
 func (g *Generator) meta(r *harness.Request) metav1.ObjectMeta {
@@ -117,7 +138,9 @@ func node(g *Generator, r *harness.Request) runtime.Object {
 }
 
 func configMap(g *Generator, r *harness.Request) runtime.Object {
-	return &corev1.ConfigMap{ObjectMeta: g.meta(r), Data: pick(g, nil, map[string]string{"max": "2"}), BinaryData: pick(g, nil, map[string][]byte{"b": {0, 255}})}
+	return &corev1.ConfigMap{
+		ObjectMeta: g.meta(r), Data: pick(g, nil, map[string]string{"max": "2"}), BinaryData: pick(g, nil, map[string][]byte{"b": {0, 255}}),
+	}
 }
 
 func scale(g *Generator, r *harness.Request) runtime.Object {
@@ -137,7 +160,9 @@ func bindingObject(g *Generator, r *harness.Request) runtime.Object {
 }
 
 func token(g *Generator, r *harness.Request) runtime.Object {
-	return &authenticationv1.TokenRequest{ObjectMeta: g.meta(r), Spec: authenticationv1.TokenRequestSpec{Audiences: pick(g, nil, []string{"a"}), ExpirationSeconds: pointer(int64(600))}}
+	return &authenticationv1.TokenRequest{
+		ObjectMeta: g.meta(r), Spec: authenticationv1.TokenRequestSpec{Audiences: pick(g, nil, []string{"a"}), ExpirationSeconds: pointer(int64(600))},
+	}
 }
 
 func exec(g *Generator, _ *harness.Request) runtime.Object {

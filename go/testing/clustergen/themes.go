@@ -61,7 +61,8 @@ func (g *Generator) nearBudgets(policy *v1.ValidatingAdmissionPolicy) {
 func (g *Generator) longTexts(policy *v1.ValidatingAdmissionPolicy) {
 	long := func(limit int) string {
 		size := limit + g.random.IntN(5) - 2
-		return pick(g, strings.Repeat("x", size), "a"+strings.Repeat("é", size/2), "  "+strings.Repeat("y", size-1)+" ", strings.Repeat("z", size/2-1)+"日"+strings.Repeat("z", size/2-1))
+		return pick(g, strings.Repeat("x", size), "a"+strings.Repeat("é", size/2),
+			"  "+strings.Repeat("y", size-1)+" ", strings.Repeat("z", size/2-1)+"日"+strings.Repeat("z", size/2-1))
 	}
 	for range 1 + g.random.IntN(2) {
 		validation := v1.Validation{Expression: "object == null || object.metadata.name != 'web'", MessageExpression: fmt.Sprintf("'%s'", long(5*1024))}
@@ -89,8 +90,10 @@ func (g *Generator) equivalentResources(policy *v1.ValidatingAdmissionPolicy) {
 		v1.Rule{APIGroups: []string{"example.com"}, APIVersions: []string{"v1"}, Resources: []string{"widgets"}},
 		v1.Rule{APIGroups: []string{"example.com"}, APIVersions: []string{"v2", "v3"}, Resources: []string{"widgets"}})
 	policy.Spec.MatchConstraints.ResourceRules = policy.Spec.MatchConstraints.ResourceRules[:1]
-	about := []string{"request.kind == request.requestKind", "request.resource == request.requestResource", "request.kind.version == 'v1'", "request.resource.version == 'v1'",
-		"request.requestResource.version == 'v1'", "object == null || object.apiVersion == 'apps/v1'", "object.spec.convertedTo == 'v2'", "request.subResource == request.requestSubResource", "true"}
+	about := []string{"request.kind == request.requestKind", "request.resource == request.requestResource",
+		"request.kind.version == 'v1'", "request.resource.version == 'v1'",
+		"request.requestResource.version == 'v1'", "object == null || object.apiVersion == 'apps/v1'",
+		"object.spec.convertedTo == 'v2'", "request.subResource == request.requestSubResource", "true"}
 	if g.oneIn(2) {
 		expression := pick(g, pick(g, about...), "request.resource == request.requestResource")
 		policy.Spec.MatchConditions = []v1.MatchCondition{{Name: "c", Expression: expression}}
@@ -108,9 +111,13 @@ func (g *Generator) equivalentResources(policy *v1.ValidatingAdmissionPolicy) {
 // random order.
 func (g *Generator) manyConditions(policy *v1.ValidatingAdmissionPolicy) {
 	long := strings.Repeat("x", 9_900)
-	policy.Spec.Variables = []v1.Variable{{Name: "text", Expression: fmt.Sprintf("'%s'", long)}, {Name: "costly", Expression: "variables.text.contains(variables.text)"}}
-	about := []string{"true", "object == null || object.metadata.name != 'web'", "request.operation != 'CREATE'", "object.spec.nope == 1", "object.spec.nope == 1", "object.spec.none == 1",
-		"namespaceObject == null", "namespaceObject.metadata.name == 'prod'", "request.resource == request.requestResource", "variables.text.contains(variables.text)", "variables.costly"}
+	policy.Spec.Variables = []v1.Variable{
+		{Name: "text", Expression: fmt.Sprintf("'%s'", long)}, {Name: "costly", Expression: "variables.text.contains(variables.text)"},
+	}
+	about := []string{"true", "object == null || object.metadata.name != 'web'",
+		"request.operation != 'CREATE'", "object.spec.nope == 1", "object.spec.nope == 1", "object.spec.none == 1",
+		"namespaceObject == null", "namespaceObject.metadata.name == 'prod'",
+		"request.resource == request.requestResource", "variables.text.contains(variables.text)", "variables.costly"}
 	for range 1 + g.random.IntN(5) {
 		addCondition(policy, pick(g, about...))
 	}
@@ -133,9 +140,11 @@ func (g *Generator) similarLoops(policy *v1.ValidatingAdmissionPolicy) {
 	same, also := pick(g, about...), pick(g, about...)
 	for range 2 + g.random.IntN(3) {
 		own := fmt.Sprintf("c.%s != '%s'", pick(g, "name", "image"), pick(g, "a", "b", "c", "nginx", "nginx:1.27"))
-		says := pick(g, "%[1]s || %[3]s", "%[1]s && %[2]s || %[3]s", "(%[1]s || %[3]s) && %[2]s", "%[1]s && (%[2]s || %[3]s)", "%[3]s && (%[1]s || %[2]s)", "%[1]s || %[2]s && %[3]s",
+		says := pick(g, "%[1]s || %[3]s", "%[1]s && %[2]s || %[3]s", "(%[1]s || %[3]s) && %[2]s",
+			"%[1]s && (%[2]s || %[3]s)", "%[3]s && (%[1]s || %[2]s)", "%[1]s || %[2]s && %[3]s",
 			"%[3]s || %[1]s", "%[1]s || object.spec.containers.all(d, %[2]s || d.name == c.name || %[3]s)", "(%[1]s || %[3]s) && (%[2]s || %[3]s)")
-		loop := pick(g, "object.spec.containers.all(c, %s)", "object.spec.containers.all(c, %s)", "object.spec.containers.exists(c, %s)", "object.metadata.name == 'db' || object.spec.containers.all(c, %s)")
+		loop := pick(g, "object.spec.containers.all(c, %s)", "object.spec.containers.all(c, %s)",
+			"object.spec.containers.exists(c, %s)", "object.metadata.name == 'db' || object.spec.containers.all(c, %s)")
 		policy.Spec.Validations = append(policy.Spec.Validations, g.validation(fmt.Sprintf(loop, fmt.Sprintf(says, same, also, own))))
 	}
 }
@@ -144,7 +153,9 @@ func (g *Generator) similarLoops(policy *v1.ValidatingAdmissionPolicy) {
 func (g *Generator) selectorsOnly(policy *v1.ValidatingAdmissionPolicy) {
 	match := policy.Spec.MatchConstraints
 	everything := v1.Rule{APIGroups: []string{"*"}, APIVersions: []string{"*"}, Resources: []string{"*/*"}}
-	match.ResourceRules = []v1.NamedRuleWithOperations{{RuleWithOperations: v1.RuleWithOperations{Operations: []v1.OperationType{v1.OperationAll}, Rule: everything}}}
+	match.ResourceRules = []v1.NamedRuleWithOperations{
+		{RuleWithOperations: v1.RuleWithOperations{Operations: []v1.OperationType{v1.OperationAll}, Rule: everything}},
+	}
 	if g.oneIn(2) {
 		match.NamespaceSelector = g.selector("env", "prod", "team")
 	}
@@ -166,9 +177,14 @@ func (g *Generator) selectorsOnly(policy *v1.ValidatingAdmissionPolicy) {
 func (g *Generator) authorizerVariables(policy *v1.ValidatingAdmissionPolicy) {
 	policy.Spec.Variables = []v1.Variable{
 		{Name: "check", Expression: fmt.Sprintf("authorizer.group('apps').resource('deployments').check('%s')", pick(g, "allow", "deny", "explode", "other"))},
-		{Name: "allowed", Expression: pick(g, "variables.check.allowed()", "authorizer.requestResource.check('allow').allowed()", "!variables.check.allowed()")},
+		{
+			Name:       "allowed",
+			Expression: pick(g, "variables.check.allowed()", "authorizer.requestResource.check('allow').allowed()", "!variables.check.allowed()"),
+		},
 	}
-	about := []string{"variables.allowed", "variables.check.allowed()", "!variables.allowed", "variables.check.reason() == ''", "variables.check.errored()", "true"}
+	about := []string{
+		"variables.allowed", "variables.check.allowed()", "!variables.allowed", "variables.check.reason() == ''", "variables.check.errored()", "true",
+	}
 	for _, expression := range some(g, 1, about) {
 		addCondition(policy, expression)
 	}
@@ -202,7 +218,8 @@ func (g *Generator) paramDependent(policy *v1.ValidatingAdmissionPolicy) {
 	if policy.Spec.ParamKind == nil {
 		policy.Spec.ParamKind = &v1.ParamKind{APIVersion: "v1", Kind: "ConfigMap"}
 	}
-	about := []string{"params == null || params.metadata.name == 'one'", "params.metadata.labels.use == 'yes'", "params.data.max == '2'", "params.spec.max == 1", "params.kind != ''",
+	about := []string{"params == null || params.metadata.name == 'one'", "params.metadata.labels.use == 'yes'",
+		"params.data.max == '2'", "params.spec.max == 1", "params.kind != ''",
 		"params == null || params.?metadata.namespace.orValue('') == request.namespace", "params.metadata.resourceVersion != ''"}
 	for _, expression := range some(g, 3, about) {
 		validation := g.validation(expression)

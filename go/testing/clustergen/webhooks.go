@@ -24,7 +24,9 @@ type WebhookGenerator struct {
 
 // NewWebhookGenerator returns a generator of clusters whose webhooks are on the given server.
 func NewWebhookGenerator(seed, stream uint64, prefix string, server *harness.WebhookServer) *WebhookGenerator {
-	return &WebhookGenerator{Generator: NewGenerator(seed, stream, prefix, nil), server: server, configurations: map[string]*v1.ValidatingWebhookConfiguration{}}
+	return &WebhookGenerator{
+		Generator: NewGenerator(seed, stream, prefix, nil), server: server, configurations: map[string]*v1.ValidatingWebhookConfiguration{},
+	}
 }
 
 // Cluster returns a cluster with webhooks and without policies.
@@ -59,8 +61,14 @@ func (g *WebhookGenerator) Request() *harness.Request {
 
 // webhookTargets are resources that the API's webhooks cannot intercept.
 var webhookTargets = []*target{
-	{group: v1.GroupName, version: "v1", kind: "ValidatingWebhookConfiguration", resource: "validatingwebhookconfigurations", cluster: true, operations: usual, build: configurationObject},
-	{group: v1.GroupName, version: "v1", kind: "MutatingWebhookConfiguration", resource: "mutatingwebhookconfigurations", cluster: true, operations: usual, build: mutatingObject},
+	{
+		group: v1.GroupName, version: "v1", kind: "ValidatingWebhookConfiguration",
+		resource: "validatingwebhookconfigurations", cluster: true, operations: usual, build: configurationObject,
+	},
+	{
+		group: v1.GroupName, version: "v1", kind: "MutatingWebhookConfiguration",
+		resource: "mutatingwebhookconfigurations", cluster: true, operations: usual, build: mutatingObject,
+	},
 }
 
 func configurationObject(g *Generator, r *harness.Request) runtime.Object {
@@ -145,15 +153,17 @@ func (g *WebhookGenerator) manifests(refusable bool) (all []*v1.ValidatingWebhoo
 func (g *WebhookGenerator) webhook(name string) v1.ValidatingWebhook {
 	match := g.match()
 	hook := v1.ValidatingWebhook{
-		Name:                    name,
-		ClientConfig:            g.server.Config(g.behaviour(), g.oneIn(4)),
-		FailurePolicy:           pointer(pick(g.Generator, v1.Fail, v1.Fail, v1.Ignore)),
-		MatchPolicy:             match.MatchPolicy,
-		NamespaceSelector:       match.NamespaceSelector,
-		ObjectSelector:          match.ObjectSelector,
-		SideEffects:             pointer(pick(g.Generator, v1.SideEffectClassNone, v1.SideEffectClassNone, v1.SideEffectClassNoneOnDryRun, v1.SideEffectClassSome, v1.SideEffectClassUnknown)),
-		TimeoutSeconds:          pointer(int32(pick(g.Generator, 1, 10, 30))),
-		AdmissionReviewVersions: pick(g.Generator, []string{"v1"}, []string{"v1"}, []string{"v1", "v1beta1"}, []string{"v1beta1"}, []string{"v1beta1", "v1"}, []string{"v2", "v1"}, []string{"v2"}),
+		Name:              name,
+		ClientConfig:      g.server.Config(g.behaviour(), g.oneIn(4)),
+		FailurePolicy:     pointer(pick(g.Generator, v1.Fail, v1.Fail, v1.Ignore)),
+		MatchPolicy:       match.MatchPolicy,
+		NamespaceSelector: match.NamespaceSelector,
+		ObjectSelector:    match.ObjectSelector,
+		SideEffects: pointer(pick(g.Generator, v1.SideEffectClassNone, v1.SideEffectClassNone,
+			v1.SideEffectClassNoneOnDryRun, v1.SideEffectClassSome, v1.SideEffectClassUnknown)),
+		TimeoutSeconds: pointer(int32(pick(g.Generator, 1, 10, 30))),
+		AdmissionReviewVersions: pick(g.Generator, []string{"v1"}, []string{"v1"}, []string{"v1", "v1beta1"},
+			[]string{"v1beta1"}, []string{"v1beta1", "v1"}, []string{"v2", "v1"}, []string{"v2"}),
 	}
 	for _, rule := range match.ResourceRules {
 		if g.oneIn(30) {
@@ -218,5 +228,6 @@ func (g *WebhookGenerator) condition() string {
 func (g *WebhookGenerator) costly() string {
 	const size = 10_000
 	part := pick(g.Generator, size-500, size-100, size-20, size, size+10)
-	return fmt.Sprintf("'%s'.contains('%s')", strings.Repeat("x", size), strings.Repeat(pick(g.Generator, "x", "x", "y"), part)) + pick(g.Generator, "", " || true")
+	return fmt.Sprintf("'%s'.contains('%s')", strings.Repeat("x", size), strings.Repeat(pick(g.Generator, "x", "x", "y"), part)) +
+		pick(g.Generator, "", " || true")
 }

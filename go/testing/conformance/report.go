@@ -47,7 +47,8 @@ func Check(out io.Writer, suites []Suite, exclusions Exclusions) (int, error) {
 			fmt.Fprintf(out, "%s: no test has this name; remove it from excluded.txt\n", entry)
 		}
 	}
-	fmt.Fprintf(out, "%-16s %4d passed, %4d excluded, %4d failed; %4d compared with cel-go\n", "all", total.passed, total.excluded, total.failed, total.compared)
+	fmt.Fprintf(out, "%-16s %4d passed, %4d excluded, %4d failed; %4d compared with cel-go\n",
+		"all", total.passed, total.excluded, total.failed, total.compared)
 	return total.failed, nil
 }
 

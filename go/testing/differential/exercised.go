@@ -91,7 +91,8 @@ var infallible = regexp.MustCompile(`^(format\.\w+|optional_none|to_dyn|list_inc
 // constantCost matches the overloads whose cost does not depend on their arguments (cel-go's
 // interpreter/runtimecost.go, apiserver's pkg/cel/library/cost.go). One size is enough for them.
 var constantCost = regexp.MustCompile(`^(` + strings.Join([]string{
-	`(add|subtract)_(duration|timestamp)_\w+`, `(bool|double|duration|int64|timestamp|uint64)_to_\w+`, `string_to_(bool|double|duration|int64|timestamp|uint64)`,
+	`(add|subtract)_(duration|timestamp)_\w+`, `(bool|double|duration|int64|timestamp|uint64)_to_\w+`,
+	`string_to_(bool|double|duration|int64|timestamp|uint64)`,
 	`(greater|less)(_equals)?_(duration|timestamp)`, `negate_\w+`, `format\.\w+`, `optional_none`, `optional_(list|map)_\w+`, `size_string`, `to_dyn`,
 }, "|") + `)$`)
 

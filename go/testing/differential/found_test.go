@@ -38,7 +38,9 @@ func TestFoundDifferenceBecomesACase(t *testing.T) {
 			"size-in-bytes",
 			form("size($) == 1", leaf("object.data.a")),
 			func(c *content) {
-				c.object = objectContent{`{"apiVersion": "v1", "kind": "ConfigMap", "metadata": {"name": "x", "labels": {"a": "b"}}, "data": {"b": "c", "a": "é"}}`, false}
+				c.object = objectContent{
+					`{"apiVersion": "v1", "kind": "ConfigMap", "metadata": {"name": "x", "labels": {"a": "b"}}, "data": {"b": "c", "a": "é"}}`, false,
+				}
 			},
 			"@object {\"data\":{\"a\":\"é\"},\"kind\":\"ConfigMap\"}\n",
 		},

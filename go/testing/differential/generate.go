@@ -75,7 +75,8 @@ func (g *generator) expression() (*tree, map[string]bool) {
 // plainTypes has the types without parameters. The first ones are the most frequent.
 var plainTypes = []*cel.Type{
 	cel.BoolType, cel.IntType, cel.StringType, cel.DynType, cel.DoubleType, cel.UintType, cel.BytesType, cel.DurationType, cel.TimestampType, cel.NullType,
-	cel.ObjectType("kubernetes.Quantity"), cel.OpaqueType("net.IP"), cel.OpaqueType("net.CIDR"), cel.ObjectType("kubernetes.URL"), cel.ObjectType("kubernetes.Semver"), cel.ObjectType("kubernetes.NamedFormat"),
+	cel.ObjectType("kubernetes.Quantity"), cel.OpaqueType("net.IP"), cel.OpaqueType("net.CIDR"),
+	cel.ObjectType("kubernetes.URL"), cel.ObjectType("kubernetes.Semver"), cel.ObjectType("kubernetes.NamedFormat"),
 	cel.ObjectType("kubernetes.authorization.Decision"), cel.ObjectType("kubernetes.authorization.ResourceCheck"),
 }
 

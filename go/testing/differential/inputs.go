@@ -82,7 +82,8 @@ func (m *inputMaker) input(number int) (*input, error) {
 }
 
 // oldObjectChanges makes the old object of inputs whose objects are otherwise unchanged.
-var oldObjectChanges = strings.NewReplacer(`"64Mi"`, `"67108864"`, `"generation": 3`, `"generation": 2`, `"replicas": 3`, `"replicas": 2`, `"max": "3"`, `"max": "4"`)
+var oldObjectChanges = strings.NewReplacer(`"64Mi"`, `"67108864"`, `"generation": 3`, `"generation": 2`,
+	`"replicas": 3`, `"replicas": 2`, `"max": "3"`, `"max": "4"`)
 
 // object returns a text with a few random changes that still decodes to an object.
 func (m *inputMaker) object(text string, unstructured bool) objectContent {
@@ -176,8 +177,9 @@ func (m *inputMaker) plain(number int) map[int]any {
 		rootInts:   pick(m.rand, []any{}, []any{int64(1)}, []any{int64(3), int64(1), int64(2), int64(3)}, []any{int64(math.MaxInt64), int64(1)}),
 		rootStrings: pick(m.rand, []any{}, []any{"a"}, []any{"b", "a", "b"}, []any{pick(m.rand, stringPool...), pick(m.rand, stringPool...)},
 			[]any{"10.0.0.1", "1Gi", "1.2.3", "1h"}),
-		rootCounts:   pick(m.rand, map[string]any{}, map[string]any{"a": int64(1)}, map[string]any{"a": int64(1), "b": int64(-2), "é": int64(math.MaxInt64)}),
-		rootAny:      pick[any](m.rand, nil, true, int64(1), 1.0, 2.5, "a", []any{int64(1), "a"}, map[string]any{"a": int64(1), "b": nil}, uint64(1), []any{}, map[string]any{}),
+		rootCounts: pick(m.rand, map[string]any{}, map[string]any{"a": int64(1)}, map[string]any{"a": int64(1), "b": int64(-2), "é": int64(math.MaxInt64)}),
+		rootAny: pick[any](m.rand, nil, true, int64(1), 1.0, 2.5, "a", []any{int64(1), "a"},
+			map[string]any{"a": int64(1), "b": nil}, uint64(1), []any{}, map[string]any{}),
 		rootTexts:    longTexts(repeats),
 		rootNumbers:  numbers,
 		rootCustom:   customObject,

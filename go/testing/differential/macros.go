@@ -32,7 +32,10 @@ func (g *generator) iterate(size int) iteration {
 			if element == nil {
 				key = cel.StringType
 			}
-			loop := iteration{over: leaf(path), element: local{first, cel.DynType, element}, key: local{first, key, nil}, value: local{second, cel.DynType, element}, isMap: element == nil}
+			loop := iteration{
+				over: leaf(path), element: local{first, cel.DynType, element}, key: local{first, key, nil},
+				value: local{second, cel.DynType, element}, isMap: element == nil,
+			}
 			if loop.isMap {
 				loop.element.shape = nil
 			}
@@ -40,10 +43,15 @@ func (g *generator) iterate(size int) iteration {
 		}
 	case 1:
 		key, value := g.keyType(), g.anyType(1)
-		return iteration{over: g.make(cel.MapType(key, value), size), element: local{first, key, nil}, key: local{first, key, nil}, value: local{second, value, nil}, isMap: true}
+		return iteration{
+			over: g.make(cel.MapType(key, value), size), element: local{first, key, nil},
+			key: local{first, key, nil}, value: local{second, value, nil}, isMap: true,
+		}
 	}
 	element := g.anyType(1)
-	return iteration{over: g.make(cel.ListType(element), size), element: local{first, element, nil}, key: local{first, cel.IntType, nil}, value: local{second, element, nil}}
+	return iteration{
+		over: g.make(cel.ListType(element), size), element: local{first, element, nil}, key: local{first, cel.IntType, nil}, value: local{second, element, nil},
+	}
 }
 
 // within returns an expression that may use the variables.
@@ -103,17 +111,21 @@ func (g *generator) listMacro(want *cel.Type, half int) *tree {
 	case 0:
 		return g.use("map:2", form("($).map($, $)", r.over, leaf(r.element.name), g.within(element, half, r.element)))
 	case 1:
-		return g.use("map:3", form("($).map($, $, $)", r.over, leaf(r.element.name), g.within(cel.BoolType, half/2, r.element), g.within(element, half/2, r.element)))
+		return g.use("map:3",
+			form("($).map($, $, $)", r.over, leaf(r.element.name), g.within(cel.BoolType, half/2, r.element), g.within(element, half/2, r.element)))
 	case 2:
 		variable := local{pick(g.random, names...), element, nil}
 		return g.use("filter:2", form("($).filter($, $)", g.make(want, half), leaf(variable.name), g.within(cel.BoolType, half, variable)))
 	case 3:
-		return g.use("transformList:3", form("($).transformList($, $, $)", r.over, leaf(r.key.name), leaf(r.value.name), g.within(element, half, r.key, r.value)))
+		return g.use("transformList:3",
+			form("($).transformList($, $, $)", r.over, leaf(r.key.name), leaf(r.value.name), g.within(element, half, r.key, r.value)))
 	case 4:
-		return g.use("transformList:4", form("($).transformList($, $, $, $)", r.over, leaf(r.key.name), leaf(r.value.name), g.within(cel.BoolType, half/2, r.key, r.value), g.within(element, half/2, r.key, r.value)))
+		return g.use("transformList:4", form("($).transformList($, $, $, $)", r.over, leaf(r.key.name),
+			leaf(r.value.name), g.within(cel.BoolType, half/2, r.key, r.value), g.within(element, half/2, r.key, r.value)))
 	}
 	variable := local{pick(g.random, names...), element, nil}
-	key := pick(g.random, cel.IntType, cel.StringType, cel.DoubleType, cel.UintType, cel.BoolType, cel.BytesType, cel.DurationType, cel.TimestampType, cel.DynType)
+	key := pick(g.random, cel.IntType, cel.StringType, cel.DoubleType, cel.UintType,
+		cel.BoolType, cel.BytesType, cel.DurationType, cel.TimestampType, cel.DynType)
 	return g.use("sortBy:2", form("($).sortBy($, $)", g.make(want, half), leaf(variable.name), g.within(key, half, variable)))
 }
 
@@ -131,7 +143,8 @@ func (g *generator) mapMacro(want *cel.Type, half int) *tree {
 	case !r.key.kind.IsExactType(key):
 		return nil
 	case g.oneIn(2):
-		return g.use("transformMap:4", form("($).transformMap($, $, $, $)", r.over, leaf(r.key.name), leaf(r.value.name), filter(), g.within(value, half/2, r.key, r.value)))
+		return g.use("transformMap:4",
+			form("($).transformMap($, $, $, $)", r.over, leaf(r.key.name), leaf(r.value.name), filter(), g.within(value, half/2, r.key, r.value)))
 	}
 	return g.use("transformMap:3", form("($).transformMap($, $, $)", r.over, leaf(r.key.name), leaf(r.value.name), g.within(value, half, r.key, r.value)))
 }

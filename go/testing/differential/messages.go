@@ -40,14 +40,16 @@ var messages = []message{
 	{"Struct", []messageField{{"fields", mapOfAny}}, mapOfAny},
 	{"Struct.FieldsEntry", []messageField{{"key", cel.StringType}, {"value", cel.DynType}}, cel.DynType},
 	{"Value", []messageField{
-		{"null_value", cel.IntType}, {"number_value", cel.DoubleType}, {"string_value", cel.StringType}, {"bool_value", cel.BoolType}, {"struct_value", mapOfAny},
+		{"null_value", cel.IntType}, {"number_value", cel.DoubleType},
+		{"string_value", cel.StringType}, {"bool_value", cel.BoolType}, {"struct_value", mapOfAny},
 		{"list_value", listOfAny},
 	}, cel.DynType},
 }
 
 // packed has matching values of the two fields of google.protobuf.Any.
 var packed = [][2]string{
-	{"'google.protobuf.Int32Value'", `b'\x08\x05'`}, {"'a/google.protobuf.Duration'", `b'\x08\x05\x10\x07'`}, {"'type.googleapis.com/google.protobuf.Empty'", "b''"},
+	{"'google.protobuf.Int32Value'", `b'\x08\x05'`}, {"'a/google.protobuf.Duration'", `b'\x08\x05\x10\x07'`},
+	{"'type.googleapis.com/google.protobuf.Empty'", "b''"},
 	{"'google.protobuf.Struct'", `b'\x0a\x07\x0a\x01k\x12\x02 \x01'`}, {"'google.protobuf.Value'", `b'\x1a\x01x'`}, {"'google.protobuf.Nope'", "b''"},
 	{"'google.protobuf.StringValue'", `b'\x0a\x01\xff'`}, {"'google.protobuf.ListValue'", `b'\x0a\x09\x11\x00\x00\x00\x00\x00\x00\xf0\x3f'`},
 	{"'google.protobuf.Timestamp'", `b'\x08\x05'`}, {"'google.protobuf.BoolValue'", `b'\x08\x01'`},
@@ -55,9 +57,12 @@ var packed = [][2]string{
 
 // fieldEdges has values at and beyond the limits of fields.
 var fieldEdges = []string{
-	"2147483647", "2147483648", "-2147483648", "-2147483649", "4294967295u", "4294967296u", "9007199254740991", "9007199254740992", "1e300", "-0.0", "1e-46", "[1u, 255u]", "[256u]",
-	"{'values': [1]}", "{'a': {'b': [1, null]}}", "[[1], ['a']]", "google.protobuf.Empty{}", "google.protobuf.Int32Value{value: 3}", "google.protobuf.ListValue{values: [1]}",
-	"google.protobuf.Struct{fields: {'a': 1}}", "google.protobuf.Value{}", "google.protobuf.Struct.FieldsEntry{key: 'a'}", "quantity('64Mi')", "semver('1.2.3')", "ip('::1')",
+	"2147483647", "2147483648", "-2147483648", "-2147483649", "4294967295u", "4294967296u",
+	"9007199254740991", "9007199254740992", "1e300", "-0.0", "1e-46", "[1u, 255u]", "[256u]",
+	"{'values': [1]}", "{'a': {'b': [1, null]}}", "[[1], ['a']]", "google.protobuf.Empty{}",
+	"google.protobuf.Int32Value{value: 3}", "google.protobuf.ListValue{values: [1]}",
+	"google.protobuf.Struct{fields: {'a': 1}}", "google.protobuf.Value{}",
+	"google.protobuf.Struct.FieldsEntry{key: 'a'}", "quantity('64Mi')", "semver('1.2.3')", "ip('::1')",
 	"253402300800", "-62135596801", "999999999", "-1", "1000000000",
 }
 

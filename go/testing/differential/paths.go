@@ -110,7 +110,8 @@ func (g *generator) steps(text string, at *shape) (string, *shape) {
 // hasPath returns an argument for has().
 func (g *generator) hasPath() string {
 	if g.oneIn(8) {
-		return pick(g.random, "object.spec.nothing", "params.spec.nothing", "object.spec.empty", "object.spec.enabled", "object.spec.paused", "object.status.phase")
+		return pick(g.random, "object.spec.nothing", "params.spec.nothing", "object.spec.empty",
+			"object.spec.enabled", "object.spec.paused", "object.status.phase")
 	}
 	from, at := pick(g.random, "object", "oldObject", "params"), g.shape
 	if len(g.locals) > 0 && g.oneIn(2) {

@@ -64,8 +64,10 @@ var custom = map[string]string{
 		"__if__":{"type":"string"},"import":{"type":"object","properties":{"package":{"type":"object","additionalProperties":{"type":"integer"}}}}}}}}`,
 	"Named": `{"type":"object","properties":{"kind":{"type":"string"},"apiVersion":{"type":"string"},
 		"metadata":{"type":"object","properties":{"name":{"type":"string"},"generateName":{"type":"string"},"labels":{"type":"object","additionalProperties":{"type":"string"}}}}}}`,
-	"Map":         `{"type":"object","additionalProperties":{"type":"object","properties":{"x":{"type":"array","items":{"type":"object","properties":{"y":{"type":"integer"}}}}}}}`,
-	"Array":       `{"type":"array","items":{"type":"object","properties":{"x":{"type":"integer"},"m":{"type":"object","additionalProperties":{"type":"string"}}}}}`,
+	"Map": `{"type":"object","additionalProperties":{"type":"object",` +
+		`"properties":{"x":{"type":"array","items":{"type":"object","properties":{"y":{"type":"integer"}}}}}}}`,
+	"Array": `{"type":"array","items":{"type":"object","properties":{"x":{"type":"integer"},` +
+		`"m":{"type":"object","additionalProperties":{"type":"string"}}}}}`,
 	"Scalar":      `{"type":"integer"}`,
 	"IntOrString": `{"x-kubernetes-int-or-string":true}`,
 	"Unknown":     `{"x-kubernetes-preserve-unknown-fields":true}`,
@@ -134,30 +136,53 @@ func compareVerdict(t *testing.T, engines *Engines, source string) bool {
 
 // fixedExpressions use every type and its names.
 var fixedExpressions = []string{
-	"object", "object.kind", "object.metadata.name", "object.metadata.namespace", "object.metadata.labels", "object.metadata.labels.app", "object.metadata.labels['app']",
-	"object.metadata.creationTimestamp", "has(object.spec)", "has(object.spec.replicas)", "object.spec.replicas > 5", "object.spec.replicas > '5'", "object.spec + 1",
-	"object.spec == object.metadata", "object == params", "object.spec == 1", "[object.spec, object.metadata]", "[object, object]", "{'a': object.spec, 'b': 1}", "[params.spec, params.status][0].a",
-	"type(object)", "type(object.spec) == type(params.spec)", "object.all(k, true)", "object.exists(k, v, k == 1)", "object.map(x, x)", "object[0]", "object['spec']", "object.x",
-	"object[?0]", "object.?spec", "object.?spec.?replicas.orValue('x') + 1", "optional.of(object).spec", "optional.of(object).x.y", "object.spec.containers.all(c, c.image.startsWith(1))",
-	"object.spec.containers.all(c, c.nothing)", "object.spec.containers[0].ports[0].containerPort + ''", "object.spec.containers.map(c, c.name).join(',') + 1", "object.data.key", "object.data['key'] + 1",
-	"Params7", "Params7.spec", "Params7.spec == type(params.spec)", "Params7.spec.labels", "type(params.spec.labels) == Params7.spec.labels", "Params7.spec.rules.@idx", "Params7{}", "Params7.spec{a: 'x'}",
+	"object", "object.kind", "object.metadata.name", "object.metadata.namespace",
+	"object.metadata.labels", "object.metadata.labels.app", "object.metadata.labels['app']",
+	"object.metadata.creationTimestamp", "has(object.spec)", "has(object.spec.replicas)",
+	"object.spec.replicas > 5", "object.spec.replicas > '5'", "object.spec + 1",
+	"object.spec == object.metadata", "object == params", "object.spec == 1", "[object.spec, object.metadata]",
+	"[object, object]", "{'a': object.spec, 'b': 1}", "[params.spec, params.status][0].a",
+	"type(object)", "type(object.spec) == type(params.spec)", "object.all(k, true)",
+	"object.exists(k, v, k == 1)", "object.map(x, x)", "object[0]", "object['spec']", "object.x",
+	"object[?0]", "object.?spec", "object.?spec.?replicas.orValue('x') + 1", "optional.of(object).spec",
+	"optional.of(object).x.y", "object.spec.containers.all(c, c.image.startsWith(1))",
+	"object.spec.containers.all(c, c.nothing)", "object.spec.containers[0].ports[0].containerPort + ''",
+	"object.spec.containers.map(c, c.name).join(',') + 1", "object.data.key", "object.data['key'] + 1",
+	"Params7", "Params7.spec", "Params7.spec == type(params.spec)", "Params7.spec.labels",
+	"type(params.spec.labels) == Params7.spec.labels", "Params7.spec.rules.@idx", "Params7{}", "Params7.spec{a: 'x'}",
 	"Params7.spec{a: 1}", "Params7.spec{nothing: 1}", "map", "list", "map.x", "int", "duration", "timestamp", "type(map) == type(list)", "object.metadata{}",
-	"params.spec.port + 1", "params.spec.port + 'x'", "params.spec.port == true", "params.spec.limits.cpu + 1", "params.spec.bytes + b'x'", "params.spec.bytes == 'x'", "params.spec.date.getFullYear()",
-	"params.spec.time > timestamp('2020-01-01T00:00:00Z')", "params.spec.time == null", "params.spec.on == null", "params.spec.a == null", "params.spec == null", "params.spec.labels == null", "params.spec.wait + params.spec.time",
-	"params.spec.wait < 5", "params.spec.uuid.size() + 1u", "params.spec.ratio > 1", "params.spec.ratio + 1", "params.spec.count + 1.0", "params.spec.names[0].x", "params.spec.names.x", "params.spec.labels.x.y", "params.spec.labels[1]",
-	"params.spec.matrix[0][0].x", "params.spec.matrix.map(r, r.sum()).sum() + ''", "params.spec.rules.exists(r, r.host == 1)", "params.spec.rules.all(r, r.paths.all(p, p.path.matches(1)))", "params.spec.rules[0].paths[0].nothing",
-	"params.spec.byName.all(n, params.spec.byName[n].weight > '')", "params.spec.byName.x.weight + 'a'", "params.spec.byName.all(n, v, v.weight == n)", "params.spec.byName.transformList(n, v, v.weight).sum() + ''",
-	"params.spec.anything", "params.spec.open.x", "params.spec.half.known + ''", "params.spec.half.unknown", "params.spec.free.x", "params.spec.closed.x", "params.spec.template.metadata.generateName + 1", "params.spec.template.spec.n + ''",
-	"params.spec.template.kind + 1", "params.spec.template.metadata.labels", "params.spec.templates[0].apiVersion + 1", "params.spec.templates[0].spec", "params.spec.noItems", "params.spec.untyped", "params.spec.untypedItems",
-	"params.status.conditions.filter(c, c.type == 'a')[0].lastTransitionTime + ''", "params.status.conditions.all(c, c.lastTransitionTime < 'x')", "params.metadata.namespace", "params.metadata.uid", "params.status.conditions == params.spec.rules",
-	"object.spec.namespace + 1", "object.spec.__namespace__ + 1", "object.spec.`namespace` + 1", "object.spec.`my-key` + ''", "object.spec.my__dash__key + ''", "object.spec.`my.key` + 1", "object.spec.my__dot__key + 1", "object.spec.a__slash__b + 1",
-	"object.spec.a__underscores__b + 1", "object.spec.a__b", "object.spec.if + ''", "object.spec.__if__ + ''", "object.spec.true + 1", "object.spec._ + ''", "object.spec.import.package.x + ''", "object.spec.import.package['x'] + ''", "object.spec['my-key']",
-	"has(object.spec.namespace)", "has(object.spec.`my-key`)", "has(object.spec.nothing)", "object.spec.?namespace.orValue(1)", "object.x[0].y + ''", "object[0].x + ''", "object[0].m.k + 1", "object.exists(o, o.x + '')",
-	"quantity(object.spec.a).isLessThan(1)", "object.spec.a.find(1)", "object.a + 1", "object.b + 1", "params.spec.names.isSorted() + 1", "params.spec.rules.max()", "params.spec.rules.sort()", "cel.bind(x, object, x)",
-	"params.spec.labels.transformMap(k, v, v.size())[0]", "params.spec.labels in params.spec.names", "'a' in params.spec", "'a' in params.spec.labels", "1 in params.spec.labels", "params.spec.a in params.spec.names", "params.spec.rules in params.spec.rules",
-	"params.spec.on ? params.spec : params.status", "params.spec.on ? params.spec : null", "params.spec.on ? params.spec.port : params.spec", "params.spec.a ? 1 : 2", "!params.spec.a", "-params.spec.a", "params.spec && params.spec.on", "params.spec.on || params.spec.a || 1",
-	"size(params.spec)", "size(params.spec.port)", "string(params.spec)", "string(params.spec.time)", "int(params.spec.time) + ''", "dyn(params.spec).nothing", "dyn(params).spec.a + 1", "[params.spec.port, 1, 'x']", "[params.spec.a, params.spec.count]", "{params.spec: 1}",
-	"params.spec.names + params.spec.matrix", "params.spec.rules + [1]", "params.spec.rules + [{'host': 'x'}]", "params.spec.names + [1]", "params.spec.labels + 1", "params.spec.names == ['a']", "params.spec.names == [1]", "params.spec.labels == {'a': 1}", "params.spec.labels == {'a': 'b'}",
+	"params.spec.port + 1", "params.spec.port + 'x'", "params.spec.port == true", "params.spec.limits.cpu + 1",
+	"params.spec.bytes + b'x'", "params.spec.bytes == 'x'", "params.spec.date.getFullYear()",
+	"params.spec.time > timestamp('2020-01-01T00:00:00Z')", "params.spec.time == null", "params.spec.on == null",
+	"params.spec.a == null", "params.spec == null", "params.spec.labels == null", "params.spec.wait + params.spec.time",
+	"params.spec.wait < 5", "params.spec.uuid.size() + 1u", "params.spec.ratio > 1", "params.spec.ratio + 1",
+	"params.spec.count + 1.0", "params.spec.names[0].x", "params.spec.names.x", "params.spec.labels.x.y", "params.spec.labels[1]",
+	"params.spec.matrix[0][0].x", "params.spec.matrix.map(r, r.sum()).sum() + ''", "params.spec.rules.exists(r, r.host == 1)",
+	"params.spec.rules.all(r, r.paths.all(p, p.path.matches(1)))", "params.spec.rules[0].paths[0].nothing",
+	"params.spec.byName.all(n, params.spec.byName[n].weight > '')", "params.spec.byName.x.weight + 'a'",
+	"params.spec.byName.all(n, v, v.weight == n)", "params.spec.byName.transformList(n, v, v.weight).sum() + ''",
+	"params.spec.anything", "params.spec.open.x", "params.spec.half.known + ''", "params.spec.half.unknown", "params.spec.free.x",
+	"params.spec.closed.x", "params.spec.template.metadata.generateName + 1", "params.spec.template.spec.n + ''",
+	"params.spec.template.kind + 1", "params.spec.template.metadata.labels", "params.spec.templates[0].apiVersion + 1",
+	"params.spec.templates[0].spec", "params.spec.noItems", "params.spec.untyped", "params.spec.untypedItems",
+	"params.status.conditions.filter(c, c.type == 'a')[0].lastTransitionTime + ''", "params.status.conditions.all(c, c.lastTransitionTime < 'x')",
+	"params.metadata.namespace", "params.metadata.uid", "params.status.conditions == params.spec.rules",
+	"object.spec.namespace + 1", "object.spec.__namespace__ + 1", "object.spec.`namespace` + 1", "object.spec.`my-key` + ''",
+	"object.spec.my__dash__key + ''", "object.spec.`my.key` + 1", "object.spec.my__dot__key + 1", "object.spec.a__slash__b + 1",
+	"object.spec.a__underscores__b + 1", "object.spec.a__b", "object.spec.if + ''", "object.spec.__if__ + ''", "object.spec.true + 1",
+	"object.spec._ + ''", "object.spec.import.package.x + ''", "object.spec.import.package['x'] + ''", "object.spec['my-key']",
+	"has(object.spec.namespace)", "has(object.spec.`my-key`)", "has(object.spec.nothing)", "object.spec.?namespace.orValue(1)",
+	"object.x[0].y + ''", "object[0].x + ''", "object[0].m.k + 1", "object.exists(o, o.x + '')",
+	"quantity(object.spec.a).isLessThan(1)", "object.spec.a.find(1)", "object.a + 1", "object.b + 1",
+	"params.spec.names.isSorted() + 1", "params.spec.rules.max()", "params.spec.rules.sort()", "cel.bind(x, object, x)",
+	"params.spec.labels.transformMap(k, v, v.size())[0]", "params.spec.labels in params.spec.names", "'a' in params.spec",
+	"'a' in params.spec.labels", "1 in params.spec.labels", "params.spec.a in params.spec.names", "params.spec.rules in params.spec.rules",
+	"params.spec.on ? params.spec : params.status", "params.spec.on ? params.spec : null", "params.spec.on ? params.spec.port : params.spec",
+	"params.spec.a ? 1 : 2", "!params.spec.a", "-params.spec.a", "params.spec && params.spec.on", "params.spec.on || params.spec.a || 1",
+	"size(params.spec)", "size(params.spec.port)", "string(params.spec)", "string(params.spec.time)", "int(params.spec.time) + ''",
+	"dyn(params.spec).nothing", "dyn(params).spec.a + 1", "[params.spec.port, 1, 'x']", "[params.spec.a, params.spec.count]", "{params.spec: 1}",
+	"params.spec.names + params.spec.matrix", "params.spec.rules + [1]", "params.spec.rules + [{'host': 'x'}]", "params.spec.names + [1]",
+	"params.spec.labels + 1", "params.spec.names == ['a']", "params.spec.names == [1]", "params.spec.labels == {'a': 1}", "params.spec.labels == {'a': 'b'}",
 }
 
 // typedGenerator makes expressions with paths into declared types. Most have a type error.
@@ -174,15 +199,26 @@ func (g *typedGenerator) expressions(count int) []string {
 	return all
 }
 
-var typedLiterals = []string{"1", "'a'", "1.5", "true", "null", "b'x'", "2u", "[]", "{}", "['a']", "[1]", "{'a': 1}", "duration('1s')", "timestamp('2020-01-01T00:00:00Z')", "optional.none()", "quantity('1')", "dyn(1)"}
+var typedLiterals = []string{
+	"1", "'a'", "1.5", "true", "null", "b'x'", "2u", "[]", "{}", "['a']", "[1]", "{'a': 1}",
+	"duration('1s')", "timestamp('2020-01-01T00:00:00Z')", "optional.none()", "quantity('1')", "dyn(1)",
+}
 
 var typedOperators = []string{"==", "!=", "<", ">=", "+", "-", "*", "/", "%", "&&", "||", "in"}
 
-var typedMethods = []string{"size()", "startsWith('a')", "matches('a')", "contains($)", "split(',')", "join()", "max()", "sum()", "isSorted()", "indexOf($)", "getHours()", "orValue($)", "value()", "hasValue()", "flatten()", "distinct()", "includes($)", "lowerAscii()", "sort()", "first()", "nothing()"}
+var typedMethods = []string{
+	"size()", "startsWith('a')", "matches('a')", "contains($)", "split(',')", "join()", "max()", "sum()", "isSorted()", "indexOf($)", "getHours()",
+	"orValue($)", "value()", "hasValue()", "flatten()", "distinct()", "includes($)", "lowerAscii()", "sort()", "first()", "nothing()",
+}
 
-var typedFunctions = []string{"size", "string", "int", "double", "bool", "type", "dyn", "quantity", "isQuantity", "url", "ip", "duration", "timestamp", "bytes", "optional.of", "nothing"}
+var typedFunctions = []string{
+	"size", "string", "int", "double", "bool", "type", "dyn", "quantity", "isQuantity", "url", "ip", "duration", "timestamp", "bytes", "optional.of", "nothing",
+}
 
-var typedMacros = []string{"all(x, %s)", "exists(x, %s)", "exists_one(x, %s)", "filter(x, %s)", "map(x, %s)", "map(x, x == %s, x)", "all(k, v, k == %s)", "transformList(k, v, %s)", "transformMap(k, v, %s)", "sortBy(x, %s)", "optMap(x, %s)"}
+var typedMacros = []string{
+	"all(x, %s)", "exists(x, %s)", "exists_one(x, %s)", "filter(x, %s)", "map(x, %s)", "map(x, x == %s, x)",
+	"all(k, v, k == %s)", "transformList(k, v, %s)", "transformMap(k, v, %s)", "sortBy(x, %s)", "optMap(x, %s)",
+}
 
 func (g *typedGenerator) expression(depth int) string {
 	if depth == 0 || g.random.IntN(6) == 0 {

@@ -95,7 +95,9 @@ func classes() []string {
 		`[\\P{LC}]`, `[^\\p{LC}]`, `[\\p{LC}x]`, `[\\P{Lu}a-z]`, `[^\\p{Ll}]`, `[\\P{^Greek}]`, `\\P{Lu}`, `\\pN`, `\\PL`,
 		`[\\x{100}-\\x{24f}]`, `[^k]`, `[s-t]`, `k`, `[\\x{370}-\\x{3ff}]`, `[\\x{1c80}-\\x{1c8f}]`, `[\\x{a640}-\\x{a7ff}]`, `[^\\x{10ffff}]`,
 	}
-	for _, name := range []string{"alnum", "alpha", "ascii", "blank", "cntrl", "digit", "graph", "lower", "print", "punct", "space", "upper", "word", "xdigit"} {
+	for _, name := range []string{
+		"alnum", "alpha", "ascii", "blank", "cntrl", "digit", "graph", "lower", "print", "punct", "space", "upper", "word", "xdigit",
+	} {
 		classes = append(classes, "[[:"+name+":]]", "[[:^"+name+":]]", "[^[:"+name+":]é]", "[x[:^"+name+":]]")
 	}
 	for _, name := range names {

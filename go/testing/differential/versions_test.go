@@ -84,14 +84,22 @@ func signatureCalls(all []*signature) []signatureCall {
 }
 
 var versionedExpressions = []string{
-	"dynamic.?a", "dynamic[?0]", "[?dynamic]", "{?'a': dynamic}", "optional.of(1).optMap(x, x)", "optional.of(1).optFlatMap(x, optional.of(x))", "optional_type", "has(dynamic.a)",
-	"[1].all(x, x > 0)", "[1].exists(x, x > 0)", "[1].exists_one(x, x > 0)", "[1].existsOne(x, x > 0)", "[1].map(x, x)", "[1].map(x, x > 0, x)", "[1].filter(x, x > 0)",
-	"[1].all(i, x, x > 0)", "[1].exists(i, x, x > 0)", "[1].existsOne(i, x, x > 0)", "[1].exists_one(i, x, x > 0)", "[1].transformList(i, x, x)", "[1].transformList(i, x, x > 0, x)",
-	"counts.transformMap(k, v, v)", "counts.transformMap(k, v, v > 0, v)", "counts.transformMapEntry(k, v, {k: v})", "counts.transformMapEntry(k, v, v > 0, {k: v})", "[2, 1].sortBy(x, -x)",
-	"net.IP", "net.CIDR", "kubernetes.Quantity", "kubernetes.URL", "kubernetes.Semver", "kubernetes.NamedFormat", "kubernetes.authorization.Authorizer", "type(dynamic) == list", "google.protobuf.Duration",
-	"1 < 1.5", "1u >= 2", "1.5 > 1u", "dynamic < 1", "[1, 'a']", "{'a': 1, 'b': 'c'}", "[1, dynamic]", "duration('1')", "timestamp('x')", "'a'.matches('(')", "'%d'.format(['a'])", "'%x'.format([1])", "duration('1s')",
-	"'a'.matches('[')", "'a'.find('(')", "a.`b`", "dynamic.`b-c`", "quantity('1').isLessThan(1)", "[1].includes(1)", "'a'.includes('b')", "dynamic.includes(1)", "[1].first()", "[1].last()", "optional.unwrap([optional.of(1)])",
-	"[optional.none()].unwrapOpt()", "'a'.reverse()", "[1].reverse()", "lists.range(3)", "[[1]].flatten(2)", "[1].slice(0, 1)", "sets.contains([1], [1])", "math.greatest(1, 2)", "base64.encode(b'a')", "jsonpatch.escapeKey('a')", "cel.bind(x, 1, x)",
+	"dynamic.?a", "dynamic[?0]", "[?dynamic]", "{?'a': dynamic}", "optional.of(1).optMap(x, x)",
+	"optional.of(1).optFlatMap(x, optional.of(x))", "optional_type", "has(dynamic.a)",
+	"[1].all(x, x > 0)", "[1].exists(x, x > 0)", "[1].exists_one(x, x > 0)",
+	"[1].existsOne(x, x > 0)", "[1].map(x, x)", "[1].map(x, x > 0, x)", "[1].filter(x, x > 0)",
+	"[1].all(i, x, x > 0)", "[1].exists(i, x, x > 0)", "[1].existsOne(i, x, x > 0)",
+	"[1].exists_one(i, x, x > 0)", "[1].transformList(i, x, x)", "[1].transformList(i, x, x > 0, x)",
+	"counts.transformMap(k, v, v)", "counts.transformMap(k, v, v > 0, v)", "counts.transformMapEntry(k, v, {k: v})",
+	"counts.transformMapEntry(k, v, v > 0, {k: v})", "[2, 1].sortBy(x, -x)",
+	"net.IP", "net.CIDR", "kubernetes.Quantity", "kubernetes.URL", "kubernetes.Semver", "kubernetes.NamedFormat",
+	"kubernetes.authorization.Authorizer", "type(dynamic) == list", "google.protobuf.Duration",
+	"1 < 1.5", "1u >= 2", "1.5 > 1u", "dynamic < 1", "[1, 'a']", "{'a': 1, 'b': 'c'}", "[1, dynamic]",
+	"duration('1')", "timestamp('x')", "'a'.matches('(')", "'%d'.format(['a'])", "'%x'.format([1])", "duration('1s')",
+	"'a'.matches('[')", "'a'.find('(')", "a.`b`", "dynamic.`b-c`", "quantity('1').isLessThan(1)", "[1].includes(1)",
+	"'a'.includes('b')", "dynamic.includes(1)", "[1].first()", "[1].last()", "optional.unwrap([optional.of(1)])",
+	"[optional.none()].unwrapOpt()", "'a'.reverse()", "[1].reverse()", "lists.range(3)", "[[1]].flatten(2)", "[1].slice(0, 1)",
+	"sets.contains([1], [1])", "math.greatest(1, 2)", "base64.encode(b'a')", "jsonpatch.escapeKey('a')", "cel.bind(x, 1, x)",
 	"'a'.charAt(0)", "'a'.quote()", "strings.quote('a')", "dynamic.namespace", "dynamic.join()", "['a'].join()", "dynamic.format([1])",
 }
 
@@ -103,7 +111,10 @@ func TestKeywordsAsFields(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		for _, source := range []string{"object.spec.namespace + 1", "object.spec.__namespace__ + 1", "object.spec.if", "object.spec.__if__", "object.spec.while", "has(object.spec.namespace)", "object.spec.import.package.x"} {
+		for _, source := range []string{
+			"object.spec.namespace + 1", "object.spec.__namespace__ + 1", "object.spec.if", "object.spec.__if__",
+			"object.spec.while", "has(object.spec.namespace)", "object.spec.import.package.x",
+		} {
 			compareVerdict(t, engines, source)
 		}
 		compiled, err := engines.Compile("object.spec.namespace")

@@ -170,7 +170,8 @@ func loadScenario(dir string) (*Scenario, error) {
 		return nil, fmt.Errorf("expected.json: %w", err)
 	}
 	if len(s.Expected) != len(s.Requests) {
-		return nil, fmt.Errorf("expected.json has %d answers, requests.yaml %d requests: record them again with `make record`", len(s.Expected), len(s.Requests))
+		return nil, fmt.Errorf("expected.json has %d answers, requests.yaml %d requests: record them again with `make record`",
+			len(s.Expected), len(s.Requests))
 	}
 	return s, nil
 }

@@ -35,7 +35,9 @@ func builtinDefinitions() map[runtimeschema.GroupVersion]map[string]jsonSchema {
 			all[version] = map[string]jsonSchema{}
 		}
 		definer{typed.Schema(), all[version]}.of(typ, typed.TypeRef())
-		all[version][*typed.TypeRef().NamedType]["x-kubernetes-group-version-kind"] = []any{jsonSchema{"group": kind.Group, "version": kind.Version, "kind": kind.Kind}}
+		all[version][*typed.TypeRef().NamedType]["x-kubernetes-group-version-kind"] = []any{
+			jsonSchema{"group": kind.Group, "version": kind.Version, "kind": kind.Kind},
+		}
 	}
 	return all
 }

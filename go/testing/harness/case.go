@@ -138,7 +138,9 @@ func Load(path string) (*Case, error) {
 
 // Cluster returns the case's cluster.
 func (c *Case) Cluster() (*ClusterSpec, error) {
-	spec := &ClusterSpec{Policies: c.Policies, Bindings: c.Bindings, Mutating: c.Mutating, MutatingBindings: c.MutatingBindings, Namespaces: c.Namespaces, Static: c.Static}
+	spec := &ClusterSpec{
+		Policies: c.Policies, Bindings: c.Bindings, Mutating: c.Mutating, MutatingBindings: c.MutatingBindings, Namespaces: c.Namespaces, Static: c.Static,
+	}
 	if len(spec.Bindings) == 0 {
 		for _, policy := range spec.Policies {
 			binding := &v1.ValidatingAdmissionPolicyBinding{ObjectMeta: metav1.ObjectMeta{Name: policy.Name}}

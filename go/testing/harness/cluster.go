@@ -95,7 +95,10 @@ func prepare(ctx context.Context, plugin Plugin, spec *ClusterSpec) (*Cluster, i
 	if err := plugin.ValidateInitialization(); err != nil {
 		return nil, nil, err
 	}
-	c := &Cluster{Plugin: plugin, Client: client, Dynamic: dynamicClient, Objects: Objects("v1", "v2", "v3"), dynamic: dynamicClient.Tracker(), version: firstVersion, manifests: manifests}
+	c := &Cluster{
+		Plugin: plugin, Client: client, Dynamic: dynamicClient, Objects: Objects("v1", "v2", "v3"),
+		dynamic: dynamicClient.Tracker(), version: firstVersion, manifests: manifests,
+	}
 	return c, factory, nil
 }
 

@@ -66,7 +66,8 @@ func (r *Request) attributes() admission.Attributes {
 	if subject == nil {
 		subject = &user.DefaultInfo{Name: "alice", Groups: []string{"developers", "system:authenticated"}}
 	}
-	return admission.NewAttributesRecord(r.Object, r.OldObject, r.Kind, r.Namespace, r.Name, r.Resource, r.Subresource, r.Operation, r.Options, r.DryRun, subject)
+	return admission.NewAttributesRecord(r.Object, r.OldObject, r.Kind, r.Namespace,
+		r.Name, r.Resource, r.Subresource, r.Operation, r.Options, r.DryRun, subject)
 }
 
 // Default sets the defaults that the API server sets before it stores policies and bindings.

@@ -38,7 +38,8 @@ func Objects(widgets ...string) admission.ObjectInterfaces {
 	}
 	equivalents.RegisterKindFor(appsv1.SchemeGroupVersion.WithResource("deployments"), "scale", autoscalingv1.SchemeGroupVersion.WithKind("Scale"))
 	equivalents.RegisterKindFor(appsv1beta1.SchemeGroupVersion.WithResource("deployments"), "scale", appsv1beta1.SchemeGroupVersion.WithKind("Scale"))
-	equivalents.RegisterKindFor(extensionsv1beta1.SchemeGroupVersion.WithResource("deployments"), "scale", extensionsv1beta1.SchemeGroupVersion.WithKind("Scale"))
+	equivalents.RegisterKindFor(extensionsv1beta1.SchemeGroupVersion.WithResource("deployments"), "scale",
+		extensionsv1beta1.SchemeGroupVersion.WithKind("Scale"))
 	// A version without a kind.
 	equivalents.RegisterKindFor(schema.GroupVersionResource{Group: "apps", Version: "v0", Resource: "deployments"}, "", schema.GroupVersionKind{})
 	scheme := clientgoscheme.Scheme

@@ -59,7 +59,8 @@ func TestContextEndsDuringAnAuthorizationCheck(t *testing.T) {
 	}
 	expect := Expect{Verdict: denied, Failures: []string{
 		"b-runs/b-runs 1 [Deny Audit]: expression 'lists.range(100).all(x, x >= 0)' resulted in error: operation interrupted: the client has gone",
-		"c-variable/c-variable 0 [Deny Audit]: expression 'variables.many.size() == 100' resulted in error: composited variable \"many\" fails to evaluate: operation interrupted: the client has gone",
+		"c-variable/c-variable 0 [Deny Audit]: expression 'variables.many.size() == 100' resulted in error: " +
+			"composited variable \"many\" fails to evaluate: operation interrupted: the client has gone",
 	}}
 	if wrong := expect.Compare(got); wrong != "" {
 		t.Error(wrong)

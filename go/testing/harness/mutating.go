@@ -191,13 +191,17 @@ func (c evaluationCounter) Done() <-chan struct{} {
 // readSchemas waits until the plugin knows the schemas, which it reads in the background. Until then it denies all requests
 // that a policy wants to change.
 func (c *MutatingCelgate) readSchemas(ctx context.Context, state *State) error {
-	everything := &v1.MatchResources{NamespaceSelector: &metav1.LabelSelector{}, ObjectSelector: &metav1.LabelSelector{}, ResourceRules: []v1.NamedRuleWithOperations{{RuleWithOperations: v1.RuleWithOperations{
-		Operations: []v1.OperationType{v1.OperationAll}, Rule: v1.Rule{APIGroups: []string{"*"}, APIVersions: []string{"*"}, Resources: []string{"*"}},
-	}}}}
+	everything := &v1.MatchResources{NamespaceSelector: &metav1.LabelSelector{}, ObjectSelector: &metav1.LabelSelector{},
+		ResourceRules: []v1.NamedRuleWithOperations{{RuleWithOperations: v1.RuleWithOperations{
+			Operations: []v1.OperationType{v1.OperationAll}, Rule: v1.Rule{APIGroups: []string{"*"}, APIVersions: []string{"*"}, Resources: []string{"*"}},
+		}}}}
 	policy := &v1.MutatingAdmissionPolicy{ObjectMeta: metav1.ObjectMeta{Name: "schemas"}, Spec: v1.MutatingAdmissionPolicySpec{
-		MatchConstraints: everything, Mutations: []v1.Mutation{{PatchType: v1.PatchTypeApplyConfiguration, ApplyConfiguration: &v1.ApplyConfiguration{Expression: "Object{}"}}},
+		MatchConstraints: everything,
+		Mutations:        []v1.Mutation{{PatchType: v1.PatchTypeApplyConfiguration, ApplyConfiguration: &v1.ApplyConfiguration{Expression: "Object{}"}}},
 	}}
-	binding := &v1.MutatingAdmissionPolicyBinding{ObjectMeta: metav1.ObjectMeta{Name: "schemas"}, Spec: v1.MutatingAdmissionPolicyBindingSpec{PolicyName: "schemas"}}
+	binding := &v1.MutatingAdmissionPolicyBinding{
+		ObjectMeta: metav1.ObjectMeta{Name: "schemas"}, Spec: v1.MutatingAdmissionPolicyBindingSpec{PolicyName: "schemas"},
+	}
 	version := state.version
 	defer func() { state.version = version }()
 	for _, object := range []runtime.Object{policy, binding} {
@@ -208,7 +212,10 @@ func (c *MutatingCelgate) readSchemas(ctx context.Context, state *State) error {
 	if err := c.Refresh(ctx); err != nil {
 		return err
 	}
-	request := &Request{Object: &corev1.Node{ObjectMeta: metav1.ObjectMeta{Name: "a"}}, Kind: corev1.SchemeGroupVersion.WithKind("Node"), Resource: corev1.SchemeGroupVersion.WithResource("nodes"), Name: "a", Operation: admission.Create}
+	request := &Request{
+		Object: &corev1.Node{ObjectMeta: metav1.ObjectMeta{Name: "a"}}, Kind: corev1.SchemeGroupVersion.WithKind("Node"),
+		Resource: corev1.SchemeGroupVersion.WithResource("nodes"), Name: "a", Operation: admission.Create,
+	}
 	for deadline := time.Now().Add(settleTime); ; time.Sleep(time.Millisecond) {
 		outcome := Mutate(ctx, c, request.Copy(), state.Objects())
 		// Other policies may deny the request for other reasons.

@@ -103,9 +103,12 @@ func (p *MutatingPair) compare(ctx context.Context, steps []Step, prefix string,
 	for i, request := range requests {
 		if seen != nil {
 			same := Mutate(ctx, nobody{}, request.Copy(), p.State.Objects())
-			seen(&Mutated{Outcome: theirs[i], Changed: theirs[i].Status == "" && !equality.Semantic.DeepEqual(theirs[i].Object, same.Object), Assisted: assisted[i]})
+			seen(&Mutated{
+				Outcome: theirs[i], Changed: theirs[i].Status == "" && !equality.Semantic.DeepEqual(theirs[i].Object, same.Object), Assisted: assisted[i],
+			})
 		}
-		if theirs[i].Status != ours[i].Status && theirs[i].Status != "" && ours[i].Status != "" && canDeny(ours[i].Status, func() string { return upstream(request).Status }) {
+		if theirs[i].Status != ours[i].Status && theirs[i].Status != "" && ours[i].Status != "" &&
+			canDeny(ours[i].Status, func() string { return upstream(request).Status }) {
 			theirs[i].Status = ours[i].Status
 		}
 	}

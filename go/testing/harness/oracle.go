@@ -58,7 +58,8 @@ type countingMatcher struct {
 }
 
 // DefinitionMatches implements generic.PolicyMatcher.
-func (m countingMatcher) DefinitionMatches(a admission.Attributes, o admission.ObjectInterfaces, policy generic.PolicyAccessor) (bool, schema.GroupVersionResource, schema.GroupVersionKind, error) {
+func (m countingMatcher) DefinitionMatches(a admission.Attributes, o admission.ObjectInterfaces,
+	policy generic.PolicyAccessor) (bool, schema.GroupVersionResource, schema.GroupVersionKind, error) {
 	matches, resource, kind, err := m.PolicyMatcher.DefinitionMatches(a, o, policy)
 	if err != nil {
 		m.count.Add(1)
@@ -92,7 +93,8 @@ func (o *Oracle) Validate(ctx context.Context, a admission.Attributes, objects a
 
 // dispatch does what upstream's plugin does before it calls its dispatcher: it removes the policies that do not apply
 // to some resources.
-func dispatch[H generic.Hook](ctx context.Context, a admission.Attributes, objects admission.ObjectInterfaces, dispatcher generic.Dispatcher[H], static, hooks []H) error {
+func dispatch[H generic.Hook](ctx context.Context, a admission.Attributes, objects admission.ObjectInterfaces, dispatcher generic.Dispatcher[H],
+	static, hooks []H) error {
 	resource := a.GetResource().GroupResource()
 	if slices.Contains(excluded, resource) {
 		return nil
@@ -104,7 +106,9 @@ func dispatch[H generic.Hook](ctx context.Context, a admission.Attributes, objec
 }
 
 // admissionResources are the resources that upstream's generic plugin exempts from the API's policies.
-var admissionResources = []string{"validatingadmissionpolicies", "validatingadmissionpolicybindings", "mutatingadmissionpolicies", "mutatingadmissionpolicybindings"}
+var admissionResources = []string{
+	"validatingadmissionpolicies", "validatingadmissionpolicybindings", "mutatingadmissionpolicies", "mutatingadmissionpolicybindings",
+}
 
 // compilerPool has compilers for policies without variables. A compiler takes longer to make than a policy to compile,
 // and only variables change it.

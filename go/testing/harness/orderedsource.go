@@ -44,7 +44,9 @@ type compiledUpstream[E generic.Evaluator] struct {
 }
 
 func newOrderedSource[P, B storedObject, E generic.Evaluator](state *State, kind *policyKind[P, B, E]) *orderedSource[P, B, E] {
-	return &orderedSource[P, B, E]{policyKind: kind, state: state, compiled: map[string]compiledUpstream[E]{}, scopes: map[schema.GroupVersionKind]meta.RESTScope{}}
+	return &orderedSource[P, B, E]{
+		policyKind: kind, state: state, compiled: map[string]compiledUpstream[E]{}, scopes: map[schema.GroupVersionKind]meta.RESTScope{},
+	}
 }
 
 // hooks returns the policies of now.

@@ -38,7 +38,8 @@ func (o Outcome) String() string {
 
 // Equal compares outcomes without making their texts.
 func (o *Outcome) Equal(other *Outcome) bool {
-	return o.Status == other.Status && slices.Equal(o.Warnings, other.Warnings) && maps.Equal(o.Annotations, other.Annotations) && reflect.DeepEqual(o.Object, other.Object)
+	return o.Status == other.Status && slices.Equal(o.Warnings, other.Warnings) &&
+		maps.Equal(o.Annotations, other.Annotations) && reflect.DeepEqual(o.Object, other.Object)
 }
 
 // Do sends a request to the plugin.

@@ -65,7 +65,8 @@ func newOwnOrder(ctx context.Context, state *State) (*ownOrder, *countingIndexer
 		return evaluator
 	}
 	api := generic.NewPolicySource[*v1.ValidatingAdmissionPolicy, *v1.ValidatingAdmissionPolicyBinding, upstream.Validator](
-		state.informer(policiesResource), listCounter{bindings, counter}, upstream.NewValidatingAdmissionPolicyAccessor, upstream.NewValidatingAdmissionPolicyBindingAccessor,
+		state.informer(policiesResource), listCounter{bindings, counter},
+		upstream.NewValidatingAdmissionPolicyAccessor, upstream.NewValidatingAdmissionPolicyBindingAccessor,
 		compile, state.mapFactory(), state.dynamicClient(), state.restMapper())
 	o.source = generic.NewCompositePolicySource(&o.static, api)
 	go func() { _ = o.source.Run(ctx) }() // its only error means that it runs already

@@ -99,7 +99,9 @@ func (c paramRefCase) selects(param *unstructured.Unstructured, namespace string
 	if c.withNamespace {
 		namespace = namedNamespace
 	}
-	return (c.clusterScoped || param.GetNamespace() == namespace) && (!c.byName || param.GetName() == theParam) && (!c.byLabel || param.GetLabels()["use"] == "yes")
+	return (c.clusterScoped || param.GetNamespace() == namespace) &&
+		(!c.byName || param.GetName() == theParam) &&
+		(!c.byLabel || param.GetLabels()["use"] == "yes")
 }
 
 // want returns the right answer to a request: its failures, or the configuration error.
@@ -124,7 +126,9 @@ func (c paramRefCase) spec() *ClusterSpec {
 	policy.Spec.ParamKind = &v1.ParamKind{APIVersion: c.kind().Kind.GroupVersion().String(), Kind: c.kind().Kind.Kind}
 	policy.Spec.MatchConstraints = &v1.MatchResources{ResourceRules: []v1.NamedRuleWithOperations{{RuleWithOperations: v1.RuleWithOperations{
 		Operations: []v1.OperationType{v1.OperationAll}, Rule: v1.Rule{APIGroups: []string{"*"}, APIVersions: []string{"*"}, Resources: []string{"*"}}}}}}
-	policy.Spec.Validations = []v1.Validation{{Expression: "false", MessageExpression: "string(params.metadata.?namespace.orValue('')) + '/' + params.metadata.name"}}
+	policy.Spec.Validations = []v1.Validation{
+		{Expression: "false", MessageExpression: "string(params.metadata.?namespace.orValue('')) + '/' + params.metadata.name"},
+	}
 	binding := &v1.ValidatingAdmissionPolicyBinding{ObjectMeta: metav1.ObjectMeta{Name: "b"}}
 	binding.Spec = v1.ValidatingAdmissionPolicyBindingSpec{PolicyName: "p", ParamRef: c.ref(), ValidationActions: []v1.ValidationAction{v1.Audit}}
 	spec := &ClusterSpec{Policies: []*v1.ValidatingAdmissionPolicy{policy}, Bindings: []*v1.ValidatingAdmissionPolicyBinding{binding}, Kinds: []Kind{c.kind()}}
@@ -141,7 +145,9 @@ func (c paramRefCase) spec() *ClusterSpec {
 func TestParamRefsInAllCombinations(t *testing.T) {
 	for _, c := range paramRefCases() {
 		t.Run(c.String(), func(t *testing.T) {
-			pod, err := Create(&corev1.Pod{TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: "Pod"}, ObjectMeta: metav1.ObjectMeta{Name: "web", Namespace: requestNamespace}})
+			pod, err := Create(&corev1.Pod{
+				TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: "Pod"}, ObjectMeta: metav1.ObjectMeta{Name: "web", Namespace: requestNamespace},
+			})
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -184,7 +190,8 @@ func TestParamRefsInAllCombinations(t *testing.T) {
 				if err != nil {
 					t.Fatal(err)
 				}
-				if !slices.Equal(answer.Failures, failures) || !strings.HasSuffix(answer.Message, configuration) || configuration == "" && answer.Verdict != allowed {
+				if !slices.Equal(answer.Failures, failures) || !strings.HasSuffix(answer.Message, configuration) ||
+					configuration == "" && answer.Verdict != allowed {
 					t.Errorf("request %d: want %q %s, got %+v", i, failures, configuration, answer)
 				}
 			}

@@ -14,7 +14,10 @@ import (
 // FromScript returns a script as a case. The script's authorizer must be AuthorizeByVerb.
 func FromScript(script *Script) (*Case, error) {
 	spec := script.Cluster
-	c := &Case{Policies: spec.Policies, Bindings: spec.Bindings, Mutating: spec.Mutating, MutatingBindings: spec.MutatingBindings, Static: spec.Static, Namespaces: spec.Namespaces, Kinds: caseKinds(spec.Kinds), ByVerb: true, Stored: true, Unordered: true}
+	c := &Case{
+		Policies: spec.Policies, Bindings: spec.Bindings, Mutating: spec.Mutating, MutatingBindings: spec.MutatingBindings,
+		Static: spec.Static, Namespaces: spec.Namespaces, Kinds: caseKinds(spec.Kinds), ByVerb: true, Stored: true, Unordered: true,
+	}
 	for _, param := range spec.Params {
 		data, err := encode(param)
 		if err != nil {

@@ -180,7 +180,8 @@ func (m *cachedMapper) serve(kinds ...CaseKind) {
 
 func limit(name string) *unstructured.Unstructured {
 	return &unstructured.Unstructured{Object: map[string]any{
-		"apiVersion": "example.com/v1", "kind": "Limit", "metadata": map[string]any{"name": "limit", "resourceVersion": "1"}, "spec": map[string]any{"name": name},
+		"apiVersion": "example.com/v1", "kind": "Limit",
+		"metadata": map[string]any{"name": "limit", "resourceVersion": "1"}, "spec": map[string]any{"name": name},
 	}}
 }
 
@@ -202,7 +203,8 @@ func TestParamKindsAreFoundAsSoonAsTheyAreServed(t *testing.T) {
 	})
 	for name, cluster := range clusters {
 		eventually(t, name+" denies, as the kind is not known", func() bool {
-			return strings.Contains(cluster.Do(t.Context(), podNamed("one")).Status, "failed to find resource referenced by paramKind: 'example.com/v1, Kind=Limit'")
+			return strings.Contains(cluster.Do(t.Context(), podNamed("one")).Status,
+				"failed to find resource referenced by paramKind: 'example.com/v1, Kind=Limit'")
 		})
 	}
 	for _, mapper := range mappers {
@@ -242,7 +244,8 @@ func TestNamedParamsAreReadWhileTheirInformerIsCold(t *testing.T) {
 		}
 		spec := newSpec()
 		spec.Default()
-		if _, err := cluster.Client.AdmissionregistrationV1().ValidatingAdmissionPolicyBindings().Create(ctx, spec.Bindings[0], metav1.CreateOptions{}); err != nil {
+		if _, err := cluster.Client.AdmissionregistrationV1().ValidatingAdmissionPolicyBindings().Create(ctx,
+			spec.Bindings[0], metav1.CreateOptions{}); err != nil {
 			t.Fatal(err)
 		}
 		eventually(t, name+" applies the binding", func() bool { return !cluster.allows("two") })
@@ -250,7 +253,8 @@ func TestNamedParamsAreReadWhileTheirInformerIsCold(t *testing.T) {
 	if outcome := clusters["celgate"].Do(ctx, podNamed("one")); outcome.Status != "" {
 		t.Errorf("celgate: %s", outcome)
 	}
-	if outcome := clusters["celgate"].Do(ctx, podNamed("two")); !strings.Contains(outcome.Status, "failed expression: object.metadata.name == params.spec.name") {
+	const denial = "failed expression: object.metadata.name == params.spec.name"
+	if outcome := clusters["celgate"].Do(ctx, podNamed("two")); !strings.Contains(outcome.Status, denial) {
 		t.Errorf("celgate: %s", outcome)
 	}
 	if outcome := clusters["upstream"].Do(ctx, podNamed("one")); !strings.Contains(outcome.Status, "not yet synced to use for admission") {

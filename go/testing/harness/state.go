@@ -227,7 +227,8 @@ func (s *State) factoryWith(webhooks *manualInformer) informers.SharedInformerFa
 	factory := informers.NewSharedInformerFactory(s.client(), 0)
 	for resource, object := range map[schema.GroupVersionResource]runtime.Object{
 		policiesResource: &v1.ValidatingAdmissionPolicy{}, bindingsResource: &v1.ValidatingAdmissionPolicyBinding{}, namespacesResource: &corev1.Namespace{},
-		mutatingResource: &v1.MutatingAdmissionPolicy{}, mutatingBindingsResource: &v1.MutatingAdmissionPolicyBinding{}, webhooksResource: &v1.ValidatingWebhookConfiguration{},
+		mutatingResource: &v1.MutatingAdmissionPolicy{}, mutatingBindingsResource: &v1.MutatingAdmissionPolicyBinding{},
+		webhooksResource: &v1.ValidatingWebhookConfiguration{},
 	} {
 		informer := s.informer(resource)
 		if resource == webhooksResource {

@@ -146,7 +146,9 @@ func (s *WebhookServer) answer(w http.ResponseWriter, behaviour string, asked re
 		response.Warnings = []string{"refused"}
 	case "deny-status":
 		response.Allowed = false
-		response.Result = &metav1.Status{Status: "Failure", Code: 422, Reason: "Strange", Message: "no", Details: &metav1.StatusDetails{Causes: []metav1.StatusCause{{Message: "because"}}}}
+		response.Result = &metav1.Status{
+			Status: "Failure", Code: 422, Reason: "Strange", Message: "no", Details: &metav1.StatusDetails{Causes: []metav1.StatusCause{{Message: "because"}}},
+		}
 	case "deny-nothing":
 		response.Allowed = false
 	case "other-uid":

@@ -44,7 +44,9 @@ type recorder struct {
 }
 
 func newRecorder(options *Options) (*recorder, error) {
-	r := &recorder{options: options, generator: clustergen.NewGenerator(options.Seed, 0, "soak-", options.Corpus).Themed(), present: map[string]runtime.Object{}}
+	r := &recorder{
+		options: options, generator: clustergen.NewGenerator(options.Seed, 0, "soak-", options.Corpus).Themed(), present: map[string]runtime.Object{},
+	}
 	r.mutating = clustergen.NewMutatingGenerator(r.generator)
 	r.base = r.cluster()
 	var err error

@@ -47,7 +47,9 @@ func newReplayer(ctx context.Context, options *Options, spec *harness.ClusterSpe
 	if options.wrap != nil {
 		plugins.validating = options.wrap(plugins.validating)
 	}
-	r := &replayer{options: options, state: state, engines: plugins, report: report, random: rand.New(rand.NewPCG(options.Seed, 1)), wake: make(chan struct{}, 1)}
+	r := &replayer{
+		options: options, state: state, engines: plugins, report: report, random: rand.New(rand.NewPCG(options.Seed, 1)), wake: make(chan struct{}, 1),
+	}
 	for i := range options.Workers {
 		r.workers = append(r.workers, &worker{replayer: r, random: rand.New(rand.NewPCG(options.Seed, uint64(2+i)))})
 	}

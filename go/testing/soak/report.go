@@ -94,8 +94,10 @@ func (r *Report) summary() string {
 	if r.took > 0 {
 		elapsed = r.took
 	}
-	fmt.Fprintf(&text, "%s: %d requests checked, %d denied, %d while their answer changed (%d got the old answer, %d the new one); %d changes, of which %d changed answers; %d requests to upstream",
-		elapsed.Round(time.Second), r.counts.requests, r.counts.refused, r.counts.oldAnswers+r.counts.newAnswers, r.counts.oldAnswers, r.counts.newAnswers, r.parts, r.effective, r.asked)
+	fmt.Fprintf(&text, "%s: %d requests checked, %d denied, %d while their answer changed (%d got the old answer, %d the new one); "+
+		"%d changes, of which %d changed answers; %d requests to upstream",
+		elapsed.Round(time.Second), r.counts.requests, r.counts.refused, r.counts.oldAnswers+r.counts.newAnswers,
+		r.counts.oldAnswers, r.counts.newAnswers, r.parts, r.effective, r.asked)
 	if n := len(r.samples); n > 0 {
 		s := &r.samples[n-1]
 		fmt.Fprintf(&text, "; heap %.1f MiB, core %.1f MiB, resident %.1f MiB, %d handles", s.heap/(1<<20), s.core/(1<<20), s.resident/(1<<20), s.handles)
@@ -152,7 +154,8 @@ func (r *Report) Print(out io.Writer) {
 			}
 			fmt.Fprintf(out, "%s);", strings.Join(lows, ", "))
 		}
-		fmt.Fprintf(out, " handles: %d at first, %d at last, %d after the end; goroutines after the end: %d\n", judged[0].handles, judged[len(judged)-1].handles, r.handles, r.goroutines)
+		fmt.Fprintf(out, " handles: %d at first, %d at last, %d after the end; goroutines after the end: %d\n",
+			judged[0].handles, judged[len(judged)-1].handles, r.handles, r.goroutines)
 	}
 	for _, q := range []float64{0.5, 0.99, 0.999} {
 		fmt.Fprintf(out, "p%g: %s without changes, %s with changes, ratio %.2f\n", q*100, r.quiet.quantile(q), r.changing.quantile(q), r.ratio(q))
@@ -201,7 +204,8 @@ func (r *Report) Err() error {
 		errs = append(errs, fmt.Errorf("only %d of %d changes changed an answer", r.effective, r.parts))
 	}
 	if r.counts.oldAnswers == 0 || r.counts.newAnswers == 0 && r.counts.oldAnswers >= manyOverlapping {
-		errs = append(errs, fmt.Errorf("of the requests whose answer changed meanwhile, %d got the old answer and %d the new one; both must occur", r.counts.oldAnswers, r.counts.newAnswers))
+		errs = append(errs, fmt.Errorf("of the requests whose answer changed meanwhile, %d got the old answer and %d the new one; both must occur",
+			r.counts.oldAnswers, r.counts.newAnswers))
 	}
 	if refused := r.counts.refused; refused == 0 || refused == r.counts.requests {
 		errs = append(errs, fmt.Errorf("%d of %d requests were denied; some must be denied and some allowed", refused, r.counts.requests))

@@ -24,7 +24,10 @@ func TestMain(m *testing.M) {
 
 // short returns options for a run of a few seconds.
 func short(wrap func(harness.Engine) harness.Engine) Options {
-	return Options{Duration: 2 * time.Second, Interval: 500 * time.Millisecond, Rounds: 1, End: time.Second, Seed: 1, Workers: 2, Pace: 5, Requests: 8, Changes: 20, Progress: io.Discard, wrap: wrap}
+	return Options{
+		Duration: 2 * time.Second, Interval: 500 * time.Millisecond, Rounds: 1, End: time.Second,
+		Seed: 1, Workers: 2, Pace: 5, Requests: 8, Changes: 20, Progress: io.Discard, wrap: wrap,
+	}
 }
 
 func TestSoak(t *testing.T) {

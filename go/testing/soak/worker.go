@@ -135,7 +135,8 @@ func (w *worker) violate(k, from, to int, got *harness.Outcome) {
 		return
 	}
 	e, r := w.episode, w.episode.requests[k]
-	text := fmt.Sprintf("episode %d, request %d (%s %s %s of %s/%s, mutating %t), states %d to %d of %d", e.number, k, r.Operation, r.Resource, r.Subresource, r.Namespace, r.Name, r.mutating, from, to, len(e.answers)-1)
+	text := fmt.Sprintf("episode %d, request %d (%s %s %s of %s/%s, mutating %t), states %d to %d of %d",
+		e.number, k, r.Operation, r.Resource, r.Subresource, r.Namespace, r.Name, r.mutating, from, to, len(e.answers)-1)
 	if w.seen[k] > from {
 		text += fmt.Sprintf(", after it got the answer of state %d", w.seen[k])
 	}

@@ -43,7 +43,8 @@ func (s *Server) startEtcd(o Options, log io.Writer) (flags []string, err error)
 		"--etcd-servers=" + client, "--bind-address=127.0.0.1", "--advertise-address=127.0.0.1", "--endpoint-reconciler-type=none",
 		"--tls-cert-file=" + file("serving.crt", certificate), "--tls-private-key-file=" + file("serving.key", servingKey),
 		"--token-auth-file=" + file("tokens.csv", fmt.Appendf(nil, "%s,kubernetes-admin,,system:masters\n", token)), "--authorization-mode=RBAC",
-		"--service-account-issuer=https://kubernetes.default.svc", "--service-account-signing-key-file=" + accountKey, "--service-account-key-file=" + accountKey,
+		"--service-account-issuer=https://kubernetes.default.svc",
+		"--service-account-signing-key-file=" + accountKey, "--service-account-key-file=" + accountKey,
 		"--service-cluster-ip-range=10.96.0.0/16", "--allow-privileged",
 	}
 	if err != nil {

@@ -96,7 +96,8 @@ func costs(ctx context.Context, c *harness.Case, request *examples.Request) (cel
 	if difference != "" || outcome.Status != "" {
 		return 0, 0, fmt.Errorf("%q is not allowed by both: %s%s", request.Name, outcome, difference)
 	}
-	attributes := admission.NewAttributesRecord(sent.Object, nil, sent.Kind, sent.Namespace, sent.Name, sent.Resource, "", admission.Create, nil, false, sent.User)
+	attributes := admission.NewAttributesRecord(sent.Object, nil, sent.Kind,
+		sent.Namespace, sent.Name, sent.Resource, "", admission.Create, nil, false, sent.User)
 	for range costRounds {
 		for _, side := range []struct {
 			cluster *harness.Cluster

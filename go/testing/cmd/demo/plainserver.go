@@ -110,7 +110,9 @@ func (s *plainServer) Config(user string) (*rest.Config, error) {
 		return nil, fmt.Errorf("the server has no user %q", user)
 	}
 	// The server writes its certificate to --cert-dir.
-	return &rest.Config{Host: s.host, BearerToken: token, QPS: -1, Burst: -1, TLSClientConfig: rest.TLSClientConfig{CAFile: filepath.Join(s.dir, "apiserver.crt")}}, nil
+	return &rest.Config{
+		Host: s.host, BearerToken: token, QPS: -1, Burst: -1, TLSClientConfig: rest.TLSClientConfig{CAFile: filepath.Join(s.dir, "apiserver.crt")},
+	}, nil
 }
 
 func (s *plainServer) waitReady(ctx context.Context) error {

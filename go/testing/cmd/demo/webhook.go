@@ -115,7 +115,8 @@ func webhook(answer func(*admissionv1.AdmissionRequest) *admissionv1.AdmissionRe
 		response := answer(review.Request)
 		response.UID = review.Request.UID
 		w.Header().Set("Content-Type", "application/json")
-		_ = json.NewEncoder(w).Encode(&admissionv1.AdmissionReview{TypeMeta: review.TypeMeta, Response: response}) // an error means that the client has disconnected
+		// An error means that the client has disconnected.
+		_ = json.NewEncoder(w).Encode(&admissionv1.AdmissionReview{TypeMeta: review.TypeMeta, Response: response})
 	})
 }
 

@@ -26,8 +26,12 @@ func main() {
 	flag.StringVar(&options.Save, "save", "", "a directory to save reduced cases of differences in")
 	flag.IntVar(&options.Shrunk, "shrink", 10, "the maximum number of differences to reduce and save")
 	corpus := flag.String("corpus", os.Getenv("CELGATE_CORPUS"), "a directory of public policies to use in clusters")
-	mode := flag.String("mode", "hand", "hand: both dispatchers in the same order, without informers and timers; order: upstream has its own random order; real: both plugins use their own informers and timers; webhooks: compare the webhook plugins, with a server that they call; mutating: compare the plugins for MutatingAdmissionPolicies")
-	planted := flag.String("mutants", "", "plant these bugs of tests/mutants in turn, or all, and fail if the clusters do not find one (needs the build tag mutants)")
+	mode := flag.String("mode", "hand",
+		"hand: both dispatchers in the same order, without informers and timers; order: upstream has its own random order; "+
+			"real: both plugins use their own informers and timers; webhooks: compare the webhook plugins, with a server that they call; "+
+			"mutating: compare the plugins for MutatingAdmissionPolicies")
+	planted := flag.String("mutants", "",
+		"plant these bugs of tests/mutants in turn, or all, and fail if the clusters do not find one (needs the build tag mutants)")
 	flag.Parse()
 	harness.Quiet()
 	if err := run(options, *corpus, *mode, *planted); err != nil {
@@ -44,7 +48,10 @@ func run(options clustergen.Options, corpus, mode, planted string) error {
 	if planted != "" {
 		return runMutants(options, mode, planted)
 	}
-	compare, ok := map[string]func(context.Context, clustergen.Options) (*clustergen.Report, error){"hand": clustergen.Run, "order": clustergen.RunOwnOrder, "real": clustergen.RunReal, "webhooks": clustergen.RunWebhooks, "mutating": clustergen.RunMutating}[mode]
+	compare, ok := map[string]func(context.Context, clustergen.Options) (*clustergen.Report, error){
+		"hand": clustergen.Run, "order": clustergen.RunOwnOrder, "real": clustergen.RunReal,
+		"webhooks": clustergen.RunWebhooks, "mutating": clustergen.RunMutating,
+	}[mode]
 	if !ok {
 		return fmt.Errorf("no mode %q", mode)
 	}

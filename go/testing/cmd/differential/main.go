@@ -22,7 +22,8 @@ func main() {
 	flag.StringVar(&options.Found, "found", "", "append differences to this case file, reduced as far as possible")
 	from := flag.String("cases-from", "", "compare the case files of this directory instead of generated cases")
 	policies := flag.String("policies-from", "", "with --cases-from, also compare the expressions of all policies below this directory")
-	planted := flag.String("mutants", "", "plant these bugs of tests/mutants one by one (names separated by commas, or all), and fail if the cases miss one (needs the build tag mutants)")
+	planted := flag.String("mutants", "",
+		"plant these bugs of tests/mutants one by one (names separated by commas, or all), and fail if the cases miss one (needs the build tag mutants)")
 	flag.Parse()
 	if err := run(options, *from, *policies, *coverage, *planted); err != nil {
 		fmt.Fprintln(os.Stderr, "differential:", err)

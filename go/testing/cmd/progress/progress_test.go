@@ -49,7 +49,8 @@ func TestExitCodeIsTheBuilds(t *testing.T) {
 
 func TestFailedTargetStopsTheOthers(t *testing.T) {
 	makefile := filepath.Join(t.TempDir(), "Makefile")
-	if err := os.WriteFile(makefile, []byte("all: broken long\nbroken:\n\t@echo 'error: why' >&2; sleep 0.2; exit 3\nlong:\n\t@sleep 60\n"), 0o644); err != nil {
+	if err := os.WriteFile(makefile,
+		[]byte("all: broken long\nbroken:\n\t@echo 'error: why' >&2; sleep 0.2; exit 3\nlong:\n\t@sleep 60\n"), 0o644); err != nil {
 		t.Fatal(err)
 	}
 	start := time.Now()

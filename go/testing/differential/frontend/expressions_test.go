@@ -208,7 +208,8 @@ func (c *collection) mutate(count int) {
 	random := rand.New(rand.NewSource(1))
 	originals := c.texts
 	noise := []string{"(", ")", "[", "]", "{", "}", ".", ",", "?", ":", "-", "!", "+", "&&", "||", "==", "in", "'", "\"", "\\", "`", "b'",
-		"r\"", "1", "0x", "1u", "1.5", "e5", "null", "true", "for", "a", " ", "\n", "\t", "//", "$", "é", "😁", "has(", ".all(x,", "'''", "\\u00e9", ".?", "[?"}
+		"r\"", "1", "0x", "1u", "1.5", "e5", "null", "true", "for", "a", " ", "\n", "\t", "//", "$", "é", "😁",
+		"has(", ".all(x,", "'''", "\\u00e9", ".?", "[?"}
 	for range count {
 		text := []rune(originals[random.Intn(len(originals))])
 		if len(text) > 2_000 {

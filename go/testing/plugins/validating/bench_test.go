@@ -42,7 +42,8 @@ func BenchmarkAllowed(b *testing.B) {
 func manyPolicies(n int) []*v1.ValidatingAdmissionPolicy {
 	var policies []*v1.ValidatingAdmissionPolicy
 	for i := range n {
-		policies = append(policies, podPolicy(fmt.Sprintf("p%d", i), fmt.Sprintf("object.metadata.name != 'bad-%d' && object.metadata.namespace != 'x%d'", i, i)))
+		policies = append(policies,
+			podPolicy(fmt.Sprintf("p%d", i), fmt.Sprintf("object.metadata.name != 'bad-%d' && object.metadata.namespace != 'x%d'", i, i)))
 	}
 	return policies
 }

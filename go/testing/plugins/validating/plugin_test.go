@@ -174,8 +174,11 @@ func TestEvaluationsAreCountedByPolicy(t *testing.T) {
 }
 
 func TestRequestsAreCounted(t *testing.T) {
-	cluster := startCluster(t, clusterOf(podPolicy("p", "object.metadata.name != 'bad'"), podPolicy("asks", "authorizer.requestResource.check('get').allowed() || true")))
-	atLeast := map[string]float64{"celgate_requests_total": 2, "celgate_evaluations_total": 4, "celgate_input_rounds_total": 2, "celgate_encoded_bytes_total": 64}
+	cluster := startCluster(t,
+		clusterOf(podPolicy("p", "object.metadata.name != 'bad'"), podPolicy("asks", "authorizer.requestResource.check('get').allowed() || true")))
+	atLeast := map[string]float64{
+		"celgate_requests_total": 2, "celgate_evaluations_total": 4, "celgate_input_rounds_total": 2, "celgate_encoded_bytes_total": 64,
+	}
 	before := map[string]float64{}
 	for name := range atLeast {
 		before[name] = counted(t, name, "")
@@ -270,13 +273,17 @@ func paramCluster() *harness.ClusterSpec {
 	policy.Spec.ParamKind = &v1.ParamKind{APIVersion: "v1", Kind: "ConfigMap"}
 	spec := clusterOf(policy)
 	spec.Bindings[0].Spec.ParamRef = &v1.ParamRef{Name: "param"}
-	spec.Params = []runtime.Object{&corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{Name: "param", Namespace: "ns", ResourceVersion: "1"}, Data: map[string]string{"name": "one"}}}
+	spec.Params = []runtime.Object{
+		&corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{Name: "param", Namespace: "ns", ResourceVersion: "1"}, Data: map[string]string{"name": "one"}},
+	}
 	return spec
 }
 
 func setParam(t *testing.T, cluster *harness.Cluster, version int, name string) {
 	t.Helper()
-	object := &corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{Name: "param", Namespace: "ns", ResourceVersion: fmt.Sprint(version)}, Data: map[string]string{"name": name}}
+	object := &corev1.ConfigMap{
+		ObjectMeta: metav1.ObjectMeta{Name: "param", Namespace: "ns", ResourceVersion: fmt.Sprint(version)}, Data: map[string]string{"name": name},
+	}
 	if _, err := cluster.Client.CoreV1().ConfigMaps("ns").Update(t.Context(), object, metav1.UpdateOptions{}); err != nil {
 		t.Fatal(err)
 	}

@@ -22,7 +22,8 @@ func BenchmarkExcluded(b *testing.B) {
 	request := pod("web")
 	for name, plugin := range map[string]harness.Validator{"upstream": pair.Upstream, "celgate": pair.Celgate} {
 		b.Run(name, func(b *testing.B) {
-			attributes := admission.NewAttributesRecord(request.Object, nil, request.Kind, request.Namespace, request.Name, request.Resource, "", request.Operation,
+			attributes := admission.NewAttributesRecord(request.Object, nil, request.Kind,
+				request.Namespace, request.Name, request.Resource, "", request.Operation,
 				nil, false, &user.DefaultInfo{Name: "alice"})
 			for b.Loop() {
 				if err := plugin.Validate(b.Context(), attributes, pair.State.Objects()); err != nil {

@@ -48,7 +48,10 @@ func webhook(name string, config v1.WebhookClientConfig, conditions ...string) v
 		Name: name, ClientConfig: config, FailurePolicy: pointer(v1.Fail), MatchPolicy: pointer(v1.Equivalent),
 		NamespaceSelector: &metav1.LabelSelector{}, ObjectSelector: &metav1.LabelSelector{}, SideEffects: pointer(v1.SideEffectClassNone),
 		TimeoutSeconds: pointer(int32(10)), AdmissionReviewVersions: []string{"v1"},
-		Rules: []v1.RuleWithOperations{{Operations: []v1.OperationType{v1.OperationAll}, Rule: v1.Rule{APIGroups: []string{""}, APIVersions: []string{"v1"}, Resources: []string{"pods"}, Scope: pointer(v1.AllScopes)}}},
+		Rules: []v1.RuleWithOperations{{
+			Operations: []v1.OperationType{v1.OperationAll},
+			Rule:       v1.Rule{APIGroups: []string{""}, APIVersions: []string{"v1"}, Resources: []string{"pods"}, Scope: pointer(v1.AllScopes)},
+		}},
 	}
 	for _, expression := range conditions {
 		hook.MatchConditions = append(hook.MatchConditions, v1.MatchCondition{Name: "c", Expression: expression})
@@ -61,7 +64,9 @@ func configuration(name string, webhooks ...v1.ValidatingWebhook) *v1.Validating
 }
 
 func clusterOf(configurations ...*v1.ValidatingWebhookConfiguration) *harness.ClusterSpec {
-	return &harness.ClusterSpec{Webhooks: configurations, Namespaces: []*corev1.Namespace{{ObjectMeta: metav1.ObjectMeta{Name: "ns", Labels: map[string]string{"env": "test"}}}}}
+	return &harness.ClusterSpec{
+		Webhooks: configurations, Namespaces: []*corev1.Namespace{{ObjectMeta: metav1.ObjectMeta{Name: "ns", Labels: map[string]string{"env": "test"}}}},
+	}
 }
 
 func startPair(t testing.TB, server *harness.WebhookServer, spec *harness.ClusterSpec) *harness.WebhookPair {
@@ -133,7 +138,9 @@ func mustRefuse(behaviour string, policy v1.FailurePolicyType) bool {
 
 func TestSideEffectsAndVersions(t *testing.T) {
 	server := startServer(t)
-	effects := []*v1.SideEffectClass{nil, pointer(v1.SideEffectClassNone), pointer(v1.SideEffectClassNoneOnDryRun), pointer(v1.SideEffectClassSome), pointer(v1.SideEffectClassUnknown)}
+	effects := []*v1.SideEffectClass{
+		nil, pointer(v1.SideEffectClassNone), pointer(v1.SideEffectClassNoneOnDryRun), pointer(v1.SideEffectClassSome), pointer(v1.SideEffectClassUnknown),
+	}
 	for _, effect := range effects {
 		for _, versions := range [][]string{{"v1"}, {"v1beta1"}, {"v2", "v1beta1"}, {"v2"}, nil} {
 			for _, policy := range []v1.FailurePolicyType{v1.Fail, v1.Ignore} {
@@ -200,7 +207,8 @@ func TestAllocations(t *testing.T) {
 		a    admission.Attributes
 		most float64
 	}{
-		"no match": {admission.NewAttributesRecord(request.Object, nil, request.Kind, "ns", "web", schema.GroupVersionResource{Version: "v1", Resource: "secrets"}, "", admission.Create, nil, false, nil), 0},
+		"no match": {admission.NewAttributesRecord(request.Object, nil, request.Kind, "ns", "web",
+			schema.GroupVersionResource{Version: "v1", Resource: "secrets"}, "", admission.Create, nil, false, nil), 0},
 		// The time of matching is observed, and the counters are compared with those that are registered.
 		"excluded": {matching, 12},
 	} {
@@ -329,7 +337,10 @@ func TestUnready(t *testing.T) {
 		if err := wants.ValidateInitialization(); err != nil {
 			t.Fatal(err)
 		}
-		own, err := harness.Create(&v1.ValidatingWebhookConfiguration{TypeMeta: metav1.TypeMeta{APIVersion: "admissionregistration.k8s.io/v1", Kind: "ValidatingWebhookConfiguration"}, ObjectMeta: metav1.ObjectMeta{Name: "a"}})
+		own, err := harness.Create(&v1.ValidatingWebhookConfiguration{
+			TypeMeta:   metav1.TypeMeta{APIVersion: "admissionregistration.k8s.io/v1", Kind: "ValidatingWebhookConfiguration"},
+			ObjectMeta: metav1.ObjectMeta{Name: "a"},
+		})
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -362,11 +373,15 @@ func TestStaticManifests(t *testing.T) {
 		}
 	}
 	write("deny")
-	pair, err := harness.NewStaticWebhookPair(t.Context(), clusterOf(configuration("api", webhook("api.example.com", server.Config("deny", false)))), server, dir)
+	pair, err := harness.NewStaticWebhookPair(t.Context(),
+		clusterOf(configuration("api", webhook("api.example.com", server.Config("deny", false)))), server, dir)
 	if err != nil {
 		t.Fatal(err)
 	}
-	own, err := harness.Create(&v1.ValidatingWebhookConfiguration{TypeMeta: metav1.TypeMeta{APIVersion: "admissionregistration.k8s.io/v1", Kind: "ValidatingWebhookConfiguration"}, ObjectMeta: metav1.ObjectMeta{Name: "a"}})
+	own, err := harness.Create(&v1.ValidatingWebhookConfiguration{
+		TypeMeta:   metav1.TypeMeta{APIVersion: "admissionregistration.k8s.io/v1", Kind: "ValidatingWebhookConfiguration"},
+		ObjectMeta: metav1.ObjectMeta{Name: "a"},
+	})
 	if err != nil {
 		t.Fatal(err)
 	}
