@@ -126,14 +126,16 @@ func (r *report) coresTable() string {
 		found[throughputKey{one.Workload, one.Engine, one.Threads}] = one
 	}
 	var b strings.Builder
-	b.WriteString("| workload | threads | upstream, requests/s | factor (range) | celgate, requests/s | factor (range) |\n| --- | ---: | ---: | ---: | ---: | ---: |\n")
+	b.WriteString("| workload | threads | upstream, requests/s | factor (range) | celgate, requests/s | factor (range) |\n" +
+		"| --- | ---: | ---: | ---: | ---: | ---: |\n")
 	for _, one := range r.Cores {
 		switch one.Engine {
 		case "": // measureMachine
 			fmt.Fprintf(&b, "| %s | %d | | %s | | %s |\n", one.Workload, one.Threads, factor(one.Factor), factor(one.Factor))
 		case engines[0]:
 			celgate := found[throughputKey{one.Workload, engines[1], one.Threads}]
-			fmt.Fprintf(&b, "| %s | %d | %.0f | %s | %.0f | %s |\n", one.Workload, one.Threads, one.PerSecond.Median, factor(one.Factor), celgate.PerSecond.Median, factor(celgate.Factor))
+			fmt.Fprintf(&b, "| %s | %d | %.0f | %s | %.0f | %s |\n",
+				one.Workload, one.Threads, one.PerSecond.Median, factor(one.Factor), celgate.PerSecond.Median, factor(celgate.Factor))
 		}
 	}
 	return b.String()

@@ -97,7 +97,8 @@ func (r *report) measureWorkloads(chosen []*workloads.Workload, p pace, older *o
 			continue
 		}
 		r.add(results)
-		fmt.Printf("%-40s %14s %12s %12s %10.1f %10.0f %10.1f\n", w.Name, r.olderTime(w.Name), measurement.FormatTime(results[0].NsPerOp.Median), measurement.FormatTime(results[1].NsPerOp.Median),
+		fmt.Printf("%-40s %14s %12s %12s %10.1f %10.0f %10.1f\n",
+			w.Name, r.olderTime(w.Name), measurement.FormatTime(results[0].NsPerOp.Median), measurement.FormatTime(results[1].NsPerOp.Median),
 			results[1].Ratio.Median, results[0].AllocsPerOp.Median, results[1].AllocsPerOp.Median)
 	}
 	r.OlderVersions = older.versions

@@ -65,7 +65,8 @@ func addMutatingPolicy(cluster *workloads.Cluster, name string, mutation v1.Muta
 		},
 		MatchConditions: conditions, Mutations: []v1.Mutation{mutation},
 	}})
-	cluster.MutatingBindings = append(cluster.MutatingBindings, &v1.MutatingAdmissionPolicyBinding{ObjectMeta: meta, Spec: v1.MutatingAdmissionPolicyBindingSpec{PolicyName: name}})
+	cluster.MutatingBindings = append(cluster.MutatingBindings,
+		&v1.MutatingAdmissionPolicyBinding{ObjectMeta: meta, Spec: v1.MutatingAdmissionPolicyBindingSpec{PolicyName: name}})
 }
 
 func noCondition(int) []v1.MatchCondition { return nil }
@@ -125,7 +126,8 @@ func changeablePods() ([]admission.Attributes, error) {
 func renew(request admission.Attributes) admission.Attributes {
 	r := request.(*changeableRequest)
 	*r.GetObject().(*core.Pod) = r.original
-	return admission.NewAttributesRecord(r.GetObject(), nil, r.GetKind(), r.GetNamespace(), r.GetName(), r.GetResource(), "", r.GetOperation(), r.GetOperationOptions(), false, r.GetUserInfo())
+	return admission.NewAttributesRecord(r.GetObject(), nil, r.GetKind(), r.GetNamespace(), r.GetName(),
+		r.GetResource(), "", r.GetOperation(), r.GetOperationOptions(), false, r.GetUserInfo())
 }
 
 // checkOriginals returns an error if a plugin has changed a part of a request that is not restored.

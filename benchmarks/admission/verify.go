@@ -78,10 +78,12 @@ func (r *report) verifiedTable() string {
 		alone[[2]string{one.Workload, one.Engine}] = one
 	}
 	var b strings.Builder
-	b.WriteString("| workload | upstream alone | celgate alone | verify | verify / upstream alone | the client waits, upstream alone | the client waits, verify |\n| --- | ---: | ---: | ---: | ---: | ---: | ---: |\n")
+	b.WriteString("| workload | upstream alone | celgate alone | verify | verify / upstream alone | " +
+		"the client waits, upstream alone | the client waits, verify |\n| --- | ---: | ---: | ---: | ---: | ---: | ---: |\n")
 	for _, one := range r.Verified {
 		upstream, celgate := alone[[2]string{one.Workload, "upstream"}], alone[[2]string{one.Workload, "celgate"}]
-		fmt.Fprintf(&b, "| %s | %s | %s | %s | %.2f | %s | %s |\n", one.Workload, measurement.FormatTime(upstream.NsPerOp.Median), measurement.FormatTime(celgate.NsPerOp.Median), measurement.FormatTime(one.NsPerOp.Median),
+		fmt.Fprintf(&b, "| %s | %s | %s | %s | %.2f | %s | %s |\n", one.Workload, measurement.FormatTime(upstream.NsPerOp.Median),
+			measurement.FormatTime(celgate.NsPerOp.Median), measurement.FormatTime(one.NsPerOp.Median),
 			one.NsPerOp.Median/upstream.NsPerOp.Median, measurement.FormatTime(upstream.WallNsPerOp.Median), measurement.FormatTime(one.WallNsPerOp.Median))
 	}
 	return b.String()

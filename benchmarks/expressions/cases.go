@@ -45,13 +45,15 @@ func syntheticCases(variables map[string]root) []*testCase {
 	}
 	add("constant", "true")
 	add("field", "object.metadata.namespace == 'team-1'")
-	add("fields", "object.spec.containers[0].securityContext.runAsUser > 10 && object.spec.serviceAccountName == 'server' && object.spec.securityContext.seccompProfile.type == 'RuntimeDefault'")
+	add("fields", "object.spec.containers[0].securityContext.runAsUser > 10 && "+
+		"object.spec.serviceAccountName == 'server' && object.spec.securityContext.seccompProfile.type == 'RuntimeDefault'")
 	add("has", "has(object.metadata.labels) && has(object.metadata.labels.app) && !has(object.metadata.labels.nope) && !has(object.spec.hostNetwork)")
 	add("optional", "object.?spec.?securityContext.?runAsNonRoot.orValue(false) && !object.?spec.?hostPID.orValue(false)")
 	add("in", "object.metadata.namespace in ['kube-system', 'kube-public', 'default', 'team-1']")
 	add("containers", "object.spec.containers.all(c, has(c.securityContext) && has(c.securityContext.privileged) && !c.securityContext.privileged)")
 	add("regex", "object.spec.containers.all(c, c.image.matches('^registry[.]example[.]com/[a-z]+/[a-z0-9]+:[v0-9.]+$'))")
-	add("string-building", "'pod ' + object.metadata.name + ' in ' + object.metadata.namespace + ' has ' + string(size(object.spec.containers)) + ' containers'")
+	add("string-building",
+		"'pod ' + object.metadata.name + ' in ' + object.metadata.namespace + ' has ' + string(size(object.spec.containers)) + ' containers'")
 	add("list-building", "object.spec.containers.map(c, c.name).filter(n, n != 'init').size() == 2")
 	add("map-building", "{'name': object.metadata.name, 'images': dyn(object.spec.containers.map(c, c.image))}.images.size() == 2")
 	add("quantity", "object.spec.containers.all(c, quantity(c.resources.limits.memory).isLessThan(quantity('1Gi')))")

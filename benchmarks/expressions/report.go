@@ -130,14 +130,16 @@ func (r *report) groups() [][]string {
 
 func (r *report) summary() string {
 	var b strings.Builder
-	b.WriteString("| expressions | compared with | times faster (geometric mean) | smallest | largest | expressions compared | where celgate is slower |\n| --- | --- | ---: | ---: | ---: | ---: | ---: |\n")
+	b.WriteString("| expressions | compared with | times faster (geometric mean) | smallest | largest | expressions compared | where celgate is slower |\n" +
+		"| --- | --- | ---: | ---: | ---: | ---: | ---: |\n")
 	for _, groups := range r.groups() {
 		for _, comparison := range comparisons {
 			ratios, slower := r.ratios(comparison, groups...)
 			if len(ratios) == 0 {
 				continue
 			}
-			fmt.Fprintf(&b, "| %s | %s | %.1f | %.1f | %.1f | %d | %d |\n", strings.Join(groups, " + "), comparison.title, geometricMean(ratios), ratios[0], ratios[len(ratios)-1], len(ratios), slower)
+			fmt.Fprintf(&b, "| %s | %s | %.1f | %.1f | %.1f | %d | %d |\n",
+				strings.Join(groups, " + "), comparison.title, geometricMean(ratios), ratios[0], ratios[len(ratios)-1], len(ratios), slower)
 		}
 	}
 	return b.String() + "\n" + r.timePerElement()
@@ -191,12 +193,15 @@ func redrawReport(dir string) error {
 
 func (r *report) markdown() string {
 	var b strings.Builder
-	fmt.Fprintf(&b, "# CEL expressions in celgate and other engines\n\nMeasured by `make bench-expressions` at commit %s on %s, %s.\n", r.Commit, r.Date, r.Machine)
-	fmt.Fprintf(&b, "Versions: cel-go %s in the environment of k8s.io/apiserver %s, the cel crate %s", r.Versions["github.com/google/cel-go"], r.Versions["k8s.io/apiserver"], r.Versions["cel crate"])
+	fmt.Fprintf(&b, "# CEL expressions in celgate and other engines\n\nMeasured by `make bench-expressions` at commit %s on %s, %s.\n",
+		r.Commit, r.Date, r.Machine)
+	fmt.Fprintf(&b, "Versions: cel-go %s in the environment of k8s.io/apiserver %s, the cel crate %s",
+		r.Versions["github.com/google/cel-go"], r.Versions["k8s.io/apiserver"], r.Versions["cel crate"])
 	if r.CppVersion != "" {
 		fmt.Fprintf(&b, ", the C++ runtime of cel-expr-python %s", r.CppVersion)
 	}
-	b.WriteString(".\n\nA time is the CPU time of the engine's process for one evaluation, as the median of interleaved rounds. The expressions read a Pod of 4 KiB that is already in the engine's own format. " +
+	b.WriteString(".\n\nA time is the CPU time of the engine's process for one evaluation, as the median of interleaved rounds. " +
+		"The expressions read a Pod of 4 KiB that is already in the engine's own format. " +
 		"celgate and \"cel-go with cost\" count costs, and their values and costs were compared. The others do not count costs. " +
 		"cel-go ran with typed objects, as in the apiserver, and with maps. The table has the shorter time. " +
 		"The C++ runtime is called from Python. The time of such a call was measured in the same rounds with the expression `true`, and subtracted.\n\n")
@@ -207,7 +212,8 @@ func (r *report) markdown() string {
 			b.WriteString(l.row("`" + strings.ReplaceAll(l.Expression, "|", "\\|") + "`"))
 		}
 	}
-	b.WriteString("\nexpressions.json has all expressions of the corpus. These are the ten that take longest in celgate.\n\n| expression | celgate | cel-go with cost | without cost | cel crate | C++ |\n| --- | ---: | ---: | ---: | ---: | ---: |\n")
+	b.WriteString("\nexpressions.json has all expressions of the corpus. These are the ten that take longest in celgate.\n\n" +
+		"| expression | celgate | cel-go with cost | without cost | cel crate | C++ |\n| --- | ---: | ---: | ---: | ---: | ---: |\n")
 	longest := slices.DeleteFunc(slices.Clone(r.Lines), func(l *line) bool { return l.Group == "synthetic" })
 	slices.SortFunc(longest, func(a, b *line) int { return int(b.time(celgate) - a.time(celgate)) })
 	for _, l := range longest[:min(10, len(longest))] {

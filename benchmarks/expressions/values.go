@@ -52,7 +52,10 @@ func fixedVariables() (map[string]root, error) {
 	if err != nil {
 		return nil, err
 	}
-	namespace, err := typedRoot(&corev1.Namespace{TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: "Namespace"}, ObjectMeta: metav1.ObjectMeta{Name: "team-1", Labels: map[string]string{"environment": "prod"}}})
+	namespace, err := typedRoot(&corev1.Namespace{
+		TypeMeta:   metav1.TypeMeta{APIVersion: "v1", Kind: "Namespace"},
+		ObjectMeta: metav1.ObjectMeta{Name: "team-1", Labels: map[string]string{"environment": "prod"}},
+	})
 	if err != nil {
 		return nil, err
 	}

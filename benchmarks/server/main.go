@@ -48,7 +48,8 @@ func main() {
 	flag.StringVar(&o.dir, "dir", "build/bench-server", "directory for the data and logs of the servers; its old content is deleted")
 	flag.IntVar(&o.port, "secure-port", 16444, "port of the first server; the others use the ports after it")
 	engines := flag.String("engines", "upstream,celgate", "engines to measure: upstream, celgate, verify")
-	policies := flag.String("policies", "", "at least two numbers of policies in ascending order; the first is the baseline for the others (default 0,10,100,300,1000, with -mutating 0,20,100)")
+	policies := flag.String("policies", "",
+		"at least two numbers of policies in ascending order; the first is the baseline for the others (default 0,10,100,300,1000, with -mutating 0,20,100)")
 	flag.BoolVar(&o.mutating, "mutating", false, "measure MutatingAdmissionPolicies")
 	flag.IntVar(&o.rounds, "rounds", 10, "number of rounds for each pair of servers")
 	flag.DurationVar(&o.roundTime, "round-time", 2500*time.Millisecond, "time that each of the two servers runs in a round")
@@ -110,7 +111,8 @@ func run(ctx context.Context, o *options) error {
 		for _, l := range loads {
 			fmt.Printf("starting a server with engine %s and %s\n", engine, l)
 			c, err := startServer(ctx, testserver.Options{
-				Binary: o.binary, Engine: engine, Dir: filepath.Join(o.dir, fmt.Sprintf("%d-%s-%d", len(servers), engine, l.policies)), Port: strconv.Itoa(o.port + len(servers)),
+				Binary: o.binary, Engine: engine, Dir: filepath.Join(o.dir, fmt.Sprintf("%d-%s-%d", len(servers), engine, l.policies)),
+				Port: strconv.Itoa(o.port + len(servers)),
 			}, l, o.clients)
 			if err != nil {
 				return fmt.Errorf("%s, %s: %w", engine, l, err)

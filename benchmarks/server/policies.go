@@ -86,7 +86,9 @@ func createValidatingPolicy(ctx context.Context, client kubernetes.Interface, i 
 		Spec: v1.ValidatingAdmissionPolicySpec{
 			MatchConstraints: createdPods,
 			Validations: []v1.Validation{{Expression: fmt.Sprintf(
-				"object.metadata.name != '%s' && object.spec.containers.all(c, !c.image.endsWith(':latest-%d') && (!has(c.ports) || c.ports.all(p, !has(p.hostPort) || p.hostPort < 1000 + %d)))", name, i, i)}},
+				"object.metadata.name != '%s' && object.spec.containers.all(c, !c.image.endsWith(':latest-%d') && "+
+					"(!has(c.ports) || c.ports.all(p, !has(p.hostPort) || p.hostPort < 1000 + %d)))",
+				name, i, i)}},
 		},
 	}
 	if _, err := client.AdmissionregistrationV1().ValidatingAdmissionPolicies().Create(ctx, policy, metav1.CreateOptions{}); err != nil {

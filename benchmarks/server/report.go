@@ -91,11 +91,13 @@ func redrawReport(dir string, mutating bool) error {
 func (r *report) markdown() string {
 	title, policies := "Whole servers", "The policies differ from each other, and all of them allow the Pods."
 	if r.Mutating {
-		title, policies = "Whole servers with MutatingAdmissionPolicies", "Each policy adds a label of its own to a Pod, unless a match condition excludes the Pod."
+		title = "Whole servers with MutatingAdmissionPolicies"
+		policies = "Each policy adds a label of its own to a Pod, unless a match condition excludes the Pod."
 	}
 	return fmt.Sprintf("# %s\n\nMeasured by `make bench-server` at commit %s on %s, %s.\n"+
 		"%d clients create Pods with three containers as dry runs. %s\n\n"+
-		"CPU time is that of the server's process per request, as the median of all rounds. The ratio compares a server with the one that has the same engine and the fewest policies. "+
+		"CPU time is that of the server's process per request, as the median of all rounds. "+
+		"The ratio compares a server with the one that has the same engine and the fewest policies. "+
 		"The two servers took turns in each round.\n\n%s\n![CPU time per request](%s.svg)\n",
 		title, r.Commit, r.Date, r.Machine, r.Clients, policies, r.table(), fileName(r.Mutating))
 }

@@ -146,10 +146,13 @@ func createPod(ctx context.Context, client kubernetes.Interface, name string) (*
 	var containers []corev1.Container
 	for i := range 3 {
 		containers = append(containers, corev1.Container{
-			Name: fmt.Sprintf("c%d", i), Image: fmt.Sprintf("registry.example.com/app:%d", i), Command: []string{"/bin/server"}, Args: []string{"--listen=:8080"},
-			Env:             []corev1.EnvVar{{Name: "A", Value: "1"}, {Name: "B", Value: "2"}, {Name: "C", Value: "3"}},
-			Ports:           []corev1.ContainerPort{{ContainerPort: int32(8080 + i)}},
-			SecurityContext: &corev1.SecurityContext{AllowPrivilegeEscalation: &no, RunAsNonRoot: &yes, Capabilities: &corev1.Capabilities{Drop: []corev1.Capability{"ALL"}}},
+			Name: fmt.Sprintf("c%d", i), Image: fmt.Sprintf("registry.example.com/app:%d", i),
+			Command: []string{"/bin/server"}, Args: []string{"--listen=:8080"},
+			Env:   []corev1.EnvVar{{Name: "A", Value: "1"}, {Name: "B", Value: "2"}, {Name: "C", Value: "3"}},
+			Ports: []corev1.ContainerPort{{ContainerPort: int32(8080 + i)}},
+			SecurityContext: &corev1.SecurityContext{
+				AllowPrivilegeEscalation: &no, RunAsNonRoot: &yes, Capabilities: &corev1.Capabilities{Drop: []corev1.Capability{"ALL"}},
+			},
 		})
 	}
 	pod := &corev1.Pod{

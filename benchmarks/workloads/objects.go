@@ -77,11 +77,15 @@ func Pod(i int) *corev1.Pod {
 		},
 		Spec: corev1.PodSpec{
 			ServiceAccountName: "server", AutomountServiceAccountToken: &no, RestartPolicy: corev1.RestartPolicyAlways, DNSPolicy: corev1.DNSClusterFirst,
-			SecurityContext: &corev1.PodSecurityContext{RunAsNonRoot: &yes, RunAsUser: &id, SeccompProfile: &corev1.SeccompProfile{Type: corev1.SeccompProfileTypeRuntimeDefault}},
-			InitContainers:  []corev1.Container{container("init", 0)},
-			Containers:      []corev1.Container{container("server", 1), container("sidecar", 2)},
+			SecurityContext: &corev1.PodSecurityContext{
+				RunAsNonRoot: &yes, RunAsUser: &id, SeccompProfile: &corev1.SeccompProfile{Type: corev1.SeccompProfileTypeRuntimeDefault},
+			},
+			InitContainers: []corev1.Container{container("init", 0)},
+			Containers:     []corev1.Container{container("server", 1), container("sidecar", 2)},
 			Volumes: []corev1.Volume{
-				{Name: "config", VolumeSource: corev1.VolumeSource{ConfigMap: &corev1.ConfigMapVolumeSource{LocalObjectReference: corev1.LocalObjectReference{Name: "config"}}}},
+				{Name: "config", VolumeSource: corev1.VolumeSource{
+					ConfigMap: &corev1.ConfigMapVolumeSource{LocalObjectReference: corev1.LocalObjectReference{Name: "config"}},
+				}},
 				{Name: "tmp", VolumeSource: corev1.VolumeSource{EmptyDir: &corev1.EmptyDirVolumeSource{}}},
 			},
 			Tolerations: []corev1.Toleration{{Key: "dedicated", Operator: corev1.TolerationOpEqual, Value: "team", Effect: corev1.TaintEffectNoSchedule}},
@@ -139,5 +143,6 @@ func attributes(i int, object, old runtime.Object, kind schema.GroupVersionKind,
 func probe() admission.Attributes {
 	object := &unstructured.Unstructured{Object: map[string]any{"metadata": map[string]any{"name": "probe"}}}
 	object.SetGroupVersionKind(probeKind)
-	return admission.NewAttributesRecord(object, nil, probeKind, "", "probe", probeResource, "", admission.Create, &metav1.CreateOptions{}, false, &user.DefaultInfo{Name: "probe"})
+	return admission.NewAttributesRecord(object, nil, probeKind, "", "probe", probeResource, "",
+		admission.Create, &metav1.CreateOptions{}, false, &user.DefaultInfo{Name: "probe"})
 }

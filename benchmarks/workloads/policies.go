@@ -37,7 +37,9 @@ func policy(name string, resource schema.GroupVersionResource, validations ...v1
 				MatchPolicy: &equivalent, NamespaceSelector: &metav1.LabelSelector{}, ObjectSelector: &metav1.LabelSelector{},
 				ResourceRules: []v1.NamedRuleWithOperations{{RuleWithOperations: v1.RuleWithOperations{
 					Operations: []v1.OperationType{v1.Create, v1.Update},
-					Rule:       v1.Rule{APIGroups: []string{resource.Group}, APIVersions: []string{resource.Version}, Resources: []string{resource.Resource}, Scope: &scope},
+					Rule: v1.Rule{
+						APIGroups: []string{resource.Group}, APIVersions: []string{resource.Version}, Resources: []string{resource.Resource}, Scope: &scope,
+					},
 				}}},
 			},
 			Validations: validations,
@@ -54,7 +56,9 @@ func binding(name, policy string, namespaceSelector *metav1.LabelSelector) *v1.V
 		Spec:       v1.ValidatingAdmissionPolicyBindingSpec{PolicyName: policy, ValidationActions: []v1.ValidationAction{v1.Deny}},
 	}
 	if namespaceSelector != nil {
-		policyBinding.Spec.MatchResources = &v1.MatchResources{MatchPolicy: &equivalent, NamespaceSelector: namespaceSelector, ObjectSelector: &metav1.LabelSelector{}}
+		policyBinding.Spec.MatchResources = &v1.MatchResources{
+			MatchPolicy: &equivalent, NamespaceSelector: namespaceSelector, ObjectSelector: &metav1.LabelSelector{},
+		}
 	}
 	return policyBinding
 }
@@ -105,9 +109,10 @@ func manyBindings(n int) *Cluster {
 	cluster := Different(1)
 	cluster.Bindings = nil
 	for i := range n {
-		cluster.Bindings = append(cluster.Bindings, binding(fmt.Sprintf("binding-%04d", i), "policy-0000", &metav1.LabelSelector{MatchExpressions: []metav1.LabelSelectorRequirement{
-			{Key: "environment", Operator: metav1.LabelSelectorOpIn, Values: []string{"test", "prod", fmt.Sprintf("e%d", i)}},
-		}}))
+		cluster.Bindings = append(cluster.Bindings,
+			binding(fmt.Sprintf("binding-%04d", i), "policy-0000", &metav1.LabelSelector{MatchExpressions: []metav1.LabelSelectorRequirement{
+				{Key: "environment", Operator: metav1.LabelSelectorOpIn, Values: []string{"test", "prod", fmt.Sprintf("e%d", i)}},
+			}}))
 	}
 	return cluster
 }

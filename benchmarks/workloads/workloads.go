@@ -65,7 +65,8 @@ func podsWithContainers(n int) func() ([]admission.Attributes, error) {
 }
 
 // Requests returns one request for each of the objects in rotation.
-func Requests(make func(i int) (object, old runtime.Object, err error), kind schema.GroupVersionKind, resource schema.GroupVersionResource) ([]admission.Attributes, error) {
+func Requests(make func(i int) (object, old runtime.Object, err error), kind schema.GroupVersionKind,
+	resource schema.GroupVersionResource) ([]admission.Attributes, error) {
 	var requests []admission.Attributes
 	for i := range objectCount {
 		object, old, err := make(i)
@@ -82,7 +83,8 @@ func denying(n int) func() (*Cluster, error) {
 	return clusterOf(func() *Cluster {
 		w := Different(n - 1)
 		w.Policies = append(w.Policies, policy("policy-deny", PodResource, v1.Validation{
-			Expression: "object.spec.containers.size() > 5", MessageExpression: "'only ' + string(object.spec.containers.size()) + ' containers in ' + object.metadata.name",
+			Expression:        "object.spec.containers.size() > 5",
+			MessageExpression: "'only ' + string(object.spec.containers.size()) + ' containers in ' + object.metadata.name",
 		}))
 		w.Bindings = append(w.Bindings, binding("policy-deny-binding", "policy-deny", nil))
 		return w

@@ -51,7 +51,8 @@ func TestAnnouncement(t *testing.T) {
 		}},
 		{text(engineVerify, "/d"), []string{"Admission engine: upstream, with celgate's answers compared\n", "  export KUBECONFIG=/d/kubeconfig\n"}},
 		// In KUBECONFIG, this path would be two files.
-		{text(engineUpstream, "/a:b"), []string{"Admission engine: upstream\n", "\n\n  '/my tools/kubectl' --kubeconfig=/a:b/kubeconfig get validatingadmissionpolicies\n"}},
+		{text(engineUpstream, "/a:b"),
+			[]string{"Admission engine: upstream\n", "\n\n  '/my tools/kubectl' --kubeconfig=/a:b/kubeconfig get validatingadmissionpolicies\n"}},
 	} {
 		for _, line := range c.lines {
 			if !strings.Contains(c.text, line) {

@@ -44,8 +44,10 @@ func (e *engine) Set(name string) error {
 }
 
 func (e *engine) usage() string {
-	return fmt.Sprintf("The engine for ValidatingAdmissionPolicy, MutatingAdmissionPolicy and ValidatingAdmissionWebhook: %s, %s (the one built into Kubernetes) or %s "+
-		"(upstream's decides, and celgate's answers about policies are compared with it; celgate_verify_requests_total and celgate_verify_mutating_requests_total count them, and differences are logged).",
+	return fmt.Sprintf("The engine for ValidatingAdmissionPolicy, "+
+		"MutatingAdmissionPolicy and ValidatingAdmissionWebhook: %s, %s (the one built into Kubernetes) or %s "+
+		"(upstream's decides, and celgate's answers about policies are compared with it; "+
+		"celgate_verify_requests_total and celgate_verify_mutating_requests_total count them, and differences are logged).",
 		engineCelgate, engineUpstream, engineVerify)
 }
 

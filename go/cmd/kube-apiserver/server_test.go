@@ -134,7 +134,8 @@ func TestDefaultsLeaveWhatIsSet(t *testing.T) {
 		{"--authorization-mode=AlwaysAllow", map[string]string{"authorization-mode": "[AlwaysAllow]"}},
 		// Upstream's default plugins stay. The user's flags add or remove some.
 		{"--enable-admission-plugins=AlwaysPullImages", map[string]string{"enable-admission-plugins": "[AlwaysPullImages]", "disable-admission-plugins": "[]"}},
-		{"--disable-admission-plugins=NamespaceLifecycle", map[string]string{"enable-admission-plugins": "[]", "disable-admission-plugins": "[NamespaceLifecycle]"}},
+		{"--disable-admission-plugins=NamespaceLifecycle",
+			map[string]string{"enable-admission-plugins": "[]", "disable-admission-plugins": "[NamespaceLifecycle]"}},
 		// An endpoint is published only if other machines can reach it.
 		{"--advertise-address=10.1.1.1", map[string]string{"advertise-address": "10.1.1.1", "endpoint-reconciler-type": "lease"}},
 		{"--advertise-address=127.0.0.2", map[string]string{"advertise-address": "127.0.0.2", "endpoint-reconciler-type": "none"}},

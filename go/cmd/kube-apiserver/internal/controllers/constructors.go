@@ -105,7 +105,8 @@ func newDeploymentController(ctx context.Context, env *environment) (run, error)
 }
 
 func newReplicaSetController(ctx context.Context, env *environment) (run, error) {
-	c := replicaset.NewReplicaSetController(ctx, env.informers.Apps().V1().ReplicaSets(), env.informers.Core().V1().Pods(), env.client, replicaset.BurstReplicas)
+	c := replicaset.NewReplicaSetController(ctx, env.informers.Apps().V1().ReplicaSets(), env.informers.Core().V1().Pods(),
+		env.client, replicaset.BurstReplicas)
 	return func(ctx context.Context) { c.Run(ctx, workers) }, nil
 }
 

@@ -115,7 +115,9 @@ func mutatingPolicy(name string, objects []string, mutations ...v1.Mutation) (*v
 }
 
 func bindingOf(policy *v1.MutatingAdmissionPolicy) *v1.MutatingAdmissionPolicyBinding {
-	binding := &v1.MutatingAdmissionPolicyBinding{ObjectMeta: metav1.ObjectMeta{Name: policy.Name}, Spec: v1.MutatingAdmissionPolicyBindingSpec{PolicyName: policy.Name}}
+	binding := &v1.MutatingAdmissionPolicyBinding{
+		ObjectMeta: metav1.ObjectMeta{Name: policy.Name}, Spec: v1.MutatingAdmissionPolicyBindingSpec{PolicyName: policy.Name},
+	}
 	binding.SetGroupVersionKind(v1.SchemeGroupVersion.WithKind("MutatingAdmissionPolicyBinding"))
 	return binding
 }

@@ -66,7 +66,8 @@ func TestRefusedFlags(t *testing.T) {
 	}{
 		"engine": {[]string{"--admission-engine=other"}, "unknown engine: use celgate, upstream or verify"},
 		"none":   {nil, "--embedded-etcd"},
-		"etcd":   {[]string{"--embedded-etcd", "--data-dir=" + t.TempDir(), "--etcd-servers=http://127.0.0.1:1"}, "--etcd-servers and --embedded-etcd cannot be used together"},
+		"etcd": {[]string{"--embedded-etcd", "--data-dir=" + t.TempDir(), "--etcd-servers=http://127.0.0.1:1"},
+			"--etcd-servers and --embedded-etcd cannot be used together"},
 	} {
 		said, err := exec.Command(program(t), c.flags...).CombinedOutput()
 		if err == nil || !strings.Contains(string(said), c.text) {

@@ -33,7 +33,8 @@ func checkControllers(ctx context.Context, t *testing.T, p *process) {
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
-			namespace, err := admin.CoreV1().Namespaces().Create(ctx, &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{GenerateName: "controllers-"}}, metav1.CreateOptions{})
+			namespace, err := admin.CoreV1().Namespaces().Create(ctx,
+				&corev1.Namespace{ObjectMeta: metav1.ObjectMeta{GenerateName: "controllers-"}}, metav1.CreateOptions{})
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -63,7 +64,8 @@ func checkNewNamespace(ctx context.Context, t *testing.T, admin kubernetes.Inter
 }
 
 func checkNamespaceDeletion(ctx context.Context, t *testing.T, admin kubernetes.Interface, namespace string) {
-	if _, err := admin.CoreV1().ConfigMaps(namespace).Create(ctx, &corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{Name: "c"}}, metav1.CreateOptions{}); err != nil {
+	if _, err := admin.CoreV1().ConfigMaps(namespace).Create(ctx,
+		&corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{Name: "c"}}, metav1.CreateOptions{}); err != nil {
 		t.Fatal(err)
 	}
 	if err := admin.CoreV1().Namespaces().Delete(ctx, namespace, metav1.DeleteOptions{}); err != nil {
@@ -79,7 +81,8 @@ func checkVolumeDeletion(ctx context.Context, t *testing.T, admin kubernetes.Int
 	gigabyte := corev1.ResourceList{corev1.ResourceStorage: resource.MustParse("1Gi")}
 	modes := []corev1.PersistentVolumeAccessMode{corev1.ReadWriteOnce}
 	meta := metav1.ObjectMeta{Name: namespace}
-	claims, volumes, classes := admin.CoreV1().PersistentVolumeClaims(namespace), admin.CoreV1().PersistentVolumes(), admin.StorageV1().VolumeAttributesClasses()
+	claims, volumes := admin.CoreV1().PersistentVolumeClaims(namespace), admin.CoreV1().PersistentVolumes()
+	classes := admin.StorageV1().VolumeAttributesClasses()
 	if _, err := claims.Create(ctx, &corev1.PersistentVolumeClaim{ObjectMeta: meta, Spec: corev1.PersistentVolumeClaimSpec{
 		AccessModes: modes, Resources: corev1.VolumeResourceRequirements{Requests: gigabyte},
 	}}, metav1.CreateOptions{}); err != nil {
@@ -90,7 +93,8 @@ func checkVolumeDeletion(ctx context.Context, t *testing.T, admin kubernetes.Int
 	}}, metav1.CreateOptions{}); err != nil {
 		t.Fatal(err)
 	}
-	if _, err := classes.Create(ctx, &storagev1.VolumeAttributesClass{ObjectMeta: meta, DriverName: "example.com", Parameters: map[string]string{"a": "b"}}, metav1.CreateOptions{}); err != nil {
+	if _, err := classes.Create(ctx, &storagev1.VolumeAttributesClass{ObjectMeta: meta, DriverName: "example.com", Parameters: map[string]string{"a": "b"}},
+		metav1.CreateOptions{}); err != nil {
 		t.Fatal(err)
 	}
 	for what, object := range map[string]struct {
@@ -179,7 +183,8 @@ func checkDeniedPods(ctx context.Context, t *testing.T, admin kubernetes.Interfa
 	}
 	eventually(t, "the policy is in force", func() bool {
 		bad := pod("bad")
-		_, err := admin.CoreV1().Pods(namespace).Create(ctx, &corev1.Pod{ObjectMeta: bad.ObjectMeta, Spec: bad.Spec}, metav1.CreateOptions{DryRun: []string{metav1.DryRunAll}})
+		_, err := admin.CoreV1().Pods(namespace).Create(ctx, &corev1.Pod{ObjectMeta: bad.ObjectMeta, Spec: bad.Spec},
+			metav1.CreateOptions{DryRun: []string{metav1.DryRunAll}})
 		return apierrors.IsInvalid(err)
 	})
 	for _, image := range []string{"good", "bad"} {
@@ -200,9 +205,10 @@ func checkDeniedPods(ctx context.Context, t *testing.T, admin kubernetes.Interfa
 		if err != nil {
 			t.Fatal(err)
 		}
-		return len(pods.Items) == 1 && pods.Items[0].Labels["app"] == "good" && slices.ContainsFunc(bad.Status.Conditions, func(c appsv1.DeploymentCondition) bool {
-			return c.Type == appsv1.DeploymentReplicaFailure && strings.Contains(c.Message, "ValidatingAdmissionPolicy 'images'")
-		})
+		return len(pods.Items) == 1 && pods.Items[0].Labels["app"] == "good" &&
+			slices.ContainsFunc(bad.Status.Conditions, func(c appsv1.DeploymentCondition) bool {
+				return c.Type == appsv1.DeploymentReplicaFailure && strings.Contains(c.Message, "ValidatingAdmissionPolicy 'images'")
+			})
 	})
 }
 

@@ -56,7 +56,8 @@ func (a *answer) category() string {
 // undecided reports that the server could not decide yet, as it is down or has not read everything.
 func (a *answer) undecided() bool {
 	for _, text := range []string{
-		"not yet ready to handle request", "could not find the requested resource", "failed to find resource referenced by paramKind", "failed to configure", "not yet synced",
+		"not yet ready to handle request", "could not find the requested resource",
+		"failed to find resource referenced by paramKind", "failed to configure", "not yet synced",
 		`cannot create resource`, `cannot update resource`, // RBAC's rules are not read yet
 	} {
 		if strings.Contains(a.Message, text) {

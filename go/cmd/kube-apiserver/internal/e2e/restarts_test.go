@@ -214,7 +214,8 @@ func (l *load) proceeds(t *testing.T, after string) {
 	deadline := time.Now().Add(recoveryTimeout)
 	for l.answers.Load() < l.lastAnswers+10 || l.changes.Load() < l.lastChanges+10 {
 		if time.Now().After(deadline) {
-			t.Fatalf("after %s requests and changes do not succeed again: %d answers, %d changes", after, l.answers.Load()-l.lastAnswers, l.changes.Load()-l.lastChanges)
+			t.Fatalf("after %s requests and changes do not succeed again: %d answers, %d changes",
+				after, l.answers.Load()-l.lastAnswers, l.changes.Load()-l.lastChanges)
 		}
 		time.Sleep(50 * time.Millisecond)
 	}
@@ -234,16 +235,25 @@ func (l *load) stop(t *testing.T) {
 // change makes one change, and returns whether the server accepted it.
 func (c *cluster) change(ctx context.Context, i int) bool {
 	name := fmt.Sprintf("load-%d", i/4%5)
-	policy := fmt.Sprintf(`{"apiVersion":"admissionregistration.k8s.io/v1","kind":"ValidatingAdmissionPolicy","metadata":{"name":%q},"spec":{"paramKind":{"apiVersion":"v1","kind":"ConfigMap"},`+
-		`"matchConstraints":{"resourceRules":[{"apiGroups":["*"],"apiVersions":["*"],"operations":["*"],"resources":["*"]}]},"validations":[{"expression":"params.data.n != '%d'"}]}}`, name, i)
-	binding := fmt.Sprintf(`{"apiVersion":"admissionregistration.k8s.io/v1","kind":"ValidatingAdmissionPolicyBinding","metadata":{"name":%q},"spec":{"policyName":%q,"validationActions":["Deny"],`+
-		`"paramRef":{"name":%q,"namespace":"default","parameterNotFoundAction":"Allow"},"matchResources":{"namespaceSelector":{"matchLabels":{"no-namespace":"has-this"}}}}}`, name, name, name)
+	policy := fmt.Sprintf(`{"apiVersion":"admissionregistration.k8s.io/v1","kind":"ValidatingAdmissionPolicy","metadata":{"name":%q},`+
+		`"spec":{"paramKind":{"apiVersion":"v1","kind":"ConfigMap"},`+
+		`"matchConstraints":{"resourceRules":[{"apiGroups":["*"],"apiVersions":["*"],"operations":["*"],"resources":["*"]}]},`+
+		`"validations":[{"expression":"params.data.n != '%d'"}]}}`, name, i)
+	binding := fmt.Sprintf(`{"apiVersion":"admissionregistration.k8s.io/v1","kind":"ValidatingAdmissionPolicyBinding","metadata":{"name":%q},`+
+		`"spec":{"policyName":%q,"validationActions":["Deny"],`+
+		`"paramRef":{"name":%q,"namespace":"default","parameterNotFoundAction":"Allow"},`+
+		`"matchResources":{"namespaceSelector":{"matchLabels":{"no-namespace":"has-this"}}}}}`, name, name, name)
 	param := fmt.Sprintf(`{"apiVersion":"v1","kind":"ConfigMap","metadata":{"name":%q,"namespace":"default"},"data":{"n":"%d"}}`, name, i)
-	const policies, bindings, params = "/apis/admissionregistration.k8s.io/v1/validatingadmissionpolicies", "/apis/admissionregistration.k8s.io/v1/validatingadmissionpolicybindings", "/api/v1/namespaces/default/configmaps"
+	const (
+		policies = "/apis/admissionregistration.k8s.io/v1/validatingadmissionpolicies"
+		bindings = "/apis/admissionregistration.k8s.io/v1/validatingadmissionpolicybindings"
+		params   = "/api/v1/namespaces/default/configmaps"
+	)
 	var codes []int
 	switch i % 4 {
 	case 0:
-		codes = append(codes, c.do(ctx, "admin", "POST", params, param).Code, c.do(ctx, "admin", "POST", policies, policy).Code, c.do(ctx, "admin", "POST", bindings, binding).Code)
+		codes = append(codes, c.do(ctx, "admin", "POST", params, param).Code,
+			c.do(ctx, "admin", "POST", policies, policy).Code, c.do(ctx, "admin", "POST", bindings, binding).Code)
 	case 1:
 		codes = append(codes, c.do(ctx, "admin", "PUT", params+"/"+name, param).Code)
 	case 2:

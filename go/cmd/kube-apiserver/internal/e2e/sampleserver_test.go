@@ -52,7 +52,8 @@ func TestSampleServer(t *testing.T) {
 		return err
 	}
 	eventually(t, "the sample server admits a good object", func() bool { return create("short") == nil })
-	const denial = "ValidatingAdmissionPolicy 'short-names' with binding 'short-names-everywhere' denied request: failed expression: size(object.metadata.name) <= 5"
+	const denial = "ValidatingAdmissionPolicy 'short-names' with binding 'short-names-everywhere' denied request: " +
+		"failed expression: size(object.metadata.name) <= 5"
 	eventually(t, "the sample server denies a bad object", func() bool {
 		err := create("too-long")
 		return err != nil && strings.Contains(err.Error(), denial)

@@ -86,7 +86,8 @@ func created(resource schema.GroupVersionResource, others ...string) *admissionr
 // with the allowed number and replica sets must not.
 func checkDeployments(ctx context.Context, t *testing.T, admin kubernetes.Interface, name string, variables []admissionregistrationv1.Variable,
 	validations []admissionregistrationv1.Validation, allowed int32) {
-	_, err := admin.CoreV1().Namespaces().Create(ctx, &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: name, Labels: map[string]string{"scenario": name}}}, metav1.CreateOptions{})
+	_, err := admin.CoreV1().Namespaces().Create(ctx,
+		&corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: name, Labels: map[string]string{"scenario": name}}}, metav1.CreateOptions{})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -104,8 +105,10 @@ func checkDeployments(ctx context.Context, t *testing.T, admin kubernetes.Interf
 	if _, err = api.ValidatingAdmissionPolicyBindings().Create(ctx, &admissionregistrationv1.ValidatingAdmissionPolicyBinding{
 		ObjectMeta: metav1.ObjectMeta{Name: name},
 		Spec: admissionregistrationv1.ValidatingAdmissionPolicyBindingSpec{
-			PolicyName:        name,
-			MatchResources:    &admissionregistrationv1.MatchResources{NamespaceSelector: &metav1.LabelSelector{MatchLabels: map[string]string{"scenario": name}}},
+			PolicyName: name,
+			MatchResources: &admissionregistrationv1.MatchResources{
+				NamespaceSelector: &metav1.LabelSelector{MatchLabels: map[string]string{"scenario": name}},
+			},
 			ValidationActions: []admissionregistrationv1.ValidationAction{admissionregistrationv1.Deny},
 		},
 	}, metav1.CreateOptions{}); err != nil {

@@ -174,7 +174,8 @@ func denyUnless(ctx context.Context, t *testing.T, admin kubernetes.Interface, n
 // checkDenial waits until makePolicy's policy denies a request, and compares the message with upstream's.
 func checkDenial(ctx context.Context, t *testing.T, admin kubernetes.Interface) {
 	t.Helper()
-	const words = "ValidatingAdmissionPolicy 'no-secrets' with binding 'no-secrets-everywhere' denied request: failed expression: !has(object.data) || !('password' in object.data)"
+	const words = "ValidatingAdmissionPolicy 'no-secrets' with binding 'no-secrets-everywhere' denied request: " +
+		"failed expression: !has(object.data) || !('password' in object.data)"
 	bad := &corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{Name: "bad"}, Data: map[string]string{"password": "x"}}
 	good := &corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{Name: "good"}, Data: map[string]string{"user": "x"}}
 	dryRun := metav1.CreateOptions{DryRun: []string{metav1.DryRunAll}}

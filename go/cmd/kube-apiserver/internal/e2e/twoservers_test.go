@@ -122,7 +122,9 @@ func (s *twoServers) round(round int, kinds []*unstructured.Unstructured) {
 }
 
 // generatePolicy returns a public or a generated policy with the objects that it names.
-func (s *twoServers) generatePolicy(name string) (policy *v1.MutatingAdmissionPolicy, binding *v1.MutatingAdmissionPolicyBinding, objects []*unstructured.Unstructured) {
+func (s *twoServers) generatePolicy(name string) (
+	policy *v1.MutatingAdmissionPolicy, binding *v1.MutatingAdmissionPolicyBinding, objects []*unstructured.Unstructured,
+) {
 	from := []*unstructured.Unstructured{oneOf(s.random, s.objects)}
 	var public *publicPolicy
 	if len(s.public) > 0 && s.random.IntN(4) == 0 {
@@ -284,7 +286,10 @@ func (r response) comparable() any {
 	var content map[string]any
 	if json.Unmarshal([]byte(text), &content) != nil || r.code/100 != 2 {
 		// Validation reports the entries of maps in random order.
-		return []any{r.code, r.warnings, slices.Sorted(strings.FieldsFuncSeq(statuses.WithoutFieldLists(text), func(r rune) bool { return strings.ContainsRune(` ,[]{}"`, r) }))}
+		return []any{
+			r.code, r.warnings,
+			slices.Sorted(strings.FieldsFuncSeq(statuses.WithoutFieldLists(text), func(r rune) bool { return strings.ContainsRune(` ,[]{}"`, r) })),
+		}
 	}
 	// Entries are sorted by the second in which they were written.
 	entries, _, _ := unstructured.NestedFieldNoCopy(content, "metadata", "managedFields")

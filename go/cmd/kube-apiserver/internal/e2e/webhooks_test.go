@@ -53,8 +53,10 @@ func (r *refuser) webhook(path, namespace, condition string) admissionregistrati
 		ClientConfig: admissionregistrationv1.WebhookClientConfig{
 			URL: &address, CABundle: pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: r.Certificate().Raw}),
 		},
-		NamespaceSelector:       &metav1.LabelSelector{MatchLabels: map[string]string{"scenario": namespace}},
-		Rules:                   []admissionregistrationv1.RuleWithOperations{created(corev1.SchemeGroupVersion.WithResource("configmaps")).ResourceRules[0].RuleWithOperations},
+		NamespaceSelector: &metav1.LabelSelector{MatchLabels: map[string]string{"scenario": namespace}},
+		Rules: []admissionregistrationv1.RuleWithOperations{
+			created(corev1.SchemeGroupVersion.WithResource("configmaps")).ResourceRules[0].RuleWithOperations,
+		},
 		MatchConditions:         []admissionregistrationv1.MatchCondition{{Name: "condition", Expression: condition}},
 		SideEffects:             &none,
 		AdmissionReviewVersions: []string{"v1"},
