@@ -10,33 +10,47 @@ BIN := bin
 
 .DEFAULT_GOAL := help
 
+define help
+Build and try
+  make demo                     run the scenarios of examples/ on a real kube-apiserver, beside upstream's answers
+  make celgate                  build the command bin/celgate
+  make run                      start a kube-apiserver with etcd and controllers inside
+  make lib                      build the library for Go and C programs; GOARCH=arm64 for another machine
+  make install                  install library, header and celgate.pc: PREFIX=/usr/local DESTDIR=
+
+Test
+  make test                     unit tests, short comparisons with upstream, end-to-end tests
+  make go-test DIR=go/...       the tests of one Go package; ARGS='-run NAME -v'
+  make lint                     formatting and linters
+  make test-all                 make test, long comparisons, sanitizers, installation, and the next Kubernetes version
+
+Search for differences from upstream (SEED=1)
+  make differential             generated expressions: CASES=100000
+  make differential-cases       the expressions of tests/cases
+  make differential-admission   generated clusters with validating policies: CLUSTERS=20000 REQUESTS=50
+  make differential-mutating    the same with mutating policies: CLUSTERS=60
+  make differential-webhooks    the same with webhooks: CLUSTERS=4000
+  make test-two-servers         a real server with each engine: SERVER_REQUESTS=5000
+  make test-verify-mode         verify mode under load: TIME=10m
+  make test-celgate             the command beside kubectl and a real server: CELGATE_PAIRS=2000
+  make test-upstream            upstream's own integration tests with celgate's plugins
+  make conformance              the tests of cel-spec
+  make soak                     both plugins under load while everything changes: TIME=30m; also soak-race, soak-asan
+  make fuzz                     every fuzz target: TIME=60s
+
+Maintain
+  make bench                    measure upstream's plugins and celgate's; results go to benchmarks/results
+  make bench-expressions        measure the evaluator alone
+  make record                   record examples/*/expected.json from upstream's engine
+  make go-mod                   write the versions of versions.mk into all go.mod files
+  make release                  make all files of a release: VERSION=0.2.0 RELEASE_REPOSITORY=<a bare git repository>
+
+KUBERNETES=1.38 selects the version of upstream to build and compare with. The default is 1.37.
+endef
+
 .PHONY: help
 help:
-	@echo 'make demo                       run every scenario of examples/ against a real kube-apiserver (minutes cold, seconds warm)'
-	@echo 'make test                       run lints, unit tests, comparisons with upstream and end-to-end tests'
-	@echo 'make test-next                  run the plugins'"'"' tests and comparisons with the next minor version of Kubernetes'
-	@echo 'make run                        start a kube-apiserver with etcd and controllers inside, to try policies'
-	@echo 'make lib                        build the library that Go and C programs are linked with; GOARCH=arm64 for another machine'
-	@echo 'make install                    install library, header and celgate.pc: PREFIX=/usr/local DESTDIR='
-	@echo 'make release                    make all files of a release: VERSION=0.2.0 RELEASE_REPOSITORY=<a bare git repository>'
-	@echo 'make bench                      measure upstream'"'"'s plugins and ours side by side; results go to benchmarks/results'
-	@echo 'make differential               compare generated expressions in cel-go and the core: CASES=100000 SEED=1'
-	@echo 'make differential-cases         compare the expressions of tests/cases in cel-go and the core'
-	@echo 'make differential-admission     compare our plugin and upstream'"'"'s in generated clusters with policies: CLUSTERS=20000 REQUESTS=50 SEED=1'
-	@echo 'make differential-mutating      the same with MutatingAdmissionPolicies: CLUSTERS=4000 REQUESTS=50 SEED=1'
-	@echo 'make differential-webhooks      the same with webhooks and a server that they call: CLUSTERS=4000 REQUESTS=50 SEED=1'
-	@echo 'make test-two-servers           send the same requests to a server with each engine, under mutating policies: SERVER_REQUESTS=5000 SEED=1'
-	@echo 'make test-verify-mode           run verify mode under load while policies and params change: TIME=10m SEED=1'
-	@echo 'make test-outside-module        build and run the programs of docs/install.md with a release of the last commit'
-	@echo 'make soak                       compare both plugins under load while everything changes: TIME=30m SEED=1; also soak-race, soak-asan'
-	@echo 'make bench-expressions          measure the evaluator alone beside cel-go, the cel crate and the C++ runtime'
-	@echo 'make test-upstream              run upstream'"'"'s own integration tests with our plugin compiled in'
-	@echo 'make conformance                run the tests of cel-spec in the core and in cel-go'
-	@echo 'make check-memory               test the C ABI with the race detector, AddressSanitizer and forced garbage collections'
-	@echo 'make fuzz                       run every fuzz target for TIME (default 60s); see tests/fuzz/README.md'
-	@echo 'make record                     record examples/*/expected.json from upstream'"'"'s engine'
-	@echo
-	@echo 'KUBERNETES=1.38 chooses the version of upstream that commands build and compare with. The default is 1.37.'
+	@: $(info $(help))
 
 .PHONY: prerequisites
 prerequisites: upstream

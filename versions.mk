@@ -2,6 +2,7 @@
 # `make go-mod` writes them into all go.mod files.
 upstream_1.37 := v0.37.4 v1.37.3
 upstream_1.38 := v0.38.0 v1.38.0-rc.0
+# The versions besides 1.37, separated by spaces.
 next_kubernetes := 1.38
 
 # KUBERNETES=1.38 selects the version that all targets build, test and compare with.
@@ -26,4 +27,4 @@ upstream:
 .PHONY: go-mod
 go-mod:
 	@packaging/upstream-versions $(upstream_1.37)
-	@packaging/upstream-versions $(upstream_$(next_kubernetes))
+	@$(foreach minor,$(next_kubernetes),packaging/upstream-versions $(upstream_$(minor)) &&) true

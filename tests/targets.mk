@@ -3,23 +3,33 @@
 staticcheck := honnef.co/go/tools/cmd/staticcheck@v0.8.2
 
 # These compile Kubernetes' libraries with the server's flags, and so share its build cache.
-lint test-go test-plugins conformance differential differential-cases differential-frontend differential-admission differential-webhooks soak: \
+lint-core test-go test-plugins conformance differential differential-cases differential-frontend differential-admission differential-webhooks soak: \
 	export GOFLAGS := $(or $(GOFLAGS),$(shell $(GO) env GOFLAGS)) $(shared_build_flags)
 
 .PHONY: test
-test: prerequisites lint test-rust test-fuzz test-c test-go conformance test-differential test-server test-restarts test-two-servers test-verify-mode test-server-nocgo lint-celgate test-celgate test-install test-examples
+test: CELGATE_PAIRS = 200
+test: CELGATE_REQUESTS = 500
+test: prerequisites test-rust test-go differential-cases differential-mutating test-server test-celgate test-examples
+
+# test-celgate comes before test, so that it runs once and at its full size.
+.PHONY: test-all
+test-all: test-celgate test test-fuzz test-c conformance test-differential test-restarts test-two-servers test-verify-mode \
+	test-server-nocgo test-install check-memory test-next
 
 .PHONY: lint
-lint:
+lint: lint-core lint-celgate
+
+.PHONY: lint-core
+lint-core:
 	$(CARGO) fmt --all --check
 	$(CARGO) fmt --all --check --manifest-path tests/fuzz/Cargo.toml
 	$(CARGO) clippy --workspace --all-targets --locked -- -D warnings
 	@unformatted=$$(gofmt -l go tests benchmarks 2>/dev/null); if [ -n "$$unformatted" ]; then echo "gofmt: $$unformatted" >&2; exit 1; fi
 	tests/house-rules
-	tests/install/overlay $(next_kubernetes)
+	for minor in $(next_kubernetes); do tests/install/overlay $$minor || exit; done
 	@$(library_placeholder)
-	cd go && $(GO) run $(staticcheck) ./...
-	cd go/testing && $(GO) run $(staticcheck) ./...
+	cd go && $(GO) vet ./... && $(GO) run $(staticcheck) ./...
+	cd go/testing && $(GO) vet ./... && $(GO) run $(staticcheck) ./...
 
 .PHONY: test-rust
 test-rust:
@@ -41,24 +51,31 @@ test-c: lib
 	tests/abi/symbols
 	tests/c/run
 
+# `make lint` runs vet, which first analyses all of upstream's libraries.
 .PHONY: test-go
-test-go: lib
-	cd go && $(GO) vet ./... && $(GO) test -count=1 ./...
-	cd go/testing && $(GO) vet ./... && $(GO) test -count=1 ./...
+test-go: test-plugins
+	cd go/testing && $(GO) test -vet=off -count=1 ./cmd/...
 
-# The same without vet, which would first analyse all of upstream's libraries, and without programs.
 .PHONY: test-plugins
 test-plugins: lib
 	cd go && $(GO) test -vet=off -count=1 ./...
 	cd go/testing && $(GO) test -vet=off -count=1 $$($(GO) list ./... | grep -v /cmd/)
 
-# Tests the plugins with the next minor version of Kubernetes, and compares them and the core with upstream's. It compares
+# Tests the Go package in DIR with the build flags of its module, so that Kubernetes is in the build cache.
+go_test_flags = $(if $(filter $(celgate_dir)%,$(DIR)),$(celgate_build_flags),$(if $(filter $(server_dir)%,$(DIR)),$(server_build_flags),$(shared_build_flags)))
+.PHONY: go-test
+go-test: lib celgate-module
+	@[ -d "$(DIR)" ] || { echo "usage: make go-test DIR=go/admission/policy/mutating [ARGS='-run NAME -v']" >&2; exit 2; }
+	@cd $(DIR) && cd "$$(dirname "$$($(GO) env GOMOD)")" && $(GO) test -vet=off -count=1 $(go_test_flags) "$(abspath $(DIR))" $(ARGS)
+
+# Tests the plugins with each newer minor version of Kubernetes, and compares them and the core with upstream's. It compares
 # few cases and builds no kube-apiserver, so that CI has time for it.
 .PHONY: test-next
 test-next:
-	$(MAKE) KUBERNETES=$(next_kubernetes) CASES=20000 CLUSTERS=200 \
-		differential-cases differential differential-admission differential-webhooks test-plugins
-	$(MAKE) KUBERNETES=$(next_kubernetes) differential-mutating test-outside-module
+	for minor in $(next_kubernetes); do \
+		$(MAKE) KUBERNETES=$$minor CASES=20000 CLUSTERS=200 differential-cases differential differential-admission differential-webhooks test-plugins && \
+		$(MAKE) KUBERNETES=$$minor differential-mutating test-outside-module || exit; \
+	done
 
 # Builds the core with the bugs of tests/mutants, which programs can plant one at a time, from a changed copy of the
 # sources. Warnings are off, as the changes leave needless parentheses.

@@ -11,14 +11,20 @@ comma := ,
 # kubectl's libraries import kustomize, whose Go plugins would need dlopen and keep the linker from dropping unused code.
 celgate_build_flags := -modfile=../../../build/celgate.mod $(subst -tags=,-tags=kustomize_disable_go_plugin_support$(comma),$(shared_build_flags))
 
-.PHONY: celgate release-celgate celgate-module lint-celgate test-celgate
+.PHONY: celgate celgate-packages celgate-program release-celgate celgate-module lint-celgate test-celgate
 celgate-module: patched-apiserver
 	$(call patched_module,$(celgate_dir),celgate,../../..)
 
-celgate_build = @mkdir -p bin && cd $(celgate_dir) && $(GO) build $(celgate_build_flags) -o "$(CURDIR)/bin/$(1)" \
+celgate_build = @mkdir -p bin && cd $(celgate_dir) && $(GO) build $(VERBOSE) $(celgate_build_flags) -o "$(CURDIR)/bin/$(1)" \
 	-ldflags "-s -w $(2) $(server_version_flags) -X main.version=$(version)" .
 
-celgate: lib static-libc celgate-module
+celgate: progress
+	$(call progress_of,celgate-program,.,$(celgate_dir),$(celgate_build_flags),bin/celgate)
+
+celgate-packages: static-libc celgate-module
+	$(call compile_imports_of,.,$(celgate_dir),$(celgate_build_flags),bin/celgate)
+
+celgate-program: lib celgate-packages
 	$(call celgate_build,celgate,$(server_link_flags))
 
 # For any GOOS and GOARCH on make's command line. `lib` and `celgate-module` come first.

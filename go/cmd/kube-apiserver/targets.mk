@@ -41,11 +41,12 @@ server_build = mkdir -p bin && cd $(server_dir) && $(GO) build $(VERBOSE) $(serv
 # The demo is built in the server's module to share its build cache.
 demo_package := github.com/celgate/celgate/go/testing/cmd/demo
 
-# Compiles the imports of a package. Cargo can build the core's library at the same time. If there is a server already,
-# little is left to compile, and the check would take longer. GOGC=400 makes Go's compiler faster.
-compile_imports = $(if $(wildcard bin/kube-apiserver),,@$(library_placeholder); cd $(server_dir) && \
-	imports=$$($(GO) list $(server_build_flags) -f '{{join .Imports " "}}' $(1)) && \
-	GOGC=400 $(GO) build $(VERBOSE) $(server_build_flags) $$imports)
+# Compiles the imports of the package $(1), of the module in $(2) with the flags $(3). Cargo can build the core's library at
+# the same time. If the program $(4) exists, little is left to compile, and the check would take longer. GOGC=400 makes Go's
+# compiler faster.
+compile_imports_of = $(if $(wildcard $(4)),,@$(library_placeholder); cd $(2) && \
+	imports=$$($(GO) list $(3) -f '{{join .Imports " "}}' $(1)) && GOGC=400 $(GO) build $(VERBOSE) $(3) $$imports)
+compile_imports = $(call compile_imports_of,$(1),$(server_dir),$(server_build_flags),bin/kube-apiserver)
 
 .PHONY: server server-packages kubectl etcd run patched-apiserver static-libc \
 	demo-program demo-packages first-verdicts progress \
@@ -89,10 +90,11 @@ first-verdicts: demo-program
 progress: prerequisites
 	@mkdir -p bin && cd go/testing && $(GO) build $(shared_build_flags) -o ../../bin/progress ./cmd/progress
 
-# Makes the targets $(1) and shows the progress. $(2) are the packages to compile, in order. If there is no server yet,
-# it makes several targets at once.
-with_progress = +@bin/progress --module=$(server_dir) --build-flags="$(server_build_flags)" --packages="$(2)" -- \
-	$(MAKE) -s --no-print-directory VERBOSE=-v $(if $(wildcard bin/kube-apiserver),,-j3) $(1)
+# Makes the targets $(1) and shows the progress. $(2) are the packages to compile, in order, of the module in $(3) with the
+# flags $(4). If the program $(5) does not exist yet, it makes several targets at once.
+progress_of = +@bin/progress --module=$(3) --build-flags="$(4)" --packages="$(2)" -- \
+	$(MAKE) -s --no-print-directory VERBOSE=-v $(if $(wildcard $(5)),,-j3) $(1)
+with_progress = $(call progress_of,$(1),$(2),$(server_dir),$(server_build_flags),bin/kube-apiserver)
 
 kubectl: patched-apiserver
 	export CGO_ENABLED=0 && $(server_build) -o "$(CURDIR)/bin/kubectl" -ldflags "$(strip $(server_version_flags))" k8s.io/kubernetes/cmd/kubectl
