@@ -21,15 +21,15 @@ func newAuditCommand() *cobra.Command {
 	command := &cobra.Command{
 		Use:   "audit [-p POLICIES]",
 		Short: "Check the objects of a cluster against policies",
-		Long: `Checks the objects that exist in a cluster against its admission policies, or against those in files before they
-are deployed. It only reads: no request changes the cluster, and none is a dry run.
+		Long: `Check the existing objects of a cluster against its admission policies, or against policies in files before you
+deploy them. The command is read-only: it sends no write requests, not even dry runs.
 
-An object violates a policy if an update that changes nothing would fail. If the policy matches only the creation of
-objects, it is whether the object could be created again. Objects are listed even if the action of a binding is Warn or
-Audit, as Deny would deny them. What mutating policies would change in the same requests is listed, too. Messages and
-values about Secrets are left out.
+An object violates a policy if a no-op update would fail. For a policy that matches only CREATE, the object is checked
+as if it were created again. Violations of bindings with the action Warn or Audit are listed too, because Deny would
+deny them. The changes that mutating policies would make in the same requests are also listed. Messages and values that
+involve Secrets are omitted.
 
-The exit status is 0 if no object violates a policy that denies, 1 if one does, and 2 if something could not be checked.`,
+The exit status is 0 if no object violates an enforced policy, 1 if any does, and 2 if something could not be checked.`,
 		Example: `  celgate audit
   celgate audit -p policies/ --context staging
   celgate audit -n shop --kinds deployments.apps,pods
@@ -69,10 +69,11 @@ The exit status is 0 if no object violates a policy that denies, 1 if one does, 
 	}
 	flags := command.Flags()
 	connection.AddFlags(flags)
-	flags.StringArrayVarP(&options.Policies, "policies", "p", nil, "file or folder with policies, bindings and params, in place of the cluster's policies, or \"cluster\" for those")
-	flags.StringVarP(&options.Namespace, "namespace", "n", "", "check only this namespace")
-	flags.BoolVarP(&all, "all-namespaces", "A", false, "check all namespaces and the objects without one, which is the default")
-	flags.StringSliceVar(&options.Kinds, "kinds", nil, "check only these resources, such as deployments.apps,pods")
-	flags.StringVarP(&output, "output", "o", "text", "format: text, json or html")
+	flags.StringArrayVarP(&options.Policies, "policies", "p", nil,
+		"File or directory with policies, bindings and params to use instead of the cluster's. Use \"cluster\" for the cluster's policies")
+	flags.StringVarP(&options.Namespace, "namespace", "n", "", "Check only this namespace")
+	flags.BoolVarP(&all, "all-namespaces", "A", false, "Check all namespaces and cluster-scoped objects. This is the default")
+	flags.StringSliceVar(&options.Kinds, "kinds", nil, "Check only these resources, such as deployments.apps,pods")
+	flags.StringVarP(&output, "output", "o", "text", "Output format. One of: text, json, html")
 	return command
 }

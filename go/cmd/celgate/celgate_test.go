@@ -16,7 +16,10 @@ func TestMain(m *testing.M) {
 
 // TestCommands runs the scripts of testdata. Each has its files, its commands and what they print.
 func TestCommands(t *testing.T) {
-	testscript.Run(t, testscript.Params{Dir: "testdata", RequireExplicitExec: true, UpdateScripts: *update, Cmds: map[string]func(*testscript.TestScript, bool, []string){"status": status}})
+	testscript.Run(t, testscript.Params{
+		Dir: "testdata", RequireExplicitExec: true, UpdateScripts: *update,
+		Cmds: map[string]func(*testscript.TestScript, bool, []string){"status": status},
+	})
 }
 
 var update = flag.Bool("update", false, "write what the scripts' commands print into their files")

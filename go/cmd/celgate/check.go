@@ -20,7 +20,7 @@ const (
 	exitUndecided = 2
 )
 
-// exitStatus ends the program. The output has already been printed.
+// exitStatus is an error that only sets the exit status. The output has already been printed.
 type exitStatus int
 
 func (s exitStatus) Error() string { return fmt.Sprintf("exit status %d", int(s)) }
@@ -32,12 +32,12 @@ func newCheckCommand() *cobra.Command {
 	command := &cobra.Command{
 		Use:   "check [-p POLICIES] FILE...",
 		Short: "Check manifests as the API server would",
-		Long: `Checks the objects in files, folders, or a pipe ("-") as kubectl apply and the API server would.
+		Long: `Check the objects in files, directories or standard input ("-") as kubectl apply and the API server would.
 
-kubectl's own code sends each object, and the server's own code decodes, defaults, validates and admits it. Policies,
-namespaces and definitions of custom resources may be in the same files.
+Each object is sent by kubectl's own code, and decoded, defaulted, validated and admitted by the API server's own code.
+Policies, namespaces and CRDs may be in the same files.
 
-The exit status is 0 if all objects are admitted, 1 if one is denied, and 2 if one cannot be decided.`,
+The exit status is 0 if all objects are admitted, 1 if any is denied, and 2 if any cannot be decided.`,
 		Example: `  celgate check -p policies/ web.yaml
   helm template chart | celgate check -p policies/ -
   celgate check -p policies/ --as alice --as-group developers web.yaml
@@ -62,7 +62,8 @@ The exit status is 0 if all objects are admitted, 1 if one is denied, and 2 if o
 				fmt.Fprint(command.ErrOrStderr(), summary.Notes())
 			}
 			if err == nil && output == "text" && summary.Changed > 0 {
-				_, err = fmt.Fprintf(command.OutOrStdout(), "Policies change %s. `celgate explain` shows what.\n", report.Count(summary.Changed, "object", "objects"))
+				_, err = fmt.Fprintf(command.OutOrStdout(), "Policies change %s. `celgate explain` shows what.\n",
+					report.Count(summary.Changed, "object", "objects"))
 			}
 			switch {
 			case err != nil:
@@ -79,9 +80,9 @@ The exit status is 0 if all objects are admitted, 1 if one is denied, and 2 if o
 	objects.addFlag(flags)
 	addClusterFlags(flags, cluster)
 	addRequestFlags(flags, cluster, request)
-	flags.StringVarP(&output, "output", "o", "text", "format: text, json, junit, sarif or github")
-	flags.BoolVar(&all, "all", false, "list every violation of an object. The server tells only the first that denies")
-	flags.StringVar(&failOn, "fail-on", "deny", "exit with status 1 if an object is denied (deny), or also if there are warnings (warn)")
+	flags.StringVarP(&output, "output", "o", "text", "Output format. One of: text, json, junit, sarif, github")
+	flags.BoolVar(&all, "all", false, "List every violation of an object. The API server reports only the first denial")
+	flags.StringVar(&failOn, "fail-on", "deny", "When to exit with status 1: \"deny\" if an object is denied, \"warn\" also if there are warnings")
 	return command
 }
 
@@ -130,7 +131,7 @@ func check(command *cobra.Command, cluster *verdict.Cluster, request *verdict.Re
 	return summary, out.Close(summary)
 }
 
-// decide returns the verdict on a document, or why it cannot be read.
+// decide returns the verdict on a document. An unreadable document is undecided, with the read error as its message.
 func decide(command *cobra.Command, checker *verdict.Checker, document *manifests.Document, request *verdict.Request, err error) (*verdict.Verdict, error) {
 	if unreadable := (*manifests.Error)(nil); errors.As(err, &unreadable) {
 		return &verdict.Verdict{Place: unreadable.Place, Decision: verdict.Undecided, Message: unreadable.Err.Error()}, nil

@@ -21,11 +21,12 @@ func newExplainCommand() *cobra.Command {
 	command := &cobra.Command{
 		Use:   "explain [-p POLICIES] FILE...",
 		Short: "Show which policies match an object, why they fail, and what they change",
-		Long: `Shows which policies match an object, the values of the parts of their expressions, and what they change.
+		Long: `Show which policies match an object, the values of their subexpressions, and the changes they make.
 
-Violated policies come first. Of a long policy only the parts that decide are shown, unless --full is given.
+Violated policies are listed first. For a long policy, only the subexpressions that decide the result are shown, unless
+--full is set.
 
-The exit status is 0 if all objects have a verdict, even if they are denied, and 2 otherwise.`,
+The exit status is 0 if every object has a verdict, even a denial, and 2 otherwise.`,
 		Example: `  celgate explain -p policies/ web.yaml
   celgate explain -p policies/ --policy replica-limit --as alice web.yaml`,
 		RunE: func(command *cobra.Command, args []string) error {
@@ -82,9 +83,9 @@ The exit status is 0 if all objects have a verdict, even if they are denied, and
 	objects.addFlag(flags)
 	addClusterFlags(flags, cluster)
 	addRequestFlags(flags, cluster, request)
-	flags.StringVar(&policy, "policy", "", "explain only this policy")
-	flags.BoolVar(&full, "full", false, "show all policies, and all parts of their expressions at full length")
-	flags.StringVarP(&output, "output", "o", "text", "format: text or json")
+	flags.StringVar(&policy, "policy", "", "Explain only this policy")
+	flags.BoolVar(&full, "full", false, "Show all policies and all subexpressions, without truncation")
+	flags.StringVarP(&output, "output", "o", "text", "Output format. One of: text, json")
 	return command
 }
 

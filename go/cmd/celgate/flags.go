@@ -11,29 +11,34 @@ import (
 
 // addClusterFlags adds the flags that describe the cluster.
 func addClusterFlags(flags *pflag.FlagSet, cluster *verdict.Cluster) {
-	flags.StringArrayVarP(&cluster.Policies, "policies", "p", nil, "file or folder with policies, bindings and params, or \"cluster\" for those of a cluster")
-	flags.StringArrayVarP(&cluster.With, "with", "w", nil, "file or folder with other objects that exist: namespaces, roles, definitions of custom resources. \"cluster\" has all but its policies")
+	flags.StringArrayVarP(&cluster.Policies, "policies", "p", nil,
+		"File or directory with policies, bindings and params, or \"cluster\" to read them from the cluster")
+	flags.StringArrayVarP(&cluster.With, "with", "w", nil,
+		"File or directory with other existing objects, such as namespaces, roles and CRDs, or \"cluster\" for everything in it except policies")
 	cluster.Connection.AddFlags(flags)
-	flags.BoolVar(&cluster.Complete, "complete", false, "answer as a server that has no other objects, instead of saying what is missing")
-	flags.StringVarP(&cluster.Namespace, "namespace", "n", "", "namespace of objects that name none. By default that of the cluster's context, or default")
+	flags.BoolVar(&cluster.Complete, "complete", false, "Assume that the cluster has no other objects, instead of reporting missing ones as unknown")
+	flags.StringVarP(&cluster.Namespace, "namespace", "n", "",
+		"Namespace for objects that specify none. Defaults to the namespace of the cluster's context, or \"default\"")
 }
 
-// addRequestFlags adds the flags that say what is done with the objects, and by whom.
+// addRequestFlags adds the flags that describe the request and its user.
 func addRequestFlags(flags *pflag.FlagSet, cluster *verdict.Cluster, request *verdict.Request) {
-	flags.StringVar(&request.User, "as", "", "user that sends the requests. By default an administrator")
-	flags.StringArrayVar(&request.Groups, "as-group", nil, "group of the user")
+	flags.StringVar(&request.User, "as", "", "User to send the requests as. Defaults to an administrator")
+	flags.StringArrayVar(&request.Groups, "as-group", nil, "Group of the user. Can be repeated")
 	request.Operation = verdict.Apply
-	flags.Var(&request.Operation, "operation", "how objects are sent: apply, create or delete as by these commands of kubectl, update for a change without apply's annotation, or connect")
-	flags.BoolVar(&request.ServerSide, "server-side", false, "apply on the server's side, as Flux and Argo CD can")
-	flags.BoolVar(&request.ForceConflicts, "force-conflicts", false, "with --server-side, take over the fields of other managers")
-	flags.StringVar(&request.FieldManager, "field-manager", "", "name of the manager that owns the fields. By default kubectl's")
-	flags.StringArrayVar(&cluster.Old, "old", nil, "file with the former state of the objects, which are then updated")
-	flags.StringVar(&request.Subresource, "subresource", "", "subresource of the objects, such as status or 'exec?command=sh'")
-	flags.Var((*dryRun)(&request.DryRun), "dry-run", "server: send dry runs, which policies can see. none: simulate a normal request")
+	flags.Var(&request.Operation, "operation",
+		"How to send objects: apply, create or delete (like the kubectl commands), update (without apply's annotation), or connect")
+	flags.BoolVar(&request.ServerSide, "server-side", false, "Use server-side apply, as Flux and Argo CD can")
+	flags.BoolVar(&request.ForceConflicts, "force-conflicts", false, "With --server-side, take ownership of fields from other field managers")
+	flags.StringVar(&request.FieldManager, "field-manager", "", "Name of the manager used to track field ownership. Defaults to kubectl's")
+	flags.StringArrayVar(&cluster.Old, "old", nil, "File with the former state of the objects. They are then checked as updates")
+	flags.StringVar(&request.Subresource, "subresource", "", "Subresource to send the request to, such as status or 'exec?command=sh'")
+	flags.Var((*dryRun)(&request.DryRun), "dry-run",
+		"Must be \"server\" (send dry-run requests, which policies can detect) or \"none\" (simulate a normal request)")
 	flags.Lookup("dry-run").NoOptDefVal = "server"
 }
 
-// dryRun is kubectl's flag. The value "client" is missing: such a run sends nothing to a server.
+// dryRun is kubectl's --dry-run flag without the value "client", which sends nothing to a server.
 type dryRun bool
 
 // Set implements pflag.Value.
@@ -55,11 +60,11 @@ func (d *dryRun) String() string {
 // Type implements pflag.Value.
 func (*dryRun) Type() string { return "mode" }
 
-// files are the objects of a command: its arguments, or as kubectl names them.
+// files are the manifests that a command reads: its arguments, or --filename as in kubectl.
 type files struct{ flag []string }
 
 func (f *files) addFlag(flags *pflag.FlagSet) {
-	flags.StringArrayVarP(&f.flag, "filename", "f", nil, "file or folder with objects, the same as an argument")
+	flags.StringArrayVarP(&f.flag, "filename", "f", nil, "File or directory with the objects to check. Equivalent to a positional argument")
 }
 
 func (f *files) paths(args []string) ([]string, error) {

@@ -15,12 +15,12 @@ func newLintCommand() *cobra.Command {
 	var output string
 	command := &cobra.Command{
 		Use:   "lint [POLICIES...]",
-		Short: "Find mistakes in policies that a server accepts",
-		Long: `Finds mistakes in ValidatingAdmissionPolicies, MutatingAdmissionPolicies and their bindings that a server accepts.
-They are read from files, folders, or a pipe ("-"), by default from the current folder.
+		Short: "Find policy mistakes that the API server accepts",
+		Long: `Find mistakes that the API server accepts in ValidatingAdmissionPolicies, MutatingAdmissionPolicies and their bindings.
+Input is read from files, directories or standard input ("-"), and defaults to the current directory.
 
 ` + rules() + `
-Policies and params that others name are looked for in all files. If you supply any object of a kind, supply all of them.
+Referenced policies and params are looked up in all files. If you supply any object of a kind, supply all of them.
 
 The exit status is 0 without findings, 1 with findings, and 2 if something cannot be read or a policy is invalid.`,
 		Example: `  celgate lint policies/
@@ -45,20 +45,21 @@ The exit status is 0 without findings, 1 with findings, and 2 if something canno
 		},
 	}
 	flags := command.Flags()
-	flags.StringArrayVarP(&options.With, "with", "w", nil, "file or folder with other objects that exist: params, definitions of custom resources, policies that are not checked")
-	flags.StringArrayVar(&options.Ignore, "ignore", nil, "rule to leave out")
-	flags.StringVarP(&output, "output", "o", "text", "format: text, json, junit, sarif or github")
+	flags.StringArrayVarP(&options.With, "with", "w", nil,
+		"File or directory with other existing objects, such as params, CRDs and policies that are not linted")
+	flags.StringArrayVar(&options.Ignore, "ignore", nil, "Rule to skip. Can be repeated")
+	flags.StringVarP(&output, "output", "o", "text", "Output format. One of: text, json, junit, sarif, github")
 	return command
 }
 
-// writeFindings writes a report. If it is for people, equal findings are combined.
-func writeFindings(command *cobra.Command, options *lint.Options, out report.Writer, forPeople bool) error {
+// writeFindings writes the report. Human-readable output combines identical findings.
+func writeFindings(command *cobra.Command, options *lint.Options, out report.Writer, humanReadable bool) error {
 	findings, checked, err := lint.Run(command.Context(), options)
 	if err != nil {
 		return err
 	}
 	written, invalid := findings, 0
-	if forPeople {
+	if humanReadable {
 		written = lint.Combine(findings)
 	}
 	for _, finding := range written {
@@ -103,7 +104,10 @@ func result(finding *lint.Finding) report.Result {
 	if finding.Advice != "" {
 		text += "\n" + finding.Advice
 	}
-	return report.Result{Place: finding.Place, Level: report.Error, Title: title, Outcome: finding.Rule, Rule: finding.Rule, RuleDescription: lint.Describe(finding.Rule), Text: text, Details: finding}
+	return report.Result{
+		Place: finding.Place, Level: report.Error, Title: title, Outcome: finding.Rule, Rule: finding.Rule,
+		RuleDescription: lint.Describe(finding.Rule), Text: text, Details: finding,
+	}
 }
 
 // rules lists the rules for --help.

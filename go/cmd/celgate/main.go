@@ -1,4 +1,4 @@
-// Command celgate says what the API server would say to objects in files, without a server.
+// Command celgate checks manifests as the API server would, without a cluster.
 package main
 
 import (
@@ -41,8 +41,9 @@ func main() {
 	}
 }
 
-// endOnSignals has SIGINT and SIGTERM end the process. They do so by default, but a shell starts background jobs with SIGINT
-// ignored. Nothing needs cleaning up, and no result of a cancelled request can be mistaken for a verdict.
+// endOnSignals makes SIGINT and SIGTERM terminate the process. That is the default, but a shell starts background jobs
+// with SIGINT ignored. Exiting at once is safe: nothing needs cleanup, and the result of a cancelled request cannot be
+// mistaken for a verdict.
 func endOnSignals() {
 	for _, number := range []syscall.Signal{syscall.SIGINT, syscall.SIGTERM} {
 		if signal.Ignored(number) {
@@ -59,7 +60,7 @@ func endOnSignals() {
 func newCommand() *cobra.Command {
 	root := &cobra.Command{
 		Use:           "celgate",
-		Short:         "The API server's own verdict on Kubernetes objects, at the desk and in CI",
+		Short:         "Check Kubernetes objects with the API server's own code, locally and in CI",
 		Version:       fmt.Sprintf("%s (Kubernetes %s, policies evaluated by %s)", version, baseversion.DefaultKubeBinaryVersion, apiserver.Engine()),
 		SilenceUsage:  true,
 		SilenceErrors: true,
@@ -67,7 +68,7 @@ func newCommand() *cobra.Command {
 	if strings.HasPrefix(filepath.Base(os.Args[0]), "kubectl-") {
 		root.Annotations = map[string]string{cobra.CommandDisplayNameAnnotation: "kubectl celgate"}
 	}
-	kubernetes := root.PersistentFlags().String("kubernetes", baseversion.DefaultKubeBinaryVersion, "minor version of Kubernetes whose server answers")
+	kubernetes := root.PersistentFlags().String("kubernetes", baseversion.DefaultKubeBinaryVersion, "Kubernetes minor version to emulate")
 	root.PersistentPreRunE = func(*cobra.Command, []string) error {
 		if err := apiserver.Emulate(*kubernetes); err != nil {
 			return fmt.Errorf("--kubernetes=%s: %w", *kubernetes, err)

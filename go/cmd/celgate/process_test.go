@@ -56,7 +56,8 @@ spec:
   matchConstraints: {resourceRules: [{apiGroups: [""], apiVersions: [v1], operations: [CREATE], resources: [configmaps]}]}
   validations: [{expression: "object.metadata.name == 'c%[1]d'"}]
 ---
-{apiVersion: admissionregistration.k8s.io/v1, kind: ValidatingAdmissionPolicyBinding, metadata: {name: b}, spec: {policyName: none-%[1]d, validationActions: [Deny]}}
+{apiVersion: admissionregistration.k8s.io/v1, kind: ValidatingAdmissionPolicyBinding, metadata: {name: b}, ` +
+	`spec: {policyName: none-%[1]d, validationActions: [Deny]}}
 `
 
 // TestSuitesAreFreed compares the peak memory for 20 suites with that for 200.

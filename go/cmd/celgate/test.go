@@ -20,22 +20,22 @@ func newTestCommand() *cobra.Command {
 	command := &cobra.Command{
 		Use:   "test [DIR...]",
 		Short: "Test policies against expectations in " + suite.FileName,
-		Long: `Runs the tests in the ` + suite.FileName + ` files of folders and their folders. Without a folder, it is the current one.
+		Long: `Run the tests in the ` + suite.FileName + ` files of the given directories, recursively. Defaults to the current directory.
 
   policies: [policies/]
   with: [cluster.yaml]                 # namespaces, params, roles
   tests:
   - name: too many replicas
-    object: web.yaml                   # a file, or an object
+    object: web.yaml                   # a file name or an inline object
     patch: {spec: {replicas: 10}}
     user: {name: alice, groups: [developers]}
     expect: denied                     # or allowed, warned, audited, unmatched
     message: too many replicas
   - name: a default team
     object: web.yaml
-    result: {metadata: {labels: {team: shop}}}   # fields after policies have changed the object
+    result: {metadata: {labels: {team: shop}}}   # expected fields after mutation
 
-The exit status is 0 if all tests pass, 1 if one fails, and 2 if they cannot run.`,
+The exit status is 0 if all tests pass, 1 if any fails, and 2 if they cannot run.`,
 		Example: `  celgate test
   celgate test -p policies/ tests/
   celgate test -o junit >report.xml`,
@@ -83,17 +83,18 @@ The exit status is 0 if all tests pass, 1 if one fails, and 2 if they cannot run
 		},
 	}
 	flags := command.Flags()
-	flags.StringArrayVarP(&cluster.Policies, "policies", "p", nil, "file or folder with policies, in addition to those that the tests name, or \"cluster\" for those of a cluster")
-	flags.StringArrayVarP(&cluster.With, "with", "w", nil, "file or folder with other objects that exist, or \"cluster\" for those of a cluster")
+	flags.StringArrayVarP(&cluster.Policies, "policies", "p", nil,
+		"File or directory with policies to add to those that the tests name, or \"cluster\" to read them from the cluster")
+	flags.StringArrayVarP(&cluster.With, "with", "w", nil, "File or directory with other existing objects, or \"cluster\" to read them from the cluster")
 	cluster.Connection.AddFlags(flags)
-	flags.StringVar(&only, "run", "", "run only the tests whose names match this regular expression")
-	flags.BoolVar(&update, "update", false, "write the outcomes into the files as expectations, instead of comparing them")
-	flags.BoolVar(&showCoverage, "coverage", false, "list the policies and outcomes of expressions that no test reaches, on stderr")
-	flags.StringVarP(&output, "output", "o", "text", "format: text, json, junit, sarif or github")
+	flags.StringVar(&only, "run", "", "Run only the tests whose names match this regular expression")
+	flags.BoolVar(&update, "update", false, "Write the actual results into the test files as expectations, instead of comparing them")
+	flags.BoolVar(&showCoverage, "coverage", false, "Print the policies and expression results that no test covers to stderr")
+	flags.StringVarP(&output, "output", "o", "text", "Output format. One of: text, json, junit, sarif, github")
 	return command
 }
 
-// runSuites runs the tests of folders.
+// runSuites runs the tests of directories.
 func runSuites(ctx context.Context, run *suite.Run, paths []string) error {
 	suites, err := suite.Find(paths)
 	if err != nil {
@@ -112,7 +113,7 @@ func runSuites(ctx context.Context, run *suite.Run, paths []string) error {
 type testResults struct {
 	Passed int `json:"passed"`
 	Failed int `json:"failed"`
-	// Broken tests, and suites, cannot run.
+	// Broken counts the tests and suites that cannot run.
 	Broken int `json:"broken"`
 }
 

@@ -14,13 +14,13 @@ import (
 	"k8s.io/client-go/tools/clientcmd"
 )
 
-// Path stands for the cluster where files and folders are named. A folder of this name is "./cluster".
+// Path is the pseudo-path that refers to the cluster. A directory of this name is "./cluster".
 const Path = "cluster"
 
-// Options name a cluster, as those of kubectl.
+// Options select a cluster, like kubectl's flags.
 type Options struct {
 	Kubeconfig, Context string
-	// Timeout is the text of --request-timeout.
+	// Timeout is the value of --request-timeout.
 	Timeout string
 }
 
@@ -29,16 +29,16 @@ const defaultTimeout = "30s"
 
 // AddFlags adds the flags that name a cluster.
 func (o *Options) AddFlags(flags *pflag.FlagSet) {
-	flags.StringVar(&o.Kubeconfig, "kubeconfig", "", "kubeconfig of the cluster. By default $KUBECONFIG or ~/.kube/config")
-	flags.StringVar(&o.Context, "context", "", "context of the kubeconfig. By default the current one")
-	flags.StringVar(&o.Timeout, "request-timeout", defaultTimeout, "time after which a request to the cluster fails, such as 10s or 2m. 0 waits forever")
+	flags.StringVar(&o.Kubeconfig, "kubeconfig", "", "Path to the kubeconfig file. Defaults to $KUBECONFIG or ~/.kube/config")
+	flags.StringVar(&o.Context, "context", "", "Name of the kubeconfig context to use. Defaults to the current context")
+	flags.StringVar(&o.Timeout, "request-timeout", defaultTimeout, "Timeout for a single request to the cluster, such as 10s or 2m. 0 means no timeout")
 }
 
 // Cluster is a connection to an API server. It is not safe for concurrent use.
 type Cluster struct {
-	// Name is that of the context, or the server's address.
+	// Name is the context's name, or the server's address.
 	Name string
-	// Namespace is that of the context, or default.
+	// Namespace is the context's namespace, or "default".
 	Namespace string
 	client    *rest.RESTClient
 
@@ -50,7 +50,9 @@ type Cluster struct {
 func Connect(o Options) (*Cluster, error) {
 	rules := clientcmd.NewDefaultClientConfigLoadingRules()
 	rules.ExplicitPath = o.Kubeconfig
-	loader := clientcmd.NewNonInteractiveDeferredLoadingClientConfig(rules, &clientcmd.ConfigOverrides{CurrentContext: o.Context, Timeout: cmp.Or(o.Timeout, defaultTimeout)})
+	loader := clientcmd.NewNonInteractiveDeferredLoadingClientConfig(rules, &clientcmd.ConfigOverrides{
+		CurrentContext: o.Context, Timeout: cmp.Or(o.Timeout, defaultTimeout),
+	})
 	config, err := loader.ClientConfig()
 	if clientcmd.IsEmptyConfig(err) {
 		return nil, errors.New("there is no cluster: name its kubeconfig with --kubeconfig FILE or $KUBECONFIG")
@@ -70,11 +72,11 @@ func Connect(o Options) (*Cluster, error) {
 	return cluster, err
 }
 
-// New returns a cluster of a client's configuration.
+// New returns the cluster for a client configuration.
 func New(name string, config *rest.Config) (*Cluster, error) {
 	config = rest.CopyConfig(config)
 	config.UserAgent = "celgate"
-	config.QPS = -1 // requests come one after another, and the server has its own limits
+	config.QPS = -1 // requests are sequential, and the server has its own limits
 	config.WarningHandler = rest.NoWarnings{}
 	config.NegotiatedSerializer = scheme.Codecs.WithoutConversion()
 	config.Wrap(func(next http.RoundTripper) http.RoundTripper { return readOnly{next} })
@@ -88,7 +90,7 @@ func New(name string, config *rest.Config) (*Cluster, error) {
 	return &Cluster{Name: name, Namespace: "default", client: client}, nil
 }
 
-// readOnly sends no request that could change something.
+// readOnly is a transport that rejects all requests except GET.
 type readOnly struct{ next http.RoundTripper }
 
 // RoundTrip implements http.RoundTripper.

@@ -17,29 +17,31 @@ func resources(group string, names ...string) (all []schema.GroupResource) {
 	return all
 }
 
-// Resources whose objects decide about others.
+// Resources whose objects affect the admission of other objects.
 var (
 	Definitions = resources("apiextensions.k8s.io", "customresourcedefinitions")
-	Policies    = resources("admissionregistration.k8s.io", "validatingadmissionpolicies", "validatingadmissionpolicybindings", "mutatingadmissionpolicies", "mutatingadmissionpolicybindings")
-	Webhooks    = resources("admissionregistration.k8s.io", "validatingwebhookconfigurations", "mutatingwebhookconfigurations")
-	Namespaces  = resources("", "namespaces")
-	Roles       = resources("rbac.authorization.k8s.io", "clusterroles", "clusterrolebindings", "roles", "rolebindings")
+	Policies    = resources("admissionregistration.k8s.io", "validatingadmissionpolicies", "validatingadmissionpolicybindings",
+		"mutatingadmissionpolicies", "mutatingadmissionpolicybindings")
+	Webhooks   = resources("admissionregistration.k8s.io", "validatingwebhookconfigurations", "mutatingwebhookconfigurations")
+	Namespaces = resources("", "namespaces")
+	Roles      = resources("rbac.authorization.k8s.io", "clusterroles", "clusterrolebindings", "roles", "rolebindings")
 	// References are what the server's own plugins look up.
 	References = append(resources("", "serviceaccounts", "limitranges"), schema.GroupResource{Group: "scheduling.k8s.io", Resource: "priorityclasses"},
 		schema.GroupResource{Group: "node.k8s.io", Resource: "runtimeclasses"}, schema.GroupResource{Group: "storage.k8s.io", Resource: "storageclasses"},
-		schema.GroupResource{Group: "networking.k8s.io", Resource: "ingressclasses"}, schema.GroupResource{Group: "networking.k8s.io", Resource: "servicecidrs"})
-	// Services have addresses and node ports, which no other can have.
+		schema.GroupResource{Group: "networking.k8s.io", Resource: "ingressclasses"},
+		schema.GroupResource{Group: "networking.k8s.io", Resource: "servicecidrs"})
+	// Services hold cluster IPs and node ports, which must be unique.
 	Services = resources("", "services")
 )
 
-// Each calls do with all objects of resources. What cannot be read becomes a problem.
+// Each calls do for every object of the given resources. Read errors are recorded as problems.
 func (c *Cluster) Each(ctx context.Context, wanted []schema.GroupResource, do func(*unstructured.Unstructured) error) error {
 	known, err := c.Resources(ctx)
 	if err != nil {
 		return err
 	}
 	for _, name := range wanted {
-		if resource := known.Find(name); resource != nil { // older servers do not have all
+		if resource := known.Find(name); resource != nil { // older servers lack some resources
 			if err := c.each(ctx, *resource, Selection{}, do); err != nil {
 				return err
 			}
@@ -78,7 +80,8 @@ func (c *Cluster) each(ctx context.Context, resource Resource, selection Selecti
 	return nil
 }
 
-// dropDescriptions removes the longest part of a schema, which decides nothing. Defaults and enums stay as they are.
+// dropDescriptions removes descriptions, which are the bulk of a schema and do not affect verdicts. Defaults and enums
+// are left untouched.
 func dropDescriptions(value any) {
 	schema, ok := value.(map[string]any)
 	if !ok {
@@ -92,7 +95,7 @@ func dropDescriptions(value any) {
 	}
 }
 
-// asType returns a value of JSON, or the zero value if it has another type.
+// asType returns a JSON value as a T, or the zero value if it has another type.
 func asType[T any](value any) T {
 	typed, _ := value.(T)
 	return typed

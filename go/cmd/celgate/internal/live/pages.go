@@ -15,20 +15,20 @@ import (
 	"k8s.io/kubernetes/pkg/api/legacyscheme"
 )
 
-// The page size follows the size of objects, so that a page takes some memory whether it has leases or Helm's secrets.
+// The page size adapts to the object size, so that a page takes similar memory whether it holds Leases or Helm's Secrets.
 const (
 	firstPage = 100
 	maxPage   = 500
 	pageBytes = 4 << 20
 )
 
-// Selection is a part of a resource's objects. The zero value has all.
+// Selection selects a subset of a resource's objects. The zero value selects all.
 type Selection struct{ Namespace, Fields, Labels string }
 
 // Page has some of the objects of a resource.
 type Page struct {
 	Objects []runtime.Object
-	// Remaining is the number of objects on later pages, if the server tells.
+	// Remaining is the number of objects on later pages, if the server reports it.
 	Remaining int64
 }
 
@@ -39,10 +39,10 @@ type list struct {
 	bytes         int
 }
 
-// Pages reads objects page by page. Kubernetes' own types are in the registry's form with typed, and unstructured
-// without, as custom resources are. The server forgets old states of its objects, and then refuses to continue; reading
-// goes on in the newest state, or from the start without the objects that were read already. (client-go's pager asks for
-// all objects at once, which would need memory for them.)
+// Pages lists objects page by page. If typed is set, built-in types are decoded to the registry's internal form;
+// otherwise they are unstructured, like custom resources. When a continue token expires, the list continues at the
+// latest resourceVersion, or restarts and skips the objects already read. (client-go's pager falls back to a full list,
+// which would hold all objects in memory.)
 func (c *Cluster) Pages(ctx context.Context, resource Resource, selection Selection, typed bool) iter.Seq2[Page, error] {
 	return func(yield func(Page, error) bool) {
 		limit, token, last, skipTo := firstPage, "", "", ""
@@ -87,7 +87,7 @@ func newToken(err error) string {
 	return ""
 }
 
-// keyOf returns an object's key in etcd, whose order is that of lists.
+// keyOf returns an object's etcd key, by which lists are sorted.
 func keyOf(object runtime.Object) string {
 	accessor, err := meta.Accessor(object)
 	if err != nil {

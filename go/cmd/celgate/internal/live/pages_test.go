@@ -32,7 +32,10 @@ func (l *lists) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	l.limits = append(l.limits, limit)
 	w.Header().Set("Content-Type", "application/json")
 	if l.expire != nil && token != "" && l.expire(token) {
-		status := metav1.Status{TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: "Status"}, Status: metav1.StatusFailure, Reason: metav1.StatusReasonExpired, Code: http.StatusGone}
+		status := metav1.Status{
+			TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: "Status"}, Status: metav1.StatusFailure, Reason: metav1.StatusReasonExpired,
+			Code: http.StatusGone,
+		}
 		if l.offer {
 			status.Continue = "new-" + token
 		}
@@ -55,7 +58,10 @@ func (l *lists) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 
 func nameOf(i int) string { return fmt.Sprintf("a-%06d", i) }
 
-var configMaps = Resource{GroupVersionResource: schema.GroupVersionResource{Version: "v1", Resource: "configmaps"}, Kind: schema.GroupVersionKind{Version: "v1", Kind: "ConfigMap"}, Namespaced: true}
+var configMaps = Resource{
+	GroupVersionResource: schema.GroupVersionResource{Version: "v1", Resource: "configmaps"},
+	Kind:                 schema.GroupVersionKind{Version: "v1", Kind: "ConfigMap"}, Namespaced: true,
+}
 
 func connect(t *testing.T, handler http.Handler) *Cluster {
 	t.Helper()
@@ -119,7 +125,8 @@ func TestTokensThatAlwaysExpireEndTheList(t *testing.T) {
 func TestMissingPermissionsAreNamed(t *testing.T) {
 	cluster := connect(t, http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { w.WriteHeader(http.StatusForbidden) }))
 	for _, resource := range []string{"configmaps", "secrets"} {
-		for _, err := range cluster.Pages(context.Background(), Resource{GroupVersionResource: schema.GroupVersionResource{Version: "v1", Resource: resource}}, Selection{}, false) {
+		for _, err := range cluster.Pages(context.Background(),
+			Resource{GroupVersionResource: schema.GroupVersionResource{Version: "v1", Resource: resource}}, Selection{}, false) {
 			cluster.Add(err)
 		}
 	}

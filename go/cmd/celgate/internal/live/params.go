@@ -10,7 +10,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 )
 
-// Params knows which params policies read. A kind may have many objects that are none, such as ConfigMaps.
+// Params tracks which params policies read. A kind such as ConfigMap may have many objects that are not params.
 type Params struct {
 	kinds    map[string]schema.GroupVersionKind
 	bindings []boundParams
@@ -21,7 +21,7 @@ type boundParams struct {
 	ref    admissionregistrationv1.ParamRef
 }
 
-// Observe notes what a policy or a binding says about params. It ignores other objects.
+// Observe records the paramKind of a policy or the paramRef of a binding. It ignores other objects.
 func (p *Params) Observe(object *unstructured.Unstructured) {
 	switch object.GetKind() {
 	case "ValidatingAdmissionPolicy", "MutatingAdmissionPolicy":

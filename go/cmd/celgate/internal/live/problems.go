@@ -12,7 +12,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 )
 
-// problems are what could not be read.
+// problems collects read errors.
 type problems struct {
 	texts []string
 	// missing are permissions that the user does not have.
@@ -37,7 +37,7 @@ func needs(e *permissionError, resources string) string {
 	return fmt.Sprintf("your user needs the verb %q %s on %s", e.verb, where, resources)
 }
 
-// Problems returns what could not be read so far, for people.
+// Problems returns human-readable descriptions of the read errors so far.
 func (c *Cluster) Problems() []string {
 	texts := slices.Clone(c.problems.texts)
 	for i, first := range c.problems.missing {
@@ -58,7 +58,7 @@ func (c *Cluster) Problems() []string {
 	return texts
 }
 
-// Add notes why objects could not be read.
+// Add records a read error.
 func (c *Cluster) Add(problem error) {
 	if missing := (*permissionError)(nil); errors.As(problem, &missing) {
 		c.problems.missing = append(c.problems.missing, missing)
@@ -67,7 +67,7 @@ func (c *Cluster) Add(problem error) {
 	}
 }
 
-// readError says which permission is missing, if that is the reason.
+// readError wraps a read error, and names the missing permission if that is the cause.
 func readError(verb string, resource schema.GroupResource, namespace string, err error) error {
 	switch {
 	case apierrors.IsForbidden(err):
@@ -79,7 +79,7 @@ func readError(verb string, resource schema.GroupResource, namespace string, err
 	}
 }
 
-// IsTimeout reports whether the cluster has not answered in time. It would take as long for each further request.
+// IsTimeout reports whether a request timed out. Every further request would take as long.
 func IsTimeout(err error) bool {
 	timeout, ok := errors.AsType[net.Error](err)
 	return ok && timeout.Timeout() || errors.Is(err, context.DeadlineExceeded)

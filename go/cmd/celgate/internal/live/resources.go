@@ -18,24 +18,24 @@ type Resource struct {
 	schema.GroupVersionResource
 	Kind       schema.GroupVersionKind
 	Namespaced bool
-	// Preferred is the server's preferred version.
+	// Preferred is true for the server's preferred version.
 	Preferred bool
-	// Writable says that there are requests that policies can match.
+	// Writable is true if the resource supports create or update, which policies can match.
 	Writable bool
-	// names are others that kubectl accepts: the singular and short ones.
+	// names are the aliases that kubectl accepts: the singular and the short names.
 	names []string
 }
 
 // Resources are those that the cluster can list.
 type Resources struct {
 	All []Resource
-	// Equivalent knows which resources show the same objects.
+	// Equivalent maps resources that serve the same objects.
 	Equivalent runtime.EquivalentResourceRegistry
 	// Failed has the errors of the API groups whose discovery has failed.
 	Failed map[string]error
 }
 
-// identity names the objects of a resource. Events are the only ones that two groups show.
+// identity identifies the objects behind a resource. Only events are served by two groups.
 func identity(resource schema.GroupResource) string {
 	if resource.Resource == "events" && resource.Group == "events.k8s.io" {
 		return "events"
@@ -43,7 +43,7 @@ func identity(resource schema.GroupResource) string {
 	return resource.String()
 }
 
-// Resources asks the cluster for its resources, once.
+// Resources runs discovery and caches the result.
 func (c *Cluster) Resources(context.Context) (*Resources, error) {
 	if c.resources != nil {
 		return c.resources, nil
@@ -80,8 +80,9 @@ func newResources(lists []*metav1.APIResourceList, preferred map[string]string) 
 			}
 			resource := Resource{
 				GroupVersionResource: version.WithResource(found.Name), Kind: version.WithKind(found.Kind), Namespaced: found.Namespaced,
-				Preferred: preferred[version.Group] == version.Version, Writable: slices.Contains(found.Verbs, "update") || slices.Contains(found.Verbs, "create"),
-				names: append(found.ShortNames, found.SingularName, strings.ToLower(found.Kind)),
+				Preferred: preferred[version.Group] == version.Version,
+				Writable:  slices.Contains(found.Verbs, "update") || slices.Contains(found.Verbs, "create"),
+				names:     append(found.ShortNames, found.SingularName, strings.ToLower(found.Kind)),
 			}
 			r.Equivalent.RegisterKindFor(resource.GroupVersionResource, "", resource.Kind)
 			r.All = append(r.All, resource)
@@ -121,14 +122,15 @@ func (r *Resources) OfKind(kind schema.GroupVersionKind) *Resource {
 	return nil
 }
 
-// Named returns the resources that a user's word names, such as pods, deployments.apps or deploy.
+// Named resolves a user-supplied resource name, such as pods, deployments.apps or deploy.
 func (r *Resources) Named(word string) []schema.GroupResource {
 	word = strings.ToLower(word)
 	name, group, qualified := strings.Cut(word, ".")
 	var found []schema.GroupResource
 	for i := range r.All {
 		resource := &r.All[i]
-		if (resource.Resource == name || slices.Contains(resource.names, name)) && (!qualified || resource.Group == group) && !slices.Contains(found, resource.GroupResource()) {
+		if (resource.Resource == name || slices.Contains(resource.names, name)) && (!qualified || resource.Group == group) &&
+			!slices.Contains(found, resource.GroupResource()) {
 			found = append(found, resource.GroupResource())
 		}
 	}
