@@ -17,8 +17,8 @@ import (
 	"k8s.io/kubernetes/pkg/apis/admissionregistration"
 )
 
-// Add adds an object that exists, as a client would have read it. It passes no admission, and no validation. Fields that
-// the server sets on each object may be missing.
+// Add stores an existing object, given as a client would read it, without admission or validation. Server-populated
+// fields may be missing.
 func (s *Server) Add(object *unstructured.Unstructured) error {
 	mapping, err := s.FindStored(object)
 	if err != nil {
@@ -37,7 +37,7 @@ func (s *Server) Add(object *unstructured.Unstructured) error {
 	return s.table(mapping.Resource.GroupResource()).put(cache.MetaObjectToName(object).String(), stored)
 }
 
-// complete returns an object in the registry's form, with the fields that the server sets on each object.
+// complete fills in the server-populated fields and returns the object in the registry's internal form.
 func (s *Server) complete(object *unstructured.Unstructured, mapping *meta.RESTMapping) (runtime.Object, error) {
 	if mapping.Scope.Name() == meta.RESTScopeNameNamespace && object.GetNamespace() == "" {
 		object.SetNamespace(metav1.NamespaceDefault)
@@ -51,7 +51,7 @@ func (s *Server) complete(object *unstructured.Unstructured, mapping *meta.RESTM
 	return s.decode(object, mapping.Resource.GroupResource())
 }
 
-// Replace adds an object while the server runs, and returns a function that restores what there was before.
+// Replace adds an object to the running server, and returns a function that restores the former state.
 func (s *Server) Replace(object *unstructured.Unstructured) (restore func(), err error) {
 	mapping, err := s.FindStored(object)
 	if err != nil {
@@ -67,7 +67,7 @@ func (s *Server) Replace(object *unstructured.Unstructured) (restore func(), err
 		if before == nil {
 			table.remove(key)
 		} else if err := table.put(key, before); err != nil {
-			panic(err) // it was there before
+			panic(err) // it was stored before
 		}
 		s.refresh()
 	}, nil
@@ -83,7 +83,8 @@ func (s *Server) KindFor(resource schema.GroupVersionResource) (schema.GroupVers
 	return s.mapper.KindFor(resource)
 }
 
-// FindStored is Find for an object that exists. A policy from a cluster may have a version that this server does not serve.
+// FindStored is like Find, for an existing object. A policy read from a cluster may have a version that this server
+// does not serve.
 func (s *Server) FindStored(object *unstructured.Unstructured) (*meta.RESTMapping, error) {
 	kind := object.GroupVersionKind()
 	mapping, err := s.Find(kind)
@@ -119,7 +120,7 @@ func (s *Server) Get(mapping *meta.RESTMapping, key string) (*unstructured.Unstr
 	return object, nil
 }
 
-// decode returns an object in the registry's form, with defaults.
+// decode returns the defaulted object in the registry's internal form.
 func (s *Server) decode(object *unstructured.Unstructured, resource schema.GroupResource) (runtime.Object, error) {
 	name := resource.Group
 	if !schemeOf(name).IsGroupRegistered(name) {

@@ -24,7 +24,7 @@ import (
 	"github.com/celgate/celgate/go/cmd/celgate/internal/upstream"
 )
 
-// Engine is the name of the engine that evaluates policies: celgate's, or upstream's in a program without cgo.
+// Engine returns the name of the policy engine: "celgate", or "upstream" in a build without cgo.
 func Engine() string {
 	if _, err := validatingpolicy.NewPlugin(nil); err != nil {
 		return "upstream"
@@ -32,7 +32,7 @@ func Engine() string {
 	return "celgate"
 }
 
-// The names under which the server registers its own instances of the plugins for policies.
+// The names under which the server registers its own instances of the policy plugins.
 const (
 	tracingMutatingName   = "TracingMutatingAdmissionPolicy"
 	tracingValidatingName = "TracingValidatingAdmissionPolicy"
@@ -58,7 +58,7 @@ func (s *Server) plugins() (plugins *admission.Plugins, err error) {
 	return plugins, nil
 }
 
-// newAdmission makes the plugins that kube-apiserver runs by default.
+// newAdmission builds the chain of plugins that kube-apiserver enables by default.
 func (s *Server) newAdmission() (admission.Interface, error) {
 	off := kubeoptions.DefaultOffAdmissionPlugins()
 	var names []string
@@ -68,7 +68,7 @@ func (s *Server) newAdmission() (admission.Interface, error) {
 			names = append(names, tracingMutatingName)
 		case name == validatingpolicy.PluginName:
 			names = append(names, tracingValidatingName)
-		case name == resourcequota.PluginName && !s.Complete: // what a quota allows depends on what the cluster uses
+		case name == resourcequota.PluginName && !s.Complete: // quota decisions depend on the cluster's current usage
 		case strings.HasSuffix(name, "AdmissionWebhook") && !s.hasWebhooks(): // these plugins are slow to start
 		case !off.Has(name):
 			names = append(names, name)
@@ -100,8 +100,8 @@ func (s *Server) newAdmission() (admission.Interface, error) {
 	return admission.NewChainHandler(references{s}, chain{all, s}), nil
 }
 
-// enableMutating switches the plugin for mutating policies on, whatever the feature gates of an older version say. There
-// the server has such policies only if they come from a cluster that has enabled them.
+// enableMutating enables the MutatingAdmissionPolicy plugin regardless of an older version's feature gates. In such a
+// version the server only has mutating policies if they come from a cluster that has enabled them.
 type enableMutating struct{ server *Server }
 
 // Initialize implements admission.PluginInitializer.
@@ -111,7 +111,7 @@ func (e enableMutating) Initialize(plugin admission.Interface) {
 	}
 }
 
-// chain is all plugins of kube-apiserver.
+// chain wraps kube-apiserver's admission chain.
 type chain struct {
 	admission.Interface
 	server *Server
@@ -127,7 +127,7 @@ func (c chain) Admit(ctx context.Context, a admission.Attributes, o admission.Ob
 	return c.Interface.(admission.MutationInterface).Admit(ctx, a, o)
 }
 
-// Validate implements admission.ValidationInterface. Nothing validates the former state of an object.
+// Validate implements admission.ValidationInterface. It skips requests that create an object's former state.
 func (c chain) Validate(ctx context.Context, a admission.Attributes, o admission.ObjectInterfaces) error {
 	current := c.server.current.Load()
 	if current != nil && current.preparing {

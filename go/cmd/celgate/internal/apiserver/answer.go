@@ -19,57 +19,57 @@ import (
 	"github.com/celgate/celgate/go/internal/trace"
 )
 
-// Answer is what the server says to a request, how its policies came to that, and what it had to assume.
+// Answer is the server's response to a request, with the policy evaluations and the assumptions behind it.
 type Answer struct {
-	// Method is that of the request, and Code the HTTP status.
+	// Method is the request's HTTP method, and Code the response's status code.
 	Method string
 	Code   int
 	// Status is the error, or nil.
 	Status *metav1.Status
-	// Object is the object that the server would store, or another success.
+	// Object is the body of a successful response, usually the object that the server would store.
 	Object json.RawMessage
 	// Warnings are in the order of the response.
 	Warnings []string
-	// TruncatedWarnings is the number of warnings that the response has only in part or not at all. The server limits their
-	// total length, and drops those with a line break.
+	// TruncatedWarnings is the number of warnings that were truncated or dropped from the response. The server limits
+	// their total length, and drops those with a line break.
 	TruncatedWarnings int
-	// Annotations are those of the audit event.
+	// Annotations are the audit annotations.
 	Annotations map[string]string
 	// Webhooks are the names of the webhooks that the request would call.
 	Webhooks []string
-	// Unknown says what would have to be known for an answer that holds in the cluster. It is empty if nothing is missing.
+	// Unknown lists the missing information without which the answer may not hold in the cluster.
 	Unknown []string
-	// Assumptions are what the answer depends on, and a cluster may have otherwise.
+	// Assumptions are facts that the answer depends on and that may differ in a cluster.
 	Assumptions []Assumption
 
 	Evaluated
 }
 
-// Evaluated is what policies did in a request.
+// Evaluated is the result of policy evaluation for a request.
 type Evaluated struct {
 	Trace trace.Trace
-	// Mutated and Validated say that the request has reached the mutating and the validating policies.
+	// Mutated and Validated are true if the request reached the mutating and the validating policies, respectively.
 	Mutated, Validated bool
-	// DeniedByPolicy says that the answer is the denial of a policy's plugin.
+	// DeniedByPolicy is true if a policy plugin denied the request.
 	DeniedByPolicy bool
-	// Changes are those of all mutating policies that the server would store, in the version of the request.
+	// Changes are the changes by all mutating policies that the server would persist, in the request's API version.
 	Changes []changes.Change
-	// Request is what policies have read, with the object as mutations have left it. It is nil if it has reached none.
+	// Request is the policies' input, with the object after mutation. It is nil if the request reached no policy.
 	Request    admission.Attributes
 	Interfaces admission.ObjectInterfaces
 }
 
-// exchange is a request that the server is answering. Its methods do nothing if it is nil.
+// exchange is the state of an in-flight request. Its methods are no-ops on a nil receiver.
 type exchange struct {
-	// preparing says that the request creates the former state of an object.
+	// preparing is true if the request creates the former state of an object.
 	preparing bool
 
-	// lock guards what plugins add from other goroutines.
+	// lock guards the fields that plugins write from other goroutines.
 	lock   sync.Mutex
 	answer Answer
-	// warnings are all that the server was asked to send.
+	// warnings are all recorded warnings, before truncation.
 	warnings []string
-	// needsConversion says that a conversion webhook would have been called.
+	// needsConversion is true if a conversion webhook would have been called.
 	needsConversion bool
 	// ports are the node ports that the request has allocated.
 	ports []int
@@ -90,23 +90,23 @@ func appendNew[T comparable](list []T, element T) []T {
 	return append(list, element)
 }
 
-// calls notes that the request would call a webhook.
-func (e *exchange) calls(webhook string) {
+// recordWebhook records that the request would call a webhook.
+func (e *exchange) recordWebhook(webhook string) {
 	e.update(func() { e.answer.Webhooks = appendNew(e.answer.Webhooks, webhook) })
 }
 
-// lacks notes that something would have to be known.
-func (e *exchange) lacks(what string) {
+// recordUnknown records missing information that the answer depends on.
+func (e *exchange) recordUnknown(what string) {
 	e.update(func() { e.answer.Unknown = appendNew(e.answer.Unknown, what) })
 }
 
-func (e *exchange) assumes(a Assumption) {
+func (e *exchange) recordAssumption(a Assumption) {
 	e.update(func() { e.answer.Assumptions = appendNew(e.answer.Assumptions, a) })
 }
 
-func (e *exchange) converts() { e.update(func() { e.needsConversion = true }) }
+func (e *exchange) recordConversion() { e.update(func() { e.needsConversion = true }) }
 
-// warningRecorder is a function as a warning.Recorder.
+// warningRecorder adapts a function to warning.Recorder.
 type warningRecorder func(agent, text string)
 
 // AddWarning implements warning.Recorder.
@@ -125,7 +125,7 @@ func (s *Server) withAllWarnings(next http.Handler) http.Handler {
 	})
 }
 
-// response is an http.ResponseWriter that keeps everything.
+// response is an http.ResponseWriter that buffers the response.
 type response struct {
 	header http.Header
 	code   int
@@ -148,7 +148,10 @@ func (r *response) Write(data []byte) (int, error) {
 }
 
 func (r *response) toClient(request *http.Request) *http.Response {
-	return &http.Response{StatusCode: r.code, Header: r.header, Body: io.NopCloser(bytes.NewReader(r.body.Bytes())), Request: request, ProtoMajor: 1, ProtoMinor: 1}
+	return &http.Response{
+		StatusCode: r.code, Header: r.header, Body: io.NopCloser(bytes.NewReader(r.body.Bytes())), Request: request,
+		ProtoMajor: 1, ProtoMinor: 1,
+	}
 }
 
 // finish completes the answer with the response.
@@ -171,12 +174,12 @@ func (e *exchange) finish(r *response) (*Answer, error) {
 	if r.code < http.StatusBadRequest {
 		a.Object = r.body.Bytes()
 		if e.needsConversion {
-			e.calls("for the conversion of custom resources")
+			e.recordWebhook("for the conversion of custom resources")
 		}
 		return a, nil
 	}
 	if e.needsConversion {
-		e.lacks(ConversionWebhook)
+		e.recordUnknown(ConversionWebhook)
 	}
 	a.Status = &metav1.Status{}
 	if json.Unmarshal(r.body.Bytes(), a.Status) != nil || a.Status.Kind != "Status" {
@@ -185,5 +188,5 @@ func (e *exchange) finish(r *response) (*Answer, error) {
 	return a, nil
 }
 
-// ConversionWebhook is among an answer's Unknown if the request needs a custom resource in another version.
+// ConversionWebhook is added to Answer.Unknown if the request needs a custom resource converted to another version.
 const ConversionWebhook = "the answer of the conversion webhook"

@@ -16,13 +16,13 @@ import (
 	"github.com/celgate/celgate/go/internal/trace"
 )
 
-// Assumption is something that the server takes for granted, and that an answer depends on.
+// Assumption is an unverified fact that an answer depends on.
 type Assumption struct {
-	// Fact is what is assumed, Reader what depends on it, and Advice how to replace it by knowledge.
+	// Fact is what is assumed, Reader what depends on it, and Advice how to supply the real value.
 	Fact, Reader, Advice string
 }
 
-// DefaultUser is the fact that is assumed of a request without a user.
+// DefaultUser is the Fact that is assumed for a request without a user.
 const DefaultUser = "the user is kubernetes-admin in system:masters"
 
 var (
@@ -30,7 +30,7 @@ var (
 	readsNamespace = regexp.MustCompile(`namespaceObject`)
 )
 
-// noteUnknowns adds to an answer what its policies needed and the server does not know.
+// noteUnknowns records in the answer what its policies needed but the server does not know.
 func (s *Server) noteUnknowns(current *exchange) {
 	a := current.answer.Request
 	if a == nil {
@@ -54,19 +54,22 @@ func (s *Server) noteUnknowns(current *exchange) {
 		}
 	}
 	if userReader != nil && a.GetUserInfo().GetName() == administrator.Name {
-		current.assumes(Assumption{DefaultUser, "policy " + userReader.Name, "Name another with --as"})
+		current.recordAssumption(Assumption{DefaultUser, "policy " + userReader.Name, "Name another with --as"})
 	}
 	if namespace := a.GetNamespace(); s.assumedNamespaces[namespace] && a.GetKind().Kind != "Namespace" && !s.Complete {
 		if namespaceReader == nil {
 			namespaceReader = s.selectingByNamespaceLabels(a)
 		}
 		if namespaceReader != nil {
-			current.assumes(Assumption{"namespace " + namespace + " has no labels or annotations of its own", "policy " + namespaceReader.Name, "Add it with --with FILE"})
+			current.recordAssumption(Assumption{
+				"namespace " + namespace + " has no labels or annotations of its own", "policy " + namespaceReader.Name,
+				"Add it with --with FILE",
+			})
 		}
 	}
 }
 
-// ReadingUser returns the names of the policies in force that depend on who sends a request.
+// ReadingUser returns the names of the bound policies that depend on the requesting user.
 func (s *Server) ReadingUser() (names []string) {
 	for _, p := range s.policies.InForce() {
 		if s.reads(p).user {
@@ -76,7 +79,7 @@ func (s *Server) ReadingUser() (names []string) {
 	return names
 }
 
-// inputs are what the expressions of a policy read.
+// inputs records which variables a policy's expressions read.
 type inputs struct{ user, namespace bool }
 
 func (s *Server) reads(p *policyset.Policy) inputs {
@@ -88,8 +91,8 @@ func (s *Server) reads(p *policyset.Policy) inputs {
 	return known
 }
 
-// selectingByNamespaceLabels returns a policy whose rules match a request, and that has a selector for other labels of the
-// namespace than its name. It returns nil if there is none.
+// selectingByNamespaceLabels returns a policy whose rules match the request and whose namespaceSelector uses a label
+// other than the namespace's name, or nil if there is none.
 func (s *Server) selectingByNamespaceLabels(a admission.Attributes) *policyset.Policy {
 	for _, p := range s.policies.Policies {
 		selects := slices.ContainsFunc(p.Bindings, func(b *policyset.Binding) bool {
@@ -118,8 +121,9 @@ func readsLabels(constraints *v1.MatchResources) bool {
 	})
 }
 
-// noteMissingParams notes params that the cluster may have: their kind has no known definition, or a binding selects none
-// of the known objects. The client of the plugins notes a missing param that a binding names. b may be nil.
+// noteMissingParams records params that may exist in the cluster: their kind has no known CRD, or a binding's selector
+// matches no known object. A missing param that a binding refers to by name is recorded by the plugins' client instead.
+// b may be nil.
 func (s *Server) noteMissingParams(current *exchange, p *policyset.Policy, b *policyset.Binding) {
 	kind := p.Spec.ParamKind
 	if kind == nil || s.Complete {
@@ -129,7 +133,7 @@ func (s *Server) noteMissingParams(current *exchange, p *policyset.Policy, b *po
 	mapping, err := s.Find(version)
 	if err != nil {
 		if !IsBuiltIn(version.Group) {
-			current.lacks(fmt.Sprintf("the CustomResourceDefinition of %s, the paramKind of policy %s", kind.Kind, p.Name))
+			current.recordUnknown(fmt.Sprintf("the CustomResourceDefinition of %s, the paramKind of policy %s", kind.Kind, p.Name))
 		}
 		return
 	}
@@ -152,5 +156,5 @@ func (s *Server) noteMissingParams(current *exchange, p *policyset.Policy, b *po
 	if !selector.Empty() {
 		wanted = fmt.Sprintf("a %s with the labels %s", kind.Kind, metav1.FormatLabelSelector(written))
 	}
-	current.lacks(fmt.Sprintf("%s, which binding %s selects", wanted, b.Name))
+	current.recordUnknown(fmt.Sprintf("%s, which binding %s selects", wanted, b.Name))
 }

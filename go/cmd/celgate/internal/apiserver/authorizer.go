@@ -19,7 +19,7 @@ import (
 	"k8s.io/kubernetes/plugin/pkg/auth/authorizer/rbac/bootstrappolicy"
 )
 
-// newAuthorizer answers from the RBAC objects of the server, and from the roles that each cluster has from the start.
+// newAuthorizer returns an authorizer that uses the server's RBAC objects and the bootstrap roles.
 func (s *Server) newAuthorizer() (authorizer.Authorizer, error) {
 	lists := s.informers.Rbac().V1()
 	roles := clusterRoles{lists.ClusterRoles().Lister()}
@@ -34,9 +34,9 @@ func (s *Server) newAuthorizer() (authorizer.Authorizer, error) {
 		decision, reason, err := upstream.Authorize(ctx, a)
 		if decision != authorizer.DecisionAllow && !s.Complete {
 			if apierrors.IsNotFound(err) || err != nil {
-				s.current.Load().lacks(fmt.Sprintf("a role: %s", err))
+				s.current.Load().recordUnknown(fmt.Sprintf("a role: %s", err))
 			} else if !s.hasBindings(bindings, clusterBindings.ClusterRoleBindingLister) {
-				s.current.Load().lacks(fmt.Sprintf("what %q may do: no RoleBinding or ClusterRoleBinding is known", a.GetUser().GetName()))
+				s.current.Load().recordUnknown(fmt.Sprintf("what %q may do: no RoleBinding or ClusterRoleBinding is known", a.GetUser().GetName()))
 			}
 		}
 		return decision, reason, err
@@ -58,7 +58,7 @@ var bootstrapRoles = sync.OnceValue(func() map[string]*rbacv1.ClusterRole {
 	return roles
 })
 
-// clusterRoles adds the roles that each cluster has, unless there are others of their name.
+// clusterRoles falls back to the bootstrap ClusterRoles for names that the lister does not have.
 type clusterRoles struct{ rbaclisters.ClusterRoleLister }
 
 // GetClusterRole implements validation.ClusterRoleGetter.
@@ -83,8 +83,8 @@ func (r clusterRoles) GetClusterRole(_ context.Context, name string) (*rbacv1.Cl
 	return role, err
 }
 
-// aggregated returns the rules that the controller for aggregated roles would write into a role. Its parts may be
-// aggregated themselves. seen has those that are already part of it.
+// aggregated returns the rules that the ClusterRole aggregation controller would write into a role. The selected roles
+// may be aggregated themselves; seen holds those already included.
 func aggregated(role *rbacv1.ClusterRole, all map[string]*rbacv1.ClusterRole, seen map[string]bool) ([]rbacv1.PolicyRule, error) {
 	if seen[role.Name] {
 		return nil, nil
@@ -113,7 +113,7 @@ func aggregated(role *rbacv1.ClusterRole, all map[string]*rbacv1.ClusterRole, se
 	return rules, nil
 }
 
-// clusterRoleBindings adds the bindings that each cluster has.
+// clusterRoleBindings adds the bootstrap ClusterRoleBindings.
 type clusterRoleBindings struct {
 	rbaclisters.ClusterRoleBindingLister
 }

@@ -9,7 +9,7 @@ import (
 	"k8s.io/apiserver/pkg/endpoints/request"
 )
 
-// roundTripper sends a client's requests to the server of the same process.
+// roundTripper sends a client's requests to the in-process server.
 type roundTripper struct{ server *Server }
 
 // RoundTrip implements http.RoundTripper.
@@ -18,12 +18,12 @@ func (t roundTripper) RoundTrip(r *http.Request) (*http.Response, error) {
 	ctx := request.WithUser(r.Context(), &user.DefaultInfo{Name: user.APIServerUser, Groups: []string{user.SystemPrivilegedGroup}})
 	t.server.handler.ServeHTTP(w, r.WithContext(ctx))
 	if w.code == http.StatusNotFound && !t.server.Complete && r.Method == http.MethodGet && strings.HasPrefix(r.URL.Path, "/api") {
-		t.server.current.Load().lacks(missing(r.URL.Path))
+		t.server.current.Load().recordUnknown(missing(r.URL.Path))
 	}
 	return w.toClient(r), nil
 }
 
-// missing names the object of a request's path, such as /api/v1/namespaces/shop/configmaps/limits.
+// missing describes the object at a request path such as /api/v1/namespaces/shop/configmaps/limits.
 func missing(path string) string {
 	parts := strings.Split(path, "/")
 	name, resource := parts[len(parts)-1], parts[max(len(parts)-2, 0)]

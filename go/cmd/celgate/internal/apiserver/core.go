@@ -29,13 +29,12 @@ import (
 const (
 	// eventTTL is kube-apiserver's default of --event-ttl.
 	eventTTL = time.Hour
-	// issuer is the audience of tokens that ask for none. kube-apiserver has no default of --service-account-issuer; this
-	// is kubeadm's.
+	// issuer is the default audience of tokens. kube-apiserver has no default for --service-account-issuer; this is kubeadm's.
 	issuer = "https://kubernetes.default.svc.cluster.local"
 )
 
-// coreProvider makes the REST storage of the core group. Upstream's provider would keep the addresses of Services in
-// etcd, and connect to kubelets.
+// coreProvider builds the REST storage of the core group. Upstream's provider would allocate Service IPs in etcd and
+// connect to kubelets.
 type coreProvider struct{ server *Server }
 
 // GroupName implements provider.
@@ -118,7 +117,7 @@ func (p coreProvider) NewRESTStorage(config serverstorage.APIResourceConfigSourc
 	return group, failed
 }
 
-// connected is a subresource whose connections succeed and do nothing. The request is admitted before that.
+// connected stubs a CONNECT subresource: connections succeed and do nothing. Admission runs before that.
 type connected struct {
 	rest.Storage
 	rest.Connecter
@@ -129,7 +128,7 @@ func (connected) Connect(context.Context, string, runtime.Object, rest.Responder
 	return http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { w.WriteHeader(http.StatusOK) }), nil
 }
 
-// noTokens answers requests for tokens with one that is worth nothing.
+// noTokens answers token requests with a dummy token.
 type noTokens struct{}
 
 // GenerateToken implements serviceaccount.TokenGenerator.

@@ -28,7 +28,7 @@ import (
 
 var definitions = apiextensionsv1.SchemeGroupVersion.WithResource("customresourcedefinitions")
 
-// definitionsProvider makes the REST storage of CustomResourceDefinitions.
+// definitionsProvider builds the REST storage of CRDs.
 type definitionsProvider struct{}
 
 // GroupName implements provider.
@@ -62,21 +62,21 @@ func (s *Server) definitions() *informer {
 	return s.informers.informer(definitions.GroupVersion().WithKind("CustomResourceDefinition"), definitions.GroupResource())
 }
 
-// definition returns the definition of a custom resource, or nil.
+// definition returns the CRD of a resource, or nil.
 func (s *Server) definition(resource schema.GroupResource) *apiextensionsv1.CustomResourceDefinition {
 	found, _, _ := s.definitions().indexer.GetByKey(resource.String())
 	definition, _ := found.(*apiextensionsv1.CustomResourceDefinition)
 	return definition
 }
 
-// convertsByWebhook reports whether the versions of a custom resource can only be converted by a webhook. Such objects are
-// stored in the version in which they come.
+// convertsByWebhook reports whether a custom resource needs a conversion webhook. Such objects are stored in the
+// version in which they arrive.
 func (s *Server) convertsByWebhook(resource schema.GroupResource) bool {
 	definition := s.definition(resource)
 	return definition != nil && definition.Spec.Conversion != nil && definition.Spec.Conversion.Strategy == apiextensionsv1.WebhookConverter
 }
 
-// definedKinds returns all definitions of custom resources.
+// definedKinds returns all CRDs.
 func (s *Server) definedKinds() (all []*apiextensionsv1.CustomResourceDefinition) {
 	for _, found := range s.definitions().indexer.List() {
 		if definition, ok := found.(*apiextensionsv1.CustomResourceDefinition); ok {
@@ -86,8 +86,8 @@ func (s *Server) definedKinds() (all []*apiextensionsv1.CustomResourceDefinition
 	return all
 }
 
-// establish sets the status that the server's controllers give a definition whose names are free. Requests for custom
-// resources would wait if it were new.
+// establish sets the status that the server's controllers give a CRD without name conflicts. The conditions are
+// backdated because requests for the custom resources of a new CRD are delayed.
 func establish(definition *apiextensionsv1.CustomResourceDefinition) {
 	definition.Status.AcceptedNames = definition.Spec.Names
 	definition.Status.Conditions = nil
@@ -103,7 +103,7 @@ func establish(definition *apiextensionsv1.CustomResourceDefinition) {
 	}
 }
 
-// customOptions gives the storage of custom resources our objects.
+// customOptions backs the storage of custom resources with the server's tables.
 type customOptions struct{ server *Server }
 
 // GetRESTOptions implements generic.RESTOptionsGetter.
@@ -123,8 +123,8 @@ func (i definitionInformer) Lister() crdlisters.CustomResourceDefinitionLister {
 	return crdlisters.NewCustomResourceDefinitionLister(i.informer.indexer)
 }
 
-// withoutEvents calls no handlers. The handler of custom resources would not be ready for them, and needs only changes
-// of definitions that it has served.
+// withoutEvents is an informer that ignores event handlers. The custom resource handler would not be ready for events
+// yet, and only needs changes to CRDs that it has already served.
 type withoutEvents struct{ *informer }
 
 // AddEventHandler implements cache.SharedInformer.
@@ -132,7 +132,7 @@ func (withoutEvents) AddEventHandler(cache.ResourceEventHandler) (cache.Resource
 	return synced{}, nil
 }
 
-// setDefaults sets the defaults of a custom resource and drops unknown fields, as the server does when it reads one.
+// setDefaults defaults and prunes a custom resource, as the server does when it reads one.
 func (s *Server) setDefaults(object *unstructured.Unstructured, resource schema.GroupResource) error {
 	found, ok := s.table(definitions.GroupResource()).get(resource.String()).(*apiextensions.CustomResourceDefinition)
 	if !ok {

@@ -19,19 +19,19 @@ type Admission struct {
 	Subresource     string
 	Kind            schema.GroupVersionKind
 	Namespace, Name string
-	// Object and OldObject are in the registry's form, as Decode returns it. One may be nil.
+	// Object and OldObject are in the registry's internal form, as returned by Decode. One of them may be nil.
 	Object, OldObject runtime.Object
-	// User is an administrator if it is nil.
+	// User defaults to an administrator.
 	User user.Info
-	// Equivalent knows which resources show the same objects.
+	// Equivalent maps resources that serve the same objects.
 	Equivalent runtime.EquivalentResourceMapper
-	// SkipMutations leaves out the mutating policies.
+	// SkipMutations skips the mutating policies.
 	SkipMutations bool
 }
 
-// Evaluate evaluates all policies for a request, without the rest of the server: neither other plugins nor validation, which
-// may have become stricter since an object was created. The validating policies are evaluated even if a mutating one
-// denies the request. The error is one of no policy, such as that the namespace is unknown.
+// Evaluate evaluates all policies for a request. It skips the other plugins and API validation, which may have become
+// stricter since an object was created. Validating policies are evaluated even if a mutating policy denies the request.
+// It only returns errors that no policy caused, such as an unknown namespace.
 func (s *Server) Evaluate(ctx context.Context, r *Admission) (*Evaluated, error) {
 	e, o := &Evaluated{}, interfacesOf(r)
 	a := r.attributes(r.Object)
@@ -72,7 +72,7 @@ func (r *Admission) attributes(object runtime.Object) admission.Attributes {
 	return admission.NewAttributesRecord(object, r.OldObject, r.Kind, r.Namespace, r.Name, r.Resource, r.Subresource, r.Operation, options, false, sender)
 }
 
-// Decode returns a valid object in the registry's form.
+// Decode converts a valid object to the registry's internal form.
 func Decode(object *unstructured.Unstructured) (runtime.Object, error) {
 	kind := object.GroupVersionKind()
 	if !legacyscheme.Scheme.Recognizes(kind) {
@@ -87,7 +87,10 @@ func Decode(object *unstructured.Unstructured) (runtime.Object, error) {
 
 func interfacesOf(r *Admission) admission.ObjectInterfaces {
 	scheme := legacyscheme.Scheme
-	o := &admission.RuntimeObjectInterfaces{ObjectCreater: scheme, ObjectTyper: scheme, ObjectDefaulter: scheme, ObjectConvertor: scheme, EquivalentResourceMapper: r.Equivalent}
+	o := &admission.RuntimeObjectInterfaces{
+		ObjectCreater: scheme, ObjectTyper: scheme, ObjectDefaulter: scheme, ObjectConvertor: scheme,
+		EquivalentResourceMapper: r.Equivalent,
+	}
 	if !scheme.Recognizes(r.Kind) {
 		o.ObjectCreater, o.ObjectConvertor = customCreater{}, customConvertor{}
 	}

@@ -30,7 +30,10 @@ func (g *generator) request(objects []*unstructured.Unstructured) (*Request, err
 	if err != nil {
 		return nil, err
 	}
-	r := &Request{Method: http.MethodPost, Resource: mapping.Resource, Query: url.Values{"dryRun": {"All"}, "fieldManager": {"kubectl-create"}, "fieldValidation": {"Strict"}}}
+	r := &Request{
+		Method: http.MethodPost, Resource: mapping.Resource,
+		Query: url.Values{"dryRun": {"All"}, "fieldManager": {"kubectl-create"}, "fieldValidation": {"Strict"}},
+	}
 	if mapping.Scope.Name() == meta.RESTScopeNameNamespace {
 		r.Namespace = pick(g, "open", "open", "open", "shop", "missing")
 	}
@@ -90,18 +93,21 @@ func (g *generator) subresource(r *Request) {
 	case 2:
 		core("pods", pick(g, "existing-plain", "missing"), "ephemeralcontainers")
 		r.Method = http.MethodPut
-		r.Body = []byte(fmt.Sprintf(`{"apiVersion":"v1","kind":"Pod","metadata":{"name":%q},"spec":{"ephemeralContainers":[{"name":"debug","image":"busybox"}]}}`, r.Name))
+		r.Body = []byte(fmt.Sprintf(
+			`{"apiVersion":"v1","kind":"Pod","metadata":{"name":%q},"spec":{"ephemeralContainers":[{"name":"debug","image":"busybox"}]}}`, r.Name))
 	case 3:
 		core("serviceaccounts", "robot", "token")
 		r.Body = []byte(fmt.Sprintf(`{"apiVersion":"authentication.k8s.io/v1","kind":"TokenRequest","spec":{"expirationSeconds":%d}}`, pick(g, 3600, 5)))
 	case 4, 5:
 		core("deployments", "existing-web", "scale")
 		r.Method, r.Resource.Group = http.MethodPut, "apps"
-		r.Body = []byte(fmt.Sprintf(`{"apiVersion":"autoscaling/v1","kind":"Scale","metadata":{"name":"existing-web","namespace":"open"},"spec":{"replicas":%d}}`, replicas))
+		r.Body = []byte(fmt.Sprintf(
+			`{"apiVersion":"autoscaling/v1","kind":"Scale","metadata":{"name":"existing-web","namespace":"open"},"spec":{"replicas":%d}}`, replicas))
 	case 6:
 		core("widgets", "existing-wheel", "scale")
 		r.Method, r.Resource.Group = http.MethodPut, "example.com"
-		r.Body = []byte(fmt.Sprintf(`{"apiVersion":"autoscaling/v1","kind":"Scale","metadata":{"name":"existing-wheel","namespace":"open"},"spec":{"replicas":%d}}`, replicas))
+		r.Body = []byte(fmt.Sprintf(
+			`{"apiVersion":"autoscaling/v1","kind":"Scale","metadata":{"name":"existing-wheel","namespace":"open"},"spec":{"replicas":%d}}`, replicas))
 	default:
 		core("nodes", "existing-node-1", "status")
 		r.Namespace, r.Method = "", http.MethodPut
@@ -110,7 +116,10 @@ func (g *generator) subresource(r *Request) {
 }
 
 // values are those that a changed field gets.
-var values = []any{"", "x", "Not A Name", "deny", "1", "true", int64(0), int64(-1), int64(7), int64(70000), 1.5, true, false, nil, map[string]any{}, []any{}, map[string]any{"a": "b"}, []any{"a", "a"}}
+var values = []any{
+	"", "x", "Not A Name", "deny", "1", "true", int64(0), int64(-1), int64(7), int64(70000), 1.5, true, false, nil, map[string]any{},
+	[]any{}, map[string]any{"a": "b"}, []any{"a", "a"},
+}
 
 // change changes one field at random.
 func (g *generator) change(object map[string]any) {

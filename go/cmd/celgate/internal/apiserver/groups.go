@@ -39,7 +39,7 @@ import (
 	svmrest "k8s.io/kubernetes/pkg/registry/storagemigration/rest"
 )
 
-// provider makes the REST storage of an API group. Upstream's have no common type that is exported with few imports.
+// provider builds the REST storage of an API group. Upstream exports no such interface from a package with few imports.
 type provider interface {
 	GroupName() string
 	NewRESTStorage(serverstorage.APIResourceConfigSource, generic.RESTOptionsGetter) (genericapiserver.APIGroupInfo, error)
@@ -73,7 +73,7 @@ func (s *Server) providers() []provider {
 	}
 }
 
-// apiServicesProvider makes the REST storage of APIServices. No request is passed on to the servers that they name.
+// apiServicesProvider builds the REST storage of APIServices. Requests are never proxied to the aggregated servers.
 type apiServicesProvider struct{}
 
 // GroupName implements provider.
@@ -86,48 +86,48 @@ func (apiServicesProvider) NewRESTStorage(_ serverstorage.APIResourceConfigSourc
 	return apiservicerest.NewRESTStorage(enabled, options, false), nil
 }
 
-// apiGroups are made when they are first needed. Plugins ask for them in the background, too.
+// apiGroups caches the API groups, which are built lazily. Plugins also request them from background goroutines.
 type apiGroups struct {
-	making sync.Mutex
-	made   map[string]*genericapiserver.APIGroupInfo
+	groupsLock sync.Mutex
+	byName     map[string]*genericapiserver.APIGroupInfo
 
-	installing sync.Mutex
-	// handlers are by the name of a resource.
+	handlersLock sync.Mutex
+	// handlers caches the handler of each resource.
 	handlers map[schema.GroupResource]http.Handler
 }
 
 // group returns the REST storage of an API group, or nil.
 func (s *Server) group(name string) (*genericapiserver.APIGroupInfo, error) {
-	s.groups.making.Lock()
-	defer s.groups.making.Unlock()
-	if made, ok := s.groups.made[name]; ok {
-		return made, nil
+	s.groups.groupsLock.Lock()
+	defer s.groups.groupsLock.Unlock()
+	if cached, ok := s.groups.byName[name]; ok {
+		return cached, nil
 	}
 	for _, provider := range s.providers() {
 		if provider.GroupName() != name {
 			continue
 		}
-		made, err := provider.NewRESTStorage(s.enabled, s)
+		info, err := provider.NewRESTStorage(s.enabled, s)
 		if err == nil {
-			err = s.expiration.RemoveUnavailableKinds(name, made.Scheme, made.VersionedResourcesStorageMap, s.enabled)
+			err = s.expiration.RemoveUnavailableKinds(name, info.Scheme, info.VersionedResourcesStorageMap, s.enabled)
 		}
 		if err != nil {
 			return nil, fmt.Errorf("API group %q: %w", name, err)
 		}
-		if s.groups.made == nil {
-			s.groups.made = map[string]*genericapiserver.APIGroupInfo{}
+		if s.groups.byName == nil {
+			s.groups.byName = map[string]*genericapiserver.APIGroupInfo{}
 		}
-		s.groups.made[name] = &made
-		return &made, nil
+		s.groups.byName[name] = &info
+		return &info, nil
 	}
 	return nil, nil
 }
 
-// builtInHandler returns the handler of a resource and its subresources. It has all versions, as a policy for one matches requests
-// in another. Making the routes of whole groups would take a fifth of a short command's time.
+// builtInHandler returns the handler of a resource and its subresources. It installs all versions, because a policy for
+// one version matches requests in another. Installing whole groups would take a fifth of a short command's run time.
 func (s *Server) builtInHandler(resource schema.GroupResource) (http.Handler, error) {
-	s.groups.installing.Lock()
-	defer s.groups.installing.Unlock()
+	s.groups.handlersLock.Lock()
+	defer s.groups.handlersLock.Unlock()
 	if known := s.groups.handlers[resource]; known != nil {
 		return known, nil
 	}
@@ -152,7 +152,9 @@ func (s *Server) builtInHandler(resource schema.GroupResource) (http.Handler, er
 	return container, nil
 }
 
-func (s *Server) install(container *restful.Container, group *genericapiserver.APIGroupInfo, version schema.GroupVersion, storage map[string]rest.Storage) error {
+func (s *Server) install(
+	container *restful.Container, group *genericapiserver.APIGroupInfo, version schema.GroupVersion, storage map[string]rest.Storage,
+) error {
 	served := map[string][]string{}
 	for name, resources := range group.VersionedResourcesStorageMap {
 		for resource := range resources {

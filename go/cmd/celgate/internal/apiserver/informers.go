@@ -26,18 +26,18 @@ import (
 	"k8s.io/kubernetes/pkg/api/legacyscheme"
 )
 
-// informerFactory has informers that see each change of the server's objects at once, without a watch. It has the
-// groups that admission plugins use.
+// informerFactory provides informers that see each change to the server's objects synchronously, without a watch. It
+// supports the groups that admission plugins use.
 type informerFactory struct {
-	informers.SharedInformerFactory // nil: what is not overridden must not be called
+	informers.SharedInformerFactory // nil: methods that are not overridden must not be called
 
 	server *Server
 	lock   sync.Mutex
-	made   map[schema.GroupVersionKind]*informer
+	byKind map[schema.GroupVersionKind]*informer
 }
 
 func newInformerFactory(s *Server) *informerFactory {
-	return &informerFactory{server: s, made: map[schema.GroupVersionKind]*informer{}}
+	return &informerFactory{server: s, byKind: map[schema.GroupVersionKind]*informer{}}
 }
 
 // InformerFor implements informers.SharedInformerFactory.
@@ -51,22 +51,22 @@ func (f *informerFactory) InformerFor(object runtime.Object, _ internalinterface
 func (f *informerFactory) informer(kind schema.GroupVersionKind, resource schema.GroupResource) *informer {
 	f.lock.Lock()
 	defer f.lock.Unlock()
-	made := f.made[kind]
-	if made == nil {
-		made = newInformer(f.server.table(resource), kind)
-		f.made[kind] = made
+	shared := f.byKind[kind]
+	if shared == nil {
+		shared = newInformer(f.server.table(resource), kind)
+		f.byKind[kind] = shared
 	}
-	return made
+	return shared
 }
 
-// ForResource implements informers.SharedInformerFactory. Other than upstream's, it has custom resources.
+// ForResource implements informers.SharedInformerFactory. Unlike upstream's, it supports custom resources.
 func (f *informerFactory) ForResource(resource schema.GroupVersionResource) (informers.GenericInformer, error) {
 	kind, err := f.server.mapper.KindFor(resource)
 	if err != nil {
 		return nil, err
 	}
-	made := f.informer(kind, resource.GroupResource())
-	return genericInformer{made, cache.NewGenericLister(made.GetIndexer(), resource.GroupResource())}, nil
+	shared := f.informer(kind, resource.GroupResource())
+	return genericInformer{shared, cache.NewGenericLister(shared.GetIndexer(), resource.GroupResource())}, nil
 }
 
 type genericInformer struct {
@@ -121,10 +121,10 @@ func (f *informerFactory) Scheduling() scheduling.Interface { return scheduling.
 // Storage implements informers.SharedInformerFactory.
 func (f *informerFactory) Storage() storage.Interface { return storage.New(f, "", nil) }
 
-// informer shows the objects of a table in one version. When a change returns, the indexer has it and all handlers have
-// run.
+// informer serves the objects of a table in one version. By the time a write returns, the indexer is updated and all
+// handlers have run.
 type informer struct {
-	cache.SharedIndexInformer // nil: what is not overridden must not be called
+	cache.SharedIndexInformer // nil: methods that are not overridden must not be called
 
 	kind     schema.GroupVersionKind
 	indexer  cache.Indexer
@@ -147,8 +147,8 @@ func newInformer(t *table, kind schema.GroupVersionKind) *informer {
 	return i
 }
 
-// show has the informer show another object for a key, or none, until restore is called.
-func (i *informer) show(key string, object runtime.Object) (restore func()) {
+// override replaces the object under key, or hides it if object is nil, until restore is called.
+func (i *informer) override(key string, object runtime.Object) (restore func()) {
 	set := func(object runtime.Object) {
 		if object != nil {
 			i.put(object)
@@ -165,7 +165,7 @@ func (i *informer) show(key string, object runtime.Object) (restore func()) {
 	return func() { set(before) }
 }
 
-// inVersion converts an object of the registry. As kube-apiserver's informers, it drops managedFields.
+// inVersion converts an internal object to a version. Like kube-apiserver's informers, it drops managedFields.
 func inVersion(object runtime.Object, kind schema.GroupVersionKind) runtime.Object {
 	var converted runtime.Object
 	if custom, ok := object.(*unstructured.Unstructured); ok {
@@ -250,7 +250,7 @@ func (*informer) Run(<-chan struct{}) {}
 // RunWithContext implements cache.SharedInformer.
 func (*informer) RunWithContext(context.Context) {}
 
-// synced says that a handler has seen all objects.
+// synced is a handler registration that has always synced.
 type synced struct{}
 
 var closed = func() chan struct{} { c := make(chan struct{}); close(c); return c }()

@@ -75,7 +75,7 @@ func (s *Server) CanGet(resource schema.GroupVersionResource) bool {
 	return ok
 }
 
-// Scaled returns the resources that can be scaled and have an object of this key.
+// Scaled returns the resources with a scale subresource that have an object under key.
 func (s *Server) Scaled(key string) (found []schema.GroupVersionResource) {
 	candidates := []schema.GroupVersionResource{
 		{Group: "apps", Version: "v1", Resource: "deployments"},
@@ -87,7 +87,9 @@ func (s *Server) Scaled(key string) (found []schema.GroupVersionResource) {
 		definition := object.(*apiextensionsv1.CustomResourceDefinition)
 		for _, version := range definition.Spec.Versions {
 			if version.Served && version.Subresources != nil && version.Subresources.Scale != nil {
-				candidates = append(candidates, schema.GroupVersionResource{Group: definition.Spec.Group, Version: version.Name, Resource: definition.Spec.Names.Plural})
+				candidates = append(candidates, schema.GroupVersionResource{
+					Group: definition.Spec.Group, Version: version.Name, Resource: definition.Spec.Names.Plural,
+				})
 				break
 			}
 		}

@@ -12,16 +12,16 @@ import (
 	apiextensionsv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
 )
 
-// restMapper knows the kinds that the server has. It makes the storage of a group when it is first asked for it.
+// restMapper maps the kinds that the server serves. It builds a group's storage on first use.
 type restMapper struct {
-	meta.RESTMapper // nil: what is not overridden must not be called
+	meta.RESTMapper // nil: methods that are not overridden must not be called
 
 	server *Server
-	// builtIn has the mappers of built-in groups by their names.
+	// builtIn caches the mappers of built-in groups by group name.
 	builtIn *sync.Map
 }
 
-// of returns the kinds of one group.
+// of returns the mapper of one group.
 func (m restMapper) of(name string) (*meta.DefaultRESTMapper, error) {
 	group, err := m.server.group(name)
 	if err != nil {
@@ -59,7 +59,7 @@ func (m restMapper) of(name string) (*meta.DefaultRESTMapper, error) {
 	return mapper, nil
 }
 
-// custom returns the custom resources of a group.
+// custom returns the mapper for the custom resources of a group.
 func (m restMapper) custom(name string) *meta.DefaultRESTMapper {
 	mapper := meta.NewDefaultRESTMapper(nil)
 	for _, object := range m.server.definitions().indexer.List() {

@@ -42,8 +42,10 @@ import (
 
 // conditions are match conditions. Some read what an earlier policy may have added, and some fail.
 var conditions = []any{
-	"request.userInfo.username == 'alice'", "!has(object.metadata.labels)", "has(object.metadata.labels) && 'added' in object.metadata.labels", "object.metadata.name.startsWith('web')",
-	"object.spec.replicas > 2", "variables.team == 'a'", "request.operation == 'CREATE'", "true", "true", "false", "oldObject != null", "authorizer.group('').resource('secrets').check('get').allowed()", "nothing",
+	"request.userInfo.username == 'alice'", "!has(object.metadata.labels)",
+	"has(object.metadata.labels) && 'added' in object.metadata.labels", "object.metadata.name.startsWith('web')",
+	"object.spec.replicas > 2", "variables.team == 'a'", "request.operation == 'CREATE'", "true", "true", "false", "oldObject != null",
+	"authorizer.group('').resource('secrets').check('get').allowed()", "nothing",
 }
 
 // mutations are those of testdata/mutations.txt. Some fail, and some fit only a few kinds.
@@ -70,18 +72,27 @@ func (g *generator) mutatingPolicies(count int) (objects []*unstructured.Unstruc
 		name := fmt.Sprintf("generated-%02d", i)
 		rule := pick(g,
 			map[string]any{"apiGroups": []any{"*"}, "apiVersions": []any{"*"}, "operations": []any{"*"}, "resources": []any{"*"}},
-			map[string]any{"apiGroups": []any{"apps"}, "apiVersions": []any{"v1"}, "operations": []any{"CREATE", "UPDATE"}, "resources": []any{"deployments", "statefulsets"}},
-			map[string]any{"apiGroups": []any{""}, "apiVersions": []any{"v1"}, "operations": []any{"CREATE"}, "resources": []any{"pods", "configmaps", "secrets", "services"}},
+			map[string]any{
+				"apiGroups": []any{"apps"}, "apiVersions": []any{"v1"}, "operations": []any{"CREATE", "UPDATE"},
+				"resources": []any{"deployments", "statefulsets"},
+			},
+			map[string]any{
+				"apiGroups": []any{""}, "apiVersions": []any{"v1"}, "operations": []any{"CREATE"},
+				"resources": []any{"pods", "configmaps", "secrets", "services"},
+			},
 		)
 		constraints := map[string]any{"resourceRules": []any{rule}, "matchPolicy": pick(g, "Exact", "Equivalent")}
 		if g.IntN(4) == 0 {
 			constraints["namespaceSelector"] = map[string]any{"matchLabels": map[string]any{"team": pick(g, "open", "shop")}}
 		}
 		if g.IntN(4) == 0 {
-			constraints["objectSelector"] = map[string]any{"matchExpressions": []any{map[string]any{"key": "added", "operator": pick(g, "Exists", "DoesNotExist")}}}
+			constraints["objectSelector"] = map[string]any{"matchExpressions": []any{map[string]any{
+				"key": "added", "operator": pick(g, "Exists", "DoesNotExist"),
+			}}}
 		}
 		spec := map[string]any{
-			"failurePolicy": pick(g, "Fail", "Ignore", "Ignore", "Ignore", "Ignore", "Ignore", "Ignore", "Ignore"), "reinvocationPolicy": pick(g, "Never", "IfNeeded"), "matchConstraints": constraints,
+			"failurePolicy":      pick(g, "Fail", "Ignore", "Ignore", "Ignore", "Ignore", "Ignore", "Ignore", "Ignore"),
+			"reinvocationPolicy": pick(g, "Never", "IfNeeded"), "matchConstraints": constraints,
 			"variables": []any{map[string]any{"name": "team", "expression": "object.metadata.?labels.team.orValue('')"}},
 		}
 		var changes []any
@@ -138,7 +149,8 @@ func TestMutatingPluginChangesAsUpstream(t *testing.T) {
 					text, _ := json.Marshal(policy)
 					t.Logf("%s", text)
 				}
-				t.Fatalf("seed %d: %s %s as %s, update %t: %s\n%s\nupstream:\n%s", seed+cluster, object.GetKind(), object.GetName(), name, update, difference, ourErr, theirErr)
+				t.Fatalf("seed %d: %s %s as %s, update %t: %s\n%s\nupstream:\n%s", seed+cluster, object.GetKind(), object.GetName(), name,
+					update, difference, ourErr, theirErr)
 			}
 			if theirErr != "" {
 				failed++
@@ -195,9 +207,14 @@ func newPair(t *testing.T, policies []*unstructured.Unstructured) *pair {
 	}
 	namespaces := []*unstructured.Unstructured{}
 	for _, name := range []string{"open", "shop"} {
-		namespaces = append(namespaces, &unstructured.Unstructured{Object: map[string]any{"apiVersion": "v1", "kind": "Namespace", "metadata": map[string]any{"name": name, "labels": map[string]any{"team": name}}}})
+		namespaces = append(namespaces,
+			&unstructured.Unstructured{Object: map[string]any{
+				"apiVersion": "v1", "kind": "Namespace", "metadata": map[string]any{"name": name, "labels": map[string]any{"team": name}},
+			}})
 	}
-	param := &unstructured.Unstructured{Object: map[string]any{"apiVersion": "v1", "kind": "ConfigMap", "metadata": map[string]any{"name": "limits", "namespace": "open"}}}
+	param := &unstructured.Unstructured{Object: map[string]any{
+		"apiVersion": "v1", "kind": "ConfigMap", "metadata": map[string]any{"name": "limits", "namespace": "open"},
+	}}
 	definitions := slices.DeleteFunc(readObjects(t, "cluster.yaml"), func(object *unstructured.Unstructured) bool {
 		return object.GetKind() != "CustomResourceDefinition"
 	})
@@ -225,7 +242,9 @@ type orderedSource struct {
 	generic.Source[upstream.PolicyHook]
 }
 
-func newOrderedSource(factory informers.SharedInformerFactory, _ kubernetes.Interface, client dynamic.Interface, mapper meta.RESTMapper) generic.Source[upstream.PolicyHook] {
+func newOrderedSource(
+	factory informers.SharedInformerFactory, _ kubernetes.Interface, client dynamic.Interface, mapper meta.RESTMapper,
+) generic.Source[upstream.PolicyHook] {
 	api := factory.Admissionregistration().V1()
 	return orderedSource{generic.NewPolicySource(api.MutatingAdmissionPolicies().Informer(), api.MutatingAdmissionPolicyBindings().Informer(),
 		upstream.NewMutatingAdmissionPolicyAccessor, upstream.NewMutatingAdmissionPolicyBindingAccessor, ordered.Compile, factory, client, mapper)}
@@ -237,12 +256,12 @@ func (s orderedSource) Hooks() []upstream.PolicyHook {
 
 func (p *pair) start(t *testing.T) *mutating.Plugin {
 	t.Helper()
-	made, err := mutating.NewPlugin(nil)
+	plugin, err := mutating.NewPlugin(nil)
 	if err != nil {
 		t.Fatal(err)
 	}
-	p.initialize(t, made)
-	return made
+	p.initialize(t, plugin)
+	return plugin
 }
 
 func (p *pair) initialize(t *testing.T, plugin admission.Interface) {
@@ -269,13 +288,15 @@ func (p *pair) request(t *testing.T, object *unstructured.Unstructured, update b
 	if update {
 		operation, old = admission.Update, decoded.DeepCopyObject()
 	}
-	return admission.NewAttributesRecord(decoded, old, object.GroupVersionKind(), object.GetNamespace(), object.GetName(), mapping.Resource, "", operation, nil, false, &user.DefaultInfo{Name: name})
+	return admission.NewAttributesRecord(decoded, old, object.GroupVersionKind(), object.GetNamespace(), object.GetName(), mapping.Resource,
+		"", operation, nil, false, &user.DefaultInfo{Name: name})
 }
 
 // admit returns a copy of the request's object after a plugin has seen it, or the plugin's error.
 func (p *pair) admit(plugin admission.MutationInterface, r admission.Attributes) (result runtime.Object, problem string) {
 	result = r.GetObject().DeepCopyObject()
-	attributes := admission.NewAttributesRecord(result, r.GetOldObject(), r.GetKind(), r.GetNamespace(), r.GetName(), r.GetResource(), "", r.GetOperation(), nil, false, r.GetUserInfo())
+	attributes := admission.NewAttributesRecord(result, r.GetOldObject(), r.GetKind(), r.GetNamespace(), r.GetName(), r.GetResource(), "",
+		r.GetOperation(), nil, false, r.GetUserInfo())
 	interfaces := interfacesOf(&Admission{Kind: r.GetKind(), Equivalent: p.server.equivalent})
 	err := plugin.Admit(context.Background(), attributes, interfaces)
 	for tries := 0; err != nil && strings.Contains(err.Error(), "There can be a delay") && tries < 100; tries++ {

@@ -8,24 +8,22 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 )
 
-// objects are all objects of the server, in the form that its registry uses: internal types, and unstructured custom
-// resources.
+// objects holds all objects of the server in the registry's form: internal types, and unstructured custom resources.
 type objects struct {
 	lock sync.RWMutex
-	// tables are by the prefix that etcd would have for the resource. Resources that show the same objects share one.
+	// tables is keyed by the resource's etcd prefix. Equivalent resources share a table.
 	tables  map[string]*table
 	version uint64
 }
 
-// table has the objects of a resource by namespace/name, or by name if they have no namespace.
+// table holds the objects of a resource, keyed by namespace/name, or by name if they are cluster-scoped.
 type table struct {
 	all *objects
-	// byKey has objects that nobody may change.
+	// byKey holds the objects, which must not be modified.
 	byKey map[string]runtime.Object
-	// watchers are called with each change, one after another. An added object has no old one, and a deleted one no new
-	// one.
+	// watchers are called sequentially for each change. old is nil for an addition, and new for a deletion.
 	watchers []func(old, new runtime.Object)
-	// informers show the table.
+	// informers are the informers that serve this table.
 	informers []*informer
 }
 
@@ -94,13 +92,13 @@ func (t *table) remove(key string) {
 	}
 }
 
-// show has informers show another object for a key, or none, until restore is called.
-func (t *table) show(key string, object runtime.Object) (restore func()) {
+// override replaces the object under key in all informers, or hides it if object is nil, until restore is called.
+func (t *table) override(key string, object runtime.Object) (restore func()) {
 	t.all.lock.RLock()
 	defer t.all.lock.RUnlock()
 	var restores []func()
 	for _, informer := range t.informers {
-		restores = append(restores, informer.show(key, object))
+		restores = append(restores, informer.override(key, object))
 	}
 	return func() {
 		for _, restore := range restores {

@@ -22,7 +22,7 @@ import (
 	openapiutil "k8s.io/kube-openapi/pkg/util"
 )
 
-// openAPIPath is where clients find the schemas of all versions. The plugin for MutatingAdmissionPolicies reads them.
+// openAPIPath serves the schemas of all versions. The MutatingAdmissionPolicy plugin reads them.
 const openAPIPath = "/openapi/v3"
 
 func (s *Server) serveOpenAPI(w http.ResponseWriter, r *http.Request) {
@@ -42,7 +42,7 @@ func (s *Server) serveOpenAPI(w http.ResponseWriter, r *http.Request) {
 		add(schema.GroupVersion{Group: apiregistration.GroupName, Version: "v1"}, "")
 		for _, definition := range s.definedKinds() {
 			for _, version := range definition.Spec.Versions {
-				// Clients read the schemas again if the address has changed.
+				// Clients refetch the schemas when the URL changes.
 				add(schema.GroupVersion{Group: definition.Spec.Group, Version: version.Name}, "?hash="+definition.ResourceVersion)
 			}
 		}
@@ -103,7 +103,8 @@ func (s *Server) openAPIOf(version schema.GroupVersion) (*spec3.OpenAPI, error) 
 func (s *Server) openAPIOfCustom(version schema.GroupVersion) (*spec3.OpenAPI, error) {
 	var specs []*spec3.OpenAPI
 	for _, definition := range s.definedKinds() {
-		if definition.Spec.Group != version.Group || !slices.ContainsFunc(definition.Spec.Versions, func(v apiextensionsv1.CustomResourceDefinitionVersion) bool { return v.Name == version.Version }) {
+		if definition.Spec.Group != version.Group ||
+			!slices.ContainsFunc(definition.Spec.Versions, func(v apiextensionsv1.CustomResourceDefinitionVersion) bool { return v.Name == version.Version }) {
 			continue
 		}
 		built, err := builder.BuildOpenAPIV3(definition, version.Version, builder.Options{})
@@ -118,14 +119,14 @@ func (s *Server) openAPIOfCustom(version schema.GroupVersion) (*spec3.OpenAPI, e
 	return builder.MergeSpecsV3(specs...)
 }
 
-// schemasMissed counts the requests for which upstream's plugin had not read the schemas yet. It reads them in the
-// background, and only logs that.
+// schemasMissed counts the requests that upstream's plugin handled before it had loaded the schemas. It loads them in
+// the background, and only logs a miss.
 var schemasMissed atomic.Int64
 
-// maxTries bounds how often a request is tried again while the plugin still reads schemas.
+// maxTries limits the retries of a request while the plugin is still loading schemas.
 const maxTries = 1000
 
-// withSchemas calls do until the plugin had all the schemas that it needed.
+// withSchemas retries do until it runs without a missing schema.
 func withSchemas(do func()) {
 	for range maxTries {
 		missed := schemasMissed.Load()

@@ -12,11 +12,11 @@ import (
 	api "k8s.io/kubernetes/pkg/apis/core"
 )
 
-// errUnknown ends a request whose answer depends on objects that are not known. The check says which.
+// errUnknown aborts a request whose answer depends on unknown objects. Answer.Unknown lists them.
 var errUnknown = errors.New("cannot be decided")
 
-// references is the first admission plugin. It ends requests that name objects which are not known, before plugins that
-// would answer that they do not exist.
+// references is the first admission plugin. It aborts requests that refer to unknown objects, before other plugins
+// report them as not found.
 type references struct{ server *Server }
 
 var _ admission.MutationInterface = references{}
@@ -32,7 +32,7 @@ func (r references) Admit(_ context.Context, a admission.Attributes, _ admission
 	}
 	need := func(resource, key, what string) {
 		if r.server.objects.table(resource).get(key) == nil {
-			current.lacks(what)
+			current.recordUnknown(what)
 		}
 	}
 	namespace := a.GetNamespace()
@@ -59,7 +59,7 @@ func (r references) Admit(_ context.Context, a admission.Attributes, _ admission
 	return nil
 }
 
-// AddDefaults adds the objects that each cluster has, unless they are known already.
+// AddDefaults adds the objects that exist in every cluster, unless they are already known.
 func (s *Server) AddDefaults() error {
 	for _, name := range []string{"default", "kube-system", "kube-public", "kube-node-lease"} {
 		assumed := s.assumedNamespaces[name] || s.objects.table("namespaces").get(name) == nil

@@ -13,7 +13,7 @@ import (
 	"k8s.io/apiserver/pkg/authentication/user"
 )
 
-// Request is an API request whose answer is wanted, but not its effect.
+// Request is an API request that is answered without a lasting effect.
 type Request struct {
 	// Method is the HTTP method.
 	Method      string
@@ -23,13 +23,13 @@ type Request struct {
 	Name        string
 	// Query has further parameters, such as the command for pods/exec.
 	Query url.Values
-	// Body may be empty. ContentType is its type, and JSON if it is empty.
+	// Body may be empty. ContentType defaults to JSON.
 	Body        []byte
 	ContentType string
-	// User sends the request. An empty one is an administrator.
+	// User is the requesting user. It defaults to an administrator.
 	User   string
 	Groups []string
-	// Absent is an object that the request does not see, as "namespace/name" or "name" of Resource.
+	// Absent hides an object of Resource from the request. It is "namespace/name" or "name".
 	Absent string
 }
 

@@ -23,7 +23,7 @@ import (
 	"sigs.k8s.io/structured-merge-diff/v6/typed"
 )
 
-// builtIn are the types of one of the three servers that kube-apiserver consists of. All servers of a process share them.
+// builtIn holds the types of one of the three servers that make up kube-apiserver. It is shared by all Servers in the process.
 type builtIn struct {
 	scheme  *runtime.Scheme
 	codecs  serializer.CodecFactory
@@ -67,11 +67,11 @@ func schemasOf(group string, typeNames ...string) (map[string]*spec.Schema, erro
 	return builder3.BuildOpenAPIDefinitionsForResources(typesOf(group).openAPI(), typeNames...)
 }
 
-// typeConverter gives managedFields the schemas of built-in kinds. It reads the schema of a kind when it first meets one, as
-// those of all kinds take longer than all else.
+// typeConverter provides the schemas of built-in kinds for managedFields. It loads each schema lazily, because loading
+// all of them would dominate the run time.
 type typeConverter struct{}
 
-// converters has a managedfields.TypeConverter by kind.
+// converters caches a managedfields.TypeConverter per kind.
 var converters sync.Map
 
 // ObjectToTyped implements managedfields.TypeConverter.

@@ -1,5 +1,5 @@
-// Package apiserver is Kubernetes' API server as a part of this process. It has upstream's decoding, defaults,
-// validation, REST storage and admission plugins, over objects in memory. It listens nowhere, and calls no webhook.
+// Package apiserver is an in-process Kubernetes API server. It runs upstream's decoding, defaulting, validation, REST
+// storage and admission plugins on in-memory objects. It opens no port and calls no webhook.
 package apiserver
 
 import (
@@ -37,10 +37,10 @@ import (
 
 // Server answers API requests.
 type Server struct {
-	// Complete says that all objects of the cluster are known. Otherwise a request that names an unknown one has no
-	// answer.
+	// Complete is true if all objects of the cluster are known. Otherwise a request that refers to an unknown object
+	// cannot be decided.
 	Complete bool
-	// Upstream says that upstream's engine evaluates policies. It is set in a program without the core.
+	// Upstream selects upstream's policy engine. It is set in builds without the core.
 	Upstream bool
 
 	objects        *objects
@@ -55,21 +55,21 @@ type Server struct {
 	mapper         meta.RESTMapper
 	equivalent     runtime.EquivalentResourceRegistry
 	admission      admission.Interface
-	// mutating and validating are the plugins for policies, which admission has among the others.
+	// mutating and validating are the policy plugins, which are also part of the admission chain.
 	mutating, validating policyPlugin
 	custom               func() (http.Handler, error)
 	policies             *policyset.Set
 	inputs               map[runtime.Object]inputs
-	// assumedNamespaces are those that each cluster has, and of which nothing else is known.
+	// assumedNamespaces are the namespaces that exist in every cluster and about which nothing else is known.
 	assumedNamespaces map[string]bool
-	// ctx ends the plugins' work in the background.
+	// ctx stops the plugins' background goroutines.
 	ctx    context.Context
 	cancel context.CancelFunc
 
 	// busy is held during a session.
 	busy    sync.Mutex
 	session atomic.Pointer[Session]
-	// current is the request that the server is answering.
+	// current is the in-flight request.
 	current atomic.Pointer[exchange]
 
 	groups  apiGroups
@@ -88,7 +88,7 @@ func New() (*Server, error) {
 	s.ctx, s.cancel = context.WithCancel(context.Background())
 	s.custom = sync.OnceValues(s.newCustomResources)
 	etcd := serveroptions.NewEtcdOptions(storagebackend.NewDefaultConfig("/registry", nil))
-	etcd.DefaultStorageMediaType = runtime.ContentTypeProtobuf // as kube-apiserver's
+	etcd.DefaultStorageMediaType = runtime.ContentTypeProtobuf // as in kube-apiserver
 	config := kubeapiserver.NewStorageFactoryConfig()
 	config.APIResourceConfig = s.enabled
 	var err error
@@ -111,15 +111,16 @@ func New() (*Server, error) {
 	if s.authorizer, err = s.newAuthorizer(); err != nil {
 		return nil, err
 	}
-	s.handler = filters.WithRequestInfo(filters.WithWarningRecorder(s.withAllWarnings(impersonation.WithImpersonation(s.authorized(), s.authorizer, legacyscheme.Codecs))),
+	impersonating := impersonation.WithImpersonation(s.authorized(), s.authorizer, legacyscheme.Codecs)
+	s.handler = filters.WithRequestInfo(filters.WithWarningRecorder(s.withAllWarnings(impersonating)),
 		&request.RequestInfoFactory{APIPrefixes: sets.NewString("api", "apis"), GrouplessAPIPrefixes: sets.NewString("api")})
 	return s, nil
 }
 
-// init sets what kube-apiserver sets by flags. Distributions allow privileged pods.
+// init applies the settings that kube-apiserver takes from flags. Distributions allow privileged pods.
 func init() { capabilities.Setup(true, 0) }
 
-// prefix returns where etcd would have a resource.
+// prefix returns the etcd key prefix of a resource.
 func (s *Server) prefix(resource schema.GroupResource) string {
 	return s.storageFactory.ResourcePrefix(resource)
 }
@@ -141,14 +142,17 @@ func (s *Server) GetRESTOptions(resource schema.GroupResource, example runtime.O
 	return s.restOptions(config), nil
 }
 
-// restOptions makes the storage of a resource a table of our objects.
+// restOptions backs the storage of a resource with an in-memory table.
 func (s *Server) restOptions(config *storagebackend.ConfigForResource) generic.RESTOptions {
 	prefix := s.prefix(config.GroupResource)
-	return generic.RESTOptions{StorageConfig: config, Decorator: s.decorator(s.objects.table(prefix)), EnableGarbageCollection: true, DeleteCollectionWorkers: 1, ResourcePrefix: prefix}
+	return generic.RESTOptions{
+		StorageConfig: config, Decorator: s.decorator(s.objects.table(prefix)), EnableGarbageCollection: true, DeleteCollectionWorkers: 1,
+		ResourcePrefix: prefix,
+	}
 }
 
-// authorized answers requests that their users may send. As roles and bindings are mostly not known, users may send all
-// requests unless the cluster is complete.
+// authorized returns the handler that authorizes and serves requests. Roles and bindings are usually unknown, so
+// authorization is skipped unless the cluster is complete.
 func (s *Server) authorized() http.Handler {
 	all := http.HandlerFunc(s.serve)
 	permitted := filters.WithAuthorization(all, s.authorizer, legacyscheme.Codecs)
@@ -183,7 +187,7 @@ func (s *Server) handlerFor(resource schema.GroupResource) (http.Handler, error)
 	if s.definition(resource) != nil {
 		return s.custom()
 	}
-	if resource.Resource == "events" { // both groups have the same events, which installing them makes known
+	if resource.Resource == "events" { // installing both groups registers their events as equivalent
 		for _, group := range []string{"", "events.k8s.io"} {
 			if _, err := s.builtInHandler(schema.GroupResource{Group: group, Resource: resource.Resource}); err != nil {
 				return nil, err
@@ -210,7 +214,7 @@ func (s *Server) Policies() *policyset.Set {
 // Authorizer returns the authorizer of the server.
 func (s *Server) Authorizer() authorizer.Authorizer { return s.authorizer }
 
-// Start starts the admission plugins. They know the objects that have been added. The server then answers requests.
+// Start starts the admission plugins with the objects added so far. The server can then answer requests.
 func (s *Server) Start() (err error) {
 	if err := s.useServiceCIDRs(); err != nil {
 		return err
@@ -222,12 +226,12 @@ func (s *Server) Start() (err error) {
 	return nil
 }
 
-// refresh puts changes of policies and params in force at once.
+// refresh makes changes to policies and params take effect immediately.
 func (s *Server) refresh() {
 	s.policies = policyset.Read(s.informers)
 	s.mutating.Refresh(s.ctx)
 	s.validating.Refresh(s.ctx)
 }
 
-// Close ends the plugins' work in the background, which would keep the server in memory.
+// Close stops the plugins' background goroutines, which would keep the server in memory.
 func (s *Server) Close() { s.cancel() }

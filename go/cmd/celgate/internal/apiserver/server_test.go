@@ -238,7 +238,10 @@ func (r *real) answer(t *testing.T, request *Request) *Answer {
 }
 
 // random are texts that differ in each answer.
-var random = regexp.MustCompile(`[0-9a-f]{8}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{12}|\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(\.\d+)?Z|kube-api-access-[a-z0-9]{5}|"resourceVersion":"\d+"|once-[a-z0-9]{5}|"(batch.kubernetes.io/)?(job-)?name": "(Not A Name|true|deny|x|1)?[bcdfghjklmnpqrstvwxz2456789]{5}"|10\.(0|96)\.\d+\.\d+|"nodePort":\d+|"token": ?"[^"]*"|/registry/[^ "]*|StorageError[^"]*|https://kubernetes.default.svc(.cluster.local)?`)
+var random = regexp.MustCompile(`[0-9a-f]{8}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{12}|\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(\.\d+)?Z|` +
+	`kube-api-access-[a-z0-9]{5}|"resourceVersion":"\d+"|once-[a-z0-9]{5}|` +
+	`"(batch.kubernetes.io/)?(job-)?name": "(Not A Name|true|deny|x|1)?[bcdfghjklmnpqrstvwxz2456789]{5}"|10\.(0|96)\.\d+\.\d+|"nodePort":\d+|` +
+	`"token": ?"[^"]*"|/registry/[^ "]*|StorageError[^"]*|https://kubernetes.default.svc(.cluster.local)?`)
 
 func (a *Answer) text() string {
 	text, err := json.MarshalIndent(struct {
@@ -338,7 +341,10 @@ var mutatingPolicies = schema.GroupVersionResource{Group: "admissionregistration
 func (r *real) replacePolicies(t *testing.T, policies []*unstructured.Unstructured) {
 	t.Helper()
 	if len(policies) > 0 {
-		for _, resource := range []string{"validatingadmissionpolicybindings", "validatingadmissionpolicies", "mutatingadmissionpolicybindings", "mutatingadmissionpolicies"} {
+		for _, resource := range []string{
+			"validatingadmissionpolicybindings", "validatingadmissionpolicies", "mutatingadmissionpolicybindings",
+			"mutatingadmissionpolicies",
+		} {
 			all := r.dynamic.Resource(schema.GroupVersionResource{Group: "admissionregistration.k8s.io", Version: "v1", Resource: resource})
 			if err := all.DeleteCollection(context.Background(), metav1.DeleteOptions{}, metav1.ListOptions{}); err != nil {
 				t.Fatal(err)
@@ -349,7 +355,8 @@ func (r *real) replacePolicies(t *testing.T, policies []*unstructured.Unstructur
 	for _, policy := range policies {
 		if policy.GetKind() == "MutatingAdmissionPolicy" {
 			// Some have expressions that only plugins get to see.
-			if _, err := r.dynamic.Resource(mutatingPolicies).Create(context.Background(), policy, metav1.CreateOptions{}); err == nil || apierrors.IsInvalid(err) {
+			_, err := r.dynamic.Resource(mutatingPolicies).Create(context.Background(), policy, metav1.CreateOptions{})
+			if err == nil || apierrors.IsInvalid(err) {
 				refused += b2i(err != nil)
 				continue
 			}

@@ -20,12 +20,12 @@ import (
 // nodePortRange is kube-apiserver's default of --service-node-port-range.
 var nodePortRange = utilnet.PortRange{Base: 30000, Size: 2768}
 
-// fallbackRanges give Services an address if no ServiceCIDR is known. The first is kubeadm's default.
+// fallbackRanges are the Service IP ranges if no ServiceCIDR is known. The first is kubeadm's default.
 var fallbackRanges = []netip.Prefix{netip.MustParsePrefix("10.96.0.0/12"), netip.MustParsePrefix("fd00:10:96::/112")}
 
 var anyAddress = Assumption{"the cluster has both IP families and any address for Services", "a Service", "Add its ServiceCIDR with --with FILE"}
 
-// useServiceCIDRs has Services get their addresses from the known ServiceCIDRs, if there are any.
+// useServiceCIDRs allocates Service IPs from the known ServiceCIDRs, if there are any.
 func (s *Server) useServiceCIDRs() error {
 	var ranges []netip.Prefix
 	for _, object := range s.table(networking.Resource("servicecidrs")).list("") {
@@ -67,7 +67,8 @@ func (s *Server) addServices(served map[string]rest.Storage, ranges []netip.Pref
 		a := allocators[family].(*addresses)
 		a.ranges = append(a.ranges, prefix)
 	}
-	services, status, proxy, err := servicestore.NewREST(s, familyOf(ranges[0]), allocators, nodePorts{server: s}, nil, served["pods"].(servicestore.PodStorage), http.DefaultTransport)
+	services, status, proxy, err := servicestore.NewREST(s, familyOf(ranges[0]), allocators, nodePorts{server: s}, nil,
+		served["pods"].(servicestore.PodStorage), http.DefaultTransport)
 	if err == nil {
 		served["services"], served["services/status"], served["services/proxy"] = services, status, connected{proxy, proxy}
 	}
@@ -94,13 +95,13 @@ func (s *Server) services() iter.Seq[*api.Service] {
 	}
 }
 
-// addresses allocates the cluster IPs of one family. It keeps no state: taken are those of the Services that exist.
+// addresses allocates the cluster IPs of one family. It is stateless: an IP is taken if an existing Service has it.
 type addresses struct {
-	ipallocator.Interface // nil: what is not overridden must not be called
+	ipallocator.Interface // nil: methods that are not overridden must not be called
 
 	server *Server
 	ranges []netip.Prefix
-	// known says that the ranges are the cluster's. Otherwise no address is refused.
+	// known is true if the ranges come from the cluster. Otherwise every address is accepted.
 	known bool
 }
 
@@ -117,7 +118,7 @@ func (a *addresses) taken() map[string]bool {
 // Allocate implements ipallocator.Interface, with the errors of upstream's MetaAllocator.
 func (a *addresses) Allocate(ip net.IP) error {
 	if !a.known {
-		a.server.current.Load().assumes(anyAddress)
+		a.server.current.Load().recordAssumption(anyAddress)
 		return nil
 	}
 	address, _ := netip.AddrFromSlice(ip)
@@ -130,7 +131,7 @@ func (a *addresses) Allocate(ip net.IP) error {
 	return nil
 }
 
-// isUsable reports whether a range has an address, other than as its network or broadcast address.
+// isUsable reports whether address is in prefix and is neither its network nor its broadcast address.
 func isUsable(prefix netip.Prefix, address netip.Addr) bool {
 	return prefix.Contains(address) && address != prefix.Addr() && (address.Is6() || prefix.Contains(address.Next()))
 }
@@ -138,11 +139,11 @@ func isUsable(prefix netip.Prefix, address netip.Addr) bool {
 // AllocateNext implements ipallocator.Interface.
 func (a *addresses) AllocateNext() (net.IP, error) {
 	if !a.known && a.IPFamily() == api.IPv6Protocol {
-		a.server.current.Load().assumes(anyAddress)
+		a.server.current.Load().recordAssumption(anyAddress)
 	}
 	taken := a.taken()
 	for _, prefix := range a.ranges {
-		// The first address is that of the Service kubernetes.
+		// The first address is reserved for the "kubernetes" Service.
 		for address := prefix.Addr().Next().Next(); isUsable(prefix, address); address = address.Next() {
 			if !taken[address.String()] {
 				return address.AsSlice(), nil
@@ -161,9 +162,9 @@ func (a *addresses) IPFamily() api.IPFamily { return familyOf(a.ranges[0]) }
 // DryRun implements ipallocator.Interface.
 func (a *addresses) DryRun() ipallocator.Interface { return a }
 
-// nodePorts allocates node ports. Taken are those of the Services that exist, and those of the current request.
+// nodePorts allocates node ports. A port is taken if an existing Service or the current request has it.
 type nodePorts struct {
-	portallocator.Interface // nil: what is not overridden must not be called
+	portallocator.Interface // nil: methods that are not overridden must not be called
 
 	server *Server
 }
@@ -198,8 +199,8 @@ func (n nodePorts) Allocate(port int) error {
 	return nil
 }
 
-// AllocateNext implements portallocator.Interface. A server picks at random. This one begins near the end of the range,
-// with numbers that files seldom ask for.
+// AllocateNext implements portallocator.Interface. A real server picks at random. This one starts near the end of the
+// range, with ports that manifests rarely request.
 func (n nodePorts) AllocateNext() (int, error) {
 	taken := n.taken()
 	for port := nodePortRange.Base + nodePortRange.Size - 7; nodePortRange.Contains(port); port-- {

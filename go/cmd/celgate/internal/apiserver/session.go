@@ -22,16 +22,16 @@ import (
 	"k8s.io/client-go/tools/cache"
 )
 
-// Session is a sequence of requests that see each other's writes. When it ends, all objects are as they were before.
+// Session is a sequence of requests that see each other's writes. The writes are discarded when it ends.
 type Session struct {
 	server *Server
-	// Answers are those to all requests so far.
+	// Answers are the answers to all requests so far.
 	Answers   []*Answer
 	preparing bool
 	restores  []func()
 
 	lock sync.Mutex
-	// written are the objects that differ from those in the tables. A deleted one is nil.
+	// written overlays the tables with the session's writes. A deleted object is nil.
 	written map[objectRef]runtime.Object
 }
 
@@ -40,7 +40,7 @@ type objectRef struct {
 	key   string
 }
 
-// Begin begins a session. A server has one at a time.
+// Begin starts a session. A server runs one session at a time.
 func (s *Server) Begin() *Session {
 	s.busy.Lock()
 	session := &Session{server: s, written: map[objectRef]runtime.Object{}}
@@ -60,7 +60,7 @@ func (s *Session) End() {
 	s.server.busy.Unlock()
 }
 
-// Check answers one request, and leaves all objects as they are.
+// Check answers one request and discards its writes.
 func (s *Server) Check(ctx context.Context, r *Request) (*Answer, error) {
 	session := s.Begin()
 	defer session.End()
@@ -108,10 +108,10 @@ func (s *Session) set(t *table, key string, object runtime.Object) {
 	}
 }
 
-// Remove says that an object does not exist in this session. Key is "namespace/name" or "name".
+// Remove hides an object for this session. Key is "namespace/name" or "name".
 func (s *Session) Remove(resource schema.GroupResource, key string) { s.replace(resource, key, nil) }
 
-// Put says that an object exists in this session, as Server.Add does for all.
+// Put is like Server.Add, for this session only.
 func (s *Session) Put(mapping *meta.RESTMapping, object *unstructured.Unstructured) error {
 	object = object.DeepCopy()
 	object.SetResourceVersion(cmp.Or(object.GetResourceVersion(), "1"))
@@ -122,40 +122,42 @@ func (s *Session) Put(mapping *meta.RESTMapping, object *unstructured.Unstructur
 	return err
 }
 
-// replace also changes what plugins see of an object that the server has: one that is being created must not serve as its
-// own param. Definitions and policies stay in force as they are.
+// replace also overrides the plugins' view of a stored object, because an object that is being created must not serve
+// as its own param. CRDs and policies stay in effect unchanged.
 func (s *Session) replace(resource schema.GroupResource, key string, object runtime.Object) {
 	t := s.server.table(resource)
 	s.set(t, key, object)
 	if t.get(key) != nil && resource.Group != definitions.Group && resource.Group != admissionregistrationv1.GroupName {
-		s.restores = append(s.restores, t.show(key, object))
+		s.restores = append(s.restores, t.override(key, object))
 		s.server.refresh()
 	}
 }
 
-// Prepare has create make the former state of an object, which gets all that the server adds, such as the selector of a
-// Job. It may be older than the policies, so these do not see it, and nothing denies it but the server's own validation.
+// Prepare calls create to set up the former state of an object, so that it gets everything that the server adds, such
+// as a Job's selector. The object may predate the policies, so they are skipped, and only API validation can reject it.
 func (s *Session) Prepare(resource schema.GroupResource, key string, create func() error) error {
 	s.set(s.server.table(resource), key, nil)
 	defer s.WithoutPolicies()()
 	if err := create(); err != nil {
 		return err
 	}
-	// The server's controllers establish a definition at once, and its names can then no longer change.
+	// The server's controllers establish a CRD immediately, after which its names are immutable.
 	if definition, ok := s.get(s.server.table(resource), key).(*apiextensions.CustomResourceDefinition); ok {
 		definition.Status.AcceptedNames = definition.Spec.Names
-		apiextensions.SetCRDCondition(definition, apiextensions.CustomResourceDefinitionCondition{Type: apiextensions.Established, Status: apiextensions.ConditionTrue})
+		apiextensions.SetCRDCondition(definition, apiextensions.CustomResourceDefinitionCondition{
+			Type: apiextensions.Established, Status: apiextensions.ConditionTrue,
+		})
 	}
 	return nil
 }
 
-// WithoutPolicies has requests pass policies and validating plugins by, until end is called.
+// WithoutPolicies makes requests skip policies and validating plugins until end is called.
 func (s *Session) WithoutPolicies() (end func()) {
 	s.preparing = true
 	return func() { s.preparing = false }
 }
 
-// Send has the server answer a request.
+// Send sends a request to the server.
 func (s *Session) Send(ctx context.Context, r *Request) (*Answer, error) {
 	sent, err := r.httpRequest(ctx)
 	if err != nil {
@@ -165,7 +167,7 @@ func (s *Session) Send(ctx context.Context, r *Request) (*Answer, error) {
 	return answer, err
 }
 
-// Transport returns the transport of a client in this session. Without a name, its user is an administrator.
+// Transport returns a client transport for this session. An empty user is an administrator.
 func (s *Session) Transport(user string, groups []string) http.RoundTripper {
 	return sessionTransport{s, user, groups}
 }

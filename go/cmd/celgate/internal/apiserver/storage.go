@@ -17,10 +17,9 @@ import (
 	"k8s.io/apiserver/pkg/storage/storagebackend"
 )
 
-// tableStorage is a table as the storage of a REST registry, which would otherwise be etcd. Writes go to the current
-// session, and never to the table.
+// tableStorage backs a REST registry with a table instead of etcd. Writes go to the current session, never to the table.
 type tableStorage struct {
-	storage.Interface // nil: what is not overridden must not be called
+	storage.Interface // nil: methods that are not overridden must not be called
 
 	server *Server
 	table  *table
@@ -40,7 +39,7 @@ func sortedWithPrefix(byKey map[string]runtime.Object, prefix string) []runtime.
 	return found
 }
 
-// keyOf turns a key of the registry into one of the table.
+// keyOf converts a registry key to a table key.
 func (s *tableStorage) keyOf(key string) string {
 	return strings.TrimPrefix(strings.TrimPrefix(key, s.prefix), "/")
 }
@@ -61,8 +60,8 @@ func (s *tableStorage) Create(_ context.Context, key string, object, out runtime
 	return s.write(key, object, out)
 }
 
-// write stores an object and sets out. Both take the way through the codec that they would take to etcd and back, which
-// prunes custom resources and sets defaults.
+// write stores an object and sets out. Both round-trip through the storage codec as they would with etcd, which prunes
+// custom resources and sets defaults.
 func (s *tableStorage) write(key string, object, out runtime.Object) error {
 	stored, err := s.encoded(object)
 	if err != nil {
@@ -98,7 +97,7 @@ func (s *tableStorage) encoded(object runtime.Object) (runtime.Object, error) {
 	return stored, runtime.DecodeInto(s.config.Codec, data, stored)
 }
 
-// read makes out a copy of a stored object. Custom resources are read in the version that was asked for.
+// read copies a stored object into out. Custom resources are converted to the requested version.
 func (s *tableStorage) read(stored, out runtime.Object) error {
 	if reflect.TypeOf(out) != reflect.TypeOf(stored) {
 		return fmt.Errorf("the storage has a %T, and not a %T", stored, out)
@@ -160,7 +159,10 @@ func (s *tableStorage) GetList(_ context.Context, key string, options storage.Li
 }
 
 // Delete implements storage.Interface.
-func (s *tableStorage) Delete(ctx context.Context, key string, out runtime.Object, preconditions *storage.Preconditions, validate storage.ValidateObjectFunc, _ runtime.Object, _ storage.DeleteOptions) error {
+func (s *tableStorage) Delete(
+	ctx context.Context, key string, out runtime.Object, preconditions *storage.Preconditions,
+	validate storage.ValidateObjectFunc, _ runtime.Object, _ storage.DeleteOptions,
+) error {
 	if err := s.Get(ctx, key, storage.GetOptions{}, out); err != nil {
 		return err
 	}
@@ -175,7 +177,10 @@ func (s *tableStorage) Delete(ctx context.Context, key string, out runtime.Objec
 }
 
 // GuaranteedUpdate implements storage.Interface.
-func (s *tableStorage) GuaranteedUpdate(ctx context.Context, key string, out runtime.Object, ignoreNotFound bool, preconditions *storage.Preconditions, update storage.UpdateFunc, _ runtime.Object) error {
+func (s *tableStorage) GuaranteedUpdate(
+	ctx context.Context, key string, out runtime.Object, ignoreNotFound bool, preconditions *storage.Preconditions,
+	update storage.UpdateFunc, _ runtime.Object,
+) error {
 	current := reflect.New(reflect.TypeOf(out).Elem()).Interface().(runtime.Object)
 	if custom, ok := out.(*unstructured.Unstructured); ok {
 		current = custom.NewEmptyInstance()

@@ -86,7 +86,8 @@ func describe(t *testing.T, s *Server, e *Evaluated) (lines []string) {
 		if evaluation.Reinvocation && len(evaluation.Mutations)+len(evaluation.Failures) == 0 {
 			continue
 		}
-		line := fmt.Sprintf("%s/%s/%s %s mutating %t, again %t, state %d, condition %d, annotations %v", evaluation.Policy, evaluation.Binding, evaluation.ParamName(),
+		line := fmt.Sprintf("%s/%s/%s %s mutating %t, again %t, state %d, condition %d, annotations %v",
+			evaluation.Policy, evaluation.Binding, evaluation.ParamName(),
 			evaluation.Kind, evaluation.Mutating, evaluation.Reinvocation, evaluation.State, evaluation.FalseCondition, evaluation.Annotations)
 		for _, failure := range evaluation.Failures {
 			// Words are sorted, as some messages list the keys of a map.
@@ -116,17 +117,23 @@ func (g *generator) boundInManyWays(objects []*unstructured.Unstructured) []*uns
 			spec["validations"] = append(spec["validations"].([]any), pick(g, validations...))
 		}
 		if g.IntN(3) == 0 {
-			spec["auditAnnotations"] = []any{map[string]any{"key": "seen", "valueExpression": pick(g, "request.operation", "null", "string(object.spec.replicas)")}}
+			spec["auditAnnotations"] = []any{map[string]any{
+				"key": "seen", "valueExpression": pick(g, "request.operation", "null", "string(object.spec.replicas)"),
+			}}
 		}
 		if g.IntN(3) == 0 {
 			conditions, _ := spec["matchConditions"].([]any)
-			spec["matchConditions"] = append(conditions, map[string]any{"name": "more", "expression": pick(g, "true", "object.spec.replicas > 2", "namespaceObject != null")})
+			spec["matchConditions"] = append(conditions, map[string]any{
+				"name": "more", "expression": pick(g, "true", "object.spec.replicas > 2", "namespaceObject != null"),
+			})
 		}
 		if g.IntN(2) == 0 {
 			spec["paramKind"] = map[string]any{"apiVersion": "v1", "kind": pick(g, "ConfigMap", "ConfigMap", "ConfigMap", "ConfigMap", "Missing")}
 		}
 		for i := range g.IntN(3) {
-			paramRef := pick(g, map[string]any{"name": pick(g, "rules", "missing")}, map[string]any{"selector": map[string]any{}, "namespace": pick(g, "open", "default")})
+			paramRef := pick(g, map[string]any{"name": pick(g, "rules", "missing")}, map[string]any{
+				"selector": map[string]any{}, "namespace": pick(g, "open", "default"),
+			})
 			paramRef["parameterNotFoundAction"] = pick(g, "Allow", "Allow", "Deny")
 			objects = append(objects, policyObject("ValidatingAdmissionPolicyBinding", fmt.Sprint(object.GetName(), "-", i), map[string]any{
 				"policyName": object.GetName(), "validationActions": pick(g, []any{"Deny", "Audit"}, []any{"Audit"}, []any{"Warn"}), "paramRef": paramRef,

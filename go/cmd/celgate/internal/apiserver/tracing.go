@@ -13,7 +13,7 @@ import (
 	"github.com/celgate/celgate/go/internal/trace"
 )
 
-// policyPlugin is what the plugins for policies have in common, with either engine.
+// policyPlugin is the common interface of the policy plugins of both engines.
 type policyPlugin interface {
 	admission.Interface
 	Dispatch(context.Context, admission.Attributes, admission.ObjectInterfaces) error
@@ -72,10 +72,10 @@ func (t tracingValidations) Validate(ctx context.Context, a admission.Attributes
 	return nil
 }
 
-// mutate makes one pass of the mutating policies.
+// mutate runs one pass of the mutating policies.
 func (s *Server) mutate(ctx context.Context, e *Evaluated, a admission.Attributes, o admission.ObjectInterfaces) error {
 	if !a.GetReinvocationContext().IsReinvoke() {
-		*e = Evaluated{Mutated: true, Request: a, Interfaces: o} // the server begins again after a conflict
+		*e = Evaluated{Mutated: true, Request: a, Interfaces: o} // the server retries after a conflict
 	}
 	if !s.hasMutatingPolicies() || a.GetObject() == nil {
 		return nil
@@ -110,14 +110,14 @@ func (s *Server) validate(ctx context.Context, e *Evaluated, a admission.Attribu
 	return err
 }
 
-// withoutAnnotations is a request whose audit event stays as it is.
+// withoutAnnotations is a request that discards audit annotations.
 type withoutAnnotations struct{ admission.Attributes }
 
 // AddAnnotation implements admission.Attributes.
 func (withoutAnnotations) AddAnnotation(string, string) error { return nil }
 
-// validateDenied adds the validating policies to the trace of a request that an earlier plugin has denied, such as Pod
-// Security. The answer stays as it is, so they are left out if they need something unknown.
+// validateDenied adds the validating policies to the trace of a request that an earlier plugin, such as Pod Security,
+// has denied. The answer must not change, so they are omitted if they depend on something unknown.
 func (s *Server) validateDenied(ctx context.Context, current *exchange, a admission.Attributes, o admission.ObjectInterfaces) {
 	trial := &exchange{answer: Answer{Evaluated: current.answer.Evaluated}}
 	trial.answer.Trace.Evaluations = slices.Clone(trial.answer.Trace.Evaluations)
@@ -131,8 +131,8 @@ func (s *Server) validateDenied(ctx context.Context, current *exchange, a admiss
 	}
 }
 
-// ChangesOf returns what a mutation changes in the stored object. Pruned are the additions to a custom resource that its
-// definition lacks: later policies see them, but the server drops them.
+// ChangesOf returns the changes that a mutation makes to the stored object. pruned are the fields that it adds to a
+// custom resource but that the CRD does not declare: later policies see them, but the server prunes them.
 func (s *Server) ChangesOf(e *Evaluated, m trace.Mutation) (stored, pruned []changes.Change, err error) {
 	before, isCustom := m.Before.(*unstructured.Unstructured)
 	resource := e.Request.GetResource().GroupResource()

@@ -8,7 +8,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 )
 
-// customCreater makes custom resources.
+// customCreater creates empty custom resources.
 type customCreater struct{}
 
 // New implements runtime.ObjectCreater.
@@ -24,9 +24,9 @@ type customConvertor struct{ runtime.ObjectConvertor }
 
 // Convert implements runtime.ObjectConvertor.
 func (customConvertor) Convert(in, out, _ any) error {
-	source, ok := in.(*unstructured.Unstructured)
-	target, made := out.(*unstructured.Unstructured)
-	if !ok || !made {
+	source, sourceOK := in.(*unstructured.Unstructured)
+	target, targetOK := out.(*unstructured.Unstructured)
+	if !sourceOK || !targetOK {
 		return fmt.Errorf("%T is not a custom resource", in)
 	}
 	kind := target.GroupVersionKind()

@@ -11,8 +11,8 @@ import (
 	baseversion "k8s.io/component-base/version"
 )
 
-// Emulate makes all servers of this process answer as another minor version of Kubernetes, such as 1.36. It works as
-// kube-apiserver's --emulated-version, and must come before New.
+// Emulate makes all servers in this process emulate another minor version of Kubernetes, such as 1.36, like
+// kube-apiserver's --emulated-version. It must be called before New.
 func Emulate(version string) error {
 	if version == "" || version == baseversion.DefaultKubeBinaryVersion {
 		return nil
@@ -30,13 +30,13 @@ func Emulate(version string) error {
 	return nil
 }
 
-// Version returns the minor version of Kubernetes that servers answer as, such as 1.37.
+// Version returns the emulated minor version of Kubernetes, such as 1.37.
 func Version() string {
 	version := compatibility.DefaultComponentGlobalsRegistry.EffectiveVersionFor(basecompatibility.DefaultKubeComponent).EmulationVersion()
 	return fmt.Sprintf("%d.%d", version.Major(), version.Minor())
 }
 
-// newExpiration returns what removes the kinds that a version does not serve.
+// newExpiration returns the evaluator that removes the kinds that the emulated version does not serve.
 func newExpiration() (genericapiserver.ResourceExpirationEvaluator, error) {
 	version := compatibility.DefaultComponentGlobalsRegistry.EffectiveVersionFor(basecompatibility.DefaultKubeComponent)
 	return genericapiserver.NewResourceExpirationEvaluatorFromOptions(genericapiserver.ResourceExpirationEvaluatorOptions{

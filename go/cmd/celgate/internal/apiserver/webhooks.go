@@ -14,14 +14,14 @@ import (
 	"k8s.io/client-go/rest"
 )
 
-// webhookAnswers stands for all webhooks. It notes which ones a request would call, and allows everything.
+// webhookAnswers stubs all webhooks. It records which ones a request would call, and allows everything.
 type webhookAnswers struct{ server *Server }
 
 func (s *Server) hasWebhooks() bool {
 	return len(s.objects.table("validatingwebhookconfigurations").list(""))+len(s.objects.table("mutatingwebhookconfigurations").list("")) > 0
 }
 
-// nameWebhooks replaces the addresses of webhooks by their names, with which webhookAnswers is then called.
+// nameWebhooks rewrites each webhook's URL to contain its name, so that webhookAnswers can identify it.
 func nameWebhooks(configuration *unstructured.Unstructured) error {
 	if !strings.HasSuffix(configuration.GetKind(), "WebhookConfiguration") {
 		return nil
@@ -66,10 +66,10 @@ func (a webhookAnswers) RoundTrip(r *http.Request) (*http.Response, error) {
 		return nil, err
 	}
 	if review.Kind == "ConversionReview" {
-		a.server.current.Load().converts()
+		a.server.current.Load().recordConversion()
 		return nil, errors.New("celgate calls no conversion webhook")
 	}
-	a.server.current.Load().calls(strings.TrimPrefix(r.URL.Path, "/"))
+	a.server.current.Load().recordWebhook(strings.TrimPrefix(r.URL.Path, "/"))
 	review.Response = &admissionv1.AdmissionResponse{UID: review.Request.UID, Allowed: true}
 	review.Request = nil
 	answer, err := json.Marshal(review)

@@ -27,7 +27,7 @@ import (
 // Options are kubectl's flags of the same names.
 type Options struct {
 	ServerSide, ForceConflicts, DryRun bool
-	// FieldManager is kubectl's default for each command if it is empty.
+	// FieldManager defaults to kubectl's manager for each command.
 	FieldManager string
 }
 
@@ -35,7 +35,7 @@ type Options struct {
 type Client struct {
 	Options
 	Subresource string
-	// Absent says that the object does not exist and that the user may know that, so that reads need not be sent.
+	// Absent is true if the object does not exist and the user is allowed to know that, so that GET requests can be skipped.
 	Absent bool
 
 	mapping *meta.RESTMapping
@@ -58,7 +58,7 @@ func New(transport http.RoundTripper, mapping *meta.RESTMapping, options Options
 	return c, err
 }
 
-// Result is what a command has achieved.
+// Result is the result of a command.
 type Result struct {
 	// Object is the object as the server has it afterwards.
 	Object runtime.Object
@@ -84,7 +84,7 @@ func (c *Client) Create(object *unstructured.Unstructured) (Result, error) {
 	return Result{Object: created}, err
 }
 
-// Apply is `kubectl apply`. On the client's side it sends no write if the object would not change.
+// Apply is `kubectl apply`. Client-side apply sends no write if the object would not change.
 func (c *Client) Apply(object *unstructured.Unstructured) (Result, error) {
 	var stderr strings.Builder
 	o := &apply.ApplyOptions{
@@ -114,7 +114,8 @@ func (c *Client) Apply(object *unstructured.Unstructured) (Result, error) {
 	return result, err
 }
 
-// WasApplied reports whether an object has the annotation from which client-side apply learns which fields to remove.
+// WasApplied reports whether an object has the last-applied-configuration annotation, which client-side apply uses to
+// find the fields to remove.
 func WasApplied(object *unstructured.Unstructured) bool {
 	_, ok := object.GetAnnotations()[corev1.LastAppliedConfigAnnotation]
 	return ok

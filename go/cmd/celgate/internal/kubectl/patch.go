@@ -38,8 +38,8 @@ func register(kind schema.GroupVersionKind) {
 }
 
 // Update changes an object from the state in one file to that in another, with the three-way merge of `kubectl apply`.
-// Unlike Apply it writes no annotation, and sends a request even if nothing changes. Without before, the object's
-// last-applied annotation has the first state.
+// Unlike Apply it writes no annotation, and sends a request even if nothing changes. If before is nil, the original
+// state comes from the object's last-applied-configuration annotation.
 func (c *Client) Update(before, object *unstructured.Unstructured) (Result, error) {
 	helper := c.helper("kubectl-patch")
 	current, err := resource.NewHelper(c.rest, c.mapping).Get(object.GetNamespace(), object.GetName())
@@ -63,11 +63,13 @@ func (c *Client) Update(before, object *unstructured.Unstructured) (Result, erro
 	return Result{Object: updated}, err
 }
 
-// setOriginal has the patcher take a file for the state that was applied last. What only a server writes is not removed if
-// the second file lacks it.
+// setOriginal makes the patcher treat file as the last applied configuration. Server-populated fields are stripped from
+// it, so that the patch does not remove them if the new file omits them.
 func setOriginal(current runtime.Object, file *unstructured.Unstructured) error {
 	file = file.DeepCopy()
-	for _, field := range []string{"uid", "resourceVersion", "generation", "creationTimestamp", "deletionTimestamp", "deletionGracePeriodSeconds", "managedFields"} {
+	for _, field := range []string{
+		"uid", "resourceVersion", "generation", "creationTimestamp", "deletionTimestamp", "deletionGracePeriodSeconds", "managedFields",
+	} {
 		unstructured.RemoveNestedField(file.Object, "metadata", field)
 	}
 	original, err := file.MarshalJSON()
@@ -85,7 +87,7 @@ func setOriginal(current runtime.Object, file *unstructured.Unstructured) error 
 	return nil
 }
 
-// Merge returns what `kubectl apply --dry-run=client` makes of an existing object and a file.
+// Merge returns the result of `kubectl apply --dry-run=client` for an existing object and a manifest.
 func Merge(mapping *meta.RESTMapping, current, object *unstructured.Unstructured) (*unstructured.Unstructured, error) {
 	register(mapping.GroupVersionKind)
 	modified, err := util.GetModifiedConfiguration(object.DeepCopy(), true, unstructured.UnstructuredJSONScheme)

@@ -8,11 +8,11 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 )
 
-// shortcuts answers the requests whose answers are known, as nobody else changes objects. After a conflict kubectl would
-// send the same patch five more times, and sleep for seconds.
+// shortcuts short-circuits requests whose responses are known because there are no concurrent writers. After a
+// conflict, kubectl would otherwise retry the same patch five times and sleep for seconds.
 type shortcuts struct {
 	next http.RoundTripper
-	// absent says that there is nothing to read.
+	// absent is true if the object does not exist.
 	absent   *bool
 	conflict []byte
 }
@@ -38,5 +38,8 @@ func (t *shortcuts) RoundTrip(r *http.Request) (*http.Response, error) {
 }
 
 func respond(r *http.Request, code int, status []byte) *http.Response {
-	return &http.Response{StatusCode: code, Header: http.Header{"Content-Type": {runtime.ContentTypeJSON}}, Body: io.NopCloser(bytes.NewReader(status)), Request: r}
+	return &http.Response{
+		StatusCode: code, Header: http.Header{"Content-Type": {runtime.ContentTypeJSON}}, Body: io.NopCloser(bytes.NewReader(status)),
+		Request: r,
+	}
 }

@@ -1,5 +1,5 @@
-// Package upstream has admission plugins for programs without celgate's core. Upstream's dispatchers decide, in celgate's
-// order of policies, and the plugins record the same trace as celgate's.
+// Package upstream provides the admission plugins for builds without celgate's core. They run upstream's dispatchers in
+// celgate's policy order, and record the same trace as celgate's plugins.
 package upstream
 
 import (
@@ -16,8 +16,8 @@ import (
 	"github.com/celgate/celgate/go/internal/trace"
 )
 
-// tracer wraps a dispatcher of upstream, which tells only the first denial. It lists the evaluations that the dispatcher
-// is going to make, with upstream's own matching, and wraps the evaluators so that they fill these in.
+// tracer wraps an upstream dispatcher, which reports only the first denial. It uses upstream's matching to predict the
+// evaluations that the dispatcher will run, and wraps the evaluators to record their results.
 type tracer[P, B runtime.Object, E any] struct {
 	generic.Dispatcher[generic.PolicyHook[P, B, E]]
 	mutating        bool
@@ -95,7 +95,8 @@ func (t *tracer[P, B, E]) plan(a admission.Attributes, o admission.ObjectInterfa
 		} else if !matches {
 			continue
 		}
-		params, err := generic.CollectParams(policy.GetParamKind(), hook.ParamInformer, hook.ParamScope, binding.GetParamRef(), a.GetNamespace(), hook.DynamicClient, hook.RESTMapper)
+		params, err := generic.CollectParams(policy.GetParamKind(), hook.ParamInformer, hook.ParamScope, binding.GetParamRef(),
+			a.GetNamespace(), hook.DynamicClient, hook.RESTMapper)
 		switch {
 		case notConverted != nil && t.mutating:
 			misconfigured("", notConverted)
@@ -114,7 +115,7 @@ func (t *tracer[P, B, E]) plan(a admission.Attributes, o admission.ObjectInterfa
 	return all
 }
 
-// recordConditions sets the state of an evaluation from the result of its match conditions.
+// recordConditions sets the state of an evaluation from the result of its matchConditions.
 func recordConditions(e *trace.Evaluation, result matchconditions.MatchResult, conditions []v1.MatchCondition) {
 	switch {
 	case result.Matches:

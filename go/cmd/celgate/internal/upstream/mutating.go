@@ -57,7 +57,9 @@ type invocation struct {
 }
 
 // Match implements matchconditions.Matcher.
-func (i *invocation) Match(ctx context.Context, a *admission.VersionedAttributes, param runtime.Object, authz authorizer.UnconditionalAuthorizer) matchconditions.MatchResult {
+func (i *invocation) Match(
+	ctx context.Context, a *admission.VersionedAttributes, param runtime.Object, authz authorizer.UnconditionalAuthorizer,
+) matchconditions.MatchResult {
 	i.evaluation = i.next()
 	if object := a.VersionedObject.Object(); object != nil {
 		i.evaluation.Object = object.DeepCopyObject()

@@ -36,13 +36,15 @@ type source[P, B object, E any] struct {
 }
 
 // initialize is the source's factory for upstream's generic plugin.
-func (s *source[P, B, E]) initialize(factory informers.SharedInformerFactory, _ kubernetes.Interface, client dynamic.Interface, mapper meta.RESTMapper) generic.Source[generic.PolicyHook[P, B, E]] {
+func (s *source[P, B, E]) initialize(
+	factory informers.SharedInformerFactory, _ kubernetes.Interface, client dynamic.Interface, mapper meta.RESTMapper,
+) generic.Source[generic.PolicyHook[P, B, E]] {
 	s.informers, s.dynamic, s.mapper = factory, client, mapper
 	s.Refresh(context.Background())
 	return s
 }
 
-// Refresh puts the policies that the informers have in force. It does nothing while the plugin is off.
+// Refresh activates the policies that the informers currently have. It is a no-op while the plugin is disabled.
 func (s *source[P, B, E]) Refresh(context.Context) {
 	if s.informers == nil {
 		return

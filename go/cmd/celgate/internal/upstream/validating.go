@@ -45,13 +45,16 @@ func NewValidating() *Validating {
 	return &Validating{&validating.Plugin{Plugin: plugin}, policies}
 }
 
-// keepingMatcher keeps its result in the context. A validator does not tell an exclusion from a policy without validations.
+// keepingMatcher saves its result in the context, because a validator's result does not distinguish an excluded request
+// from a policy without validations.
 type keepingMatcher struct{ matchconditions.Matcher }
 
 type matchResultKey struct{}
 
 // Match implements matchconditions.Matcher.
-func (m keepingMatcher) Match(ctx context.Context, a *admission.VersionedAttributes, param runtime.Object, authz authorizer.UnconditionalAuthorizer) matchconditions.MatchResult {
+func (m keepingMatcher) Match(
+	ctx context.Context, a *admission.VersionedAttributes, param runtime.Object, authz authorizer.UnconditionalAuthorizer,
+) matchconditions.MatchResult {
 	result := m.Matcher.Match(ctx, a, param, authz)
 	if kept, ok := ctx.Value(matchResultKey{}).(*matchconditions.MatchResult); ok {
 		*kept = result
