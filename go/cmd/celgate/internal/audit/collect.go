@@ -17,7 +17,7 @@ import (
 type collector struct {
 	server  *apiserver.Server
 	results map[*policyset.Policy]*Policy
-	// texts has each message once. Thousands of objects may have the same one.
+	// texts interns messages. Thousands of objects may have the same one.
 	texts map[string]string
 }
 
@@ -49,9 +49,9 @@ func actionsOf(binding *policyset.Binding) (actions []string) {
 	return actions
 }
 
-// effect is what policies do with an object.
+// effect is the effect of policies on an object.
 type effect struct {
-	// violated says that a policy would deny it if it were enforced, and denied that one does.
+	// violated is true if a policy would deny the object when enforced, and denied if one does deny it.
 	violated, denied, changed bool
 }
 
@@ -71,7 +71,7 @@ func (e effect) count(denied, others, changed *int) {
 	}
 }
 
-// add adds the findings of a request. Counts says which policies the request is meant for.
+// add adds the findings of a request. counts selects the policies that the request is meant for.
 func (c *collector) add(request *apiserver.Admission, evaluated *apiserver.Evaluated, counts func(*policyset.Policy) bool) (all effect, err error) {
 	effects := map[*Policy]effect{}
 	for _, e := range evaluated.Trace.Evaluations {
@@ -111,7 +111,7 @@ func (c *collector) finding(request *apiserver.Admission, policy *policyset.Poli
 		f.Expression = policy.Spec.Validations[v.Index].Expression
 	}
 	if !mayQuoteSecret(request, policy) {
-		f.Message = c.text(v.Message)
+		f.Message = c.intern(v.Message)
 	}
 	return f
 }
@@ -127,7 +127,7 @@ func (c *collector) mutation(request *apiserver.Admission, evaluated *apiserver.
 	}
 	m := &Mutation{Subject: subjectOf(request, e)}
 	for _, change := range found {
-		m.Fields = append(m.Fields, c.text(changes.PathText(change.Path)))
+		m.Fields = append(m.Fields, c.intern(changes.PathText(change.Path)))
 	}
 	if !mayQuoteSecret(request, policy) {
 		m.Changes = found
@@ -156,8 +156,8 @@ func isNamespace(kind schema.GroupVersionKind) bool {
 	return kind.Group == "" && kind.Kind == "Namespace"
 }
 
-// text returns the first string that is equal to message.
-func (c *collector) text(message string) string {
+// intern returns the canonical copy of message.
+func (c *collector) intern(message string) string {
 	if known, ok := c.texts[message]; ok {
 		return known
 	}

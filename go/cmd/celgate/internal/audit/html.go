@@ -18,13 +18,13 @@ var pageTemplate = template.Must(template.New("page").Funcs(template.FuncMap{
 	"number":  number,
 }).Parse(pageText))
 
-// maxRows and maxNames bound a policy's part of the page, so that browsers and printers can work with it.
+// maxRows and maxNames limit each policy's section, so that browsers and printers can handle the page.
 const (
 	maxRows  = 2000
 	maxNames = 20
 )
 
-// htmlPage is what the template reads.
+// htmlPage is the template's data.
 type htmlPage struct {
 	*Result
 	Violated          []htmlPolicy
@@ -35,20 +35,20 @@ type htmlPage struct {
 	Passed int
 }
 
-// htmlPolicy is a policy with its part of the longest bar, in percent.
+// htmlPolicy is a policy with its bar widths, in percent of the longest bar.
 type htmlPolicy struct {
 	*Policy
 	DeniedWidth, OthersWidth, ChangedWidth float64
 	Rows                                   []*htmlRow
-	// Hidden is the number of findings in further rows.
+	// Hidden is the number of findings in omitted rows.
 	Hidden int
 }
 
-// htmlRow has objects of which a policy says the same.
+// htmlRow groups the objects that have the same finding for a policy.
 type htmlRow struct {
 	row
 	Names []string
-	// More is the number of further names.
+	// More is the number of omitted names.
 	More int
 }
 

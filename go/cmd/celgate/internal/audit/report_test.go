@@ -29,7 +29,8 @@ spec:
   matchConstraints: {resourceRules: [{apiGroups: [""], apiVersions: [v1], operations: [UPDATE], resources: [secrets, configmaps]}]}
   validations: [{expression: "false", messageExpression: "string(object.data.text)"}, {expression: "object.data[object.data.text] == ''"}]
 ---
-{apiVersion: admissionregistration.k8s.io/v1, kind: ValidatingAdmissionPolicyBinding, metadata: {name: first}, spec: {policyName: first, validationActions: [Deny]}}
+{apiVersion: admissionregistration.k8s.io/v1, kind: ValidatingAdmissionPolicyBinding, metadata: {name: first}, ` +
+	`spec: {policyName: first, validationActions: [Deny]}}
 ---
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy
@@ -65,7 +66,10 @@ func audited(t *testing.T, more, objects string) *Result {
 	}
 	defer checker.Close()
 	result := &Result{Cluster: "<b>test</b>"}
-	a := &auditor{server: checker.Server(), known: &live.Resources{Equivalent: runtime.NewEquivalentResourceRegistry()}, collect: newCollector(checker.Server(), result), result: result}
+	a := &auditor{
+		server: checker.Server(), known: &live.Resources{Equivalent: runtime.NewEquivalentResourceRegistry()},
+		collect: newCollector(checker.Server(), result), result: result,
+	}
 	for document, err := range manifests.Read("objects", strings.NewReader(objects), nil) {
 		if err != nil {
 			t.Fatal(err)

@@ -9,7 +9,7 @@ import (
 	"github.com/celgate/celgate/go/cmd/celgate/internal/changes"
 )
 
-// Subject is an object, and the request and binding by which a policy has found something.
+// Subject identifies the object, operation and binding of a finding or mutation.
 type Subject struct {
 	APIVersion string `json:"apiVersion"`
 	Kind       string `json:"kind"`
@@ -22,12 +22,12 @@ type Subject struct {
 // Mutation is an object that a policy would change.
 type Mutation struct {
 	Subject
-	// Fields are those that change. Changes has their values as a JSON patch, unless they could be from a Secret.
+	// Fields are the changed fields. Changes has their values as a JSON patch, unless they could come from a Secret.
 	Fields  []string         `json:"fields"`
 	Changes []changes.Change `json:"changes,omitempty"`
 }
 
-// Text says what changes.
+// Text describes the changes.
 func (m *Mutation) Text() string {
 	if len(m.Changes) == 0 {
 		return "changes " + strings.Join(m.Fields, ", ")
@@ -42,7 +42,8 @@ func (m *Mutation) Text() string {
 // Finding is an object that violates a policy.
 type Finding struct {
 	Subject
-	// Actions are those of the binding. Denied says that the request is denied now; otherwise it would be with Deny.
+	// Actions are the binding's validationActions. Denied is true if the request is denied now; otherwise it would be
+	// denied with the action Deny.
 	Actions []string `json:"validationActions,omitempty"`
 	Denied  bool     `json:"denied"`
 	// Message is empty if it could quote a Secret.
@@ -50,7 +51,7 @@ type Finding struct {
 	Expression string `json:"expression,omitempty"`
 }
 
-// Object names the object as kubectl's users do.
+// Object returns the object's kind and name, for display.
 func (s *Subject) Object() string { return s.Kind + " " + s.Name }
 
 func (s *Subject) compare(other *Subject) int {
@@ -69,11 +70,11 @@ func (f *Finding) Text() string {
 	}
 }
 
-// Policy is what an audit found for a policy.
+// Policy is the audit result of one policy.
 type Policy struct {
 	Name    string   `json:"name"`
 	Actions []string `json:"validationActions"`
-	// Matched says that the policy was evaluated for at least one object.
+	// Matched is true if the policy was evaluated for at least one object.
 	Matched bool `json:"matched"`
 	// Denied and Others count objects. Others would be denied if the policy's bindings had the action Deny.
 	Denied   int        `json:"denied"`
@@ -89,31 +90,31 @@ type Policy struct {
 // Objects is the number of objects that violate the policy.
 func (p *Policy) Objects() int { return p.Denied + p.Others }
 
-// Result is what an audit found.
+// Result is the result of an audit.
 type Result struct {
 	Cluster string    `json:"cluster"`
 	Time    time.Time `json:"time"`
-	// Namespace is empty if it was all of them.
+	// Namespace is empty if all namespaces were audited.
 	Namespace string `json:"namespace,omitempty"`
 	// Checked is the number of objects that policies could match.
 	Checked int `json:"checked"`
-	// Denied and Others count objects, each once, as those of a policy.
+	// Denied and Others are like the fields of Policy, but count each object only once.
 	Denied  int `json:"denied"`
 	Others  int `json:"deniedWithDeny"`
 	Changed int `json:"changed,omitempty"`
-	// Policies are the validating ones.
+	// Policies are the validating policies.
 	Policies []*Policy `json:"policies"`
 	Mutating []*Policy `json:"mutatingPolicies,omitempty"`
 	// Warnings are about the policies.
 	Warnings []string `json:"warnings,omitempty"`
-	// Problems are why something could not be read.
+	// Problems are the read errors.
 	Problems []string `json:"problems,omitempty"`
 }
 
 // All returns the policies of both kinds.
 func (r *Result) All() []*Policy { return slices.Concat(r.Policies, r.Mutating) }
 
-// sort puts the policies that deny most first, and findings in the order of their objects.
+// sort orders policies by descending number of denials, and findings by object.
 func (r *Result) sort() {
 	for _, policies := range [][]*Policy{r.Policies, r.Mutating} {
 		slices.SortFunc(policies, func(a, b *Policy) int {

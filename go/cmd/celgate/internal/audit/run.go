@@ -19,13 +19,13 @@ import (
 	"github.com/celgate/celgate/go/cmd/celgate/internal/verdict"
 )
 
-// Options say what is audited.
+// Options select what is audited.
 type Options struct {
-	// Policies are as those of verdict.Cluster. By default they are the cluster's.
+	// Policies is like verdict.Cluster.Policies. It defaults to the cluster's policies.
 	Policies []string
-	// Namespace is empty for all of them.
+	// Namespace is empty for all namespaces.
 	Namespace string
-	// Kinds are resources as kubectl's users name them. By default they are those that policies match.
+	// Kinds are resource names as kubectl accepts them. The default is all resources that policies match.
 	Kinds []string
 }
 
@@ -39,7 +39,7 @@ type auditor struct {
 	progress *report.Progress
 }
 
-// Run checks all objects that policies can match. It keeps what is found, and a few pages of objects.
+// Run checks all objects that policies can match. Only the findings and a few pages of objects stay in memory.
 func Run(ctx context.Context, cluster *live.Cluster, o Options, progress *report.Progress) (*Result, error) {
 	defer progress.End()
 	known, err := cluster.Resources(ctx)
@@ -60,7 +60,10 @@ func Run(ctx context.Context, cluster *live.Cluster, o Options, progress *report
 		return nil, err
 	}
 	defer checker.Close()
-	result := &Result{Cluster: cluster.Name, Time: time.Now().UTC().Truncate(time.Second), Namespace: o.Namespace, Policies: []*Policy{}, Warnings: checker.Warnings()}
+	result := &Result{
+		Cluster: cluster.Name, Time: time.Now().UTC().Truncate(time.Second), Namespace: o.Namespace, Policies: []*Policy{},
+		Warnings: checker.Warnings(),
+	}
 	a := &auditor{cluster: cluster, server: checker.Server(), known: known, collect: newCollector(checker.Server(), result), result: result, progress: progress}
 	if o.Namespace != "" && len(cluster.Problems()) == 0 && !a.server.HasNamespace(o.Namespace) {
 		return nil, fmt.Errorf("cluster %s has no namespace %s", cluster.Name, o.Namespace)
@@ -90,7 +93,7 @@ func Run(ctx context.Context, cluster *live.Cluster, o Options, progress *report
 	return result, nil
 }
 
-// page is one that has been read while the one before was checked.
+// page is a page that was prefetched while the previous one was being checked.
 type page struct {
 	live.Page
 	err error
@@ -132,8 +135,7 @@ func (a *auditor) read(ctx context.Context, t *target, selection live.Selection)
 	return ctx.Err()
 }
 
-// check evaluates the policies for an object: as an update that changes nothing, and as a creation for policies that
-// match no updates.
+// check evaluates the policies for an object: as a no-op UPDATE, and as a CREATE for policies that do not match updates.
 func (a *auditor) check(ctx context.Context, t *target, object runtime.Object) error {
 	accessor, err := meta.Accessor(object)
 	if err != nil {

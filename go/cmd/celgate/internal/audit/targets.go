@@ -16,15 +16,15 @@ import (
 // target is a resource whose objects are read.
 type target struct {
 	live.Resource
-	// updates says that a policy matches updates. created are the policies that match only the creation of objects.
+	// updates is true if a policy matches UPDATE. created holds the policies that match only CREATE.
 	updates bool
 	created map[*policyset.Policy]bool
-	// mutated says that a mutating policy matches.
+	// mutated is true if a mutating policy matches.
 	mutated bool
 }
 
-// targets returns the resources that policies can match, each in the version that most of them name. Wanted are the
-// resources that the user named, if there are any.
+// targets returns the resources that policies can match, each in the version that most policies name. If wanted is not
+// empty, it limits the result to the resources that the user named.
 func targets(policies []*policyset.Policy, known *live.Resources, wanted []schema.GroupResource, namespaced bool) []*target {
 	var found []*target
 	best := map[schema.GroupResource]int{}
@@ -39,7 +39,7 @@ func targets(policies []*policyset.Policy, known *live.Resources, wanted []schem
 			continue
 		}
 		if chosen[name] == nil {
-			if showsSame(known, resource, chosen) {
+			if hasEquivalent(known, resource, chosen) {
 				continue
 			}
 			chosen[name] = t
@@ -54,29 +54,31 @@ func targets(policies []*policyset.Policy, known *live.Resources, wanted []schem
 	return found
 }
 
-// mayMatch reports whether a rule of a policy has an API group.
+// mayMatch reports whether a rule of any policy covers an API group.
 func mayMatch(policies []*policyset.Policy, group string) bool {
 	return slices.ContainsFunc(policies, func(p *policyset.Policy) bool {
-		return p.Spec.MatchConstraints != nil && slices.ContainsFunc(p.Spec.MatchConstraints.ResourceRules, func(rule admissionregistrationv1.NamedRuleWithOperations) bool {
-			return slices.Contains(rule.APIGroups, group) || slices.Contains(rule.APIGroups, "*")
-		})
+		return p.Spec.MatchConstraints != nil &&
+			slices.ContainsFunc(p.Spec.MatchConstraints.ResourceRules, func(rule admissionregistrationv1.NamedRuleWithOperations) bool {
+				return slices.Contains(rule.APIGroups, group) || slices.Contains(rule.APIGroups, "*")
+			})
 	})
 }
 
-// exempt reports whether no policy matches a kind, so that each can be repaired.
+// exempt reports whether a kind is exempt from all policies, so that a broken policy can always be repaired.
 func exempt(kind schema.GroupVersionKind) bool {
-	return rules.IsExemptAdmissionConfigurationResource(admission.NewAttributesRecord(nil, nil, kind, "", "", schema.GroupVersionResource{}, "", "", nil, false, nil)) &&
+	request := admission.NewAttributesRecord(nil, nil, kind, "", "", schema.GroupVersionResource{}, "", "", nil, false, nil)
+	return rules.IsExemptAdmissionConfigurationResource(request) &&
 		kind.Kind != "ValidatingWebhookConfiguration" && kind.Kind != "MutatingWebhookConfiguration"
 }
 
-// showsSame reports whether another chosen resource has the same objects.
-func showsSame(known *live.Resources, resource live.Resource, chosen map[schema.GroupResource]*target) bool {
+// hasEquivalent reports whether an equivalent resource has already been chosen.
+func hasEquivalent(known *live.Resources, resource live.Resource, chosen map[schema.GroupResource]*target) bool {
 	return slices.ContainsFunc(known.Equivalent.EquivalentResourcesFor(resource.GroupVersionResource, ""), func(other schema.GroupVersionResource) bool {
 		return chosen[other.GroupResource()] != nil
 	})
 }
 
-// targetOf says what policies match of a resource. Direct is the number of policies that name its version.
+// targetOf returns how policies match a resource. direct is the number of policies that name its version.
 func targetOf(policies []*policyset.Policy, known *live.Resources, resource live.Resource) (t *target, direct int) {
 	t = &target{Resource: resource, created: map[*policyset.Policy]bool{}}
 	for _, policy := range policies {
@@ -108,7 +110,9 @@ func targetOf(policies []*policyset.Policy, known *live.Resources, resource live
 	return t, direct
 }
 
-func matches(constraints *admissionregistrationv1.MatchResources, name schema.GroupVersionResource, resource live.Resource, operation admission.Operation) bool {
+func matches(
+	constraints *admissionregistrationv1.MatchResources, name schema.GroupVersionResource, resource live.Resource, operation admission.Operation,
+) bool {
 	namespace := ""
 	if resource.Namespaced {
 		namespace = "any"

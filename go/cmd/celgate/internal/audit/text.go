@@ -96,7 +96,7 @@ func (p *Policy) rows() (rows []row) {
 	return rows
 }
 
-// writeTable aligns findings. Very long names do not push the messages of the others away.
+// writeTable aligns findings in columns. Column widths are capped, so that one long name does not shift all messages.
 func writeTable(text *strings.Builder, findings []row) {
 	const longest = 48
 	namespaces, names := 0, 0
@@ -112,17 +112,17 @@ func writeTable(text *strings.Builder, findings []row) {
 	}
 }
 
-// oneLine returns a message that may have several lines, and was written by users.
+// oneLine collapses a user-written, possibly multi-line message into one line.
 func oneLine(text string) string {
 	return strings.Join(strings.Fields(text), " ")
 }
 
-// unbound, idle and clean say why a policy has no findings.
+// unbound, idle and clean classify policies without findings.
 func unbound(p *Policy) bool { return !p.bound }
 func idle(p *Policy) bool    { return !unbound(p) && !p.Matched }
 func clean(p *Policy) bool   { return p.Matched && len(p.Findings)+len(p.Mutations) == 0 }
 
-// names returns the names of some policies.
+// names returns the sorted names of the policies that satisfy a predicate.
 func (r *Result) names(of func(*Policy) bool) []string {
 	var names []string
 	for _, p := range r.All() {
@@ -134,7 +134,7 @@ func (r *Result) names(of func(*Policy) bool) []string {
 	return names
 }
 
-// Summary counts objects.
+// Summary returns the summary line with the object counts.
 func (r *Result) Summary() string {
 	where := "cluster " + r.Cluster
 	if r.Namespace != "" {
@@ -162,5 +162,5 @@ func objects(count int) string {
 	return number(count) + " objects"
 }
 
-// number separates thousands.
+// number formats a count with thousands separators.
 func number(count int) string { return message.NewPrinter(language.English).Sprint(count) }

@@ -1,4 +1,4 @@
-// Package changes compares two states of an object, and says the difference as a JSON patch and in lines for people.
+// Package changes compares two states of an object, and renders the difference as a JSON patch or as human-readable lines.
 package changes
 
 import (
@@ -10,7 +10,7 @@ import (
 	"strings"
 )
 
-// The operations of a JSON patch that changes have.
+// The JSON patch operations that a Change can have.
 const (
 	Add     = "add"
 	Remove  = "remove"
@@ -20,9 +20,9 @@ const (
 // Change is an operation of a JSON patch (RFC 6902).
 type Change struct {
 	Op string
-	// Path has the names of fields, and the indexes of elements.
+	// Path consists of field names and list indexes.
 	Path []any
-	// Old and New are values in JSON's types. Old is nil for Add, and New for Remove.
+	// Old and New are decoded JSON values. Old is nil for Add, and New for Remove.
 	Old, New any
 }
 
@@ -57,7 +57,7 @@ func (c Change) pointer() string {
 	return b.String()
 }
 
-// Compare returns the changes that lead from one value to another, each for the object as the ones before leave it.
+// Compare returns the changes that turn one value into another. Each change applies to the result of the previous ones.
 func Compare(before, after any) []Change { return compare(nil, before, after) }
 
 func compare(path []any, before, after any) []Change {
@@ -126,8 +126,8 @@ func compareLists(path []any, before, after []any) (found []Change) {
 	return found
 }
 
-// commonElements returns the indexes of a longest common subsequence. Elements with the same name are common, as that of
-// a container.
+// commonElements returns the indexes of a longest common subsequence. Elements with the same name, such as containers,
+// count as equal.
 func commonElements(before, after []any) (common [][2]int) {
 	same := func(i, j int) bool {
 		if a, b := Name(before[i]), Name(after[j]); a != "" || b != "" {
@@ -135,7 +135,7 @@ func commonElements(before, after []any) (common [][2]int) {
 		}
 		return reflect.DeepEqual(before[i], after[j])
 	}
-	// longest has the length for the rest of both lists.
+	// longest[i][j] is the length of that subsequence for before[i:] and after[j:].
 	longest := make([][]int, len(before)+1)
 	for i := range longest {
 		longest[i] = make([]int, len(after)+1)
@@ -163,7 +163,7 @@ func commonElements(before, after []any) (common [][2]int) {
 	return common
 }
 
-// Name returns the field name of a list's element, or "".
+// Name returns the "name" field of a list element, or "".
 func Name(element any) string {
 	object, _ := element.(map[string]any)
 	name, _ := object["name"].(string)

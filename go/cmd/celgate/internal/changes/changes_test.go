@@ -14,13 +14,26 @@ func TestChangesAreLinesForPeople(t *testing.T) {
 	tests := []struct{ name, before, after, want string }{
 		{"nothing", `{"a": 1}`, `{"a": 1}`, ``},
 		{"a scalar", `{"spec": {"replicas": 1}}`, `{"spec": {"replicas": 3}}`, `~ spec.replicas: 1 -> 3`},
-		{"a first label", `{"metadata": {}}`, `{"metadata": {"labels": {"team": "shop", "example.com/a": "1"}}}`, "+ metadata.labels[example.com/a]: \"1\"\n+ metadata.labels.team: shop"},
+		{
+			"a first label", `{"metadata": {}}`, `{"metadata": {"labels": {"team": "shop", "example.com/a": "1"}}}`,
+			"+ metadata.labels[example.com/a]: \"1\"\n+ metadata.labels.team: shop",
+		},
 		{"a removed field", `{"spec": {"hostNetwork": true}}`, `{"spec": {}}`, `- spec.hostNetwork: true`},
-		{"an element in front", `{"c": [{"name": "a", "image": "x"}]}`, `{"c": [{"name": "b", "image": "x:1"}, {"name": "a", "image": "z"}]}`, "+ c[0]: {name: b, image: x:1}\n~ c[1].image: x -> z"},
+		{
+			"an element in front", `{"c": [{"name": "a", "image": "x"}]}`,
+			`{"c": [{"name": "b", "image": "x:1"}, {"name": "a", "image": "z"}]}`, "+ c[0]: {name: b, image: x:1}\n~ c[1].image: x -> z",
+		},
 		{"a removed element", `{"c": ["a", "b", "c"]}`, `{"c": ["a", "c"]}`, `- c[1]: b`},
 		{"texts stay in their line", `{"a": "x"}`, `{"a": "1\n+ b: \u001b[31m"}`, `~ a: x -> "1\n+ b: \u001b[31m"`},
-		{"texts that look like others", `{}`, `{"a": ["true", "1", "", "a, b", "a -> b", "x: y"], "b": ["a b", " a", "null", "-", "<b>", "a:", "x:1"]}`, "+ a: [\"true\", \"1\", \"\", \"a, b\", \"a -> b\", \"x: y\"]\n+ b: [a b, \" a\", \"null\", \"-\", <b>, \"a:\", x:1]"},
-		{"a list that is long", `{}`, `{"c": [{"name": "a", "args": ["` + strings.Repeat("x", 70) + `"]}]}`, "+ c[0].name: a\n+ c[0].args: [" + strings.Repeat("x", 70) + "]"},
+		{
+			"texts that look like others", `{}`,
+			`{"a": ["true", "1", "", "a, b", "a -> b", "x: y"], "b": ["a b", " a", "null", "-", "<b>", "a:", "x:1"]}`,
+			"+ a: [\"true\", \"1\", \"\", \"a, b\", \"a -> b\", \"x: y\"]\n+ b: [a b, \" a\", \"null\", \"-\", <b>, \"a:\", x:1]",
+		},
+		{
+			"a list that is long", `{}`, `{"c": [{"name": "a", "args": ["` + strings.Repeat("x", 70) + `"]}]}`,
+			"+ c[0].name: a\n+ c[0].args: [" + strings.Repeat("x", 70) + "]",
+		},
 	}
 	for _, test := range tests {
 		t.Run(test.name, func(t *testing.T) {

@@ -10,8 +10,8 @@ import (
 	"k8s.io/apiserver/pkg/admission"
 )
 
-// Of returns the changes that lead from one object to another of the same version. What the server would add anyway, such
-// as the defaults of a new container, is not among them.
+// Of returns the changes that turn one object into another of the same version. It omits what the server would add
+// anyway, such as the defaults of a new container.
 func Of(before, after runtime.Object, o admission.ObjectInterfaces) ([]Change, error) {
 	old, err := content(before)
 	if err != nil {
@@ -37,7 +37,7 @@ func Of(before, after runtime.Object, o admission.ObjectInterfaces) ([]Change, e
 	return Compare(old, changed), nil
 }
 
-// content returns a copy of an object as JSON has it.
+// content returns an unstructured copy of an object.
 func content(object runtime.Object) (map[string]any, error) {
 	if custom, ok := object.(*unstructured.Unstructured); ok {
 		return runtime.DeepCopyJSON(custom.Object), nil
@@ -45,7 +45,7 @@ func content(object runtime.Object) (map[string]any, error) {
 	return runtime.DefaultUnstructuredConverter.ToUnstructured(object)
 }
 
-// defaults removes fields from an object that it has again after defaulting.
+// defaults removes the fields from an object that defaulting would restore.
 type defaults struct {
 	object    map[string]any
 	example   runtime.Object

@@ -11,7 +11,7 @@ import (
 	yamlv3 "go.yaml.in/yaml/v3"
 )
 
-// maxText is the length up to which a value with parts stands in one line.
+// maxText is the maximum length of a map or list that is printed on one line.
 const maxText = 80
 
 // Lines returns a line for each field that changes, such as "~ spec.replicas: 1 -> 3".
@@ -30,7 +30,7 @@ func (c Change) Lines() []string {
 	}
 }
 
-// lines writes fields of fields on their own lines. Elements of lists, and what is in them, stay whole if they are short.
+// lines prints each nested field on its own line. Short list elements, and short values within them, stay on one line.
 func lines(sign string, path []any, value any, inElement bool) (found []string) {
 	text := Text(value)
 	switch value := value.(type) {
@@ -54,10 +54,10 @@ func lines(sign string, path []any, value any, inElement bool) (found []string) 
 	return []string{sign + PathText(path) + ": " + text}
 }
 
-// plain are names that need no brackets in a path.
+// plain matches field names that need no brackets in a path.
 var plain = regexp.MustCompile(`^[A-Za-z_][A-Za-z0-9_-]*$`)
 
-// PathText returns a path as the server's messages have it, such as metadata.labels[example.com/team].
+// PathText formats a path as in the server's messages, such as metadata.labels[example.com/team].
 func PathText(path []any) string {
 	var b strings.Builder
 	for _, step := range path {
@@ -73,10 +73,10 @@ func PathText(path []any) string {
 	return b.String()
 }
 
-// unquoted are texts that can stand in a line of changes without quotes.
+// unquoted matches strings that can be printed without quotes.
 var unquoted = regexp.MustCompile("^[^\\s,\\[\\]{}\"'#&*!|>%@`]([^,\\[\\]{}\"[:cntrl:]]*[^,\\[\\]{}\"\\s:])?$")
 
-// Text returns a value as YAML in one line. Names come first.
+// Text formats a value as single-line YAML. The "name" field comes first.
 func Text(value any) string {
 	switch value := value.(type) {
 	case string:

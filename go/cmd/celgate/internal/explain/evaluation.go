@@ -15,7 +15,7 @@ import (
 )
 
 // evaluation explains one evaluation of the trace.
-func (p *explaining) evaluation(e *trace.Evaluation) (*Evaluation, error) {
+func (p *policyExplainer) evaluation(e *trace.Evaluation) (*Evaluation, error) {
 	explained := &Evaluation{Param: e.ParamName(), Excluded: e.State == trace.Excluded, conditionsFailed: e.State == trace.ConditionsFailed}
 	if err := p.addConditions(explained, e); err != nil {
 		return nil, err
@@ -45,8 +45,8 @@ func (p *explaining) evaluation(e *trace.Evaluation) (*Evaluation, error) {
 	return explained, p.addChanges(explained, e)
 }
 
-// addConditions explains the match conditions. They get no namespaceObject.
-func (p *explaining) addConditions(explained *Evaluation, e *trace.Evaluation) error {
+// addConditions explains the matchConditions. They get no namespaceObject.
+func (p *policyExplainer) addConditions(explained *Evaluation, e *trace.Evaluation) error {
 	conditions := p.policy.Spec.MatchConditions
 	if len(conditions) == 0 {
 		return nil
@@ -71,7 +71,7 @@ func (p *explaining) addConditions(explained *Evaluation, e *trace.Evaluation) e
 	return nil
 }
 
-func (p *explaining) addChanges(explained *Evaluation, e *trace.Evaluation) error {
+func (p *policyExplainer) addChanges(explained *Evaluation, e *trace.Evaluation) error {
 	for _, mutation := range e.Mutations {
 		stored, pruned, err := p.server.ChangesOf(p.request, mutation)
 		if err != nil {
@@ -89,8 +89,8 @@ func failureOf(e *trace.Evaluation, index int) *trace.Failure {
 	return nil
 }
 
-// settle gives a whole expression the result that it has in the trace: a failure, or otherwise a text. Errors in its parts
-// are kept only if it has one itself.
+// settle sets the result of a top-level expression from the trace: failure, or the text otherwise if failure is nil.
+// Errors in subexpressions are kept only if the expression itself has one.
 func (v *Value) settle(failure *trace.Failure, otherwise string) *Value {
 	switch v.failed = failure != nil; {
 	case failure == nil:
@@ -112,17 +112,17 @@ func (v *Value) dropErrors() {
 	}
 }
 
-// input says what one kind of expression reads.
+// input describes the activation for one kind of expression.
 type input struct {
 	// object replaces the request's if it is not nil.
 	object        runtime.Object
 	withNamespace bool
-	// ofMutation allows the types of patches. plain has the objects read as unstructured content.
+	// ofMutation enables the patch types. plain reads objects as unstructured content.
 	ofMutation, plain bool
 }
 
 // walker returns a walker for expressions of an evaluation.
-func (p *explaining) walker(e *trace.Evaluation, in input) (*walker, error) {
+func (p *policyExplainer) walker(e *trace.Evaluation, in input) (*walker, error) {
 	w := &walker{policy: p.policy, brief: p.brief}
 	if p.brief {
 		return w, nil

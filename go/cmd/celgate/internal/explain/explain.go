@@ -1,5 +1,5 @@
-// Package explain says why policies have decided as they did. What matched, failed and changed comes from the request's
-// trace. The package adds why a policy does not match, and the values of the parts of expressions, which cel-go evaluates.
+// Package explain explains policy decisions. What matched, failed and changed comes from the request's trace. The
+// package adds why a policy does not match, and the values of subexpressions, which cel-go evaluates.
 package explain
 
 import (
@@ -28,13 +28,13 @@ type Policy struct {
 	Name string `json:"name"`
 	// Unmatched is why the policy does not apply, or "".
 	Unmatched string `json:"unmatched,omitempty"`
-	// NotReached says that the request has ended before the policy was evaluated.
+	// NotReached is true if the request ended before the policy was evaluated.
 	NotReached bool `json:"notReached,omitempty"`
 	// Error is why the policy cannot be used.
 	Error    string     `json:"error,omitempty"`
 	Bindings []*Binding `json:"bindings,omitempty"`
 
-	// violated says that a failure has an effect, and uneventful that there is neither a failure nor a mutation.
+	// violated is true if a failure has an effect, and uneventful if there is neither a failure nor a mutation.
 	violated, uneventful bool
 }
 
@@ -52,14 +52,14 @@ type Binding struct {
 type Evaluation struct {
 	// Param is the name of the param, or "".
 	Param string `json:"param,omitempty"`
-	// Conditions are the match conditions up to the first that is false. Excluded says that there is one.
+	// Conditions are the matchConditions up to the first false one. Excluded is true if there is one.
 	Conditions []*Value `json:"matchConditions,omitempty"`
 	Excluded   bool     `json:"excluded,omitempty"`
 	// Errors belong to no single validation or mutation.
 	Errors      []string `json:"errors,omitempty"`
 	Validations []*Value `json:"validations,omitempty"`
-	// Mutations are those of a MutatingAdmissionPolicy, and Changes what they change, as a JSON patch. Pruned are the fields
-	// that they add to a custom resource and the server drops.
+	// Mutations are the mutations of a MutatingAdmissionPolicy, and Changes their result as a JSON patch. Pruned are
+	// the fields that they add to a custom resource and that the server prunes.
 	Mutations []*Value         `json:"mutations,omitempty"`
 	Changes   []changes.Change `json:"changes,omitempty"`
 	Pruned    []changes.Change `json:"pruned,omitempty"`
@@ -71,12 +71,12 @@ type Evaluation struct {
 type Explainer struct {
 	// Only is the name of the one policy to explain, or "".
 	Only string
-	// Full says that all parts of all expressions are wanted.
+	// Full requests all subexpressions of all expressions.
 	Full bool
 
 	server  *apiserver.Server
 	matcher *matching.Matcher
-	// programs have the variables of policies by their names. Compiling them takes longer than all else.
+	// programs caches the compiled variables of each policy. Compiling them dominates the run time.
 	programs map[programKey]*program
 }
 
@@ -93,10 +93,10 @@ func New(server *apiserver.Server) *Explainer {
 	}
 }
 
-// maxUneventful is the number of matching policies up to which the parts of true validations are worth showing.
+// maxUneventful is the maximum number of matching policies for which subexpressions of passing validations are shown.
 const maxUneventful = 3
 
-// Explain explains a request. It has no policies if the request has reached none.
+// Explain explains a request. The explanation is empty if the request reached no policy.
 func (e *Explainer) Explain(ctx context.Context, request *apiserver.Evaluated) (*Explanation, error) {
 	explanation := &Explanation{}
 	if request.Request == nil {
@@ -111,7 +111,7 @@ func (e *Explainer) Explain(ctx context.Context, request *apiserver.Evaluated) (
 		if e.Only != "" && policy.Name != e.Only {
 			continue
 		}
-		p := &explaining{Explainer: e, ctx: ctx, request: request, policy: policy}
+		p := &policyExplainer{Explainer: e, ctx: ctx, request: request, policy: policy}
 		explained, err := p.explain(evaluations[policy], len(evaluations) > maxUneventful)
 		if err != nil {
 			return nil, fmt.Errorf("%s %s: %w", policy.Kind(), policy.Name, err)
@@ -125,17 +125,17 @@ func (e *Explainer) Explain(ctx context.Context, request *apiserver.Evaluated) (
 	return explanation, nil
 }
 
-// explaining is the work on one policy.
-type explaining struct {
+// policyExplainer holds the state for explaining one policy.
+type policyExplainer struct {
 	*Explainer
 	ctx     context.Context
 	request *apiserver.Evaluated
 	policy  *policyset.Policy
-	// brief says that the values of parts are not needed.
+	// brief skips the evaluation of subexpressions.
 	brief bool
 }
 
-func (p *explaining) explain(evaluations []*trace.Evaluation, isOneOfMany bool) (*Policy, error) {
+func (p *policyExplainer) explain(evaluations []*trace.Evaluation, isOneOfMany bool) (*Policy, error) {
 	explained := &Policy{Name: p.policy.Name}
 	if len(evaluations) == 0 {
 		if explained.Unmatched, explained.NotReached = p.whyNoEvaluation(); explained.Unmatched != "" || explained.NotReached {
@@ -165,7 +165,7 @@ func (p *explaining) explain(evaluations []*trace.Evaluation, isOneOfMany bool) 
 }
 
 // whyNoEvaluation returns why the policy itself does not match. If it does, the reason lies with its bindings.
-func (p *explaining) whyNoEvaluation() (unmatched string, notReached bool) {
+func (p *policyExplainer) whyNoEvaluation() (unmatched string, notReached bool) {
 	if p.policy.Mutating && p.request.Request.GetOperation() == admission.Delete {
 		return "there is no object to change on DELETE", false
 	}
@@ -182,14 +182,15 @@ func (p *explaining) whyNoEvaluation() (unmatched string, notReached bool) {
 	return "", !p.request.Validated
 }
 
-func (p *explaining) binding(binding *policyset.Binding, evaluations []*trace.Evaluation) (*Binding, error) {
+func (p *policyExplainer) binding(binding *policyset.Binding, evaluations []*trace.Evaluation) (*Binding, error) {
 	explained := &Binding{Name: binding.Name}
 	for _, action := range binding.Spec.ValidationActions {
 		explained.Actions = append(explained.Actions, string(action))
 	}
 	switch {
 	case len(evaluations) == 0:
-		explained.Unmatched = cmp.Or(p.whyUnmatched(p.request, binding.Spec.MatchResources), "objectSelectors read the labels that the object has before any mutation")
+		explained.Unmatched = cmp.Or(p.whyUnmatched(p.request, binding.Spec.MatchResources),
+			"objectSelectors read the labels that the object has before any mutation")
 		return explained, nil
 	case evaluations[0].State == trace.NoParams:
 		explained.Unmatched = "it has no params, and parameterNotFoundAction is Allow"
@@ -215,7 +216,7 @@ func (p *explaining) binding(binding *policyset.Binding, evaluations []*trace.Ev
 	return explained, nil
 }
 
-// failureText returns the message of an error, and whether it is ignored.
+// failureText returns the message of an error, with a suffix if failurePolicy ignores it.
 func failureText(f *trace.Failure) string {
 	if len(f.Actions) == 0 {
 		return reasonOf(f.Message) + ignored

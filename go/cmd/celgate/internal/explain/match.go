@@ -15,7 +15,7 @@ import (
 	"github.com/celgate/celgate/go/cmd/celgate/internal/apiserver"
 )
 
-// criteria are the parts of match constraints that are tried at a time.
+// criteria adapts match constraints, or a subset of them, to matching.MatchCriteria.
 type criteria admissionregistrationv1.MatchResources
 
 // GetParsedNamespaceSelector implements matching.MatchCriteria.
@@ -40,12 +40,13 @@ func selector(s *metav1.LabelSelector) (labels.Selector, error) {
 	return metav1.LabelSelectorAsSelector(s)
 }
 
-// whyUnmatched returns why constraints do not match a request, or "" if they do or are nil. It has upstream's matcher try them
-// as a whole, and then one part at a time.
+// whyUnmatched returns why constraints do not match a request, or "" if they match or are nil. It runs upstream's
+// matcher on all constraints, and then on one at a time.
 func (e *Explainer) whyUnmatched(evaluated *apiserver.Evaluated, constraints *admissionregistrationv1.MatchResources) string {
 	a, o := evaluated.Request, evaluated.Interfaces
 	resource := a.GetResource().GroupResource()
-	if slices.Contains(exclusion.Excluded(), resource) || resource.Group == admissionregistrationv1.GroupName && strings.Contains(resource.Resource, "admissionpolic") {
+	if slices.Contains(exclusion.Excluded(), resource) ||
+		resource.Group == admissionregistrationv1.GroupName && strings.Contains(resource.Resource, "admissionpolic") {
 		return "no policy applies to " + resource.String()
 	}
 	if constraints == nil {
@@ -62,10 +63,17 @@ func (e *Explainer) whyUnmatched(evaluated *apiserver.Evaluated, constraints *ad
 		part   admissionregistrationv1.MatchResources
 		reason string
 	}{
-		{admissionregistrationv1.MatchResources{ResourceRules: constraints.ResourceRules, MatchPolicy: constraints.MatchPolicy}, "no resource rule has " + request + " in " + a.GetResource().Version},
-		{admissionregistrationv1.MatchResources{ExcludeResourceRules: constraints.ExcludeResourceRules, MatchPolicy: constraints.MatchPolicy}, "excludeResourceRules have " + request},
-		{admissionregistrationv1.MatchResources{NamespaceSelector: constraints.NamespaceSelector}, fmt.Sprintf("namespaceSelector wants %s, but namespace %s has %s",
-			metav1.FormatLabelSelector(constraints.NamespaceSelector), a.GetNamespace(), e.namespaceLabels(a))},
+		{
+			admissionregistrationv1.MatchResources{ResourceRules: constraints.ResourceRules, MatchPolicy: constraints.MatchPolicy},
+			"no resource rule has " + request + " in " + a.GetResource().Version,
+		},
+		{
+			admissionregistrationv1.MatchResources{ExcludeResourceRules: constraints.ExcludeResourceRules, MatchPolicy: constraints.MatchPolicy},
+			"excludeResourceRules have " + request,
+		},
+		{admissionregistrationv1.MatchResources{NamespaceSelector: constraints.NamespaceSelector},
+			fmt.Sprintf("namespaceSelector wants %s, but namespace %s has %s",
+				metav1.FormatLabelSelector(constraints.NamespaceSelector), a.GetNamespace(), e.namespaceLabels(a))},
 		{admissionregistrationv1.MatchResources{ObjectSelector: constraints.ObjectSelector}, fmt.Sprintf("objectSelector wants %s, but the object has %s",
 			metav1.FormatLabelSelector(constraints.ObjectSelector), objectLabels(a))},
 	}

@@ -41,7 +41,7 @@ type activation struct {
 	ofMutation bool
 }
 
-// expression is the text of an expression of any type, and the name of a variable.
+// expression is an expression of any type. name is set for variables.
 type expression struct{ name, text string }
 
 // GetExpression implements plugincel.ExpressionAccessor.
@@ -65,7 +65,8 @@ func newProgram(policy *policyset.Policy) (*program, error) {
 	return p, nil
 }
 
-// value evaluates an expression. The evaluator for mutations reads objects as the attributes say, and takes all expressions.
+// value evaluates an expression. It uses the mutating evaluator, which accepts any expression and reads objects as the
+// attributes specify.
 func (a *activation) value(text string) (ref.Val, error) {
 	declared := a.declared
 	declared.HasPatchTypes = a.ofMutation
@@ -80,7 +81,7 @@ func (a *activation) value(text string) (ref.Val, error) {
 	return result.EvalResult, result.Error
 }
 
-// operation is one of a JSON patch that an expression returns.
+// operation is a JSON patch operation that an expression returns.
 type operation struct {
 	Op    string          `json:"op"`
 	Path  string          `json:"path"`
@@ -114,10 +115,10 @@ func operationsOf(value ref.Val) (operations []operation) {
 	return operations
 }
 
-// maxText is how much is shown of a value.
+// maxText is the length at which values are truncated.
 const maxText = 120
 
-// textOf returns a value as JSON, or "" if it has no such form, as an authorizer.
+// textOf returns a value as JSON, or "" if it has no JSON form, such as an authorizer.
 func textOf(value ref.Val) string {
 	var content any
 	if operations := operationsOf(value); operations != nil {

@@ -10,20 +10,20 @@ import (
 	"github.com/celgate/celgate/go/cmd/celgate/internal/report"
 )
 
-// A policy is shown whole if it fits into these limits. Otherwise only the parts that decide are, in shorter lines.
+// A policy is shown in full if it fits these limits. Otherwise only the deciding subexpressions are shown, in shorter lines.
 const (
 	wholeLines = 25
 	wholeWidth = 300
-	// shortWidth is that of an expression, and shortLines the number of its parts.
+	// shortWidth limits the width of an expression, and shortLines the number of its subexpressions.
 	shortWidth = 100
 	shortLines = 12
-	// maxLine is the width of any line, unless the whole tree is asked for.
+	// maxLine limits the width of every line, unless full output is requested.
 	maxLine = 200
-	// maxSameReason is the number of policies that do not match for the same reason, up to which each gets a line.
+	// maxSameReason is the maximum number of policies with the same mismatch reason that are listed individually.
 	maxSameReason = 3
 )
 
-// Text returns the explanation for people. Violated policies come first. Unless it is full, long ones are shortened.
+// Text returns the human-readable explanation. Violated policies come first. Long ones are shortened unless full is set.
 func (e *Explanation) Text(full bool) string {
 	policies := slices.Concat(e.Mutating, e.Policies)
 	slices.SortStableFunc(policies, func(a, b *Policy) int {
@@ -39,7 +39,9 @@ func (e *Explanation) Text(full bool) string {
 		summary := p.summary()
 		if names := groups[summary]; summary != "" && !full && (p.uneventful || len(names) > maxSameReason) {
 			if names[0] == p.Name {
-				closing = append(closing, report.Shorten(fmt.Sprintf("%s: %s", report.Count(len(names), "policy", "policies"), summary), maxLine), "  "+report.Shorten(report.Names(names), maxLine))
+				closing = append(closing,
+					report.Shorten(fmt.Sprintf("%s: %s", report.Count(len(names), "policy", "policies"), summary), maxLine),
+					"  "+report.Shorten(report.Names(names), maxLine))
 			}
 			shortened = true
 			continue
@@ -51,7 +53,8 @@ func (e *Explanation) Text(full bool) string {
 		paragraphs = append(paragraphs, strings.Join(lines, "\n"))
 	}
 	if shortened {
-		paragraphs = append(paragraphs, strings.Join(append(closing, "--full shows all policies and all parts of their expressions, and --policy NAME one policy."), "\n"))
+		paragraphs = append(paragraphs,
+			strings.Join(append(closing, "--full shows all policies and all parts of their expressions, and --policy NAME one policy."), "\n"))
 	}
 	var text strings.Builder
 	for _, paragraph := range paragraphs {
@@ -60,7 +63,7 @@ func (e *Explanation) Text(full bool) string {
 	return text.String()
 }
 
-// summary returns what a policy has in common with others that need no more than that, or "".
+// summary returns a line under which the policy can be grouped with others, or "" if it needs more detail.
 func (p *Policy) summary() string {
 	switch {
 	case p.Unmatched != "":
@@ -175,7 +178,7 @@ func (p *printer) evaluation(e *Evaluation, depth int) {
 	}
 }
 
-// tree prints a whole expression and its parts.
+// tree prints a top-level expression and its subexpressions.
 func (p *printer) tree(v *Value, depth int) {
 	p.value(v, depth)
 	if p.short && v.Message != "" && !strings.Contains(v.Message, strings.TrimSpace(v.Expression)) {
@@ -189,8 +192,8 @@ func (p *printer) tree(v *Value, depth int) {
 	}
 }
 
-// parts prints the parts of a value. A short printer leaves out those that decide nothing, and of a long one that has
-// parts itself it prints only these.
+// parts prints the subexpressions of a value. In short mode it omits those that do not affect the result, and replaces
+// a long one by its own subexpressions.
 func (p *printer) parts(v *Value, depth int) {
 	for _, part := range v.Parts {
 		switch {
@@ -226,7 +229,7 @@ func (p *printer) value(v *Value, depth int) {
 
 func oneLine(text string) string { return strings.Join(strings.Fields(text), " ") }
 
-// ShortenMessage returns the lines of a verdict's message at the width of an explanation.
+// ShortenMessage truncates a verdict's message to the size of an explanation.
 func ShortenMessage(message string) string {
 	lines := strings.Split(message, "\n")
 	if len(lines) > shortLines {

@@ -18,23 +18,23 @@ import (
 	"github.com/celgate/celgate/go/cmd/celgate/internal/policyset"
 )
 
-// Value is an expression, its value, and the parts that led to it.
+// Value is an expression with its value and the subexpressions that led to it.
 type Value struct {
-	// Name is that of a match condition or variable.
+	// Name is the name of a matchCondition or variable.
 	Name       string `json:"name,omitempty"`
 	Expression string `json:"expression"`
 	// Text is the value in JSON. It is empty if there is an error, or if the value has no such form.
 	Text  string `json:"value,omitempty"`
 	Error string `json:"error,omitempty"`
-	// Message is that of a validation that is false.
+	// Message is the message of a validation that is false.
 	Message string   `json:"message,omitempty"`
 	Parts   []*Value `json:"parts,omitempty"`
 
-	// failed says that the trace has a failure for this validation or mutation.
+	// failed is true if the trace has a failure for this validation or mutation.
 	failed bool
-	// incidental says that another operand has decided the result.
+	// incidental is true if another operand has decided the result.
 	incidental bool
-	// element is the one that a macro's predicate is evaluated for, such as "c = object.spec.containers[1]".
+	// element is the element that a macro's predicate is evaluated for, such as "c = object.spec.containers[1]".
 	element string
 }
 
@@ -44,27 +44,27 @@ const maxElements = 3
 // maxDepth bounds how deep expressions are explained.
 const maxDepth = 30
 
-// macros are those that run over a list or map, with the value that an element must give to decide the result.
+// macros maps the macros that iterate over a list or map to the predicate value that decides their result.
 var macros = map[string]ref.Val{"all": types.False, "exists": types.True, "exists_one": types.True, "existsOne": types.True}
 
-// walker explains expressions from their syntax: each part is an expression of its own.
+// walker explains an expression by walking its AST and evaluating each subexpression separately.
 type walker struct {
 	*activation
 	policy *policyset.Policy
-	// brief says that nothing is evaluated. The activation is then nil.
+	// brief skips all evaluation. The activation is then nil.
 	brief bool
 	info  *ast.SourceInfo
-	// variables are those that have been explained.
+	// variables are the variables that have already been explained.
 	variables []string
 }
 
-// scope gives the variable of a macro the value of one element.
+// scope binds the iteration variable of a macro to one element.
 type scope struct {
 	outer             *scope
 	variable, element string
 }
 
-// bind returns an expression in which the variables of macros have their values.
+// bind wraps an expression so that the iteration variables in scope are bound.
 func (s *scope) bind(text string) string {
 	for ; s != nil; s = s.outer {
 		text = fmt.Sprintf("[%s].map(%s, %s)[0]", s.element, s.variable, text)
@@ -72,7 +72,7 @@ func (s *scope) bind(text string) string {
 	return text
 }
 
-// explain explains a whole expression. A brief walker gives it the value that is expected.
+// explain explains a top-level expression. In brief mode it reports the expected value without evaluating.
 func (w *walker) explain(text, expected string) *Value {
 	if w.brief {
 		return &Value{Expression: text, Text: expected}
@@ -86,7 +86,7 @@ func (w *walker) explain(text, expected string) *Value {
 	return value
 }
 
-// parse returns the syntax of an expression, in which macros are calls.
+// parse returns the AST of an expression, without expanding macros.
 func (*walker) parse(text string) (ast.Expr, *ast.SourceInfo) {
 	p, err := parser.NewParser(parser.EnableOptionalSyntax(true))
 	if err != nil {
@@ -99,7 +99,7 @@ func (*walker) parse(text string) (ast.Expr, *ast.SourceInfo) {
 	return parsed.Expr(), parsed.SourceInfo()
 }
 
-// evaluate returns the value of an expression, which is shown as text.
+// evaluate evaluates text, and labels the result with shown.
 func (w *walker) evaluate(shown, text string, s *scope) (*Value, ref.Val) {
 	v := &Value{Expression: shown}
 	result, err := w.value(s.bind(text))
@@ -111,7 +111,7 @@ func (w *walker) evaluate(shown, text string, s *scope) (*Value, ref.Val) {
 	return v, result
 }
 
-// part explains a part of an expression. Constants and bare variables explain nothing.
+// part explains a subexpression. Constants and bare identifiers are skipped.
 func (w *walker) part(e ast.Expr, s *scope, depth int) []*Value {
 	switch e.Kind() {
 	case ast.LiteralKind, ast.IdentKind, ast.UnspecifiedExprKind:
@@ -130,7 +130,7 @@ func (w *walker) part(e ast.Expr, s *scope, depth int) []*Value {
 	value, _ := w.evaluate(text, text, s)
 	value.Parts = w.parts(e, s, depth+1)
 	if value.Text == "" && value.Error == "" {
-		return value.Parts // an authorizer, or another value without a text
+		return value.Parts // an authorizer, or another value without a text form
 	}
 	return []*Value{value}
 }
@@ -212,7 +212,7 @@ func (w *walker) logical(call ast.CallExpr, s *scope, depth int) (found []*Value
 	return found
 }
 
-// operands returns those of a chain of the same operator, which the parser has as a balanced tree.
+// operands flattens a chain of the same operator, which the parser represents as a balanced tree.
 func operands(call ast.CallExpr) (found []ast.Expr) {
 	for _, arg := range call.Args() {
 		if arg.Kind() == ast.CallKind && arg.AsCall().FunctionName() == call.FunctionName() {
@@ -224,7 +224,7 @@ func operands(call ast.CallExpr) (found []ast.Expr) {
 	return found
 }
 
-// selection explains variables.x by the variable's expression, once. Other paths explain themselves.
+// selection expands variables.x to the variable's expression, once. Other field paths need no explanation.
 func (w *walker) selection(e ast.Expr, s *scope, depth int) []*Value {
 	path := e.AsSelect()
 	if operand := path.Operand(); operand.Kind() != ast.IdentKind || operand.AsIdent() != "variables" {
@@ -301,10 +301,11 @@ func (w *walker) elements(target string, s *scope) (elements []string) {
 
 // isConstant reports whether an expression is a constant, or a list of constants.
 func isConstant(e ast.Expr) bool {
-	return e.Kind() == ast.LiteralKind || e.Kind() == ast.ListKind && !slices.ContainsFunc(e.AsList().Elements(), func(element ast.Expr) bool { return !isConstant(element) })
+	return e.Kind() == ast.LiteralKind ||
+		e.Kind() == ast.ListKind && !slices.ContainsFunc(e.AsList().Elements(), func(element ast.Expr) bool { return !isConstant(element) })
 }
 
-// reasonOf returns an error without the expression, which stands beside it.
+// reasonOf strips the expression from an error message, because it is printed next to it.
 func reasonOf(message string) string {
 	if _, reason, found := strings.Cut(message, "' resulted in error: "); found {
 		return reason

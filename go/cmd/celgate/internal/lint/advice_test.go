@@ -62,7 +62,8 @@ func (p *shortPolicy) text(name string) string {
 	if p.Labelled {
 		constraints["objectSelector"] = map[string]any{"matchLabels": map[string]any{"owner": "ann"}}
 	}
-	kind, spec, binding := "ValidatingAdmissionPolicy", map[string]any{"matchConstraints": constraints, "failurePolicy": "Fail"}, map[string]any{"policyName": name}
+	kind := "ValidatingAdmissionPolicy"
+	spec, binding := map[string]any{"matchConstraints": constraints, "failurePolicy": "Fail"}, map[string]any{"policyName": name}
 	if p.Mutation != nil {
 		kind, spec["mutations"], spec["reinvocationPolicy"] = "MutatingAdmissionPolicy", []any{p.Mutation}, "Never"
 	} else {
@@ -76,7 +77,10 @@ func (p *shortPolicy) text(name string) string {
 	encoder := json.NewEncoder(&text)
 	encoder.SetEscapeHTML(false)
 	for kind, spec := range map[string]any{kind: spec, kind + "Binding": binding} {
-		must(0, encoder.Encode(map[string]any{"apiVersion": "admissionregistration.k8s.io/" + cmp.Or(p.Version, "v1"), "kind": kind, "metadata": map[string]any{"name": name}, "spec": spec}))
+		must(0, encoder.Encode(map[string]any{
+			"apiVersion": "admissionregistration.k8s.io/" + cmp.Or(p.Version, "v1"), "kind": kind,
+			"metadata": map[string]any{"name": name}, "spec": spec,
+		}))
 	}
 	return text.String()
 }
@@ -165,7 +169,8 @@ func variedRequests(l *linter) map[string]*trial {
 				}
 				held := object.DeepCopy()
 				held.SetFinalizers([]string{"example.com/hold"})
-				for _, t := range slices.Concat(requestsFor(must(l.server.Find(kind)).Resource, object), requestsFor(must(l.server.Find(kind)).Resource, held)) {
+				for _, t := range slices.Concat(requestsFor(must(l.server.Find(kind)).Resource, object),
+					requestsFor(must(l.server.Find(kind)).Resource, held)) {
 					addVariations(*t, add)
 				}
 			}

@@ -20,7 +20,7 @@ func checkBound(l *linter, p *policy) error {
 	return nil
 }
 
-// checkPolicyName reports a binding whose policy is not there, if there are other policies.
+// checkPolicyName reports a binding whose policy is missing, provided that the input has other policies.
 func checkPolicyName(l *linter, b *binding) {
 	if b.policy == nil && l.hasPolicies[b.policyKind()] {
 		l.report(b.document, NoSuchPolicy, "spec.policyName", 0, fmt.Sprintf("there is no policy %s: the binding has no effect", b.Spec.PolicyName),
@@ -28,7 +28,7 @@ func checkPolicyName(l *linter, b *binding) {
 	}
 }
 
-// checkParamRef reports a param that is not there, if there are others of its kind.
+// checkParamRef reports a missing param, provided that the input has other objects of its kind.
 func checkParamRef(l *linter, b *binding) {
 	paramRef := b.Spec.ParamRef
 	if paramRef == nil {
@@ -51,7 +51,7 @@ func checkParamRef(l *linter, b *binding) {
 		if other.Object.GetAPIVersion() != kind.APIVersion || other.Object.GetKind() != kind.Kind {
 			continue
 		}
-		// Without a namespace, params are those of the object's namespace.
+		// Without paramRef.namespace, params are looked up in the object's namespace.
 		if paramRef.Namespace != "" && namespaceOf(other.Object) != paramRef.Namespace {
 			continue
 		}
@@ -71,7 +71,8 @@ func checkParamRef(l *linter, b *binding) {
 	if action := paramRef.ParameterNotFoundAction; action != nil && *action == v1.DenyAction {
 		effect = b.policy.onFailure()
 	}
-	l.report(b.document, MissingParam, field, 0, fmt.Sprintf("there is no %s %s: %s", kind.Kind, what, effect), "correct the reference, or give the file of the param with --with")
+	l.report(b.document, MissingParam, field, 0, fmt.Sprintf("there is no %s %s: %s", kind.Kind, what, effect),
+		"correct the reference, or give the file of the param with --with")
 }
 
 func namespaceOf(object *unstructured.Unstructured) string {
@@ -106,13 +107,16 @@ func checkOverlap(l *linter, b *binding) {
 	if len(selected.ResourceRules) > 0 && !slices.ContainsFunc(selected.ResourceRules, func(ours v1.NamedRuleWithOperations) bool {
 		return slices.ContainsFunc(matched.ResourceRules, func(theirs v1.NamedRuleWithOperations) bool { return overlap(&ours, &theirs) })
 	}) {
-		l.report(b.document, NoOverlap, "spec.matchResources.resourceRules", 0, fmt.Sprintf("policy %s matches none of these resources and operations: the binding has no effect", b.policy.Name), advice)
+		l.report(b.document, NoOverlap, "spec.matchResources.resourceRules", 0,
+			fmt.Sprintf("policy %s matches none of these resources and operations: the binding has no effect", b.policy.Name), advice)
 	}
 	if _, ok := labelsFor(selected.ObjectSelector, matched.ObjectSelector); !ok {
-		l.report(b.document, NoOverlap, "spec.matchResources.objectSelector", 0, fmt.Sprintf("no labels match this selector and that of policy %s: the binding has no effect", b.policy.Name), advice)
+		l.report(b.document, NoOverlap, "spec.matchResources.objectSelector", 0,
+			fmt.Sprintf("no labels match this selector and that of policy %s: the binding has no effect", b.policy.Name), advice)
 	}
 	if _, ok := labelsFor(selected.NamespaceSelector, matched.NamespaceSelector); !ok {
-		l.report(b.document, NoOverlap, "spec.matchResources.namespaceSelector", 0, fmt.Sprintf("no namespace matches this selector and that of policy %s: only objects without a namespace are checked", b.policy.Name), advice)
+		l.report(b.document, NoOverlap, "spec.matchResources.namespaceSelector", 0,
+			fmt.Sprintf("no namespace matches this selector and that of policy %s: only objects without a namespace are checked", b.policy.Name), advice)
 	}
 }
 

@@ -9,14 +9,14 @@ import (
 	"github.com/celgate/celgate/go/cmd/celgate/internal/report"
 )
 
-// combinedEffects replace those that name a kind or speak of one policy.
+// combinedEffects replace, in combined findings, the effects that name a kind or a single policy.
 var combinedEffects = map[string]string{
 	Finalizer: "objects that break these policies already cannot be deleted if they have finalizers: the UPDATE that removes them is denied",
 	NoBinding: "these policies have no binding: they have no effect",
 }
 
-// Combine makes one finding of those that several policies or bindings have in the same words. It stands in the place of the
-// first, and names the others.
+// Combine merges identically worded findings of several policies or bindings. The merged finding takes the position of
+// the first, and names the others.
 func Combine(findings []Finding) (combined []Finding) {
 	type key struct{ rule, kind, effect, advice string }
 	keyOf := func(f Finding) key { return key{f.Rule, f.Kind, cmp.Or(combinedEffects[f.Rule], f.Effect), f.Advice} }

@@ -29,7 +29,7 @@ const (
 // expression is a compiled expression of a policy.
 type expression struct {
 	role role
-	// field is the expression's place in the policy, and index that of its validation, variable or annotation.
+	// field is the expression's field path in the policy, and index the index of its validation, variable or annotation.
 	field string
 	index int
 	text  string
@@ -39,8 +39,8 @@ type expression struct {
 	program cel.Program
 }
 
-// compiler has upstream's environment, with two differences: the variables of a policy have no types, and programs can
-// go on with unknown values.
+// compiler uses upstream's environment with two differences: policy variables are untyped, and programs support partial
+// evaluation with unknown values.
 type compiler struct{ env *cel.Env }
 
 func newCompiler() (*compiler, error) {
@@ -126,7 +126,7 @@ func (c *compiler) compileOne(e *expression) error {
 	return nil
 }
 
-// line returns the line of a node in the expression's text, from 1.
+// line returns the 1-based line of a node in the expression.
 func (e *expression) line(id int64) int {
 	return max(e.ast.SourceInfo().GetStartLocation(id).Line(), 1)
 }

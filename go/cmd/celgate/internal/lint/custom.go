@@ -10,10 +10,10 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 )
 
-// maxDepth bounds the samples of definitions that have the schema of a pod, or more.
+// maxDepth limits the depth of samples for CRDs whose schema is as large as a pod's, or larger.
 const maxDepth = 8
 
-// definitionsOf returns the definitions of custom resources. The server could read them all.
+// definitionsOf returns the CRDs among documents. The server has already decoded all of them.
 func definitionsOf(documents []*document) []*apiextensionsv1.CustomResourceDefinition {
 	var all []*apiextensionsv1.CustomResourceDefinition
 	for _, d := range documents {
@@ -30,7 +30,8 @@ func schemasOf(definition *apiextensionsv1.CustomResourceDefinition) map[schema.
 	schemas := map[schema.GroupVersionKind]*apiextensionsv1.JSONSchemaProps{}
 	for _, version := range definition.Spec.Versions {
 		if version.Served && version.Schema != nil && version.Schema.OpenAPIV3Schema != nil {
-			schemas[schema.GroupVersionKind{Group: definition.Spec.Group, Version: version.Name, Kind: definition.Spec.Names.Kind}] = version.Schema.OpenAPIV3Schema
+			kind := schema.GroupVersionKind{Group: definition.Spec.Group, Version: version.Name, Kind: definition.Spec.Names.Kind}
+			schemas[kind] = version.Schema.OpenAPIV3Schema
 		}
 	}
 	return schemas
@@ -47,14 +48,14 @@ func servedVersions(definition *apiextensionsv1.CustomResourceDefinition) []stri
 	return names
 }
 
-// isOtherName reports whether a definition has a name that rules do not take, such as the singular.
+// isOtherName reports whether name is an alias of a CRD that rules do not accept, such as the singular.
 func isOtherName(definition *apiextensionsv1.CustomResourceDefinition, name string) bool {
 	names := definition.Spec.Names
 	return name == names.Singular || name == strings.ToLower(names.Kind) || slices.Contains(names.ShortNames, name)
 }
 
-// sampleOf returns an object with all structures of a schema, and with no other fields than those that are required. The
-// structures are there as most definitions do not even require spec, and no policy reckons with that.
+// sampleOf returns an object with all nested objects of a schema, and otherwise only the required fields. The nested
+// objects are included because most CRDs do not even require spec, yet no policy expects it to be missing.
 func sampleOf(kind schema.GroupVersionKind, props *apiextensionsv1.JSONSchemaProps) map[string]any {
 	object, _ := valueOf(props, maxDepth).(map[string]any)
 	if object == nil {
@@ -66,7 +67,7 @@ func sampleOf(kind schema.GroupVersionKind, props *apiextensionsv1.JSONSchemaPro
 	return object
 }
 
-// valueOf returns a value for a schema. It need not be valid: the server leaves out objects that are not.
+// valueOf returns a value for a schema. It need not be valid: samples that the server rejects are skipped.
 func valueOf(props *apiextensionsv1.JSONSchemaProps, depth int) any {
 	if props.Default != nil {
 		return decoded(props.Default.Raw)

@@ -13,12 +13,12 @@ import (
 // maxCost is the server's limit for one expression (PerCallLimit of k8s.io/apiserver/pkg/apis/cel).
 const maxCost = 1000000
 
-// evaluation has the values that the expressions of a policy see in one request.
+// evaluation is the activation of a policy's expressions for one request.
 type evaluation struct {
 	values cel.PartialActivation
 }
 
-// failure is the error of an expression. It goes through those that read the variable whose expression it is.
+// failure is the error of an expression. The failure of a variable propagates to the expressions that read it.
 type failure struct {
 	expression *expression
 	// node is the one that failed.
@@ -30,7 +30,7 @@ func (f *failure) Error() string { return f.cause.Error() }
 
 func (f *failure) Unwrap() error { return f.cause }
 
-// newEvaluation takes the values of the server's variables that are not null. Those in unknown are not known.
+// newEvaluation takes the values of the server's non-null CEL variables. The variables named in unknown are CEL unknowns.
 func newEvaluation(p *policy, values map[string]any, unknown ...string) (*evaluation, error) {
 	e := &evaluation{}
 	variables := lazy.NewMapValue(types.NewObjectType("kubernetes.variables"))
@@ -40,7 +40,9 @@ func newEvaluation(p *policy, values map[string]any, unknown ...string) (*evalua
 		}
 	}
 	all := map[string]any{plugincel.VariableVarName: variables}
-	for _, name := range []string{plugincel.ObjectVarName, plugincel.OldObjectVarName, plugincel.ParamsVarName, plugincel.NamespaceVarName, plugincel.RequestVarName} {
+	for _, name := range []string{
+		plugincel.ObjectVarName, plugincel.OldObjectVarName, plugincel.ParamsVarName, plugincel.NamespaceVarName, plugincel.RequestVarName,
+	} {
 		all[name] = types.NullValue
 	}
 	for name, value := range values {
@@ -55,7 +57,7 @@ func newEvaluation(p *policy, values map[string]any, unknown ...string) (*evalua
 	return e, err
 }
 
-// evaluate returns the value of an expression, an unknown one, or an error that has a failure.
+// evaluate returns the value of an expression, an unknown, or an error that wraps a failure.
 func (e *evaluation) evaluate(x *expression) ref.Val {
 	value, _, err := x.program.Eval(e.values)
 	if err == nil {

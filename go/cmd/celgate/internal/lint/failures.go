@@ -20,7 +20,8 @@ func (l *linter) explain(p *policy, b *binding, t *trial, x *expression, value r
 	if x.role == message {
 		if p.Spec.Validations[x.index].Message == "" {
 			l.report(p.document, MessageExpression, x.field, failed.lineIn(x),
-				fmt.Sprintf("on %s of %s %s, the messageExpression fails: %s. Users then see the text of the expression", t.operation, article(t.kind()), t.kind(), failed),
+				fmt.Sprintf("on %s of %s %s, the messageExpression fails: %s. Users then see the text of the expression", t.operation,
+					article(t.kind()), t.kind(), failed),
 				"add a message, which is shown instead, or read only fields that are always there")
 		}
 		return
@@ -46,7 +47,8 @@ func (l *linter) explain(p *policy, b *binding, t *trial, x *expression, value r
 			"write oldObject == null || … before it, or take CREATE out of operations")
 	case root == plugincel.ParamsVarName:
 		if b != nil && b.Spec.ParamRef == nil {
-			l.report(b.document, MissingParam, "spec", 0, fmt.Sprintf("the binding has no paramRef, and params is null in policy %s: %s", p.Name, consequence), "add a paramRef")
+			l.report(b.document, MissingParam, "spec", 0,
+				fmt.Sprintf("the binding has no paramRef, and params is null in policy %s: %s", p.Name, consequence), "add a paramRef")
 		}
 	case root == plugincel.ObjectVarName || root == plugincel.OldObjectVarName:
 		if l.fields.isUnknown(p, failed.expression, t.any().GroupVersionKind(), key) {
@@ -55,18 +57,18 @@ func (l *linter) explain(p *policy, b *binding, t *trial, x *expression, value r
 			return
 		}
 		l.optional(p, failed.expression, read, line, fmt.Sprintf("%s %s may have no %s: %s", article(t.kind()), t.kind(), read.text, consequence))
-	case root == plugincel.NamespaceVarName && x.role == matchCondition: // has a rule of its own
+	case root == plugincel.NamespaceVarName && x.role == matchCondition: // reported by its own rule
 	case root != "":
 		l.optional(p, failed.expression, read, line, fmt.Sprintf("a request may have no %s: %s", read.text, consequence))
 	}
 }
 
-// optional reports a field or key that must be tested first.
+// optional reports a field or key that needs a presence test.
 func (l *linter) optional(p *policy, x *expression, read *read, line int, effect string) {
 	l.report(p.document, OptionalField, x.field, line, effect, x.presenceAdvice(read))
 }
 
-// lineIn returns the line of the failure in an expression, or that of its first line if it is in a variable.
+// lineIn returns the line of the failure in an expression, or 1 if the failure is in a variable.
 func (f *failure) lineIn(x *expression) int {
 	if f.expression == x {
 		return x.line(f.node)
@@ -74,7 +76,7 @@ func (f *failure) lineIn(x *expression) int {
 	return 1
 }
 
-// onFailure is what the failure of an expression leads to.
+// onFailure describes the effect of the policy's failurePolicy.
 func (p *policy) onFailure() string {
 	if p.Spec.FailurePolicy != nil && *p.Spec.FailurePolicy == v1.Ignore {
 		if len(p.mutations) > 0 {
@@ -92,7 +94,7 @@ func article(kind string) string {
 	return "a"
 }
 
-// mayBeNull reports whether an expression has a choice, and so may have no value.
+// mayBeNull reports whether an expression contains a conditional or null, and so may have no value.
 func (x *expression) mayBeNull() bool {
 	return x.has(func(node celast.Expr) bool { return isCall(node, "_?_:_") || isLiteral(node, types.NullValue) })
 }

@@ -27,7 +27,7 @@ import (
 type fieldChecker struct {
 	l       *linter
 	builtIn func() resolver.SchemaResolver
-	// checker keeps the schemas that it has encoded. Its mapper has the kind that is checked.
+	// checker caches the schemas that it has encoded. Its mapper returns the kind being checked.
 	checker *validating.TypeChecker
 	mapper  *oneKind
 	schemas map[schema.GroupVersionKind]*spec.Schema
@@ -68,8 +68,8 @@ func (o *oneKind) KindsFor(schema.GroupVersionResource) ([]schema.GroupVersionKi
 // errorText matches an error with the lines of the expression below it.
 var errorText = regexp.MustCompile(`ERROR: <input>:(\d+):(\d+): (?:undefined field '([^']+)')?.*(?:\n \|.*)*`)
 
-// of returns the type errors for a kind, by the expression that has them. The server checks validations and messages only.
-// All other expressions are made validations for that.
+// of returns the type errors for a kind, by expression. The server only type-checks validations and messages, so all
+// other expressions are passed as validations.
 func (f *fieldChecker) of(p *policy, kind schema.GroupVersionKind) map[*expression][]typeError {
 	key := checkedKind{p, kind}
 	if known, ok := f.checked[key]; ok {
@@ -125,8 +125,8 @@ func (f *fieldChecker) ResolveSchema(kind schema.GroupVersionKind) (*spec.Schema
 	return found, err
 }
 
-// acceptAny gives schemas without a type, such as that of quantities, one that accepts all values. The type checker would
-// leave out the fields that have them, and say that resources.limits is undefined.
+// acceptAny gives untyped schemas, such as that of quantities, a type that accepts all values. Otherwise the type
+// checker would drop such fields, and report resources.limits as undefined.
 func acceptAny(s *spec.Schema) {
 	if len(s.Type) == 0 && len(s.Properties) == 0 && s.Ref.String() == "" {
 		extensions := maps.Clone(s.Extensions)
@@ -148,7 +148,7 @@ func acceptAny(s *spec.Schema) {
 	}
 }
 
-// customSchema returns the schema of a custom resource whose definition is among the files, or nil.
+// customSchema returns the schema of a custom resource whose CRD is in the input, or nil.
 func (f *fieldChecker) customSchema(kind schema.GroupVersionKind) (*spec.Schema, error) {
 	for _, definition := range f.l.definitions {
 		if props := schemasOf(definition)[kind]; props != nil {
@@ -162,8 +162,8 @@ func (f *fieldChecker) customSchema(kind schema.GroupVersionKind) (*spec.Schema,
 	return nil, nil
 }
 
-// checkFields reports fields that none of the matched kinds has. Others may be read for some kinds only, which only
-// a trial shows.
+// checkFields reports fields that none of the matched kinds has. A field that only some kinds have may be read only for
+// those, which takes a trial to find out.
 func checkFields(l *linter, p *policy) error {
 	kinds, complete := l.kindsOf(p)
 	if len(kinds) == 0 || !complete {
@@ -178,14 +178,15 @@ func checkFields(l *linter, p *policy) error {
 			for i, kind := range kinds {
 				names[i] = kind.Kind
 			}
-			l.report(p.document, UnknownField, x.field, unknown.line, fmt.Sprintf("%s has no field %s there: has() is always false, and reading it fails", strings.Join(names, ", "), unknown.unknownField),
+			l.report(p.document, UnknownField, x.field, unknown.line,
+				fmt.Sprintf("%s has no field %s there: has() is always false, and reading it fails", strings.Join(names, ", "), unknown.unknownField),
 				"correct the name. `kubectl explain` has the fields")
 		}
 	}
 	return nil
 }
 
-// kindsOf returns the known kinds that a policy matches, and whether these are all.
+// kindsOf returns the known kinds that a policy matches, and whether that list is complete.
 func (l *linter) kindsOf(p *policy) (kinds []schema.GroupVersionKind, complete bool) {
 	complete = true
 	for _, rule := range p.Spec.MatchConstraints.ResourceRules {

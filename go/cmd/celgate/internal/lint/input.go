@@ -20,30 +20,30 @@ import (
 	"github.com/celgate/celgate/go/cmd/celgate/internal/manifests"
 )
 
-// linter has all objects, and what is known about the server.
+// linter holds the input objects and what is known about the server.
 type linter struct {
 	ctx      context.Context
 	policies []*policy
 	bindings []*binding
 	others   []*document
-	// definitions are those of custom resources, which are among the others, too.
+	// definitions are the CRDs. They are also in others.
 	definitions []*apiextensionsv1.CustomResourceDefinition
-	// server has the definitions of custom resources, and the one policy that is being tried.
+	// server holds the CRDs and the one policy under test.
 	server    *apiserver.Server
 	resources *resources
 	samples   *samples
 	compiler  *compiler
 	fields    *fieldChecker
 	found     map[Finding]Finding
-	// hasPolicies has the kinds of which there are policies. A binding may then name only one of them.
+	// hasPolicies is the set of policy kinds in the input. A binding for such a kind must name one of these policies.
 	hasPolicies map[string]bool
 }
 
-// policy is a ValidatingAdmissionPolicy with defaults, or what a MutatingAdmissionPolicy has in common with one.
+// policy is a defaulted ValidatingAdmissionPolicy, or the fields that a MutatingAdmissionPolicy shares with one.
 type policy struct {
 	*document
 	*v1.ValidatingAdmissionPolicy
-	// mutations are those of a MutatingAdmissionPolicy.
+	// mutations is only set for a MutatingAdmissionPolicy.
 	mutations   []v1.Mutation
 	expressions []*expression
 	// provenErrors are set by trials.
@@ -52,14 +52,13 @@ type policy struct {
 	bindings []*binding
 }
 
-// binding is a ValidatingAdmissionPolicyBinding with defaults, or what a MutatingAdmissionPolicyBinding has in common with
-// one.
+// binding is a defaulted ValidatingAdmissionPolicyBinding, or the fields that a MutatingAdmissionPolicyBinding shares with one.
 type binding struct {
 	*document
 	*v1.ValidatingAdmissionPolicyBinding
 	// policy is nil if it is not known.
 	policy *policy
-	// valid says that the server accepts it.
+	// valid is true if the server accepts it.
 	valid bool
 }
 
@@ -96,15 +95,15 @@ func (l *linter) readSource(source manifests.Source, lines *locator, with bool) 
 			return err
 		}
 		about := lines.locate(found, with)
-		if err := l.sort(about); err != nil {
+		if err := l.classify(about); err != nil {
 			l.report(about, Invalid, "", 0, err.Error(), "")
 		}
 	}
 	return nil
 }
 
-// sort adds an object to those of its kind. Older versions of policies have the same fields.
-func (l *linter) sort(d *document) error {
+// classify adds an object to the list for its kind. Older versions of policies have the same fields.
+func (l *linter) classify(d *document) error {
 	var typed runtime.Object
 	if strings.HasPrefix(d.Object.GetAPIVersion(), v1.GroupName+"/") {
 		switch d.Object.GetKind() {
@@ -168,7 +167,7 @@ func (l *linter) prepare() (err error) {
 	return l.validate()
 }
 
-// validate leaves out the policies that the server refuses, and compiles the expressions of the others.
+// validate drops the policies that the server rejects, and compiles the expressions of the others.
 func (l *linter) validate() error {
 	var valid []*policy
 	for _, p := range l.policies {
@@ -194,7 +193,7 @@ func (l *linter) validate() error {
 	return nil
 }
 
-// inV1 returns a copy of a policy or binding in the version v1, as one that is new. Older versions have the same fields.
+// inV1 returns a v1 copy of a policy or binding, ready to be created. Older versions have the same fields.
 func inV1(d *document) *unstructured.Unstructured {
 	object := d.Object.DeepCopy()
 	object.SetAPIVersion(v1.SchemeGroupVersion.String())
@@ -204,7 +203,7 @@ func inV1(d *document) *unstructured.Unstructured {
 	return object
 }
 
-// isAccepted asks the server whether an object is valid, and reports what is not.
+// isAccepted asks the server whether an object is valid, and reports the validation errors.
 func (l *linter) isAccepted(about *document) (bool, error) {
 	object := inV1(about)
 	mapping, err := l.server.Find(object.GroupVersionKind())
@@ -213,7 +212,8 @@ func (l *linter) isAccepted(about *document) (bool, error) {
 		if err != nil {
 			advice = "name a newer version with --kubernetes, or enable the feature and its API in the cluster"
 		}
-		l.report(about, UnservedVersion, "apiVersion", 0, fmt.Sprintf("Kubernetes %s does not serve %s by default: the object cannot be created", apiserver.Version(), about.Object.GetAPIVersion()), advice)
+		l.report(about, UnservedVersion, "apiVersion", 0,
+			fmt.Sprintf("Kubernetes %s does not serve %s by default: the object cannot be created", apiserver.Version(), about.Object.GetAPIVersion()), advice)
 	}
 	if meta.IsNoMatchError(err) {
 		return false, nil
@@ -225,7 +225,10 @@ func (l *linter) isAccepted(about *document) (bool, error) {
 	if err != nil {
 		return false, err
 	}
-	answer, err := l.server.Check(l.ctx, &apiserver.Request{Method: http.MethodPost, Resource: mapping.Resource, Body: body, Query: url.Values{"fieldValidation": {metav1.FieldValidationStrict}}})
+	answer, err := l.server.Check(l.ctx, &apiserver.Request{
+		Method: http.MethodPost, Resource: mapping.Resource, Body: body,
+		Query: url.Values{"fieldValidation": {metav1.FieldValidationStrict}},
+	})
 	if err != nil || answer.Status == nil {
 		return err == nil, err
 	}
@@ -234,7 +237,7 @@ func (l *linter) isAccepted(about *document) (bool, error) {
 		return false, nil
 	}
 	for _, cause := range answer.Status.Details.Causes {
-		if !strings.HasSuffix(cause.Field, ".parameterNotFoundAction") || cause.Type != metav1.CauseTypeFieldValueRequired { // has a rule
+		if !strings.HasSuffix(cause.Field, ".parameterNotFoundAction") || cause.Type != metav1.CauseTypeFieldValueRequired { // has its own rule
 			l.report(about, Invalid, cause.Field, 0, cause.Field+": "+cause.Message, "")
 		}
 	}

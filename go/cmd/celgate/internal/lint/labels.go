@@ -9,7 +9,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/sets"
 )
 
-// labelsFor returns the fewest labels that all selectors match. It fails if no labels do.
+// labelsFor returns a minimal set of labels that matches all selectors, or false if there is none.
 func labelsFor(selectors ...*metav1.LabelSelector) (map[string]string, bool) {
 	var requirements labels.Requirements
 	for _, selector := range selectors {

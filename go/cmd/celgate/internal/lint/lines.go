@@ -15,14 +15,14 @@ type document struct {
 	*manifests.Document
 	// node is nil if the lines are not known.
 	node *yamlv3.Node
-	// before is the number of lines of the file before those that node counts.
+	// before is the offset of node's line numbers within the file.
 	before int
-	// with says that the object is only there for others.
+	// with is true if the object comes from --with, and is only context for others.
 	with bool
 }
 
-// place returns the line of a field, such as spec.validations[0].expression. Line is one of the field's text, from 1, or
-// 0. If the field is missing, the place is that of the innermost field that has it.
+// place returns the position of a field, such as spec.validations[0].expression. line is a 1-based line within the
+// field's text, or 0. If the field is missing, it returns the position of its closest ancestor.
 func (d *document) place(field string, line int) manifests.Place {
 	place := d.Place
 	if d.node == nil || field == "" {
@@ -67,7 +67,7 @@ func child(node *yamlv3.Node, step string) (key, value *yamlv3.Node) {
 // locator finds the nodes of the documents of one file.
 type locator struct {
 	lines [][]byte
-	// roots has the parsed text of each document by its first line.
+	// roots caches the parsed documents by their first line.
 	roots map[int]*yamlv3.Node
 }
 

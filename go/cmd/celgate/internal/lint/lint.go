@@ -1,10 +1,10 @@
 // Package lint finds mistakes in ValidatingAdmissionPolicies, MutatingAdmissionPolicies and their bindings that a server
 // accepts.
 //
-// Most rules try policies on requests: the package has valid objects of each common kind, some with few fields and some
-// with many. The server's engine evaluates the policy for each, and its trace says what matches, fails and changes. A finding
-// thus has a request that proves it. cel-go then finds the part of the expression that has failed. For it, params that are
-// not known are unknown values, and what depends on them is no finding.
+// Most rules try policies on requests: the package has valid sample objects of each common kind, some minimal and some
+// with many fields. The server's engine evaluates the policy for each, and its trace shows what matches, fails and
+// changes, so a finding is backed by a request that proves it. cel-go then locates the failing subexpression. It treats
+// unknown params as unknown values, and nothing that depends on them is reported.
 package lint
 
 import (
@@ -21,7 +21,7 @@ type Finding struct {
 	manifests.Place
 	// Rule is the name of a rule, or Invalid.
 	Rule string `json:"rule"`
-	// Kind and Name are those of the policy or binding.
+	// Kind and Name identify the policy or binding.
 	Kind string `json:"kind,omitempty"`
 	Name string `json:"name,omitempty"`
 	// Field is where the mistake is in the object.
@@ -31,22 +31,22 @@ type Finding struct {
 	Advice string `json:"advice,omitempty"`
 }
 
-// Invalid is the rule of findings about documents that cannot be read, or that the server refuses.
+// Invalid is the rule of findings about documents that cannot be read, or that the server rejects.
 const Invalid = "invalid"
 
-// Options say what is linted.
+// Options select what is linted.
 type Options struct {
-	// Policies are files, folders or "-" with policies, bindings and other objects. Findings are about them.
+	// Policies are files, directories or "-" with policies, bindings and other objects. Findings are about them.
 	Policies []string
-	// With are files or folders with other objects that exist.
+	// With are files or directories with other existing objects.
 	With []string
 	// Ignore are names of rules.
 	Ignore []string
 	Stdin  io.Reader
 }
 
-// Run returns the findings in the order of their places, and the number of policies and bindings. Those of NoBinding and
-// Finalizer come last, as most policies of a library have them.
+// Run returns the findings sorted by position, and the number of policies and bindings. NoBinding and Finalizer
+// findings come last, because most policies of a library have them.
 func Run(ctx context.Context, options *Options) ([]Finding, int, error) {
 	l := &linter{ctx: ctx, found: map[Finding]Finding{}}
 	if err := l.read(options); err != nil {
@@ -76,16 +76,20 @@ func Run(ctx context.Context, options *Options) ([]Finding, int, error) {
 	}
 	group := func(f Finding) int { return slices.Index([]string{NoBinding, Finalizer}, f.Rule) }
 	slices.SortFunc(findings, func(a, b Finding) int {
-		return cmp.Or(cmp.Compare(group(a), group(b)), cmp.Compare(a.File, b.File), cmp.Compare(a.Line, b.Line), cmp.Compare(a.Rule, b.Rule), cmp.Compare(a.Effect, b.Effect))
+		return cmp.Or(cmp.Compare(group(a), group(b)), cmp.Compare(a.File, b.File), cmp.Compare(a.Line, b.Line),
+			cmp.Compare(a.Rule, b.Rule), cmp.Compare(a.Effect, b.Effect))
 	})
 	return findings, len(l.policies) + len(l.bindings), nil
 }
 
-// report adds a finding about a field of an object, unless the object is only there for others. Line is counted from the
-// first line of the field's text.
+// report adds a finding about a field of an object, unless the object comes from --with. line is relative to the first
+// line of the field's text.
 func (l *linter) report(about *document, rule, field string, line int, effect, advice string) {
 	if !about.with {
-		l.add(Finding{Place: about.place(field, line), Rule: rule, Kind: about.Object.GetKind(), Name: about.Object.GetName(), Field: field, Effect: effect, Advice: advice})
+		l.add(Finding{
+			Place: about.place(field, line), Rule: rule, Kind: about.Object.GetKind(), Name: about.Object.GetName(), Field: field,
+			Effect: effect, Advice: advice,
+		})
 	}
 }
 

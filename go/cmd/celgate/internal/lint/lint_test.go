@@ -96,7 +96,10 @@ spec:
   policyName: reads-optional-field
   validationActions: [Deni]
 `
-	findings, _, err := Run(context.Background(), &Options{Policies: []string{"-"}, With: []string{"testdata/optional-field.yaml"}, Ignore: []string{ParamNotFoundAction}, Stdin: strings.NewReader(text)})
+	findings, _, err := Run(context.Background(), &Options{
+		Policies: []string{"-"}, With: []string{"testdata/optional-field.yaml"}, Ignore: []string{ParamNotFoundAction},
+		Stdin: strings.NewReader(text),
+	})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -23,8 +23,8 @@ import (
 	"github.com/celgate/celgate/go/internal/trace"
 )
 
-// addMutating adds a MutatingAdmissionPolicy or its binding in the form of validating ones. So all rules see it that are not
-// about validations.
+// addMutating adds a MutatingAdmissionPolicy or its binding, converted to the validating type, so that all rules that
+// are not about validations apply to it.
 func (l *linter) addMutating(d *document) error {
 	if d.Object.GetKind() == "MutatingAdmissionPolicyBinding" {
 		typed := &v1.MutatingAdmissionPolicyBinding{}
@@ -36,7 +36,9 @@ func (l *linter) addMutating(d *document) error {
 	typed := &v1.MutatingAdmissionPolicy{}
 	err := readTyped(d, typed)
 	common := &v1.ValidatingAdmissionPolicy{ObjectMeta: typed.ObjectMeta, Spec: policyset.NewPolicy(typed).Spec}
-	l.policies = append(l.policies, &policy{document: d, provenErrors: map[provenError]bool{}, mutations: typed.Spec.Mutations, ValidatingAdmissionPolicy: common})
+	l.policies = append(l.policies, &policy{
+		document: d, provenErrors: map[provenError]bool{}, mutations: typed.Spec.Mutations, ValidatingAdmissionPolicy: common,
+	})
 	return err
 }
 
@@ -48,16 +50,16 @@ func readTyped(d *document, typed runtime.Object) error {
 	return nil
 }
 
-// checkMutations reports the mutations that fail in a trial, or whose change the server drops or refuses. It ends where the
-// object depends on an unknown param.
-func (l *linter) checkMutations(p *policy, b *binding, t *trial, o *outcome) error {
+// checkMutations reports the mutations that fail in a trial, or whose change the server prunes or rejects. It stops
+// once the object depends on an unknown param.
+func (l *linter) checkMutations(p *policy, b *binding, t *trial, o *trialResult) error {
 	for _, x := range p.expressions {
 		if x.role != mutation || x.index >= len(o.Mutations) {
 			continue
 		}
-		made, current := o.Mutations[x.index], *t
+		applied, current := o.Mutations[x.index], *t
 		var err error
-		if current.object, err = toUnstructured(made.Before, t.object); err != nil {
+		if current.object, err = toUnstructured(applied.Before, t.object); err != nil {
 			return err
 		}
 		e, err := current.evaluation(l, p, b)
@@ -72,15 +74,16 @@ func (l *linter) checkMutations(p *policy, b *binding, t *trial, o *outcome) err
 			l.explain(p, b, t, x, value)
 			return nil
 		case failure != nil:
-			l.reportMisfit(p, t, x, failure, !made.Plain && copiesStruct(value))
+			l.reportMisfit(p, t, x, failure, !applied.Plain && copiesStruct(value))
 			return nil
 		}
-		_, pruned, err := l.server.ChangesOf(o.evaluated, made)
+		_, pruned, err := l.server.ChangesOf(o.evaluated, applied)
 		if err != nil {
 			return err
 		}
 		for _, change := range pruned {
-			l.report(p.document, PatchError, x.field, 1, fmt.Sprintf("%s %s has no field %s: the server drops it from the object", article(t.kind()), t.kind(), changes.PathText(change.Path)),
+			l.report(p.document, PatchError, x.field, 1,
+				fmt.Sprintf("%s %s has no field %s: the server drops it from the object", article(t.kind()), t.kind(), changes.PathText(change.Path)),
 				"correct the field, which `kubectl explain` has")
 		}
 	}
@@ -97,10 +100,11 @@ func (l *linter) reportMisfit(p *policy, t *trial, x *expression, failure *trace
 	case copiesStruct:
 		advice = "patch single elements by their index: after a matchCondition, a struct that is read from object cannot be the value of a patch"
 	}
-	l.report(p.document, PatchError, x.field, 1, fmt.Sprintf("%s %s may not fit the mutation: %s. Then %s", article(t.kind()), t.kind(), failure.Message, consequence), advice)
+	l.report(p.document, PatchError, x.field, 1,
+		fmt.Sprintf("%s %s may not fit the mutation: %s. Then %s", article(t.kind()), t.kind(), failure.Message, consequence), advice)
 }
 
-// copiesStruct reports whether a JSON patch has a mapping of the request's object as a value. Literals have other Go types.
+// copiesStruct reports whether a JSON patch uses a map from the request's object as a value. Literals have other Go types.
 func copiesStruct(value ref.Val) bool {
 	switch value := value.(type) {
 	case *celmutation.JSONPatchVal:
@@ -118,7 +122,7 @@ func copiesStruct(value ref.Val) bool {
 	return ok
 }
 
-// toUnstructured returns an object of the trace in the kind of a sample.
+// toUnstructured converts an object from the trace, and gives it the sample's kind.
 func toUnstructured(object runtime.Object, sample *unstructured.Unstructured) (*unstructured.Unstructured, error) {
 	content, err := runtime.DefaultUnstructuredConverter.ToUnstructured(object.DeepCopyObject())
 	converted := &unstructured.Unstructured{Object: content}
@@ -126,8 +130,8 @@ func toUnstructured(object runtime.Object, sample *unstructured.Unstructured) (*
 	return converted, err
 }
 
-// checkUpdate reports mutations of an update that the server refuses, although the changed object is valid in itself.
-func (l *linter) checkUpdate(p *policy, t *trial, o *outcome) error {
+// checkUpdate reports mutations of an update that the server rejects, although the changed object is valid in itself.
+func (l *linter) checkUpdate(p *policy, t *trial, o *trialResult) error {
 	if t.operation != admission.Update || t.subresource != "" || len(o.evaluated.Changes) == 0 {
 		return nil
 	}
@@ -145,11 +149,12 @@ func (l *linter) checkUpdate(p *policy, t *trial, o *outcome) error {
 	l.report(p.document, ImmutableField, "spec.matchConstraints.resourceRules", 0,
 		fmt.Sprintf("the policy changes %s on UPDATE, where that cannot change: %s %s from before the policy can no longer be updated, nor lose a finalizer",
 			changes.PathText(o.evaluated.Changes[0].Path), article(t.kind()), t.kind()),
-		fmt.Sprintf("take UPDATE out of operations, or add a matchCondition: request.operation != 'UPDATE' || request.resource.resource != '%s'", t.resource.Resource))
+		fmt.Sprintf(
+			"take UPDATE out of operations, or add a matchCondition: request.operation != 'UPDATE' || request.resource.resource != '%s'", t.resource.Resource))
 	return nil
 }
 
-// update returns why the server itself refuses to replace an object by another, or nil.
+// update returns the status with which the server itself rejects an update, or nil.
 func (l *linter) update(old, object *unstructured.Unstructured) (*metav1.Status, error) {
 	mapping, err := l.server.Find(object.GroupVersionKind())
 	if err != nil {

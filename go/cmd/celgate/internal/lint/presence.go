@@ -12,13 +12,13 @@ import (
 	"github.com/google/cel-go/common/types/traits"
 )
 
-// trueByDefault are the fields of pods that mean true if they are missing.
+// trueByDefault are the pod fields that default to true.
 var trueByDefault = []string{"allowPrivilegeEscalation", "automountServiceAccountToken", "hostUsers"}
 
-// zero is the value of a missing field: false, 0, or an empty text, list or map, depending on its type.
+// zero represents the value of a missing field: false, 0, or an empty string, list or map, depending on its type.
 var zero ref.Val = types.NullValue
 
-// presenceAdvice says how to test a field before the condition that reads it.
+// presenceAdvice suggests a presence test to put before the condition that reads a field.
 func (x *expression) presenceAdvice(read *read) string {
 	test := "has(" + read.text + ")"
 	absent := "!" + test
@@ -46,8 +46,8 @@ func (x *expression) presenceAdvice(read *read) string {
 	}
 }
 
-// conditionOf returns the innermost condition around an access that && and || do not divide, and its value if the field
-// has its zero value. The value is nil if only the author knows what a missing field means.
+// conditionOf returns the largest condition around an access that contains it without crossing && or ||, and its value
+// if the field has its zero value. The value is nil if only the author can know what a missing field means.
 func (x *expression) conditionOf(read *read) (celast.NavigableExpr, ref.Val) {
 	node, value := outermost(read.node), zero
 	if node.Kind() == celast.SelectKind {
@@ -59,17 +59,18 @@ func (x *expression) conditionOf(read *read) (celast.NavigableExpr, ref.Val) {
 	}
 	for {
 		parent, ok := node.Parent()
-		if !ok || isCall(parent, operators.LogicalAnd) || isCall(parent, operators.LogicalOr) || isCall(parent, operators.Conditional) || isBodyOf(node, parent) {
+		if !ok || isCall(parent, operators.LogicalAnd) || isCall(parent, operators.LogicalOr) || isCall(parent, operators.Conditional) ||
+			isBodyOf(node, parent) {
 			return node, value
 		}
 		node, value = parent, x.valueAround(parent, node, value)
 	}
 }
 
-// valueAround returns the value of an expression with an operand that has a value, or nil.
+// valueAround returns the value of node given the value of one operand, or nil if that does not determine it.
 func (x *expression) valueAround(node, operand celast.NavigableExpr, value ref.Val) ref.Val {
 	if node.Kind() == celast.ComprehensionKind && value == zero {
-		// The result without items says what the macro is, as the server does not keep the names of macros.
+		// The server does not track macro calls, so the accumulator's initial value identifies the macro.
 		switch empty := node.AsComprehension().AccuInit(); {
 		case empty.Kind() != celast.LiteralKind:
 			return zero // filter and map
@@ -107,8 +108,8 @@ func literalOf(node celast.Expr) ref.Val {
 	return node.AsLiteral()
 }
 
-// compare returns the value of a comparison with a literal. It is nil for a missing text or number and a literal that is
-// not its zero value: replicas < 5 does not say what is right without replicas.
+// compare returns the value of a comparison with a literal. It returns nil if a missing string or number is compared
+// with a non-zero literal: replicas < 5 does not say what is right without replicas.
 func compare(function string, value, literal ref.Val) ref.Val {
 	if literal == nil {
 		return nil
@@ -143,8 +144,8 @@ func isBodyOf(node, macro celast.NavigableExpr) bool {
 	return macro.Kind() == celast.ComprehensionKind && macro.AsComprehension().IterRange().ID() != node.ID()
 }
 
-// isCondition reports whether a node must be true or false. Nodes without a type, such as fields of object, are conditions
-// if an operator asks for one.
+// isCondition reports whether a node must be a bool. Untyped nodes, such as fields of object, are conditions if an
+// operator requires one.
 func (x *expression) isCondition(node celast.NavigableExpr) bool {
 	if x.ast.GetType(node.ID()) == types.BoolType {
 		return true
@@ -166,7 +167,7 @@ func isPartOfAnd(node celast.NavigableExpr) bool {
 	return ok && isCall(parent, operators.LogicalAnd) && !slices.ContainsFunc(parent.AsCall().Args(), isAccumulator)
 }
 
-// isAccumulator reports whether a node is the result of a macro so far.
+// isAccumulator reports whether a node is a macro's accumulator variable.
 func isAccumulator(node celast.Expr) bool {
 	return node.Kind() == celast.IdentKind && (node.AsIdent() == "@result" || node.AsIdent() == "__result__")
 }

@@ -16,11 +16,11 @@ import (
 // read is an access to a field, or to a key of a map.
 type read struct {
 	node celast.NavigableExpr
-	// text is that of the access, and parent that of what has the field.
+	// text is the source of the access, and parent the source of its operand.
 	text, parent string
 	key          string
 	indexed      bool
-	// keyText is that of an indexed key, such as 'team' or variables.key.
+	// keyText is the source of an index, such as 'team' or variables.key.
 	keyText string
 }
 
@@ -32,8 +32,8 @@ func isLiteral(node celast.Expr, value ref.Val) bool {
 	return node.Kind() == celast.LiteralKind && node.AsLiteral() == value
 }
 
-// operandOf returns what a field, key or item is read from, and the key or number. The key is "" if it is computed. It
-// returns nil for other nodes.
+// operandOf returns the operand of a select or index node, and the field, key or index, which is "" if it is computed.
+// It returns nil for other nodes.
 func operandOf(node celast.NavigableExpr) (operand celast.NavigableExpr, key string, indexed bool) {
 	switch {
 	case node.Kind() == celast.SelectKind:
@@ -93,7 +93,7 @@ func outermost(node celast.NavigableExpr) celast.NavigableExpr {
 	}
 }
 
-// textOf returns the text of a node, with single quotes: most expressions stand in the double ones of YAML.
+// textOf returns the source of a node with single quotes, because most expressions are inside YAML double quotes.
 func (x *expression) textOf(node celast.Expr) string {
 	text, err := cel.ExprToString(node, x.ast.SourceInfo())
 	if err != nil {
@@ -138,7 +138,7 @@ func (x *expression) rootOf(node celast.NavigableExpr, p *policy) string {
 		}
 		return name
 	}
-	// Of a computed value, the first root counts: all parts of a list of containers come from one object.
+	// A computed value takes the first root found: all parts of a list of containers come from one object.
 	for _, inner := range node.Children() {
 		if root := x.rootOf(inner, p); root != "" {
 			return root
@@ -147,10 +147,10 @@ func (x *expression) rootOf(node celast.NavigableExpr, p *policy) string {
 	return ""
 }
 
-// untyped are the variables whose keys the server takes as they are written.
+// untyped are the variables whose keys the server does not unescape.
 var untyped = []string{plugincel.ObjectVarName, plugincel.OldObjectVarName, plugincel.ParamsVarName}
 
-// checkReads finds mistakes that the text of expressions shows.
+// checkReads finds mistakes that are visible in expressions without evaluating them.
 func checkReads(l *linter, p *policy) error {
 	for _, x := range p.expressions {
 		for _, node := range x.nodes {
@@ -158,7 +158,8 @@ func checkReads(l *linter, p *policy) error {
 			if real, escaped := unescaped(name); escaped && slices.Contains(untyped, x.rootOf(node, p)) {
 				operand := x.textOf(node.Children()[0])
 				effect := fmt.Sprintf("no object has the key %s: policies read keys as they are written in objects, unlike the rules of CRDs", name)
-				l.report(p.document, EscapedKey, x.field, x.line(node.ID()), effect, fmt.Sprintf("write '%s' in %s, and %s['%s']", real, operand, operand, real))
+				l.report(p.document, EscapedKey, x.field, x.line(node.ID()), effect,
+					fmt.Sprintf("write '%s' in %s, and %s['%s']", real, operand, operand, real))
 			}
 			if name == "ephemeralContainers" && x.role != message && l.lacks(p, "pods", "pods/ephemeralcontainers", name) {
 				l.report(p.document, EphemeralContainers, x.field, x.line(node.ID()),
@@ -173,7 +174,7 @@ func checkReads(l *linter, p *policy) error {
 	return nil
 }
 
-// checkNamespaceReads reports match conditions that read namespaceObject.
+// checkNamespaceReads reports matchConditions that read namespaceObject.
 func checkNamespaceReads(l *linter, p *policy) error {
 	for _, x := range p.expressions {
 		if x.role == matchCondition && x.has(func(node celast.Expr) bool { return node.AsIdent() == plugincel.NamespaceVarName }) {
@@ -185,7 +186,7 @@ func checkNamespaceReads(l *linter, p *policy) error {
 	return nil
 }
 
-// has reports whether a node of an expression passes a test.
+// has reports whether any node of an expression satisfies test.
 func (x *expression) has(test func(celast.Expr) bool) bool {
 	for _, node := range x.nodes {
 		if test(node) {
@@ -203,8 +204,8 @@ func selected(node celast.Expr) string {
 	return node.AsSelect().FieldName()
 }
 
-// lacks reports whether a policy matches updates of a resource but not those of a subresource, nor does another policy
-// that reads the same field.
+// lacks reports whether a policy matches updates of a resource but not of its subresource, and no other policy that
+// reads the same field does.
 func (l *linter) lacks(p *policy, resource, subresource, field string) bool {
 	if !p.names(resource) || p.names(subresource) {
 		return false
@@ -229,7 +230,7 @@ func (p *policy) reads(field string) bool {
 	})
 }
 
-// unescaped returns the key that a name stands for in the rules of CRDs.
+// unescaped returns the key that an escaped name means in CRD validation rules.
 func unescaped(name string) (string, bool) {
 	real := strings.NewReplacer("__dot__", ".", "__dash__", "-", "__slash__", "/", "__underscores__", "__").Replace(name)
 	if inner, ok := strings.CutPrefix(name, "__"); ok && strings.HasSuffix(inner, "__") && real == name {

@@ -51,7 +51,7 @@ func (l *linter) tryBinding(p *policy, b *binding, trials []*trial, annotations 
 		case err != nil:
 			return err
 		case o == nil:
-		case t.isOfCluster():
+		case t.isFromCluster():
 			err = l.checkDenial(s, t, o)
 		default:
 			for _, x := range p.expressions {
@@ -126,7 +126,10 @@ func requestsFor(resource schema.GroupVersionResource, object *unstructured.Unst
 		if err := unstructured.SetNestedSlice(debugged.Object, []any{debugContainer("debug", nil), debugContainer("other", map[string]any{
 			"capabilities": map[string]any{}, "seLinuxOptions": map[string]any{}, "windowsOptions": map[string]any{},
 		})}, "spec", "ephemeralContainers"); err == nil {
-			all = append(all, &trial{operation: admission.Update, resource: resource, subresource: "ephemeralcontainers", object: debugged, oldObject: object, user: someone})
+			all = append(all, &trial{
+				operation: admission.Update, resource: resource, subresource: "ephemeralcontainers", object: debugged, oldObject: object,
+				user: someone,
+			})
 		}
 	}
 	if hasScale(resource.GroupResource()) {
@@ -144,7 +147,10 @@ func requestsFor(resource schema.GroupVersionResource, object *unstructured.Unst
 
 // debugContainer returns an ephemeral container with the server's defaults.
 func debugContainer(name string, securityContext map[string]any) map[string]any {
-	container := map[string]any{"name": name, "image": "busybox", "resources": map[string]any{}, "terminationMessagePath": "/dev/termination-log", "terminationMessagePolicy": "File", "imagePullPolicy": "Always"}
+	container := map[string]any{
+		"name": name, "image": "busybox", "resources": map[string]any{}, "terminationMessagePath": "/dev/termination-log",
+		"terminationMessagePolicy": "File", "imagePullPolicy": "Always",
+	}
 	if securityContext != nil {
 		container["securityContext"] = securityContext
 	}
@@ -167,14 +173,16 @@ const exceptFinalizerRemoval = "request.operation != 'UPDATE' || " +
 	"[object, oldObject].exists(o, o.exists(k, k != 'metadata' && object[?k] != oldObject[?k]) || " +
 	"o.metadata.exists(k, !(k in ['finalizers', 'managedFields']) && object.metadata[?k] != oldObject.metadata[?k]))"
 
-// checkDenial reports that a policy denies what the cluster itself has to do.
-func (l *linter) checkDenial(s *stage, t *trial, o *outcome) error {
+// checkDenial reports a policy that denies requests that the cluster's own components must make.
+func (l *linter) checkDenial(s *stage, t *trial, o *trialResult) error {
 	p, b := s.policy, s.binding
 	if !o.denies(p) || b != nil && !slices.Contains(b.Spec.ValidationActions, v1.Deny) {
 		return nil
 	}
 	if !t.removesFinalizer {
-		if slices.ContainsFunc(p.Spec.MatchConstraints.ResourceRules, func(rule v1.NamedRuleWithOperations) bool { return slices.Contains(rule.APIGroups, "*") }) {
+		if slices.ContainsFunc(p.Spec.MatchConstraints.ResourceRules, func(rule v1.NamedRuleWithOperations) bool {
+			return slices.Contains(rule.APIGroups, "*")
+		}) {
 			l.report(p.document, NodeLease, "spec.matchConstraints.resourceRules", 0,
 				"the rules match all groups, and the policy denies that nodes renew their leases: all nodes become NotReady",
 				"name the resources that the policy is about, or exclude these leases with a matchCondition: "+
@@ -197,13 +205,13 @@ func (l *linter) checkDenial(s *stage, t *trial, o *outcome) error {
 	return err
 }
 
-// annotations collects when a policy's audit annotations are written.
+// annotations tracks in which trials a policy's audit annotations are written.
 type annotations struct {
 	admitted map[*expression]bool
 	left     map[*expression]bool
 }
 
-func (a *annotations) note(p *policy, o *outcome) {
+func (a *annotations) note(p *policy, o *trialResult) {
 	if a.admitted == nil {
 		a.admitted, a.left = map[*expression]bool{}, map[*expression]bool{}
 	}
@@ -225,13 +233,14 @@ func isWritten(value ref.Val) bool {
 	return ok && strings.TrimSpace(string(text)) != ""
 }
 
-// report tells of annotations that were written in each trial, and whose expressions have no null.
+// report reports the annotations that were written in every trial and whose expressions cannot be null.
 func (a *annotations) report(l *linter, p *policy) {
 	for x := range a.admitted {
 		if a.left[x] || len(p.Spec.Validations) == 0 || x.mayBeNull() {
 			continue
 		}
-		l.report(p.document, AuditAnnotation, x.field, 1, "the annotation is written for each request that the policy matches, and not only for those that break it",
+		l.report(p.document, AuditAnnotation, x.field, 1,
+			"the annotation is written for each request that the policy matches, and not only for those that break it",
 			"let valueExpression be empty if there is nothing to tell: <condition> ? <text> : ''")
 	}
 }

@@ -17,13 +17,13 @@ import (
 	"github.com/celgate/celgate/go/cmd/celgate/internal/apiserver"
 )
 
-// definitions is the group of CustomResourceDefinitions. Kubernetes has it in a scheme of its own.
+// definitions is the API group of CRDs. Kubernetes registers it in a separate scheme.
 const definitions = "apiextensions.k8s.io"
 
-// resources are those that a server has without custom resources.
+// resources are the built-in resources.
 type resources struct {
 	server *apiserver.Server
-	// groups has the resources of each group that has been asked for.
+	// groups caches the resources of each group.
 	groups map[string]map[schema.GroupVersionResource]schema.GroupVersionKind
 }
 
@@ -31,7 +31,7 @@ func newResources(server *apiserver.Server) *resources {
 	return &resources{server: server, groups: map[string]map[schema.GroupVersionResource]schema.GroupVersionKind{}}
 }
 
-// isCustom reports whether a group has only resources that others define.
+// isCustom reports whether a group is not built in.
 func (r *resources) isCustom(group string) bool {
 	return group != definitions && !legacyscheme.Scheme.IsGroupRegistered(group)
 }
@@ -84,10 +84,10 @@ func (l *linter) mayExist(rule *v1.NamedRuleWithOperations, resource string) boo
 	})
 }
 
-// mayBeDefined reports whether a custom resource may exist. Not all definitions need to be among the files: a resource that
-// has none is wrong only if it is another name of one that has.
+// mayBeDefined reports whether a custom resource may exist. The input need not contain all CRDs, so a resource without
+// one is only wrong if it is an alias of a resource that has one.
 func (l *linter) mayBeDefined(group string, versions []string, resource string) bool {
-	// Definitions need a group with a dot, and a version that is a label.
+	// A CRD needs a group with a dot, and a version that is a DNS label.
 	isVersion := func(version string) bool { return version == "*" || len(utilvalidation.IsDNS1035Label(version)) == 0 }
 	if !strings.Contains(group, ".") || len(utilvalidation.IsDNS1123Subdomain(group)) > 0 || !slices.ContainsFunc(versions, isVersion) {
 		return false

@@ -18,17 +18,17 @@ import (
 //go:embed samples.yaml
 var samplesText []byte
 
-// samples makes the objects of a resource when they are first needed, as the server takes time for each group.
+// samples builds the sample objects of a resource lazily, because the server is slow to set up each group.
 type samples struct {
 	l *linter
-	// written are those of samples.yaml, of definitions, and custom resources among the files. made are those that the server
-	// accepts, with its defaults.
-	written map[schema.GroupVersionKind][]*unstructured.Unstructured
-	made    map[schema.GroupVersionKind][]*unstructured.Unstructured
-	kinds   []schema.GroupVersionKind
+	// written holds the objects from samples.yaml, those generated from CRDs, and the custom resources in the input.
+	// defaulted caches those that the server accepts, with its defaults.
+	written   map[schema.GroupVersionKind][]*unstructured.Unstructured
+	defaulted map[schema.GroupVersionKind][]*unstructured.Unstructured
+	kinds     []schema.GroupVersionKind
 }
 
-// templates are the kinds that have a template for pods, and the fields around it.
+// templates are the workload kinds, each with a function that wraps a pod template in its spec.
 var templates = []struct {
 	apiVersion, kind string
 	wrap             func(template map[string]any) map[string]any
@@ -65,7 +65,10 @@ func newSamples(l *linter) (*samples, error) {
 	if err := yaml.Unmarshal(samplesText, &read); err != nil {
 		return nil, err
 	}
-	s := &samples{l: l, written: map[schema.GroupVersionKind][]*unstructured.Unstructured{}, made: map[schema.GroupVersionKind][]*unstructured.Unstructured{}}
+	s := &samples{
+		l: l, written: map[schema.GroupVersionKind][]*unstructured.Unstructured{},
+		defaulted: map[schema.GroupVersionKind][]*unstructured.Unstructured{},
+	}
 	for _, pod := range read.Pods {
 		object := map[string]any{"apiVersion": "v1", "kind": "Pod", "spec": pod.Spec}
 		if pod.Finalizers != nil {
@@ -107,24 +110,24 @@ func (s *samples) write(content map[string]any) {
 	s.written[kind] = append(s.written[kind], object)
 }
 
-// of returns the objects of a kind, with the server's defaults. Those that the server would refuse are left out: custom
-// resources among the files may be wrong.
+// of returns the defaulted samples of a kind. It skips those that the server rejects, because custom resources in the
+// input may be invalid.
 func (s *samples) of(kind schema.GroupVersionKind) ([]*unstructured.Unstructured, error) {
-	if made, ok := s.made[kind]; ok {
-		return made, nil
+	if objects, ok := s.defaulted[kind]; ok {
+		return objects, nil
 	}
-	var made []*unstructured.Unstructured
+	var objects []*unstructured.Unstructured
 	for _, object := range s.written[kind] {
 		accepted, err := s.accept(object)
 		if err != nil {
 			return nil, err
 		}
 		if accepted != nil {
-			made = append(made, accepted)
+			objects = append(objects, accepted)
 		}
 	}
-	s.made[kind] = made
-	return made, nil
+	s.defaulted[kind] = objects
+	return objects, nil
 }
 
 func (s *samples) accept(object *unstructured.Unstructured) (*unstructured.Unstructured, error) {

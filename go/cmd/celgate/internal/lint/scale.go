@@ -12,8 +12,8 @@ import (
 	plugincel "k8s.io/apiserver/pkg/admission/plugin/cel"
 )
 
-// checkScale reports a validation of replicas that `kubectl scale` goes around. Validations that read more than a Scale
-// has are left out, as they could not check one.
+// checkScale reports a validation of replicas that `kubectl scale` bypasses. It skips validations that read fields that
+// a Scale lacks, because they could not check one.
 func (l *linter) checkScale(p *policy, x *expression) {
 	line := 0
 	for path, at := range x.pathsOf(p) {

@@ -12,20 +12,20 @@ import (
 	"github.com/celgate/celgate/go/internal/trace"
 )
 
-// stage is the server with one policy and one binding in force.
+// stage is the server with exactly one policy and one binding installed.
 type stage struct {
 	*linter
 	policy *policy
 	// binding is nil if the policy has none. The server then has one that matches everything.
 	binding     *binding
 	constraints []*v1.MatchResources
-	// exact says that the server has the policy's params, if it reads any.
+	// exact is true if the server has the policy's params, if it reads any.
 	exact      bool
 	namespaces map[string]bool
 	restores   []func()
 }
 
-// stage puts a policy in force. The caller must clear the stage, also after an error.
+// stage installs a policy. The caller must call clear, even after an error.
 func (l *linter) stage(p *policy, b *binding) (*stage, error) {
 	s := &stage{linter: l, policy: p, binding: b, constraints: []*v1.MatchResources{p.Spec.MatchConstraints}, exact: true, namespaces: map[string]bool{}}
 	policyObject := inV1(p.document)
@@ -51,8 +51,9 @@ func (l *linter) stage(p *policy, b *binding) (*stage, error) {
 	return s, s.add(bindingObject)
 }
 
-// addParam adds the binding's param and refers to it. If the server cannot have it, params is null there, so match conditions
-// are left to cel-go. One stays, as it changes how mutations read the object.
+// addParam adds the binding's param and a paramRef to it. If the param cannot be added, params is null on the server,
+// so matchConditions are left to cel-go. One placeholder condition remains, because its presence changes how mutations
+// read the object.
 func (s *stage) addParam(policyObject *unstructured.Unstructured, bindingSpec map[string]any) error {
 	if param := s.paramOf(s.policy, s.binding); param != nil {
 		if mapping, err := s.server.Find(param.GroupVersionKind()); err == nil && s.add(param.DeepCopy()) == nil {
@@ -87,13 +88,13 @@ func (s *stage) clear() {
 	}
 }
 
-// run returns what the policy makes of a trial, or nil if it does not apply.
-func (s *stage) run(t *trial) (*outcome, error) {
+// run returns the policy's result for a trial, or nil if the policy does not apply.
+func (s *stage) run(t *trial) (*trialResult, error) {
 	evaluated, err := s.evaluate(t)
 	if err != nil || len(evaluated.Trace.Evaluations) == 0 {
 		return nil, err
 	}
-	o := &outcome{Evaluation: evaluated.Trace.Evaluations[0], evaluated: evaluated, exact: s.exact}
+	o := &trialResult{Evaluation: evaluated.Trace.Evaluations[0], evaluated: evaluated, exact: s.exact}
 	if o.State != trace.Applied && o.State != trace.ConditionsFailed {
 		return nil, nil
 	}
@@ -110,7 +111,7 @@ func (s *stage) run(t *trial) (*outcome, error) {
 	return o, nil
 }
 
-// evaluate has the server's engine evaluate a trial.
+// evaluate evaluates a trial with the server's engine.
 func (s *stage) evaluate(t *trial) (evaluated *apiserver.Evaluated, err error) {
 	if t.namespace != nil && !s.namespaces[t.namespace.Name] {
 		s.namespaces[t.namespace.Name] = true
@@ -139,5 +140,5 @@ func (s *stage) evaluate(t *trial) (evaluated *apiserver.Evaluated, err error) {
 	return s.server.Evaluate(s.ctx, request)
 }
 
-// noEquivalents has each sample tried only in its own version.
+// noEquivalents is an empty registry, so that each sample is tried only in its own version.
 var noEquivalents = runtime.NewEquivalentResourceRegistry()

@@ -30,7 +30,7 @@ type trial struct {
 	// object and oldObject may be nil.
 	object, oldObject *unstructured.Unstructured
 	user              user.Info
-	// removesFinalizer says that the request does nothing else.
+	// removesFinalizer is true if the request only removes a finalizer.
 	removesFinalizer bool
 	namespace        *corev1.Namespace
 }
@@ -43,14 +43,17 @@ func (t *trial) any() *unstructured.Unstructured {
 	return t.oldObject
 }
 
-// kind is what messages call the object.
+// kind returns the object's kind, for messages.
 func (t *trial) kind() string { return t.any().GetKind() }
 
 var (
 	someone = &user.DefaultInfo{Name: "alice", Groups: []string{"developers", user.AllAuthenticated}}
 	// controller removes the finalizers of pods.
-	controller = &user.DefaultInfo{Name: "system:serviceaccount:kube-system:job-controller", Groups: []string{"system:serviceaccounts", "system:serviceaccounts:kube-system", user.AllAuthenticated}}
-	node       = &user.DefaultInfo{Name: "system:node:example", Groups: []string{user.NodesGroup, user.AllAuthenticated}}
+	controller = &user.DefaultInfo{
+		Name:   "system:serviceaccount:kube-system:job-controller",
+		Groups: []string{"system:serviceaccounts", "system:serviceaccounts:kube-system", user.AllAuthenticated},
+	}
+	node = &user.DefaultInfo{Name: "system:node:example", Groups: []string{user.NodesGroup, user.AllAuthenticated}}
 )
 
 // attributes describe the request to cel-go.
@@ -63,10 +66,11 @@ func (t *trial) attributes() admission.Attributes {
 		oldObject = t.oldObject
 	}
 	known := t.any()
-	return admission.NewAttributesRecord(object, oldObject, known.GroupVersionKind(), known.GetNamespace(), known.GetName(), t.resource, t.subresource, t.operation, nil, false, t.user)
+	return admission.NewAttributesRecord(object, oldObject, known.GroupVersionKind(), known.GetNamespace(), known.GetName(), t.resource,
+		t.subresource, t.operation, nil, false, t.user)
 }
 
-// labelled returns the trial with the labels that selectors ask for, or nil if no labels do.
+// labelled returns a copy of the trial with labels that satisfy the selectors, or nil if there are none.
 func (t *trial) labelled(constraints ...*v1.MatchResources) *trial {
 	var objects, namespaces []*metav1.LabelSelector
 	for _, c := range constraints {
@@ -120,14 +124,15 @@ func withLabels(object *unstructured.Unstructured, wanted map[string]string) *un
 	return object
 }
 
-// isOfCluster reports whether the cluster itself sends the request, and not a user.
-func (t *trial) isOfCluster() bool { return t.removesFinalizer || t.user == node }
+// isFromCluster reports whether a cluster component sends the request, rather than a user.
+func (t *trial) isFromCluster() bool { return t.removesFinalizer || t.user == node }
 
-// evaluation returns what the expressions of a policy see. Params that are not known are unknown values. Users have no
-// permissions. Those of the cluster's components are not known.
+// evaluation returns the activation for a policy's expressions. Unknown params are unknown values. Users have no
+// permissions, and the permissions of cluster components are unknown.
 func (t *trial) evaluation(l *linter, p *policy, b *binding) (*evaluation, error) {
 	kind := t.any().GroupVersionKind()
-	request, err := runtime.DefaultUnstructuredConverter.ToUnstructured(plugincel.CreateAdmissionRequest(t.attributes(), metav1.GroupVersionResource(t.resource), metav1.GroupVersionKind(kind)))
+	request, err := runtime.DefaultUnstructuredConverter.ToUnstructured(plugincel.CreateAdmissionRequest(t.attributes(),
+		metav1.GroupVersionResource(t.resource), metav1.GroupVersionKind(kind)))
 	if err != nil {
 		return nil, err
 	}
@@ -144,7 +149,7 @@ func (t *trial) evaluation(l *linter, p *policy, b *binding) (*evaluation, error
 		}
 	}
 	var unknown []string
-	if t.isOfCluster() {
+	if t.isFromCluster() {
 		unknown = append(unknown, plugincel.AuthorizerVarName, plugincel.RequestResourceAuthorizerVarName)
 	} else {
 		nobody := authorizerfactory.NewAlwaysDenyAuthorizer()
@@ -160,19 +165,19 @@ func (t *trial) evaluation(l *linter, p *policy, b *binding) (*evaluation, error
 	return newEvaluation(p, values, unknown...)
 }
 
-// outcome is what came of a trial.
-type outcome struct {
-	// Evaluation is the server's, of the first pass.
+// trialResult is the result of a trial.
+type trialResult struct {
+	// Evaluation is the server's evaluation in the first pass.
 	*trace.Evaluation
 	evaluated *apiserver.Evaluated
-	// exact says that the server had the params that the policy would have. Otherwise only values tell what holds for all.
+	// exact is true if the server had the policy's real params. Otherwise only values holds for all possible params.
 	exact bool
-	// values are cel-go's for match conditions, validations, audit annotations, and messages that would be needed.
+	// values are cel-go's results for matchConditions, validations, audit annotations, and the messages that would be needed.
 	values map[*expression]ref.Val
 }
 
-// failure returns that of a validation or mutation, or nil.
-func (o *outcome) failure(index int) *trace.Failure {
+// failure returns the failure of a validation or mutation, or nil.
+func (o *trialResult) failure(index int) *trace.Failure {
 	if at := slices.IndexFunc(o.Failures, func(f trace.Failure) bool { return f.Index == index }); at >= 0 {
 		return &o.Failures[at]
 	}
@@ -180,7 +185,7 @@ func (o *outcome) failure(index int) *trace.Failure {
 }
 
 // evaluate fills in the values, in the server's order. It reports whether no match condition is false.
-func (o *outcome) evaluate(p *policy, conditions, others *evaluation) bool {
+func (o *trialResult) evaluate(p *policy, conditions, others *evaluation) bool {
 	o.values = map[*expression]ref.Val{}
 	var last ref.Val
 	for _, x := range p.expressions {
@@ -198,8 +203,8 @@ func (o *outcome) evaluate(p *policy, conditions, others *evaluation) bool {
 	return true
 }
 
-// confirms reports whether the server has failed where cel-go has. It only logs the errors of messages.
-func (o *outcome) confirms(x *expression) bool {
+// confirms reports whether the server failed where cel-go did. The server only logs errors in messageExpressions.
+func (o *trialResult) confirms(x *expression) bool {
 	switch {
 	case !o.exact:
 		return true
@@ -211,8 +216,8 @@ func (o *outcome) confirms(x *expression) bool {
 	return o.State == trace.Applied
 }
 
-// denies reports whether the policy denies the request, whatever is unknown.
-func (o *outcome) denies(p *policy) bool {
+// denies reports whether the policy denies the request, regardless of unknown values.
+func (o *trialResult) denies(p *policy) bool {
 	if o.exact {
 		return o.evaluated.DeniedByPolicy
 	}

@@ -13,7 +13,7 @@ import (
 // typeError is an error that the server's type checking finds in an expression.
 type typeError struct {
 	line, column int
-	// text is the server's, with the line of the expression.
+	// text is the server's message, including the source line.
 	text string
 	// unknownField is the name of a field that the kind does not have, or "".
 	unknownField string
@@ -21,9 +21,9 @@ type typeError struct {
 
 var noOverload = regexp.MustCompile(`found no matching overload for '([^']+)' applied to '([^']+)'`)
 
-// isCertain reports whether an operation cannot do what its author wants, whatever the values are. Other errors need a
-// trial: the server takes the data of Secrets and creationTimestamp for bytes and times, but expressions get texts. They can
-// also compare values with null and whole with other numbers, and combine lists of different types.
+// isCertain reports whether an operation is wrong for all values. Other errors need a trial: the type checker treats
+// Secret data and creationTimestamp as bytes and timestamps, but expressions get strings. Expressions can also compare
+// values with null and integers with other numbers, and combine lists of different types.
 func (e *typeError) isCertain() bool {
 	match := noOverload.FindStringSubmatch(e.text)
 	if match == nil || match[1] == operators.Conditional {
@@ -46,7 +46,7 @@ func (e *typeError) isCertain() bool {
 	return !onlyNumbers
 }
 
-// isAt reports whether two errors are the same, whatever the kinds.
+// isAt reports whether two errors are the same, ignoring the kind.
 func (e *typeError) isAt(other typeError) bool {
 	return e.line == other.line && e.column == other.column && e.unknownField == other.unknownField
 }
@@ -77,8 +77,8 @@ func (l *linter) isTypeError(p *policy, t *trial, failed *failure) bool {
 	return false
 }
 
-// checkTypes reports type errors as the server does in the policy's status: with the texts for all kinds. It needs the
-// trials, as an error for some kinds only may stand behind a test of the kind.
+// checkTypes reports type errors as the server does in the policy's status, with the messages for all kinds. It needs
+// the trials, because an error that affects only some kinds may be guarded by a test of the kind.
 func checkTypes(l *linter, p *policy) error {
 	kinds, complete := l.kindsOf(p)
 	for _, x := range p.expressions {

@@ -8,12 +8,12 @@ import (
 	yamlv3 "go.yaml.in/yaml/v3"
 )
 
-// maxAliased is how many bytes the aliases of one file may stand for. The parser limits only their number.
+// maxAliased is the number of bytes that the aliases of one file may expand to. The parser limits only their count.
 const maxAliased = 16 << 20
 
 var errAliases = fmt.Errorf("the YAML aliases of this file expand to more than %d MiB, which is the limit", maxAliased>>20)
 
-// AliasLimit adds up what the aliases in the documents of one file stand for.
+// AliasLimit sums the expanded size of the aliases in the documents of one file.
 type AliasLimit struct{ used int }
 
 // Check fails if a document takes the file over the limit. It expands nothing.
@@ -29,7 +29,7 @@ func (l *AliasLimit) Check(document []byte) error {
 	var measure func(node *yamlv3.Node) int
 	measure = func(node *yamlv3.Node) int {
 		if node.Kind == yamlv3.AliasNode {
-			// An anchor comes before its aliases. One that contains its own alias counts nothing: the parser refuses it.
+			// An anchor precedes its aliases. An alias inside its own anchor counts as zero: the parser rejects it.
 			l.used = min(l.used+sizes[node.Alias], maxAliased+1)
 			return sizes[node.Alias]
 		}
@@ -48,7 +48,7 @@ func (l *AliasLimit) Check(document []byte) error {
 	return nil
 }
 
-// nodeBytes stands for the quotes and separators of a value in JSON.
+// nodeBytes accounts for the quotes and separators of a JSON value.
 const nodeBytes = 4
 
 // anchor matches the beginning of each anchor, and not CEL's &&.

@@ -1,5 +1,4 @@
-// Package manifests reads Kubernetes objects from files, folders and pipes, as kubectl does, and knows where each one
-// stands.
+// Package manifests reads Kubernetes objects from files, directories and pipes, as kubectl does, and tracks the position of each.
 package manifests
 
 import (
@@ -36,7 +35,7 @@ type Document struct {
 	Object *unstructured.Unstructured
 }
 
-// Error is why a document cannot be read. The others of its file can.
+// Error reports an unreadable document. The other documents of its file can still be read.
 type Error struct {
 	Place
 	Err error
@@ -46,8 +45,8 @@ func (e *Error) Error() string { return fmt.Sprintf("%s: %s", e.Place, e.Err) }
 
 func (e *Error) Unwrap() error { return e.Err }
 
-// Read returns the objects of a stream. It keeps one document in memory. If there are kinds, it returns only the objects of
-// these, and not all errors.
+// Read returns the objects of a stream, holding one document in memory at a time. If kinds is not nil, it returns only
+// objects of these kinds, and may omit errors.
 func Read(file string, stream io.Reader, kinds []string) iter.Seq2[*Document, error] {
 	return func(yield func(*Document, error) bool) {
 		chunks, aliases := newSplitter(stream), &AliasLimit{}
@@ -73,8 +72,8 @@ func Read(file string, stream io.Reader, kinds []string) iter.Seq2[*Document, er
 	}
 }
 
-// mayHave reports whether a text may have an object of some kinds, which saves parsing most texts. Only escapes and tags
-// can spell a word otherwise.
+// mayHave reports whether text may contain an object of one of the kinds, which avoids parsing most documents. Only
+// escapes and tags can spell a kind differently.
 func mayHave(text []byte, kinds []string) bool {
 	return bytes.ContainsAny(text, `\!`) || slices.ContainsFunc(kinds, func(kind string) bool { return bytes.Contains(text, []byte(kind)) })
 }
@@ -127,7 +126,7 @@ func parse(place Place, chunk []byte, aliases *AliasLimit) iter.Seq2[*Document, 
 	}
 }
 
-// startOf returns where the first line begins that is neither empty nor a comment.
+// startOf returns the offset of the first line that is neither blank nor a comment.
 func startOf(chunk []byte) int {
 	start := 0
 	for line := range bytes.Lines(chunk) {
@@ -141,8 +140,8 @@ func startOf(chunk []byte) int {
 
 var lineOfError = regexp.MustCompile(`^(?:error converting YAML to JSON: )?yaml: (?:line (\d+): )?`)
 
-// syntaxError turns the parser's line, which counts from the document's start, into one of the file. It names causes that
-// the parser does not.
+// syntaxError converts the parser's line number, which is relative to the document, to a line of the file. It adds
+// likely causes that the parser does not name.
 func syntaxError(place Place, chunk []byte, err error) error {
 	text, near := err.Error(), chunk
 	if found := lineOfError.FindStringSubmatch(text); found != nil {

@@ -12,21 +12,20 @@ import (
 	"strings"
 )
 
-// extensions are those that kubectl reads in a folder.
+// extensions are those that kubectl reads in a directory.
 var extensions = []string{".json", ".yaml", ".yml"}
 
 // Source is a file that can be read more than once.
 type Source struct {
 	Name string
-	// Named says that the user named the file itself, and not a folder that has it. A named file must have objects.
+	// Named is true if the user named the file itself, rather than its directory. A named file must contain objects.
 	Named bool
 	open  func() (io.ReadCloser, error)
 	// skipped is set once the file was read, and had no objects.
 	skipped *bool
 }
 
-// Find returns the files that paths name, in their order. A folder stands for its files and those of its folders. "-" is
-// stdin.
+// Find returns the files that paths name, in order. Directories are read recursively. "-" is stdin.
 func Find(paths []string, stdin io.Reader) ([]Source, error) {
 	var sources []Source
 	for _, path := range paths {
@@ -51,7 +50,7 @@ func Find(paths []string, stdin io.Reader) ([]Source, error) {
 			continue
 		}
 		found := len(sources)
-		// The separator has a link to a folder followed.
+		// The trailing separator makes WalkDir follow a symlink to a directory.
 		err = filepath.WalkDir(path+string(filepath.Separator), func(file string, entry fs.DirEntry, err error) error {
 			if err != nil {
 				return pathError(err)
@@ -88,7 +87,7 @@ func fileSource(path string, named bool) Source {
 	}, new(false)}
 }
 
-// namedSource returns the source of a file, or of a pipe, as the shell makes for <(command).
+// namedSource returns the source for a file, or for a pipe such as the shell's <(command).
 func namedSource(path string, info fs.FileInfo) (Source, error) {
 	if info.Mode().IsRegular() {
 		return fileSource(path, true), nil
@@ -101,7 +100,8 @@ func namedSource(path string, info fs.FileInfo) (Source, error) {
 	return spool(path, pipe)
 }
 
-// spool copies a pipe to a file that no other process can open, as it is read twice and may be larger than the memory.
+// spool copies a pipe to an unlinked temporary file, which no other process can open, because the input is read twice
+// and may not fit in memory.
 func spool(name string, pipe io.Reader) (Source, error) {
 	file, err := os.CreateTemp("", "celgate-")
 	if err != nil {
@@ -136,7 +136,7 @@ func (s Source) Text() ([]byte, error) {
 	return text, nil
 }
 
-// Documents returns the objects of a file, or only those of some kinds. A file that was found in a folder is skipped if
+// Documents returns the objects of a file, or only those of some kinds. A file that was found in a directory is skipped if
 // all its documents are for other programs. If one of them is an object, the others are errors, as they are for kubectl.
 func (s Source) Documents(kinds []string) iter.Seq2[*Document, error] {
 	return func(yield func(*Document, error) bool) {

@@ -11,7 +11,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 )
 
-// foreignError says that a document is for another program, such as a Helm chart's values.
+// foreignError reports a document that is meant for another program, such as a Helm chart's values.
 type foreignError struct{ error }
 
 func isForeign(err error) bool {
@@ -45,7 +45,8 @@ func identify(value []byte) error {
 		return err
 	}
 	if fields["Pulled"] != nil && fields["Digest"] != nil {
-		return errors.New("the lines Pulled: and Digest: are a message of Helm, which kubectl refuses. Run `helm pull` first, or remove them with `sed '/^Pulled:/d;/^Digest:/d'`")
+		return errors.New("the lines Pulled: and Digest: are a message of Helm, which kubectl refuses. " +
+			"Run `helm pull` first, or remove them with `sed '/^Pulled:/d;/^Digest:/d'`")
 	}
 	slices.Sort(problems)
 	err := errors.New("no Kubernetes object: " + strings.Join(problems, ", and "))
@@ -81,8 +82,8 @@ func similarKey(fields map[string]json.RawMessage, name string) string {
 	return ""
 }
 
-// IsMisspelling reports whether a word differs from a name in no more than its case and one slip: a letter that is wrong,
-// missing or too many, or two that are swapped.
+// IsMisspelling reports whether word differs from name only in case and at most one typo: a substituted, missing or
+// extra letter, or a transposition.
 func IsMisspelling(word, name string) bool {
 	word, name = strings.ToLower(word), strings.ToLower(name)
 	for word != "" && name != "" && word[0] == name[0] {

@@ -65,7 +65,7 @@ func (s *splitter) next() (text []byte, first int, err error) {
 			if len(after) == 0 || after[0] == '#' {
 				return chunk.Bytes(), first, nil
 			}
-			// kubectl refuses a document that begins on the separator's line.
+			// kubectl rejects a document that begins on the separator's line.
 			s.done = true
 			return nil, s.line - 1, fmt.Errorf("invalid Yaml document separator: %s", after)
 		}
@@ -100,8 +100,7 @@ func (s *splitter) readLine(limit int) ([]byte, error) {
 	}
 }
 
-// LinesOf returns the lines on which the items of a list begin, counted from 1. Field names the list in the document. It
-// returns nothing if the text cannot be parsed.
+// LinesOf returns the 1-based lines on which the items of the list in field begin, or nil if the text cannot be parsed.
 func LinesOf(text []byte, field string) []int {
 	var root yamlv3.Node
 	if yamlv3.Unmarshal(text, &root) != nil || len(root.Content) == 0 {

@@ -1,4 +1,4 @@
-// Package policyset is one view of validating and mutating policies with their bindings.
+// Package policyset provides a common view of validating and mutating policies and their bindings.
 package policyset
 
 import (
@@ -72,7 +72,7 @@ func kind(mutating bool) string {
 	return "ValidatingAdmissionPolicy"
 }
 
-// Binding returns the binding of a name, or nil.
+// Binding returns the binding with the given name, or nil.
 func (p *Policy) Binding(name string) *Binding {
 	if at := slices.IndexFunc(p.Bindings, func(b *Binding) bool { return b.Name == name }); at >= 0 {
 		return p.Bindings[at]
@@ -151,7 +151,7 @@ func (p *Policy) rank() int {
 	return 1
 }
 
-// Of returns the policy of an evaluation. It is nil if the policy came into force after the set was read.
+// Of returns the policy of an evaluation, or nil if the policy took effect after the set was read.
 func (s *Set) Of(e *trace.Evaluation) *Policy { return s.byName[key{e.Policy, e.Mutating}] }
 
 // InForce returns the policies that have a binding.

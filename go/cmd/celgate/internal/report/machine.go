@@ -14,7 +14,7 @@ import (
 	"github.com/owenrumney/go-sarif/v3/pkg/report/v210/sarif"
 )
 
-// jsonWriter writes each result at once, so that reports may be larger than the memory.
+// jsonWriter streams results, so that a report need not fit in memory.
 type jsonWriter struct {
 	out     io.Writer
 	started bool
@@ -108,7 +108,7 @@ func uri(file string) string {
 	return location.String()
 }
 
-// sarifLevels are those of the format.
+// sarifLevels maps levels to their SARIF names.
 var sarifLevels = map[Level]string{Notice: "note", Warning: "warning", Error: "error"}
 
 // sarifWriter writes the results that are not OK, with a rule for each policy.

@@ -6,20 +6,19 @@ import (
 	"time"
 )
 
-// Progress tells people how far a long command is: in one line that changes on a terminal, and otherwise in a line now
-// and then.
+// Progress reports the progress of a long command: in a single updating line on a terminal, and otherwise in periodic lines.
 type Progress struct {
 	out      io.Writer
 	terminal bool
-	// next is when there is something to say again.
+	// next is the earliest time of the next update.
 	next time.Time
 	open bool
 }
 
-// pause is the time between two lines where nobody watches.
+// pause is the interval between lines if the output is not a terminal.
 const pause = 10 * time.Second
 
-// NewProgress returns a progress that writes to out.
+// NewProgress returns a Progress that writes to out.
 func NewProgress(out io.Writer, terminal bool) *Progress {
 	p := &Progress{out: out, terminal: terminal, next: time.Now().Add(time.Second)}
 	if !terminal {
@@ -28,7 +27,7 @@ func NewProgress(out io.Writer, terminal bool) *Progress {
 	return p
 }
 
-// Say tells what begins.
+// Say announces a step.
 func (p *Progress) Say(text string) {
 	if p.terminal {
 		fmt.Fprintf(p.out, "\r\x1b[K%s", Printable(text))
@@ -36,7 +35,7 @@ func (p *Progress) Say(text string) {
 	}
 }
 
-// Objects tells how many objects are checked, and of what. Total may be 0 if it is unknown.
+// Objects reports how many objects of source have been checked. total is 0 if it is unknown.
 func (p *Progress) Objects(source string, done, total int64) {
 	if time.Now().Before(p.next) {
 		return

@@ -1,4 +1,4 @@
-// Package report writes results for people, and for the programs that read them in CI.
+// Package report writes results in human-readable and CI formats.
 package report
 
 import (
@@ -11,13 +11,13 @@ import (
 	"github.com/celgate/celgate/go/cmd/celgate/internal/manifests"
 )
 
-// Level is how bad a result is.
+// Level is the severity of a result.
 type Level int
 
 // The levels.
 const (
 	OK Level = iota
-	// Notice is for what nobody has to change.
+	// Notice is for results that require no action.
 	Notice
 	Warning
 	Error
@@ -27,7 +27,7 @@ const (
 type Result struct {
 	manifests.Place
 	Level Level
-	// Title names the object or test, and Outcome says what came of it.
+	// Title names the object or test, and Outcome is its result.
 	Title, Outcome string
 	// Rule is the policy or rule behind the outcome, if there is one.
 	Rule string
@@ -35,11 +35,11 @@ type Result struct {
 	RuleDescription string
 	// Text is the explanation. It may have several lines.
 	Text string
-	// Details are what a program that reads JSON gets.
+	// Details is the value that JSON output contains.
 	Details any
 }
 
-// Writer writes a report. Close ends it with a summary: its text is for people, and its fields for programs.
+// Writer writes a report. Close ends it with a summary, which text formats print as a string and JSON marshals.
 type Writer interface {
 	Add(Result) error
 	Close(summary fmt.Stringer) error
@@ -107,8 +107,8 @@ func Lines(text string) string {
 	return strings.Join(lines, "\n")
 }
 
-// Printable makes a user's text safe for one line of a terminal or of a CI log. It replaces the characters that control a
-// terminal or the direction of writing, and breaks up what GitHub Actions would run as a workflow command.
+// Printable makes user-supplied text safe for one line of a terminal or CI log. It replaces control and bidirectional
+// characters, and escapes what GitHub Actions would run as a workflow command.
 func Printable(text string) string {
 	text = strings.Map(func(r rune) rune {
 		if r != '\t' && unicode.In(r, unicode.Cc, unicode.Zl, unicode.Zp, unicode.Bidi_Control, unicode.Noncharacter_Code_Point) {
@@ -122,14 +122,15 @@ func Printable(text string) string {
 	return strings.ReplaceAll(text, "##[", `##\[`)
 }
 
-// Shorten returns a line of at most some characters. It leaves out the middle, as both ends of an expression tell most.
-func Shorten(line string, most int) string {
+// Shorten truncates a line to limit characters. It elides the middle, because the ends of an expression are the
+// most informative.
+func Shorten(line string, limit int) string {
 	runes := []rune(line)
-	if len(runes) <= most {
+	if len(runes) <= limit {
 		return line
 	}
-	end := most / 3
-	return string(runes[:most-end-1]) + "…" + string(runes[len(runes)-end:])
+	end := limit / 3
+	return string(runes[:limit-end-1]) + "…" + string(runes[len(runes)-end:])
 }
 
 // Count returns a number with the singular or plural of a noun.
@@ -140,10 +141,10 @@ func Count(n int, one, many string) string {
 	return fmt.Sprintf("%d %s", n, many)
 }
 
-// maxNames is how many names a list for people has.
+// maxNames is the maximum number of names in a human-readable list.
 const maxNames = 10
 
-// Names lists the first few of some names.
+// Names joins up to maxNames names, and counts the rest.
 func Names(names []string) string {
 	if len(names) <= maxNames {
 		return strings.Join(names, ", ")

@@ -12,12 +12,12 @@ import (
 	"github.com/celgate/celgate/go/internal/trace"
 )
 
-// Coverage is what tests have reached of policies.
+// Coverage records which policies and expression results the tests have exercised.
 type Coverage struct {
 	policies map[string]*policyCoverage
 }
 
-// policyCoverage has the match conditions and validations of a policy, in their order.
+// policyCoverage has the matchConditions and validations of a policy, in their order.
 type policyCoverage struct {
 	matched     bool
 	expressions []*expressionCoverage
@@ -29,7 +29,7 @@ type expressionCoverage struct {
 	passed, stopped bool
 }
 
-// addPolicies adds the policies of a suite, which no test may reach.
+// addPolicies registers the policies of a suite, so that those that no test reaches are reported too.
 func (c *Coverage) addPolicies(policies *policyset.Set) {
 	if c.policies == nil {
 		c.policies = map[string]*policyCoverage{}

@@ -13,16 +13,16 @@ import (
 	"github.com/celgate/celgate/go/internal/trace"
 )
 
-// outcome is a verdict, and the policies that apply to the request.
-type outcome struct {
+// objectResult is the verdict on one object of a test, and the policies that match its request.
+type objectResult struct {
 	*verdict.Verdict
 	Matched []string `json:"matched,omitempty"`
-	// reached says that the request has come as far as the policies that the test is about.
+	// reached is true if the request reached the policies under test.
 	reached bool
 }
 
-// compare returns why an outcome is not the expected one, or "".
-func (t *Test) compare(o *outcome) string {
+// compare returns how a result differs from the expectation, or "".
+func (t *Test) compare(o *objectResult) string {
 	expected := cmp.Or(t.Expect, Allowed)
 	actual, texts := t.observe(o)
 	said := strings.Join(texts, "\n")
@@ -33,7 +33,8 @@ func (t *Test) compare(o *outcome) string {
 	case expected == Unmatched && matches:
 		return fmt.Sprintf("expected that %s does not match %s, but it does", t.Policy, o.Object())
 	case !o.reached && !matches && (expected == Unmatched || t.Policy != ""):
-		return fmt.Sprintf("%s is not evaluated for %s, as the request ends earlier\n%s", cmp.Or(t.Policy, "a policy"), o.Object(), cmp.Or(o.Message, "kubectl sends no request: nothing changes"))
+		return fmt.Sprintf("%s is not evaluated for %s, as the request ends earlier\n%s", cmp.Or(t.Policy, "a policy"), o.Object(),
+			cmp.Or(o.Message, "kubectl sends no request: nothing changes"))
 	case expected == Unmatched:
 		return ""
 	case t.Policy != "" && !matches:
@@ -65,19 +66,19 @@ func denier(denial trace.Violation, byPolicy bool) string {
 	return "the server itself"
 }
 
-// own returns the violations with an action of the policies that the test is about.
-func (t *Test) own(o *outcome, action v1.ValidationAction) []trace.Violation {
+// own returns the violations of the policies under test that have the given action.
+func (t *Test) own(o *objectResult, action v1.ValidationAction) []trace.Violation {
 	return slices.DeleteFunc(o.Causing(action), func(v trace.Violation) bool { return t.Policy != "" && v.Policy != t.Policy })
 }
 
-// hasMutated reports whether the test's policy has made a mutation, so that the server's refusal may follow from it.
-func (t *Test) hasMutated(o *outcome) bool {
+// hasMutated reports whether the test's policy has made a mutation, so that the server's rejection may follow from it.
+func (t *Test) hasMutated(o *objectResult) bool {
 	return slices.ContainsFunc(o.Evaluated.Trace.Evaluations, func(e *trace.Evaluation) bool { return e.Policy == t.Policy && len(e.Mutations) > 0 })
 }
 
-// observe returns an outcome as the test would expect it, and the texts that explain it. If the test names a policy, other
-// validating policies do not count. The server's own warnings count only if the test expects a warning.
-func (t *Test) observe(o *outcome) (Expectation, []string) {
+// observe returns the expectation that a result would satisfy, and the messages that explain it. If the test names a
+// policy, other validating policies are ignored. The server's own warnings count only if the test expects a warning.
+func (t *Test) observe(o *objectResult) (Expectation, []string) {
 	denial, byPolicy := o.Denial()
 	if own := t.own(o, v1.Deny); t.Policy != "" && len(own) > 0 {
 		var texts []string
@@ -114,7 +115,7 @@ func (t *Test) observe(o *outcome) (Expectation, []string) {
 }
 
 // annotations returns the values of the policies' own audit annotations, sorted by key, as the audit event has them.
-func (t *Test) annotations(o *outcome) (values []string) {
+func (t *Test) annotations(o *objectResult) (values []string) {
 	byKey := map[string][]string{}
 	for _, e := range o.Evaluated.Trace.Evaluations {
 		for _, annotation := range e.Annotations {

@@ -13,15 +13,15 @@ import (
 )
 
 // resultOf returns the object that the server would store, or nil if there is none.
-func resultOf(o *outcome) (object map[string]any) {
+func resultOf(o *objectResult) (object map[string]any) {
 	if o.Decision != verdict.Admitted || utiljson.Unmarshal(o.Stored, &object) != nil {
 		return nil
 	}
 	return object
 }
 
-// compareResult returns a text for each field of the expected result that the object does not have.
-func (t *Test) compareResult(o *outcome) (differences []string) {
+// compareResult returns a message for each expected field that the object does not match.
+func (t *Test) compareResult(o *objectResult) (differences []string) {
 	object := resultOf(o)
 	if object == nil {
 		return []string{fmt.Sprintf("expected a result, but the request for %s has no object", o.Object())}
@@ -35,9 +35,9 @@ func (t *Test) compareResult(o *outcome) (differences []string) {
 // difference is an expectation that does not hold, and what the object has instead.
 type difference struct{ expected, actual string }
 
-// differencesOf compares a part of an object. Fields that are not expected may have any value, and null is for fields that
-// must be absent. A list must have the expected elements, at any place: those with a name are compared with the element of
-// that name. Only an empty list must be empty.
+// differencesOf compares a subtree of an object. Fields that the expectation omits may have any value, and null means
+// that a field must be absent. A list must contain the expected elements in any position; named elements are matched by
+// name. An empty expected list requires an empty list.
 func differencesOf(path []any, expected, actual any) (found []difference) {
 	shown := "none"
 	if actual != nil {
@@ -99,7 +99,7 @@ func names(list []any) []any {
 	return found
 }
 
-// maxText is how much is shown of a value.
+// maxText is the length at which values are truncated.
 const maxText = 200
 
 func short(value any) string {
@@ -110,7 +110,7 @@ func short(value any) string {
 	return string(text)
 }
 
-// adopt returns the expected fields with the values that an object has.
+// adopt returns the expected fields with their actual values.
 func adopt(expected, actual any) any {
 	switch expected := expected.(type) {
 	case map[string]any:

@@ -31,7 +31,7 @@ const (
 	Broken = "cannot run"
 )
 
-// Run is what the tests of several suites have in common.
+// Run holds the settings that all suites of a run share.
 type Run struct {
 	// Cluster has objects besides those that suites name.
 	Cluster verdict.Cluster
@@ -40,7 +40,7 @@ type Run struct {
 	Coverage *Coverage
 	// Report gets each test's result.
 	Report func(report.Result) error
-	// Update has the outcomes written into the suites' files, as expectations.
+	// Update writes the actual results into the suite files as expectations.
 	Update bool
 	// Notes gets the warnings and assumptions of each suite.
 	Notes io.Writer
@@ -79,12 +79,12 @@ func (r *Run) Suite(ctx context.Context, path string) error {
 			continue
 		}
 		if test.problem == nil {
-			test.problem = test.knows(checker.Server().Policies().Names())
+			test.problem = test.checkPolicyExists(checker.Server().Policies().Names())
 		}
 		if test.problem == nil {
-			test.outcomes, test.problem = s.run(ctx, checker, r.Coverage, test)
+			test.objectResults, test.problem = s.run(ctx, checker, r.Coverage, test)
 		}
-		for _, o := range test.outcomes {
+		for _, o := range test.objectResults {
 			// A test without a user means the default one.
 			o.Assumptions = slices.DeleteFunc(o.Assumptions, func(a apiserver.Assumption) bool { return a.Fact == apiserver.DefaultUser })
 			summary.Add(o.Verdict)
@@ -106,19 +106,22 @@ func (r *Run) Suite(ctx context.Context, path string) error {
 	return nil
 }
 
-// knows fails if the test is about a policy that does not exist.
-func (t *Test) knows(policies []string) error {
+// checkPolicyExists fails if the test names a policy that does not exist.
+func (t *Test) checkPolicyExists(policies []string) error {
 	if t.Policy == "" || slices.Contains(policies, t.Policy) {
 		return nil
 	}
 	return fmt.Errorf("policy %s does not exist. Known are: %s", t.Policy, strings.Join(append(policies, "no others"), ", "))
 }
 
-// result compares the outcomes of a test.
+// result compares a test's results with its expectation.
 func (s *Suite) result(test *Test) report.Result {
-	result := report.Result{Place: manifests.Place{File: s.path, Line: test.line}, Title: test.Name, Outcome: Passed, Rule: test.Policy, RuleDescription: "A test of policies does not pass"}
+	result := report.Result{
+		Place: manifests.Place{File: s.path, Line: test.line}, Title: test.Name, Outcome: Passed, Rule: test.Policy,
+		RuleDescription: "A test of policies does not pass",
+	}
 	var failures []string
-	for _, o := range test.outcomes {
+	for _, o := range test.objectResults {
 		if o.Decision == verdict.Undecided && test.problem == nil {
 			test.problem = fmt.Errorf("%s cannot be decided: %s", o.Object(), fields.Replace(o.Message))
 		}
@@ -135,16 +138,17 @@ func (s *Suite) result(test *Test) report.Result {
 	}
 	result.Details = struct {
 		manifests.Place
-		Name    string     `json:"name"`
-		Outcome string     `json:"outcome"`
-		Text    string     `json:"text,omitempty"`
-		Results []*outcome `json:"results"`
-	}{result.Place, test.Name, result.Outcome, result.Text, test.outcomes}
+		Name    string          `json:"name"`
+		Outcome string          `json:"outcome"`
+		Text    string          `json:"text,omitempty"`
+		Results []*objectResult `json:"results"`
+	}{result.Place, test.Name, result.Outcome, result.Text, test.objectResults}
 	return result
 }
 
-// fields names a suite's fields where messages name the flags of a command.
-var fields = strings.NewReplacer("--with FILE", "`with`", "--complete", "`complete: true`", "--old", "`old`", "--with", "`with`", "--subresource", "`subresource`",
+// fields replaces the flags in messages with the corresponding suite fields.
+var fields = strings.NewReplacer("--with FILE", "`with`", "--complete", "`complete: true`", "--old", "`old`", "--with", "`with`",
+	"--subresource", "`subresource`",
 	"--as", "`user`", "--server-side", "`serverSide`", "--force-conflicts", "`forceConflicts`", "--operation=", "operation ")
 
 func (s *Suite) relative(path string) string {
@@ -158,7 +162,7 @@ func (s *Suite) relative(path string) string {
 }
 
 // run sends the requests of a test, one for each object.
-func (s *Suite) run(ctx context.Context, checker *verdict.Checker, coverage *Coverage, test *Test) ([]*outcome, error) {
+func (s *Suite) run(ctx context.Context, checker *verdict.Checker, coverage *Coverage, test *Test) ([]*objectResult, error) {
 	objects, err := s.objects(test, test.Object)
 	if err != nil {
 		return nil, fmt.Errorf("object: %w", err)
@@ -187,21 +191,21 @@ func (s *Suite) run(ctx context.Context, checker *verdict.Checker, coverage *Cov
 	policies := checker.Server().Policies()
 	// A test of a mutating policy needs only the first phase of admission.
 	mutatingOnly := test.Policy != "" && !slices.ContainsFunc(policies.Policies, func(p *policyset.Policy) bool { return p.Name == test.Policy && !p.Mutating })
-	var outcomes []*outcome
+	var results []*objectResult
 	for _, document := range objects {
 		v, err := checker.Check(ctx, document, request)
 		if err != nil {
 			return nil, errors.New(fields.Replace(err.Error()))
 		}
-		outcomes = append(outcomes, &outcome{v, v.Evaluated.Trace.Matched(), v.Evaluated.Validated || mutatingOnly && v.Evaluated.Mutated})
+		results = append(results, &objectResult{v, v.Evaluated.Trace.Matched(), v.Evaluated.Validated || mutatingOnly && v.Evaluated.Mutated})
 		if coverage != nil {
 			coverage.add(policies, &v.Evaluated.Trace)
 		}
 	}
-	return outcomes, nil
+	return results, nil
 }
 
-// objects returns the objects of a field that has a file's name, or an object.
+// objects returns the objects of a field that holds a file name or an inline object.
 func (s *Suite) objects(test *Test, field json.RawMessage) ([]*manifests.Document, error) {
 	if len(field) == 0 {
 		return nil, nil

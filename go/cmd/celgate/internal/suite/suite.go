@@ -26,12 +26,12 @@ import (
 // FileName is the name of a suite's file.
 const FileName = "celgate-test.yaml"
 
-// Suite is a celgate-test.yaml. Its paths are relative to its folder.
+// Suite is a celgate-test.yaml. Its paths are relative to its directory.
 type Suite struct {
-	// Policies and With are files and folders with objects that exist, as the flags of the same names.
+	// Policies and With are files and directories with existing objects, like the flags of the same names.
 	Policies []string `json:"policies"`
 	With     []string `json:"with"`
-	// Complete says that the cluster has no other objects.
+	// Complete is true if the cluster has no other objects.
 	Complete bool   `json:"complete"`
 	Tests    []Test `json:"-"`
 
@@ -42,12 +42,12 @@ type Suite struct {
 // Test is an expectation.
 type Test struct {
 	Name string `json:"name"`
-	// Object is a file, or an object.
+	// Object is a file name or an inline object.
 	Object json.RawMessage `json:"object"`
 	// Patch is a merge patch for the object. An update has the object as its former state, and the patched one as its new
 	// state.
 	Patch json.RawMessage `json:"patch"`
-	// Old is a file, or an object: the former state of the object.
+	// Old is the former state of the object: a file name or an inline object.
 	Old json.RawMessage `json:"old"`
 
 	Operation   verdict.Operation `json:"operation"`
@@ -58,7 +58,7 @@ type Test struct {
 	ForceConflicts bool `json:"forceConflicts"`
 
 	Expect Expectation `json:"expect"`
-	// Message is a part of the denial, warning or audit annotation.
+	// Message is a substring of the denial, warning or audit annotation.
 	Message string `json:"message"`
 	// Result has fields that the object must have when it is stored, after MutatingAdmissionPolicies have changed it.
 	Result json.RawMessage `json:"result"`
@@ -70,8 +70,8 @@ type Test struct {
 	line   int
 	// problem is why the test cannot run.
 	problem error
-	// outcomes are those of the last run.
-	outcomes []*outcome
+	// objectResults are the results of the last run.
+	objectResults []*objectResult
 }
 
 // User sends a request.
@@ -80,10 +80,10 @@ type User struct {
 	Groups []string `json:"groups"`
 }
 
-// Expectation is an outcome.
+// Expectation is the expected result of a test.
 type Expectation string
 
-// The outcomes.
+// The expectations.
 const (
 	Allowed   Expectation = "allowed"
 	Denied    Expectation = "denied"
@@ -94,7 +94,7 @@ const (
 
 var expectations = []Expectation{Allowed, Denied, Warned, Audited, Unmatched}
 
-// Find returns the files of the suites that paths name: files, or folders with a celgate-test.yaml in them or in one of their folders.
+// Find returns the suite files that paths name. Directories are searched recursively for celgate-test.yaml.
 func Find(paths []string) ([]string, error) {
 	var suites []string
 	for _, path := range paths {
@@ -170,7 +170,7 @@ func checkSingleDocument(text []byte) error {
 	for first := true; ; first = false {
 		var document yamlv3.Node
 		switch err := decoder.Decode(&document); {
-		case errors.Is(err, io.EOF), err != nil && first: // the parser tells the error
+		case errors.Is(err, io.EOF), err != nil && first: // the parser reports the error
 			return nil
 		case err != nil:
 			return err
@@ -180,7 +180,7 @@ func checkSingleDocument(text []byte) error {
 	}
 }
 
-// decode names the field of a wrong value, and what it must have.
+// decode decodes strictly. For a type error, it names the field and the expected type.
 func decode(value []byte, into any) error {
 	unknown, err := kjson.UnmarshalStrict(value, into)
 	if wrong := (*json.UnmarshalTypeError)(nil); errors.As(err, &wrong) {

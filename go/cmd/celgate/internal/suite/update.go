@@ -10,7 +10,7 @@ import (
 	yamlv3 "go.yaml.in/yaml/v3"
 )
 
-// update writes the outcomes of the last run into the suite's file, as expectations. Comments stay.
+// update writes the results of the last run into the suite file as expectations. Comments are preserved.
 func (s *Suite) update() error {
 	var root yamlv3.Node
 	if err := yamlv3.Unmarshal(s.text, &root); err != nil {
@@ -23,21 +23,22 @@ func (s *Suite) update() error {
 	}
 	for i := range s.Tests {
 		test := &s.Tests[i]
-		if test.problem != nil || len(test.outcomes) == 0 {
+		if test.problem != nil || len(test.objectResults) == 0 {
 			continue
 		}
-		outcome, texts := test.observe(test.outcomes[0])
-		if test.Policy != "" && !slices.Contains(test.outcomes[0].Matched, test.Policy) || test.Expect == Unmatched && len(test.outcomes[0].Matched) == 0 {
-			outcome, texts = Unmatched, nil
+		observed, texts := test.observe(test.objectResults[0])
+		if test.Policy != "" && !slices.Contains(test.objectResults[0].Matched, test.Policy) ||
+			test.Expect == Unmatched && len(test.objectResults[0].Matched) == 0 {
+			observed, texts = Unmatched, nil
 		}
-		set(tests.Content[i], "expect", string(outcome))
+		set(tests.Content[i], "expect", string(observed))
 		if len(texts) > 0 && test.Message == "" || test.Message != "" && !strings.Contains(strings.Join(texts, "\n"), test.Message) {
 			set(tests.Content[i], "message", strings.Join(texts, "\n"))
 		}
-		if outcome == Denied {
+		if observed == Denied {
 			set(tests.Content[i], "result", "")
 		}
-		if object := resultOf(test.outcomes[0]); object != nil && len(differencesOf(nil, test.result, object)) > 0 {
+		if object := resultOf(test.objectResults[0]); object != nil && len(differencesOf(nil, test.result, object)) > 0 {
 			if err := field(tests.Content[i], "result").Encode(adopt(test.result, object)); err != nil {
 				return err
 			}
@@ -71,7 +72,7 @@ func field(mapping *yamlv3.Node, name string) *yamlv3.Node {
 	return nil
 }
 
-// set gives a field a value. An empty one removes it.
+// set sets a field, or removes it if value is empty.
 func set(mapping *yamlv3.Node, name, value string) {
 	for i := 0; i+1 < len(mapping.Content); i += 2 {
 		if mapping.Content[i].Value != name {

@@ -19,7 +19,7 @@ import (
 	"github.com/celgate/celgate/go/cmd/celgate/internal/report"
 )
 
-// undecidable is why there is no answer, and what the user can do.
+// undecidable is an error that says why there is no verdict, and what the user can do.
 type undecidable struct{ text string }
 
 func (u *undecidable) Error() string { return u.text }
@@ -28,15 +28,17 @@ func undecidablef(format string, args ...any) error {
 	return &undecidable{fmt.Sprintf(format, args...)}
 }
 
-// missing says how to make objects known.
+// missing returns a message that names unknown objects and how to supply them.
 func missing(unknown ...string) string {
 	if slices.Contains(unknown, apiserver.ConversionWebhook) {
-		return "unknown: " + apiserver.ConversionWebhook + ", which celgate does not call. The object, its former state or a policy has another version of the resource"
+		return "unknown: " + apiserver.ConversionWebhook + ", which celgate does not call. " +
+			"The object, its former state or a policy has another version of the resource"
 	}
-	return fmt.Sprintf("unknown: %s. Add it with --with FILE, or say with --complete that the cluster does not have it", report.Printable(strings.Join(unknown, ", ")))
+	return fmt.Sprintf("unknown: %s. Add it with --with FILE, or say with --complete that the cluster does not have it",
+		report.Printable(strings.Join(unknown, ", ")))
 }
 
-// attempt is the check of one object.
+// attempt holds the state for checking one object.
 type attempt struct {
 	*Checker
 	*Request
@@ -44,12 +46,12 @@ type attempt struct {
 	session *apiserver.Session
 	object  *unstructured.Unstructured
 	verdict *Verdict
-	// result and refused are what the client says when it has ended.
+	// result and refused are the client's result and error.
 	result  kubectl.Result
 	refused error
 }
 
-// Check decides the request for an object. It leaves the cluster as it is, so that each object is checked on its own.
+// Check decides the request for an object. It leaves the cluster unchanged, so that each object is checked independently.
 func (c *Checker) Check(ctx context.Context, document *manifests.Document, r *Request) (*Verdict, error) {
 	if err := r.Validate(); err != nil {
 		return nil, err
@@ -76,13 +78,13 @@ func (c *Checker) Check(ctx context.Context, document *manifests.Document, r *Re
 	return v, a.decide()
 }
 
-// decide derives the verdict from the server's answers and the end of the client.
+// decide derives the verdict from the server's answers and the client's result.
 func (a *attempt) decide() (err error) {
 	v := a.verdict
 	var unknown []string
 	var decisive *apiserver.Answer
 	for _, answer := range a.session.Answers {
-		// A client may write more than once. Later writes only put managedFields in order.
+		// A client may write more than once. Later writes only fix up managedFields.
 		if decisive == nil && answer.Method != http.MethodGet {
 			decisive = answer
 		}
@@ -118,7 +120,7 @@ func (a *attempt) decide() (err error) {
 	return err
 }
 
-// refusalOf returns the answer that has made a client fail, or nil if it has failed by itself.
+// refusalOf returns the answer that made the client fail, or nil if the failure was client-side.
 func refusalOf(session *apiserver.Session) *apiserver.Answer {
 	if len(session.Answers) == 0 {
 		return nil
@@ -130,8 +132,8 @@ func refusalOf(session *apiserver.Session) *apiserver.Answer {
 	return last
 }
 
-// messageOf returns the server's text if it has refused a request. Kubectl's own errors may quote whole objects, and with them
-// Secrets, before their last line.
+// messageOf returns the server's message if it rejected a request, and otherwise the end of kubectl's error, whose
+// earlier lines may quote whole objects, including Secrets.
 func messageOf(refusal *apiserver.Answer, err error) string {
 	if refusal != nil {
 		return refusal.Status.Message
@@ -143,7 +145,7 @@ func messageOf(refusal *apiserver.Answer, err error) string {
 	return "kubectl: " + text
 }
 
-// hint says how else an object can be sent if the way of sending it is the reason for a denial.
+// hint suggests another way to send an object if the way it was sent caused the denial.
 func (a *attempt) hint(refusal *apiserver.Answer) string {
 	switch {
 	case !a.applies():

@@ -18,7 +18,7 @@ import (
 	"github.com/celgate/celgate/go/cmd/celgate/internal/policyset"
 )
 
-// addCluster adds the objects of the cluster that decide about others. Files, which come later, replace them.
+// addCluster adds the cluster's objects that affect the admission of others. Files are loaded later and override them.
 func (c *Checker) addCluster(ctx context.Context, policies bool) (err error) {
 	if c.live = c.cluster.Live; c.live == nil {
 		if _, err := os.Stat(live.Path); err == nil && c.cluster.Connection.Kubeconfig+c.cluster.Connection.Context == "" {
@@ -33,7 +33,7 @@ func (c *Checker) addCluster(ctx context.Context, policies bool) (err error) {
 		if err := c.live.Each(ctx, live.Policies, c.addLive); err != nil {
 			return err
 		}
-		// No verdict holds if policies are unknown.
+		// No verdict is reliable if policies are missing.
 		if problems := c.live.Problems(); len(problems) > 0 && !c.cluster.PoliciesOnly {
 			return fmt.Errorf("cluster %s: %s", c.live.Name, strings.Join(problems, "; "))
 		}
@@ -53,8 +53,8 @@ func (c *Checker) addLive(object *unstructured.Unstructured) error {
 	return c.server.Add(object)
 }
 
-// addParams adds the cluster's params unless files have them. Policies must be known. Then nothing else decides, and the
-// cluster is complete.
+// addParams adds the cluster's params unless files define them. The policies must already be loaded. After that nothing
+// else affects admission, so the cluster is complete.
 func (c *Checker) addParams(ctx context.Context) error {
 	authorizes := func(p *policyset.Policy) bool { return p.Mentions(authorizer) }
 	if c.cluster.PoliciesOnly && slices.ContainsFunc(c.server.Policies().Policies, authorizes) {
@@ -83,8 +83,8 @@ func (c *Checker) addUnlessKnown(object *unstructured.Unstructured) error {
 	return c.server.Add(object)
 }
 
-// addServices adds the cluster's Services before the first Service is checked, which may ask for the address or node port of
-// another.
+// addServices loads the cluster's Services before the first Service is checked, because it may request another's
+// cluster IP or node port.
 func (c *Checker) addServices(ctx context.Context, checked *unstructured.Unstructured) error {
 	if c.live == nil || c.hasServices || checked.GroupVersionKind().GroupKind() != (schema.GroupKind{Kind: "Service"}) {
 		return nil

@@ -15,7 +15,8 @@ import (
 	"github.com/celgate/celgate/go/cmd/celgate/internal/manifests"
 )
 
-// declaring are the kinds whose objects decide about others. One that is checked is known to all objects of the command.
+// declaring are the kinds whose objects affect the admission of others. A checked object of such a kind is visible to
+// all other checked objects.
 var declaring = []string{
 	"CustomResourceDefinition", "Namespace", "ServiceAccount", "Role", "RoleBinding", "ClusterRole", "ClusterRoleBinding",
 	"ValidatingAdmissionPolicy", "ValidatingAdmissionPolicyBinding", "ValidatingWebhookConfiguration",
@@ -23,14 +24,14 @@ var declaring = []string{
 	"PriorityClass", "RuntimeClass", "StorageClass", "IngressClass", "LimitRange", "ServiceCIDR",
 }
 
-// declaration is a checked object that is in force for the sake of others.
+// declaration is a checked object that is installed so that other objects see it.
 type declaration struct {
 	mapping *meta.RESTMapping
-	// reached says that its own check has begun, so that kubectl would have sent it.
+	// reached is true once its own check has begun, which means that kubectl would have sent it.
 	reached bool
 }
 
-// declare puts the checked objects of some kinds in force, as if they had been applied. Their own checks tell their errors.
+// declare installs the checked objects of the given kinds, as if they had been applied. Their own checks report their errors.
 func (c *Checker) declare(ctx context.Context, sources []manifests.Source, kinds []string) {
 	var documents []*manifests.Document
 	for _, source := range sources {
@@ -70,17 +71,20 @@ func isPolicyOrBinding(object *unstructured.Unstructured) bool {
 	return object.GroupVersionKind().Group == admissionregistrationv1.GroupName && strings.Contains(object.GetKind(), "AdmissionPolicy")
 }
 
-// keepPolicy leaves a policy or binding in force, and warns if a checked file changes it. A server takes up the change only
-// after the other objects of the same kubectl apply, so files cannot loosen what judges them.
+// keepPolicy keeps the existing policy or binding in effect, and warns if a checked file changes it. A server picks up
+// the change only after the other objects of the same kubectl apply, so files cannot loosen the policies that check
+// them.
 func (c *Checker) keepPolicy(mapping *meta.RESTMapping, inForce, checked *unstructured.Unstructured, place manifests.Place) {
 	if c.server.Add(checked) != nil {
 		return
 	}
-	if withDefaults, _ := c.server.Get(mapping, inForce.GetName()); withDefaults != nil && !reflect.DeepEqual(withDefaults.Object["spec"], inForce.Object["spec"]) {
-		c.warnings = append(c.warnings, fmt.Sprintf("%s changes %s %s, but objects are checked against the one in force. To use the new one, give it with a later -p",
-			place, inForce.GetKind(), inForce.GetName()))
+	withDefaults, _ := c.server.Get(mapping, inForce.GetName())
+	if withDefaults != nil && !reflect.DeepEqual(withDefaults.Object["spec"], inForce.Object["spec"]) {
+		c.warnings = append(c.warnings,
+			fmt.Sprintf("%s changes %s %s, but objects are checked against the one in force. To use the new one, give it with a later -p",
+				place, inForce.GetKind(), inForce.GetName()))
 	}
-	_ = c.server.Add(inForce) // it was there before
+	_ = c.server.Add(inForce) // it was stored before
 }
 
 // followOrder accounts for declared objects that kubectl would not have sent before this one.
@@ -97,7 +101,7 @@ func (a *attempt) followOrder(mapping *meta.RESTMapping) error {
 	if mapping.Resource.Group != rbacv1.GroupName || a.User == "" {
 		return nil
 	}
-	// Users may grant only what they hold. Two new bindings must not vouch for each other.
+	// Users may only grant permissions that they hold. Two new bindings must not authorize each other.
 	for key, later := range a.declared {
 		if later.reached || later.mapping.Resource.Group != rbacv1.GroupName {
 			continue
@@ -111,7 +115,7 @@ func (a *attempt) followOrder(mapping *meta.RESTMapping) error {
 	return nil
 }
 
-// isNew reports whether only the checked files have an object.
+// isNew reports whether an object exists only in the checked files.
 func (c *Checker) isNew(key objectKey) bool {
 	return c.declared[key] != nil && c.formers[key].object == nil && !c.formers[key].ofPolicies
 }

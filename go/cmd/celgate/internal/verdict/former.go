@@ -13,26 +13,26 @@ import (
 	"github.com/celgate/celgate/go/cmd/celgate/internal/manifests"
 )
 
-// former is the state of an object before it is checked.
-type former struct {
+// formerState is the state of an object before it is checked.
+type formerState struct {
 	// object is nil if it does not exist.
 	object *unstructured.Unstructured
 	// place is empty unless a file has the object.
 	place manifests.Place
-	// isOld says that the user has given it as the former state.
+	// isOld is true if the user supplied it as the former state.
 	isOld bool
-	// ofPolicies says that it lies among the policies. Such a folder often has manifests for tests, which nobody has applied.
+	// ofPolicies is true if it comes from --policies. Such directories often contain test manifests that were never applied.
 	ofPolicies bool
 }
 
-// isStored reports whether the object is as a server has it. Otherwise it is a manifest, which somebody has applied.
-func (f *former) isStored() bool { return f.object != nil && f.object.GetUID() != "" }
+// isStored reports whether the object was read from a server. Otherwise it is a manifest that somebody has applied.
+func (f *formerState) isStored() bool { return f.object != nil && f.object.GetUID() != "" }
 
-// formerOf returns the state of a checked object that files, the cluster or each cluster's defaults have.
-func (c *Checker) formerOf(ctx context.Context, mapping *meta.RESTMapping, object *unstructured.Unstructured, place manifests.Place) (*former, error) {
+// formerOf returns the former state of a checked object, from files, the cluster or the default objects of every cluster.
+func (c *Checker) formerOf(ctx context.Context, mapping *meta.RESTMapping, object *unstructured.Unstructured, place manifests.Place) (*formerState, error) {
 	key := keyOf(mapping, object)
 	known := c.formers[key]
-	// A folder may be given for its namespaces and for its manifests. Applying these again would check nothing.
+	// The same directory may be passed for its namespaces and for its manifests. Reapplying these unchanged would check nothing.
 	if known != nil && (known.isOld || !known.ofPolicies && !samePlace(known.place, place)) {
 		return known, nil
 	}
@@ -41,13 +41,13 @@ func (c *Checker) formerOf(ctx context.Context, mapping *meta.RESTMapping, objec
 		if err != nil && !live.IsTimeout(err) {
 			err = undecidablef("%s", err)
 		}
-		return &former{object: existing}, err
+		return &formerState{object: existing}, err
 	}
 	if known != nil {
-		return &former{ofPolicies: known.ofPolicies}, nil
+		return &formerState{ofPolicies: known.ofPolicies}, nil
 	}
 	existing, err := c.server.Get(mapping, key.name)
-	return &former{object: existing}, err
+	return &formerState{object: existing}, err
 }
 
 func samePlace(a, b manifests.Place) bool {
@@ -59,16 +59,17 @@ func samePlace(a, b manifests.Place) bool {
 	return firstErr == nil && secondErr == nil && os.SameFile(first, second)
 }
 
-// original returns the file from which an update learns which fields to remove, or nil if the object's annotation tells.
-func (f *former) original(object *unstructured.Unstructured) *unstructured.Unstructured {
+// original returns the manifest that an update uses to find the fields to remove, or nil to use the object's annotation.
+func (f *formerState) original(object *unstructured.Unstructured) *unstructured.Unstructured {
 	if f.isStored() && (!f.isOld || kubectl.WasApplied(f.object) && object.GetUID() == "") {
 		return nil
 	}
 	return f.object
 }
 
-// establish makes the object exist in a session, or not exist. A manifest is applied as the checked object is going to be.
-func (c *Checker) establish(session *apiserver.Session, f *former, mapping *meta.RESTMapping, key objectKey, r *Request) error {
+// establish sets up an object's former state, or its absence, in a session. A manifest is applied in the same way as
+// the checked object will be.
+func (c *Checker) establish(session *apiserver.Session, f *formerState, mapping *meta.RESTMapping, key objectKey, r *Request) error {
 	resource := mapping.Resource.GroupResource()
 	if f.object == nil {
 		session.Remove(resource, key.name)
@@ -121,7 +122,7 @@ func (c *Checker) Replace(object *unstructured.Unstructured) (restore func(), er
 	}
 	key := keyOf(mapping, object)
 	before := c.formers[key]
-	c.formers[key] = &former{object: object, isOld: true}
+	c.formers[key] = &formerState{object: object, isOld: true}
 	return func() {
 		undo()
 		c.formers[key] = before

@@ -15,7 +15,7 @@ import (
 	"github.com/celgate/celgate/go/cmd/celgate/internal/report"
 )
 
-// unknownKind says what to do about a kind that the server does not have.
+// unknownKind returns the message and advice for a kind that the server does not serve.
 func (c *Checker) unknownKind(object *unstructured.Unstructured) string {
 	kind := object.GroupVersionKind()
 	return report.Printable(fmt.Sprintf("unknown: kind %s of %s. %s", kind.Kind, object.GetAPIVersion(), c.adviceFor(kind)))
@@ -26,13 +26,14 @@ func (c *Checker) adviceFor(kind schema.GroupVersionKind) string {
 		if known, err := c.live.Resources(context.Background()); err == nil && known.Failed[kind.Group] != nil {
 			return "In the cluster, " + known.Failed[kind.Group].Error()
 		} else if err == nil && known.OfKind(kind) != nil && apiserver.IsBuiltIn(kind.Group) {
-			return fmt.Sprintf("The cluster serves it, but a default server of Kubernetes %s does not. --kubernetes names the cluster's version", apiserver.Version())
+			return fmt.Sprintf(
+				"The cluster serves it, but a default server of Kubernetes %s does not. --kubernetes names the cluster's version", apiserver.Version())
 		} else if err == nil && known.OfKind(kind) != nil && c.server.Complete {
 			return "The cluster has it from an aggregated API server, whose validation celgate does not know"
 		}
 	}
 	served := c.server.Served()
-	// Definitions need a group with a dot.
+	// A CRD needs a group with a dot.
 	mayBeCustom := strings.Contains(kind.Group, ".") && !apiserver.IsBuiltIn(kind.Group)
 	similar := similarKinds(served, kind, mayBeCustom)
 	var names []string
@@ -53,8 +54,7 @@ func (c *Checker) adviceFor(kind schema.GroupVersionKind) string {
 	return fmt.Sprintf("Kubernetes %s has no such kind", apiserver.Version())
 }
 
-// similarKinds returns the served kinds that somebody may have meant. Those of the same group are the best, and then those
-// of the same name.
+// similarKinds returns the served kinds that the user may have meant. It prefers the same group, then the same name.
 func similarKinds(served []schema.GroupVersionKind, kind schema.GroupVersionKind, mayBeCustom bool) []schema.GroupVersionKind {
 	sameName := func(other schema.GroupVersionKind) bool { return strings.EqualFold(other.Kind, kind.Kind) }
 	similarName := func(other schema.GroupVersionKind) bool {

@@ -69,7 +69,8 @@ func startCluster(t *testing.T) *realCluster {
 // kubectl returns what the command prints. It may fail for some objects.
 func (c *realCluster) kubectl(args ...string) (stdout, stderr string) {
 	var out, errOut bytes.Buffer
-	command := exec.Command(os.Getenv("CELGATE_KUBECTL"), append([]string{"--kubeconfig", c.kubeconfig, "--cache-dir", filepath.Join(c.dir, "cache")}, args...)...)
+	command := exec.Command(os.Getenv("CELGATE_KUBECTL"),
+		append([]string{"--kubeconfig", c.kubeconfig, "--cache-dir", filepath.Join(c.dir, "cache")}, args...)...)
 	command.Stdout, command.Stderr = &out, &errOut
 	if err := command.Run(); err != nil && command.ProcessState.ExitCode() != 1 {
 		c.Fatalf("kubectl %s: %s\n%s", args, err, &errOut)
@@ -290,8 +291,12 @@ func TestSameResultsAsKubectl(t *testing.T) {
 	for i, way := range ways {
 		folders := prepared[i]
 		verdicts := map[string][]*Verdict{
-			"--with an export": c.check(folders.second, way.second, &Cluster{Policies: []string{policies}, With: append(slices.Clip(existing), folders.exported)}),
-			"the cluster":      c.check(folders.second, way.second, &Cluster{Policies: []string{live.Path}, Connection: live.Options{Kubeconfig: c.kubeconfig}}),
+			"--with an export": c.check(folders.second, way.second, &Cluster{
+				Policies: []string{policies}, With: append(slices.Clip(existing), folders.exported),
+			}),
+			"the cluster": c.check(folders.second, way.second, &Cluster{
+				Policies: []string{live.Path}, Connection: live.Options{Kubeconfig: c.kubeconfig},
+			}),
 		}
 		if way.first.ServerSide == way.second.ServerSide && way.first.FieldManager == way.second.FieldManager {
 			verdicts["--old"] = c.check(folders.second, way.second, &Cluster{Policies: []string{policies}, With: existing, Old: []string{folders.old}})

@@ -23,19 +23,19 @@ import (
 type Checker struct {
 	cluster *Cluster
 	server  *apiserver.Server
-	// namespace is that of objects that name none.
+	// namespace is the default namespace.
 	namespace string
-	// formers are the states of objects before they are checked, where the server has another or files tell them.
-	formers  map[objectKey]*former
+	// formers holds the former states of objects that come from files or differ from what the server has.
+	formers  map[objectKey]*formerState
 	declared map[objectKey]*declaration
-	// sources are all files of the flags.
+	// sources are all files that flags name.
 	sources  []manifests.Source
 	warnings []string
 
 	// live is the cluster that paths name, or nil.
 	live   *live.Cluster
 	params live.Params
-	// hasServices says that the server has those of the cluster.
+	// hasServices is true once the cluster's Services are loaded.
 	hasServices bool
 }
 
@@ -46,14 +46,17 @@ func keyOf(mapping *meta.RESTMapping, object *unstructured.Unstructured) objectK
 	return objectKey{mapping.Resource.GroupResource().String(), cache.MetaObjectToName(object).String()}
 }
 
-// New makes a checker for the objects of sources. The caller must close it.
+// New returns a checker for the objects of sources. The caller must close it.
 func New(ctx context.Context, cluster *Cluster, sources []manifests.Source) (*Checker, error) {
 	server, err := apiserver.New()
 	if err != nil {
 		return nil, err
 	}
 	server.Complete = cluster.Complete
-	c := &Checker{cluster: cluster, server: server, namespace: cmp.Or(cluster.Namespace, "default"), formers: map[objectKey]*former{}, declared: map[objectKey]*declaration{}}
+	c := &Checker{
+		cluster: cluster, server: server, namespace: cmp.Or(cluster.Namespace, "default"), formers: map[objectKey]*formerState{},
+		declared: map[objectKey]*declaration{},
+	}
 	if err := c.load(ctx, sources); err != nil {
 		c.Close()
 		return nil, err
@@ -113,7 +116,7 @@ func (c *Checker) load(ctx context.Context, checked []manifests.Source) error {
 	return c.validatePolicies(slices.Concat(policies, with))
 }
 
-// read returns the objects of the paths that are files or folders.
+// read returns the objects of the paths that are files or directories.
 func (c *Checker) read(paths []string) (documents []*manifests.Document, err error) {
 	for _, path := range paths {
 		if path == live.Path {
@@ -138,7 +141,7 @@ func (c *Checker) read(paths []string) (documents []*manifests.Document, err err
 	return documents, nil
 }
 
-// definitionsFirst sorts documents so that the kinds of custom resources are known when they come.
+// definitionsFirst sorts CRDs first, so that custom kinds are known before their objects are added.
 func definitionsFirst(documents []*manifests.Document) []*manifests.Document {
 	rank := func(d *manifests.Document) int {
 		return map[bool]int{true: 0, false: 1}[d.Object.GetKind() == "CustomResourceDefinition"]
@@ -146,14 +149,14 @@ func definitionsFirst(documents []*manifests.Document) []*manifests.Document {
 	return slices.SortedStableFunc(slices.Values(documents), func(a, b *manifests.Document) int { return rank(a) - rank(b) })
 }
 
-// addExisting adds the objects that files say exist. Later ones replace others of the same name.
+// addExisting adds the existing objects from files. Later objects replace earlier ones of the same name.
 func (c *Checker) addExisting(policies, with, old []*manifests.Document) error {
-	origins := map[*manifests.Document]former{}
+	origins := map[*manifests.Document]formerState{}
 	for _, document := range policies {
-		origins[document] = former{ofPolicies: true}
+		origins[document] = formerState{ofPolicies: true}
 	}
 	for _, document := range old {
-		origins[document] = former{isOld: true}
+		origins[document] = formerState{isOld: true}
 	}
 	var replaced []string
 	for _, document := range definitionsFirst(slices.Concat(policies, with, old)) {
@@ -182,7 +185,7 @@ func (c *Checker) addExisting(policies, with, old []*manifests.Document) error {
 	return nil
 }
 
-// add adds an object of a file to the server, which keeps it.
+// add adds an object from a file to the server, which takes ownership of it.
 func (c *Checker) add(object *unstructured.Unstructured) error {
 	c.params.Observe(object)
 	if err := c.server.Add(object); err != nil || object.GetKind() != "Namespace" {
@@ -200,7 +203,7 @@ func (c *Checker) paramKinds() (kinds []string) {
 	return kinds
 }
 
-// locate returns the resource of an object, and gives it a namespace if it needs one.
+// locate returns the REST mapping of an object, and defaults its namespace.
 func (c *Checker) locate(object *unstructured.Unstructured) (*meta.RESTMapping, error) {
 	mapping, err := c.server.Find(object.GroupVersionKind())
 	if err == nil {
@@ -217,7 +220,7 @@ func (c *Checker) setNamespace(mapping *meta.RESTMapping, object *unstructured.U
 	}
 }
 
-// SkippedFiles returns the files of the flags that have no objects.
+// SkippedFiles returns the files named by flags that contain no objects.
 func (c *Checker) SkippedFiles() []string { return manifests.Skipped(c.sources) }
 
 // Warnings returns why less is checked than the user may expect.

@@ -1,4 +1,4 @@
-// Package verdict says what the API server would say to objects in files.
+// Package verdict decides how the API server would respond to manifests.
 package verdict
 
 import (
@@ -13,31 +13,31 @@ import (
 
 // Cluster describes what the server knows.
 type Cluster struct {
-	// Policies and With are files, folders, "-", or live.Path for the cluster of Connection. They have objects that exist in the cluster: policies, bindings and
-	// params, and everything else.
+	// Policies and With are files, directories, "-", or live.Path for the cluster of Connection. They supply existing
+	// objects: Policies has policies, bindings and params, and With everything else.
 	Policies, With []string
 	// Old are files with the former state of objects that are updated.
 	Old []string
-	// Complete says that the cluster has no other objects.
+	// Complete is true if the cluster has no other objects.
 	Complete bool
-	// Namespace is that of objects that name none. If it is empty, it is that of the cluster's context, or default.
+	// Namespace is for objects that specify none. It defaults to the namespace of the cluster's context, or "default".
 	Namespace string
 	Stdin     io.Reader
 
 	Connection live.Options
-	// Live may be the connection itself.
+	// Live is an optional existing connection, which is used instead of Connection.
 	Live *live.Cluster
-	// PoliciesOnly says that only policies are evaluated, so that nothing else is read from the cluster.
+	// PoliciesOnly is true if only policies are evaluated, so that nothing else is read from the cluster.
 	PoliciesOnly bool
 }
 
-// Request describes what is done with an object, and by whom.
+// Request describes the operation on an object, and the requesting user.
 type Request struct {
 	// Operation may be empty. Objects that exist are then updated, and others created, without kubectl's annotation.
 	Operation Operation
-	// Subresource is one of the object, such as scale, with a query if it needs one: exec?command=sh.
+	// Subresource is a subresource such as scale, with a query if it needs one: exec?command=sh.
 	Subresource string
-	// User is an administrator if it is empty.
+	// User defaults to an administrator.
 	User   string
 	Groups []string
 	kubectl.Options
@@ -58,12 +58,12 @@ func (r *Request) Validate() error {
 	return nil
 }
 
-// applies reports whether the object is sent as by `kubectl apply`. On the client's side that has no subresources.
+// applies reports whether the object is sent with `kubectl apply`. Client-side apply does not support subresources.
 func (r *Request) applies() bool {
 	return r.ServerSide || r.Operation == Apply && r.Subresource == ""
 }
 
-// Operation is what a request does, as policies see it, or Apply.
+// Operation is an admission operation, or Apply.
 type Operation string
 
 // The operations.

@@ -47,7 +47,9 @@ func (g generator) change(object *unstructured.Unstructured) {
 		g.changeMetadata(object)
 		return
 	}
-	keys := slices.DeleteFunc(slices.Sorted(maps.Keys(object.Object)), func(key string) bool { return key == "apiVersion" || key == "kind" || key == "metadata" })
+	keys := slices.DeleteFunc(slices.Sorted(maps.Keys(object.Object)), func(key string) bool {
+		return key == "apiVersion" || key == "kind" || key == "metadata"
+	})
 	if len(keys) > 0 {
 		g.changeField(object.Object, pick(g, keys...))
 	}

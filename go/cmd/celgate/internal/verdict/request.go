@@ -15,7 +15,7 @@ import (
 	"github.com/celgate/celgate/go/cmd/celgate/internal/live"
 )
 
-// send sends the requests for the object. Its error is not the server's refusal.
+// send sends the requests for the object. A rejection by the server is not an error.
 func (a *attempt) send() error {
 	if action, ok := actions[a.object.GroupVersionKind().GroupKind()]; ok && a.Subresource == "" {
 		return a.sendAction(action)
@@ -42,7 +42,7 @@ func (a *attempt) send() error {
 		if err == nil && before.object != nil {
 			a.assume("objects that exist are created as if they did not", "A server answers AlreadyExists")
 		}
-		before = &former{}
+		before = &formerState{}
 	} else if err != nil {
 		return err
 	}
@@ -50,7 +50,7 @@ func (a *attempt) send() error {
 		if a.live != nil {
 			a.assume("objects that the cluster does not have exist as in their files", "A server answers NotFound")
 		}
-		before = &former{object: a.object}
+		before = &formerState{object: a.object}
 	}
 	if before.object == nil && a.Operation == Update {
 		return undecidablef("unknown: the former state of %s %s. Name its file with --old, or add it with --with", a.object.GetKind(), a.object.GetName())
@@ -67,8 +67,8 @@ func (a *attempt) send() error {
 	return a.write(mapping, before, "")
 }
 
-// write has kubectl create or change the object, or one of its subresources.
-func (a *attempt) write(mapping *meta.RESTMapping, before *former, subresource string) error {
+// write uses kubectl to create or update the object, or one of its subresources.
+func (a *attempt) write(mapping *meta.RESTMapping, before *formerState, subresource string) error {
 	client, err := kubectl.New(a.session.Transport(a.User, a.Groups), mapping, a.Options)
 	if err != nil {
 		return err
@@ -82,7 +82,7 @@ func (a *attempt) write(mapping *meta.RESTMapping, before *former, subresource s
 	case a.applies() && a.object.GetName()+a.object.GetGenerateName() != "":
 		a.noteUnknownOwners(before)
 		a.result, a.refused = client.Apply(a.object)
-	case before.object == nil: // the server says more clearly than kubectl that a name is missing
+	case before.object == nil: // the server's error for a missing name is clearer than kubectl's
 		a.result, a.refused = client.Create(a.object)
 	default:
 		a.result, a.refused = client.Update(before.original(a.object), a.object)
@@ -90,12 +90,13 @@ func (a *attempt) write(mapping *meta.RESTMapping, before *former, subresource s
 	return nil
 }
 
-// noteUnknownOwners tells if an object does not say which of its fields were applied.
-func (a *attempt) noteUnknownOwners(before *former) {
+// noteUnknownOwners records an assumption if an object does not track which of its fields were applied.
+func (a *attempt) noteUnknownOwners(before *formerState) {
 	switch {
 	case !before.isStored() || before.place.File == "" && a.live == nil:
 	case !a.ServerSide && !kubectl.WasApplied(before.object):
-		a.assume("objects without a last-applied-configuration annotation keep the fields that files omit", "If they were applied on the server's side, use --server-side")
+		a.assume("objects without a last-applied-configuration annotation keep the fields that files omit",
+			"If they were applied on the server's side, use --server-side")
 	case a.ServerSide && len(before.object.GetManagedFields()) == 0:
 		a.assume("objects without managedFields were never applied on the server's side", "Export them with `kubectl get --show-managed-fields`")
 	}
@@ -114,7 +115,7 @@ func (a *attempt) deleteOptions() *metav1.DeleteOptions {
 	return options
 }
 
-// sendRaw sends one request about the object for which kubectl has no generic code. Body may be nil.
+// sendRaw sends a request for the object that kubectl has no generic code for. body may be nil.
 func (a *attempt) sendRaw(r *apiserver.Request, body any) (err error) {
 	r.Namespace, r.Name, r.User, r.Groups = a.object.GetNamespace(), a.object.GetName(), a.User, a.Groups
 	if r.Name == "" {

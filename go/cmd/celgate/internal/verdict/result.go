@@ -66,7 +66,8 @@ func (v *Verdict) lines() (lines []string) {
 		lines = append(lines, "Warning: "+warning)
 	}
 	if v.TruncatedWarnings > 0 {
-		lines = append(lines, fmt.Sprintf("The server cuts or drops %s. --all lists those of policies in full", report.Count(v.TruncatedWarnings, "warning", "warnings")))
+		lines = append(lines,
+			fmt.Sprintf("The server cuts or drops %s. --all lists those of policies in full", report.Count(v.TruncatedWarnings, "warning", "warnings")))
 	}
 	return lines
 }
@@ -100,7 +101,7 @@ func (v *Verdict) allLines() (lines []string) {
 func (v *Verdict) ServerWarnings() []string {
 	ofPolicies := v.Causing(v1.Warn)
 	return slices.DeleteFunc(slices.Clone(v.Warnings), func(warning string) bool {
-		// The server may have cut the warning.
+		// The server may have truncated the warning.
 		return slices.ContainsFunc(ofPolicies, func(violation trace.Violation) bool { return strings.HasPrefix(violation.WarningText(), warning) })
 	})
 }

@@ -63,7 +63,7 @@ func (a *attempt) sendScale() error {
 	return a.sendRaw(&apiserver.Request{Method: http.MethodPut, Resource: scaled[0], Subresource: "scale"}, a.object)
 }
 
-// establishParent establishes the object of a kind that has the checked object's name.
+// establishParent sets up the former state of the object of the given kind that has the checked object's name.
 func (a *attempt) establishParent(kind schema.GroupVersionKind) (mapping *meta.RESTMapping, exists bool, err error) {
 	parent := &unstructured.Unstructured{}
 	parent.SetGroupVersionKind(kind)
@@ -82,7 +82,7 @@ func (a *attempt) establishParent(kind schema.GroupVersionKind) (mapping *meta.R
 }
 
 // sendToSubresource sends a request to a subresource of the object, which exists.
-func (a *attempt) sendToSubresource(mapping *meta.RESTMapping, before *former) error {
+func (a *attempt) sendToSubresource(mapping *meta.RESTMapping, before *formerState) error {
 	name, rest, _ := strings.Cut(a.Subresource, "?")
 	query, err := url.ParseQuery(rest)
 	if err != nil {

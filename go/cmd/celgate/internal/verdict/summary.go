@@ -11,7 +11,7 @@ import (
 	"github.com/celgate/celgate/go/cmd/celgate/internal/report"
 )
 
-// Summary counts verdicts, and says what they rest on.
+// Summary counts verdicts, and collects their warnings and assumptions.
 type Summary struct {
 	Admitted  int `json:"admitted"`
 	Warned    int `json:"warned"`
@@ -22,9 +22,9 @@ type Summary struct {
 	Unchanged int `json:"unchanged,omitempty"`
 	// Changed objects are admitted after MutatingAdmissionPolicies have changed them.
 	Changed int `json:"-"`
-	// Webhooks would be called.
+	// Webhooks are the webhooks that would be called.
 	Webhooks []string `json:"webhooks,omitempty"`
-	// Policies is the number of those in force.
+	// Policies is the number of policies that have a binding.
 	Policies int `json:"policies"`
 	// SkippedFiles have no objects.
 	SkippedFiles []string `json:"skippedFiles,omitempty"`
@@ -33,7 +33,7 @@ type Summary struct {
 	Assumptions []string `json:"assumptions,omitempty"`
 
 	facts []string
-	// places are those of the objects, and repeated those objects that have several.
+	// places holds the position of each object, and repeated the objects that occur more than once.
 	places   map[string]manifests.Place
 	repeated []string
 }
@@ -65,7 +65,7 @@ func (s *Summary) Add(v *Verdict) {
 	}
 }
 
-// NoteObject notes where a named object stands, to warn of those that kubectl would apply twice.
+// NoteObject records the position of a named object, to warn about objects that kubectl would apply twice.
 func (s *Summary) NoteObject(v *Verdict) {
 	if s.places == nil {
 		s.places = map[string]manifests.Place{}
@@ -85,7 +85,7 @@ func textOf(a apiserver.Assumption) string {
 	return fmt.Sprintf("%s, and %s depends on that. %s", a.Fact, a.Reader, a.Advice)
 }
 
-// Finish adds what the checker knows once all objects are checked. Skipped are those files of the objects that have none.
+// Finish adds what the checker knows once all objects are checked. skipped are the checked files that contain no objects.
 func (s *Summary) Finish(c *Checker, skipped []string) {
 	s.Policies, s.Warnings = len(c.server.Policies().InForce()), c.Warnings()
 	if len(s.repeated) > 0 {

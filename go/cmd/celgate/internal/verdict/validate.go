@@ -13,13 +13,13 @@ import (
 	"github.com/celgate/celgate/go/cmd/celgate/internal/manifests"
 )
 
-// documentsPerServer is how many policies and bindings make another server worth its start.
+// documentsPerServer is the number of policies and bindings that justifies the startup cost of another server.
 const documentsPerServer = 32
 
 // validatePolicies fails if the server would not accept a policy or binding. Those that were read from a server are valid.
 //
-// Upstream's validation compiles each expression with cel-go, which takes longer than all else in loading. It reads no other
-// objects, so empty servers share the work.
+// Upstream's validation compiles each expression with cel-go, which dominates the load time. It reads no other objects,
+// so empty servers can share the work.
 func (c *Checker) validatePolicies(documents []*manifests.Document) error {
 	documents = slices.DeleteFunc(documents, func(d *manifests.Document) bool { return d.Object.GetUID() != "" || !isPolicyOrBinding(d.Object) })
 	servers := []*apiserver.Server{c.server}
@@ -53,7 +53,7 @@ func (c *Checker) validatePolicies(documents []*manifests.Document) error {
 	return cmp.Or(errs...)
 }
 
-// create returns the error with which a server refuses an object that has no namespace.
+// create creates a cluster-scoped object, and returns the error if the server rejects it.
 func create(server *apiserver.Server, object *unstructured.Unstructured) error {
 	mapping, err := server.Find(object.GroupVersionKind())
 	if err != nil {

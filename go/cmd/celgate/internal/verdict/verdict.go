@@ -22,7 +22,7 @@ const (
 	Undecided Decision = "undecided"
 )
 
-// Verdict is what the server would say to an object.
+// Verdict is the server's predicted response to an object.
 type Verdict struct {
 	manifests.Place
 	APIVersion string    `json:"apiVersion,omitempty"`
@@ -38,25 +38,25 @@ type Verdict struct {
 	Reason string `json:"reason,omitempty"`
 	// Hint says how a denial can be avoided by sending the object in another way.
 	Hint string `json:"hint,omitempty"`
-	// Unchanged says that kubectl sends no request, as the object is as the file has it.
+	// Unchanged is true if kubectl sends no request because the object already matches the file.
 	Unchanged bool `json:"unchanged,omitempty"`
 	// Warnings are those that kubectl would print. TruncatedWarnings counts those that the server cuts or drops.
 	Warnings          []string `json:"warnings,omitempty"`
 	TruncatedWarnings int      `json:"truncatedWarnings,omitempty"`
-	// Annotations are those of the audit event.
+	// Annotations are the audit annotations.
 	Annotations map[string]string `json:"auditAnnotations,omitempty"`
-	// Changes are those of MutatingAdmissionPolicies, as a JSON patch of the object with the server's defaults.
+	// Changes are the changes by MutatingAdmissionPolicies, as a JSON patch of the defaulted object.
 	Changes []changes.Change `json:"changes,omitempty"`
 	// Stored is the object that the server would store, if it is admitted.
 	Stored json.RawMessage `json:"-"`
-	// Webhooks would be called. Nobody knows what they would say.
+	// Webhooks are the webhooks that would be called. Their responses are unknown.
 	Webhooks []string `json:"webhooks,omitempty"`
 	// Violations are set by ListViolations.
 	Violations      []Violation `json:"violations,omitempty"`
 	listsViolations bool
 
 	Assumptions []apiserver.Assumption `json:"-"`
-	// Evaluated is what the policies did.
+	// Evaluated is the result of policy evaluation.
 	Evaluated apiserver.Evaluated `json:"-"`
 }
 
@@ -68,11 +68,11 @@ type Violation struct {
 	// Field is the validation or mutation that has failed, such as spec.validations[0].
 	Field   string `json:"field,omitempty"`
 	Message string `json:"message"`
-	// Actions are what follows from the failure.
+	// Actions are the validation actions that the failure triggers.
 	Actions []v1.ValidationAction `json:"actions"`
 }
 
-// Object names the object as kubectl's users do.
+// Object returns the object's kind, namespace and name, for display.
 func (v *Verdict) Object() string {
 	if v.Kind == "" {
 		return "document"
@@ -84,7 +84,7 @@ func (v *Verdict) Object() string {
 	return v.Kind + " " + name
 }
 
-// Denial returns the violation that the server's message tells, if a policy has denied the request.
+// Denial returns the violation that the server's message reports, if a policy denied the request.
 func (v *Verdict) Denial() (trace.Violation, bool) {
 	if v.Decision != Denied || !v.Evaluated.DeniedByPolicy {
 		return trace.Violation{}, false
@@ -102,7 +102,7 @@ func (v *Verdict) Causing(action v1.ValidationAction) (found []trace.Violation) 
 	return found
 }
 
-// ListViolations has the verdict tell all violations, of which the server tells only the first that denies.
+// ListViolations makes the verdict list all violations. The server reports only the first denial.
 func (v *Verdict) ListViolations() {
 	if v.Decision == Undecided {
 		return
