@@ -3,20 +3,20 @@
 //
 // A request goes through these steps:
 //
-//   - The core evaluates all policies in one call (dispatcher.go) and reports the mutations that apply (outcome.go).
-//   - If the policies read only labels and the namespace, a cached report may be used instead (memo.go).
+//   - The core evaluates all policies in one call (dispatcher.go) and reports the mutations that apply (report.go).
+//   - If the policies read only labels and the namespace, a cached report may be used instead (cache.go).
 //   - Each patch is applied to the object in the version that its policy matches (pass.go, object.go, patches.go).
 //   - If policies can read a changed field, the core re-evaluates the rest, one mutation at a time (steps.go).
 //
 // Policies with match conditions run first. Upstream's order is random, and its expressions see an object differently before
-// and after the first match condition is evaluated (plain.go).
+// and after the first match condition is evaluated (unstructured.go).
 //
 // The package exports the same names as upstream, except NewDispatcher: the dispatcher needs the plugin's snapshots and params.
 //
 // # Fallback
 //
 // A mutation that the core or the patch packages do not support falls back to upstream's evaluator. pass.mutate in mutate.go
-// decides this for each mutation, and upstream.go compiles the evaluator on first use. The fallback is used when:
+// decides this for each mutation, and fallback.go compiles the evaluator on first use. The fallback is used when:
 //
 //   - The core reports the mutation with neither a patch nor an error.
 //   - Upstream cannot convert the patched object back to its Go type (isConvertible in object.go).
