@@ -8,8 +8,11 @@ import (
 
 	"k8s.io/apiserver/pkg/admission"
 	"k8s.io/apiserver/pkg/admission/initializer"
+	"k8s.io/apiserver/pkg/admission/plugin/namespace/lifecycle"
 	"k8s.io/apiserver/pkg/admission/plugin/resourcequota"
 	webhookinitializer "k8s.io/apiserver/pkg/admission/plugin/webhook/initializer"
+	mutatingwebhook "k8s.io/apiserver/pkg/admission/plugin/webhook/mutating"
+	validatingwebhook "k8s.io/apiserver/pkg/admission/plugin/webhook/validating"
 	"k8s.io/apiserver/pkg/util/compatibility"
 	utilfeature "k8s.io/apiserver/pkg/util/feature"
 	basecompatibility "k8s.io/component-base/compatibility"
@@ -41,11 +44,14 @@ const (
 // plugins returns the registry of all admission plugins.
 func (s *Server) plugins() (plugins *admission.Plugins, err error) {
 	if s.Upstream {
-		plugins = kubeoptions.NewAdmissionOptions().GenericAdmission.Plugins
+		// The default registry has celgate's plugins if k8s.io/apiserver is patched.
+		plugins = admission.NewPlugins()
+		lifecycle.Register(plugins)
+		mutatingwebhook.Register(plugins)
+		validatingwebhook.Register(plugins)
 		s.mutating, s.validating = upstream.NewMutating(), upstream.NewValidating()
 	} else {
 		plugins = celgate.NewPlugins()
-		kubeoptions.RegisterAllAdmissionPlugins(plugins)
 		if s.mutating, err = mutatingpolicy.NewPlugin(nil); err != nil {
 			return nil, err
 		}
@@ -53,6 +59,7 @@ func (s *Server) plugins() (plugins *admission.Plugins, err error) {
 			return nil, err
 		}
 	}
+	kubeoptions.RegisterAllAdmissionPlugins(plugins)
 	plugins.Register(tracingMutatingName, func(io.Reader) (admission.Interface, error) { return s.mutating, nil })
 	plugins.Register(tracingValidatingName, func(io.Reader) (admission.Interface, error) { return s.validating, nil })
 	return plugins, nil

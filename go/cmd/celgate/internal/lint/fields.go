@@ -15,6 +15,7 @@ import (
 	apiextensionsvalidation "k8s.io/apiextensions-apiserver/pkg/apiserver/validation"
 	"k8s.io/apimachinery/pkg/api/meta"
 	"k8s.io/apimachinery/pkg/runtime/schema"
+	upstream "k8s.io/apiserver/pkg/admission/plugin/policy/validating"
 	"k8s.io/apiserver/pkg/cel/openapi/resolver"
 	"k8s.io/kube-openapi/pkg/validation/spec"
 	"k8s.io/kubernetes/pkg/api/legacyscheme"
@@ -28,10 +29,14 @@ type fieldChecker struct {
 	l       *linter
 	builtIn func() resolver.SchemaResolver
 	// checker caches the schemas that it has encoded. Its mapper returns the kind being checked.
-	checker *validating.TypeChecker
+	checker typeChecker
 	mapper  *oneKind
 	schemas map[schema.GroupVersionKind]*spec.Schema
 	checked map[checkedKind]map[*expression][]typeError
+}
+
+type typeChecker interface {
+	Check(*v1.ValidatingAdmissionPolicy) []v1.ExpressionWarning
 }
 
 type checkedKind struct {
@@ -50,6 +55,9 @@ func newFieldChecker(l *linter) *fieldChecker {
 		mapper:  &oneKind{},
 	}
 	f.checker = &validating.TypeChecker{SchemaResolver: f, RestMapper: f.mapper}
+	if l.server.Upstream {
+		f.checker = &upstream.TypeChecker{SchemaResolver: f, RestMapper: f.mapper}
+	}
 	return f
 }
 
