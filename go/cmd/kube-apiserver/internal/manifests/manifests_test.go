@@ -190,7 +190,10 @@ var countsRecovery = serverversion.Minor >= 38
 // transient reports that a plugin may see an intermediate state of the change, or that failures of the previous change
 // continue until it sees this one.
 func transient(what string) bool {
-	return what == "mended" || what == "no longer" || what == "its policy" || what == "a list instead" || what == "there again" || what == "all gone"
+	// The loader lists the directory before it reads the files, so it can miss one that is removed or renamed.
+	losesFile := what == "the first is gone" || what == "another name of the file"
+	return losesFile || what == "mended" || what == "no longer" || what == "its policy" || what == "a list instead" ||
+		what == "there again" || what == "all gone"
 }
 
 func number(yes bool) int {
