@@ -275,8 +275,9 @@ func (s *twoServers) compare(target target, method, path, contentType string, bo
 	return stored
 }
 
-// chosenByServer matches UIDs, present times, versions, addresses and ports.
-var chosenByServer = regexp.MustCompile(`[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}|20(2[5-9]|[3-9]\d)-\d\d-\d\dT[\d:.]+Z|10\.96\.\d+\.\d+|\b3[0-2]\d{3}\b`)
+// chosenByServer matches UIDs, present times, addresses, ports, and a damaged resourceVersion in an error.
+var chosenByServer = regexp.MustCompile(`[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}|20(2[5-9]|[3-9]\d)-\d\d-\d\dT[\d:.]+Z|10\.96\.\d+\.\d+|\b3[0-2]\d{3}\b` +
+	`|ParseUint: parsing \\"\d+`)
 
 var resourceVersion = regexp.MustCompile(`"resourceVersion":"\d+",?`)
 
