@@ -3,21 +3,39 @@
 staticcheck := honnef.co/go/tools/cmd/staticcheck@v0.8.2
 
 # These compile Kubernetes' libraries with the server's flags, and so share its build cache.
-lint-core test-go test-plugins conformance differential differential-cases differential-frontend differential-admission differential-webhooks soak: \
+lint-go test-quick test-go test-plugins check-memory conformance differential differential-cases differential-frontend differential-admission \
+differential-webhooks differential-mutants differential-admission-mutants soak soak-race soak-asan soak-mutants: \
 	export GOFLAGS := $(or $(GOFLAGS),$(shell $(GO) env GOFLAGS)) $(shared_build_flags)
+# Go's compiler and the tests need a quarter less CPU time with a larger heap.
+test test-all: export GOGC ?= 400
+
+# Go caches the results of tests, but does not notice a changed C library, program, or file of another module. So the
+# linker's flags contain a checksum of those, and of the files $(1). `make lint` runs vet, which first analyses all of
+# Kubernetes. Many tests wait, so more of them run at once than there are cores.
+test_inputs = $(shell find $(CURDIR)/go $(CURDIR)/examples $(CURDIR)/tests/cases $(wildcard $(CELGATE_CORPUS)/.) $(addprefix $(CURDIR)/,$(1)) \
+	-type f ! -name '*.go' -exec cksum {} + | sort | cksum | tr -d ' ')
+go_test = $(GO) test -vet=off -timeout=30m -parallel=8 -ldflags=-X=main.testInputs=$(call test_inputs,$(1))
 
 .PHONY: test
-test: CELGATE_PAIRS = 200
-test: CELGATE_REQUESTS = 500
-test: prerequisites test-rust test-go differential-cases differential-mutating test-server test-celgate test-examples
+test: server demo-program celgate-module
+	@$(MAKE) --no-print-directory -j2 -o lib -o server -o demo-program -o celgate-module test-rust-quick test-quick
 
-# test-celgate comes before test, so that it runs once and at its full size.
 .PHONY: test-all
-test-all: test-celgate test test-fuzz test-c conformance test-differential test-restarts test-two-servers test-verify-mode \
-	test-server-nocgo test-install check-memory test-next
+test-all: test test-go test-server test-celgate test-rust test-c conformance test-differential test-examples test-restarts test-two-servers \
+	test-verify-mode test-server-nocgo test-install check-memory test-next
+
+# Whole packages with the flags of their full targets, which then find the results in Go's cache.
+.PHONY: test-quick
+test-quick: server demo-program celgate-module
+	cd go && $(go_test) ./...
+	cd go/testing && $(go_test) ./harness ./plugins/...
+	$(server_test) . ./internal/bootstrap ./internal/controllers ./internal/e2e ./internal/manifests ./internal/policystatus
+	$(celgate_test) . ./internal/changes ./internal/lint ./internal/live
+	$(compare_cases)
+	$(BIN)/demo
 
 .PHONY: lint
-lint: lint-core lint-celgate
+lint: lint-core lint-go
 
 .PHONY: lint-core
 lint-core:
@@ -27,18 +45,30 @@ lint-core:
 	@unformatted=$$(gofmt -l go tests benchmarks 2>/dev/null); if [ -n "$$unformatted" ]; then echo "gofmt: $$unformatted" >&2; exit 1; fi
 	tests/house-rules
 	for minor in $(next_kubernetes); do tests/install/overlay $$minor || exit; done
-	@$(library_placeholder)
-	cd go && $(GO) vet ./... && $(GO) run $(staticcheck) ./...
-	cd go/testing && $(GO) vet ./... && $(GO) run $(staticcheck) ./...
 
-.PHONY: test-rust
+# One workspace has all modules, so that the linters analyse Kubernetes once. lint-celgate is an older name.
+go_modules := go go/testing $(server_dir) $(celgate_dir) benchmarks
+.PHONY: lint-go lint-celgate
+lint-celgate: lint-go
+lint-go: patched-apiserver
+	@$(library_placeholder)
+	@printf '%s\n' "$$(grep '^go ' go/go.mod)" $(foreach module,$(go_modules),'use ../$(module)') 'replace k8s.io/apiserver => ./apiserver' >build/lint.work
+	GOBIN="$(CURDIR)/build" $(GO) install $(staticcheck)
+	GOWORK="$(CURDIR)/build/lint.work" $(GO) vet $(go_modules:%=./%/...)
+	GOWORK="$(CURDIR)/build/lint.work" build/staticcheck $(go_modules:%=./%/...)
+
+.PHONY: test-rust test-rust-quick
 test-rust:
 	$(CARGO) test --workspace --locked
 
-# Runs the fuzz targets with their seeds, without a fuzzer.
+# Leaves out the hostile policies of rust/policy/tests/memory.rs, which take most of the time.
+test-rust-quick:
+	nice $(CARGO) test --workspace --locked --quiet -- --skip stays_within_its_bound
+
+# Runs the fuzz targets with their seeds, without a fuzzer. test-rust includes this.
 .PHONY: test-fuzz
 test-fuzz:
-	CARGO_TARGET_DIR=target/fuzz $(CARGO) test --locked --manifest-path tests/fuzz/Cargo.toml --package celgate-fuzz-targets
+	$(CARGO) test --workspace --locked --test replay
 
 # Fuzzes every target for TIME (60s, 10m), one target per core at a time. See tests/fuzz/README.md.
 .PHONY: fuzz
@@ -51,15 +81,14 @@ test-c: lib
 	tests/abi/symbols
 	tests/c/run
 
-# `make lint` runs vet, which first analyses all of upstream's libraries.
 .PHONY: test-go
 test-go: test-plugins
-	cd go/testing && $(GO) test -vet=off -count=1 ./cmd/...
+	cd go/testing && $(go_test) ./cmd/...
 
 .PHONY: test-plugins
 test-plugins: lib
-	cd go && $(GO) test -vet=off -count=1 ./...
-	cd go/testing && $(GO) test -vet=off -count=1 $$($(GO) list ./... | grep -v /cmd/)
+	cd go && $(go_test) ./...
+	cd go/testing && $(go_test) $$($(GO) list ./... | grep -v /cmd/)
 
 # Tests the Go package in DIR with the build flags of its module, so that Kubernetes is in the build cache.
 go_test_flags = $(if $(filter $(celgate_dir)%,$(DIR)),$(celgate_build_flags),$(if $(filter $(server_dir)%,$(DIR)),$(server_build_flags),$(shared_build_flags)))
@@ -87,29 +116,36 @@ lib-mutants: prerequisites
 CASES ?= 100000
 SEED ?= 1
 
-# Go does not notice a changed library, so programs that are linked with it are removed first.
+# Builds go/testing/cmd/$(1) as bin/$(2) with the flags $(3). The library of planted bugs has no checksum in the flags, so
+# programs that are linked with it are removed first.
+build_tool = mkdir -p $(BIN) && cd go/testing && $(GO) build -ldflags="$(library_flag)" $(3) -o ../../$(BIN)/$(or $(2),$(1)) ./cmd/$(1)
+build_with_mutants = rm -f $(BIN)/$@ && $(call build_tool,$(1),$@,-tags=$(shared_tags)$(comma)mutants)
+
 # Comparisons run in a time zone other than UTC, unless TZ is set.
 #
 # Evaluates generated expressions over generated values in the core and in cel-go, and compares the results. Every
 # difference becomes a case.
 .PHONY: differential
 differential: lib
-	@mkdir -p $(BIN) && rm -f $(BIN)/differential && cd go/testing && $(GO) build -o ../../$(BIN)/differential ./cmd/differential
+	@$(call build_tool,differential)
 	TZ=$${TZ-Asia/Kolkata} $(BIN)/differential --cases=$(CASES) --seed=$(SEED) --found=tests/cases/expressions/found.txt $(DIFFERENTIAL_FLAGS)
 
 # Compares the expressions of tests/cases, and those of the corpus if it exists.
+define compare_cases
+@$(call build_tool,differential)
+TZ=$${TZ-Europe/Berlin} $(BIN)/differential --cases-from=tests/cases/expressions $(if $(wildcard $(CELGATE_CORPUS)),--policies-from=$(CELGATE_CORPUS))
+endef
 .PHONY: differential-cases
 differential-cases: lib
-	@mkdir -p $(BIN) && rm -f $(BIN)/differential && cd go/testing && $(GO) build -o ../../$(BIN)/differential ./cmd/differential
-	TZ=$${TZ-Europe/Berlin} $(BIN)/differential --cases-from=tests/cases/expressions $(if $(wildcard $(CELGATE_CORPUS)),--policies-from=$(CELGATE_CORPUS))
+	$(compare_cases)
 
 # Plants bugs of expressions in the core. The comparison must find each within CASES cases.
 # MUTANTS=size-in-bytes,modulo-is-euclidean plants only these.
 MUTANTS ?= all
 .PHONY: differential-mutants
 differential-mutants: lib-mutants
-	@mkdir -p $(BIN) && rm -f $(BIN)/differential-mutants && cd go/testing && $(GO) build -tags mutants -o ../../$(BIN)/differential-mutants ./cmd/differential
-	cd go/testing && $(GO) test -count=1 -tags mutants -run='^TestFoundDifferenceBecomesACase$$' ./differential
+	@$(call build_with_mutants,differential)
+	cd go/testing && $(GO) test -vet=off -count=1 -tags=$(shared_tags),mutants -run='^TestFoundDifferenceBecomesACase$$' ./differential
 	$(BIN)/differential-mutants --mutants=$(MUTANTS) --cases=$(CASES) --seed=$(SEED)
 
 # WORLDS and MUTANT_WORLDS are the older names of CLUSTERS and MUTANT_CLUSTERS.
@@ -122,7 +158,7 @@ REQUESTS ?= 50
 # run with their own informers and timers. With --mode=mutating, the policies are MutatingAdmissionPolicies.
 .PHONY: differential-admission
 differential-admission: lib
-	@mkdir -p $(BIN) && rm -f $(BIN)/differential-admission && cd go/testing && $(GO) build -o ../../$(BIN)/differential-admission ./cmd/differential-admission
+	@$(call build_tool,differential-admission)
 	$(BIN)/differential-admission --clusters=$(CLUSTERS) --requests=$(REQUESTS) --seed=$(SEED) --save=go/testing/harness/testdata $(DIFFERENTIAL_FLAGS)
 
 # The same for MutatingAdmissionPolicies. Without CLUSTERS, it takes seconds.
@@ -135,34 +171,34 @@ differential-mutating: differential-admission
 .PHONY: differential-webhooks
 differential-webhooks: CLUSTERS = $(or $(WORLDS),4000)
 differential-webhooks: lib
-	@mkdir -p $(BIN) && rm -f $(BIN)/differential-admission && cd go/testing && $(GO) build -o ../../$(BIN)/differential-admission ./cmd/differential-admission
+	@$(call build_tool,differential-admission)
 	$(BIN)/differential-admission --mode=webhooks --clusters=$(CLUSTERS) --requests=$(REQUESTS) --seed=$(SEED)
 
 # Plants bugs of policies and webhooks in the core. The comparison must find each within MUTANT_CLUSTERS clusters.
 MUTANT_CLUSTERS ?= $(or $(MUTANT_WORLDS),1000)
 .PHONY: differential-admission-mutants
 differential-admission-mutants: lib-mutants
-	@mkdir -p $(BIN) && rm -f $(BIN)/differential-admission-mutants && cd go/testing && $(GO) build -tags mutants -o ../../$(BIN)/differential-admission-mutants ./cmd/differential-admission
+	@$(call build_with_mutants,differential-admission)
 	$(BIN)/differential-admission-mutants --mutants=$(MUTANTS) --clusters=$(MUTANT_CLUSTERS) --requests=$(REQUESTS) --seed=$(SEED)
 	$(BIN)/differential-admission-mutants --mutants=$(MUTANTS) --mode=webhooks --clusters=$(MUTANT_CLUSTERS) --requests=$(REQUESTS) --seed=$(SEED)
 
 # Runs both plugins under load for TIME (1m, 30m) while everything changes, and checks decisions, memory, handles and
 # latency (go/testing/soak/doc.go). soak-race adds the race detector. soak-asan adds AddressSanitizer and a garbage
 # collection before every use of a handle, which makes each request slow.
-soak_build = rm -f $(BIN)/$@ && mkdir -p $(BIN) && cd go/testing && $(GO) build $(1) -o ../../$(BIN)/$@ ./cmd/soak
+gcstress = -tags=$(shared_tags),gcstress
 soak_time = --duration=$(or $(TIME),1m) --seed=$(SEED)
 
 .PHONY: soak soak-race soak-asan
 soak: lib
-	$(call soak_build)
+	@$(call build_tool,soak)
 	$(BIN)/$@ $(soak_time) $(SOAK_FLAGS)
 
 soak-race: lib
-	$(call soak_build,-race)
+	@$(call build_tool,soak,$@,-race)
 	$(BIN)/$@ $(soak_time) --pace=10 $(SOAK_FLAGS)
 
 soak-asan: lib
-	$(call soak_build,-asan -tags gcstress)
+	@$(call build_tool,soak,$@,-asan $(gcstress))
 	$(BIN)/$@ $(soak_time) --pace=2 --requests=16 --changes=20 $(SOAK_FLAGS)
 
 # Plants bugs of policies in the core, by name. The run must find each, most within seconds, and ends when it has. It
@@ -172,7 +208,7 @@ SOAK_MUTANTS ?= namespaces-are-namespaced exclude-ignores-names namespace-error-
 soak_mutant_flags = --pace=5 --requests=16 --interval=2s --rounds=1
 .PHONY: soak-mutants
 soak-mutants: lib-mutants
-	$(call soak_build,-tags mutants)
+	@$(call build_with_mutants,soak)
 	@mkdir -p build; for mutant in $(SOAK_MUTANTS); do ! $(BIN)/$@ $(soak_time) --mutant=$$mutant $(soak_mutant_flags) $(SOAK_FLAGS) >build/soak-mutant.log 2>&1 || { echo "bug $$mutant is not found"; exit 1; }; \
 	grep '^soak: .* wrong answers' build/soak-mutant.log | sed "s/^soak/bug $$mutant/" | grep . || { cat build/soak-mutant.log; exit 1; }; done
 
@@ -180,20 +216,19 @@ soak-mutants: lib-mutants
 # cel-go's results.
 .PHONY: conformance
 conformance: lib
-	@mkdir -p $(BIN) && rm -f $(BIN)/conformance && cd go/testing && $(GO) build -o ../../$(BIN)/conformance ./cmd/conformance
+	@$(call build_tool,conformance)
 	cd go/testing && ../../$(BIN)/conformance $(CONFORMANCE_FLAGS)
 
 .PHONY: test-differential
 test-differential: differential differential-cases differential-frontend differential-mutating
 
 # Compares the core's parser and type checker with cel-go's, over the corpus, cel-spec's and cel-go's tests, tests/cases
-# and mutations of all of them. Only the parser is built with overflow checks: the type checker would take long.
+# and mutations of all of them.
 .PHONY: differential-frontend
 differential-frontend: prerequisites
-	$(CARGO) build --locked -p celgate-cel --example dump_ast
-	$(CARGO) build --release --locked -p celgate-k8s --example check_dump
-	cd go/testing && CELGATE_DUMP_AST=$(abspath target/debug/examples/dump_ast) CELGATE_CHECK_DUMP=$(abspath target/release/examples/check_dump) \
-		$(GO) test -count=1 -v ./differential/frontend
+	$(CARGO) build --workspace --examples --locked
+	cd go/testing && CELGATE_DUMP_AST=$(abspath target/debug/examples/dump_ast) CELGATE_CHECK_DUMP=$(abspath target/debug/examples/check_dump) \
+		$(GO) test -vet=off -count=1 -v ./differential/frontend
 
 .PHONY: test-examples
 test-examples: server demo-program
@@ -204,15 +239,15 @@ test-examples: server demo-program
 	@! $(BIN)/demo --without-policies >build/demo-without-policies.log || { echo "bin/demo --without-policies must fail, but did not"; exit 1; }
 	@grep -q 'unexpected results' build/demo-without-policies.log
 
-# The comparison of expressions shares nothing between threads and is slow under the race detector, so it is left out
-# there.
+# The race detector makes upstream's evaluator ten times slower. So it runs with -short, which has fewer generated cases and
+# leaves out long tests that share nothing between threads.
 .PHONY: check-memory
 check-memory: lib
-	cd go && $(GO) test -count=1 -timeout=30m -race ./internal/... ./admission/...
-	cd go/testing && $(GO) test -count=1 -timeout=30m -race $$($(GO) list ./... | grep -v '/cmd/\|/differential')
-	cd go && GOEXPERIMENT=cgocheck2 $(GO) test ./internal/cabi
-	cd go && $(GO) test -count=1 -asan ./internal/cabi ./internal/policies ./admission/...
-	cd go/testing && $(GO) test -count=1 -asan ./plugins/...
-	cd go && $(GO) test -asan -tags gcstress ./internal/cabi/...
-	cd go/testing && $(GO) test -count=1 -asan -tags gcstress -run='^TestSoak$$' ./soak
+	cd go && $(go_test) -race -short ./internal/... ./admission/...
+	cd go/testing && $(go_test) -race -short ./clustergen ./harness ./plugins/... ./soak
+	cd go && GOEXPERIMENT=cgocheck2 $(go_test) ./internal/cabi
+	cd go && $(go_test) -asan -short ./internal/cabi ./internal/policies ./admission/...
+	cd go/testing && $(go_test) -asan -short ./plugins/...
+	cd go && $(go_test) -asan $(gcstress) ./internal/cabi/...
+	cd go/testing && $(go_test) -asan $(gcstress) -run='^TestSoak$$' ./soak
 	SANITIZE=1 tests/c/run

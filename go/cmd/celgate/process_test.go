@@ -72,6 +72,7 @@ func TestSuitesAreFreed(t *testing.T) {
 			}
 		}
 		command := exec.Command("celgate", "test", root)
+		command.Env = append(os.Environ(), "GOGC=") // make sets it
 		if output, err := command.CombinedOutput(); err != nil {
 			t.Fatalf("%s\n%s", err, output)
 		}

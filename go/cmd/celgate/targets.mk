@@ -2,16 +2,14 @@
 #
 #   make celgate         bin/celgate: the verdicts of an API server, without a server
 #   make release-celgate bin/celgate-$GOOS-$GOARCH. Only Linux has the library; elsewhere upstream's engine evaluates policies
-#   make lint-celgate    runs staticcheck on it
 #   make test-celgate    tests it, and compares its answers with those of bin/kubectl and bin/kube-apiserver
 
 celgate_dir := go/cmd/celgate
-comma := ,
 # It shares the server's flags and patched module, and so most of its build cache.
 # kubectl's libraries import kustomize, whose Go plugins would need dlopen and keep the linker from dropping unused code.
 celgate_build_flags := -modfile=../../../build/celgate.mod $(subst -tags=,-tags=kustomize_disable_go_plugin_support$(comma),$(shared_build_flags))
 
-.PHONY: celgate celgate-packages celgate-program release-celgate celgate-module lint-celgate test-celgate
+.PHONY: celgate celgate-packages celgate-program release-celgate celgate-module test-celgate
 celgate-module: patched-apiserver
 	$(call patched_module,$(celgate_dir),celgate,../../..)
 
@@ -34,17 +32,12 @@ release-celgate: export CC = $(release_cc)
 release-celgate:
 	$(call celgate_build,celgate-$(GOOS)-$(GOARCH),$(if $(filter linux,$(GOOS)),$(server_link_flags)))
 
-# A workspace does for staticcheck what -modfile does for go.
-lint-celgate: lib celgate-module
-	@printf 'go 1.26.0\nuse ../$(celgate_dir)\nreplace k8s.io/apiserver => ./apiserver\n' >build/celgate.work
-	GOBIN="$(CURDIR)/build" $(GO) install $(staticcheck)
-	cd $(celgate_dir) && GOWORK="$(CURDIR)/build/celgate.work" GOFLAGS="$(shared_build_flags)" "$(CURDIR)/build/staticcheck" ./...
-
 # CELGATE_REQUESTS requests are compared with a server's answers, from seed SEED.
 CELGATE_REQUESTS ?= 5000
 # CELGATE_PAIRS pairs of files are compared with what kubectl makes of them.
 CELGATE_PAIRS ?= 2000
+celgate_test = cd $(celgate_dir) && CELGATE_KUBE_APISERVER="$(CURDIR)/bin/kube-apiserver" CELGATE_REQUESTS=$(CELGATE_REQUESTS) CELGATE_SEED=$(SEED) \
+	CELGATE_ETCD="$(CURDIR)/bin/etcd" CELGATE_KUBECTL="$(CURDIR)/bin/kubectl" CELGATE_PAIRS=$(CELGATE_PAIRS) \
+	$(call go_test,bin/kube-apiserver docs/lint-rules.md) $(celgate_build_flags)
 test-celgate: server etcd kubectl celgate-module
-	cd $(celgate_dir) && CELGATE_KUBE_APISERVER="$(CURDIR)/bin/kube-apiserver" CELGATE_REQUESTS=$(CELGATE_REQUESTS) CELGATE_SEED=$(SEED) \
-		CELGATE_ETCD="$(CURDIR)/bin/etcd" CELGATE_KUBECTL="$(CURDIR)/bin/kubectl" CELGATE_PAIRS=$(CELGATE_PAIRS) \
-		$(GO) test -vet=off -count=1 -timeout=30m $(celgate_build_flags) ./...
+	$(celgate_test) ./...

@@ -20,7 +20,9 @@ server_k8s_minor := $(word 2,$(subst ., ,$(server_k8s_version)))
 # Everything that uses the patched apiserver module is built with the same flags, so that the server, its tests and
 # upstream's suite share Go's build cache. netgo and osusergo replace glibc's resolver and user database, which do not
 # work in a static binary. Without DWARF compiling is faster, and released servers have none either.
-shared_build_flags := -trimpath -tags=netgo,osusergo -gcflags=all=-dwarf=false
+comma := ,
+shared_tags := netgo,osusergo
+shared_build_flags := -trimpath -tags=$(shared_tags) -gcflags=all=-dwarf=false
 
 # For go in $(server_dir). The target patched-apiserver writes that go.mod file.
 server_build_flags := -modfile=../../../build/server.mod $(shared_build_flags)
@@ -59,8 +61,9 @@ patched-apiserver: prerequisites
 	$(call patched_module,$(server_dir),server,../../..)
 	$(call patched_module,benchmarks,benchmarks,..)
 
-patched_module = @cp $(1)/$(go_mod).mod build/$(2).mod && cp $(1)/$(go_mod).sum build/$(2).sum && \
-	$(GO) mod edit -replace=k8s.io/apiserver=$(3)/build/apiserver build/$(2).mod
+# Another make may be reading the files, so each is replaced at once.
+patched_module = @cp $(1)/$(go_mod).sum build/$$$$.sum && mv build/$$$$.sum build/$(2).sum && \
+	$(GO) mod edit -print -replace=k8s.io/apiserver=$(3)/build/apiserver $(1)/$(go_mod).mod >build/$$$$.mod && mv build/$$$$.mod build/$(2).mod
 
 # Not every system has the static C library. Without this check, the linker would miss it only at the end.
 static-libc: prerequisites
@@ -107,10 +110,9 @@ run: progress
 	$(call with_progress,kubectl,k8s.io/kubernetes/cmd/kubectl)
 	bin/kube-apiserver --embedded-etcd --data-dir=build/run $(RUN_FLAGS)
 
-# Without -vet=off, vet would first analyse all of Kubernetes.
+server_test = cd $(server_dir) && CELGATE_KUBE_APISERVER="$(CURDIR)/bin/kube-apiserver" $(call go_test,bin/kube-apiserver) $(server_build_flags)
 test-server: server
-	cd $(server_dir) && CELGATE_KUBE_APISERVER="$(CURDIR)/bin/kube-apiserver" \
-		$(GO) test -vet=off -count=1 $(server_build_flags) ./...
+	$(server_test) ./...
 
 # Runs the test $(1), which needs an etcd of its own, with the flags $(2).
 test_with_etcd = cd $(server_dir) && CELGATE_KUBE_APISERVER="$(CURDIR)/bin/kube-apiserver" CELGATE_ETCD="$(CURDIR)/bin/etcd" \

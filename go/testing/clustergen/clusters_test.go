@@ -32,42 +32,49 @@ func testCorpus(t *testing.T) *Corpus {
 	return corpus
 }
 
-// Both plugins decide generated requests in generated clusters alike.
-func TestClusters(t *testing.T) {
-	report, err := Run(context.Background(),
-		Options{Clusters: 100, Requests: 50, Seed: 1, Workers: 2, Corpus: testCorpus(t), Save: t.TempDir(), Shrunk: 3, Progress: io.Discard})
-	if err != nil {
-		t.Fatal(err)
+func clusters(full int) int {
+	if testing.Short() {
+		return full / 5
 	}
+	return full
+}
+
+// checkReport fails for a difference, and if some kind of result is too rare. With -short there are too few requests to tell the latter.
+func checkReport(t *testing.T, report *Report) {
+	t.Helper()
 	report.Print(t.Output())
-	if err := report.Err(); err != nil {
+	if err := report.Err(); err != nil && (len(report.differences) > 0 || !testing.Short()) {
 		t.Error(err)
 	}
 }
 
-// Both webhook plugins make the same calls and decisions in generated clusters.
-func TestWebhookClusters(t *testing.T) {
-	report, err := RunWebhooks(context.Background(), Options{Clusters: 60, Requests: 50, Seed: 1, Workers: 2, Progress: io.Discard})
+// Both plugins decide generated requests in generated clusters alike.
+func TestClusters(t *testing.T) {
+	report, err := Run(context.Background(),
+		Options{Clusters: clusters(100), Requests: 50, Seed: 1, Workers: 2, Corpus: testCorpus(t), Save: t.TempDir(), Shrunk: 3, Progress: io.Discard})
 	if err != nil {
 		t.Fatal(err)
 	}
-	report.Print(t.Output())
-	if err := report.Err(); err != nil {
-		t.Error(err)
+	checkReport(t, report)
+}
+
+// Both webhook plugins make the same calls and decisions in generated clusters.
+func TestWebhookClusters(t *testing.T) {
+	report, err := RunWebhooks(context.Background(), Options{Clusters: clusters(60), Requests: 50, Seed: 1, Workers: 2, Progress: io.Discard})
+	if err != nil {
+		t.Fatal(err)
 	}
+	checkReport(t, report)
 }
 
 // Both plugins for MutatingAdmissionPolicies change generated requests alike.
 func TestMutatingClusters(t *testing.T) {
 	report, err := RunMutating(context.Background(),
-		Options{Clusters: 20, Requests: 50, Seed: 1, Workers: 2, Corpus: testCorpus(t), Shrunk: 3, Progress: io.Discard})
+		Options{Clusters: clusters(20), Requests: 50, Seed: 1, Workers: 2, Corpus: testCorpus(t), Shrunk: 3, Progress: io.Discard})
 	if err != nil {
 		t.Fatal(err)
 	}
-	report.Print(t.Output())
-	if err := report.Err(); err != nil {
-		t.Error(err)
-	}
+	checkReport(t, report)
 }
 
 // The same seed gives the same script of MutatingAdmissionPolicies.

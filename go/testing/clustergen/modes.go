@@ -2,6 +2,9 @@ package clustergen
 
 import (
 	"context"
+	"time"
+
+	"k8s.io/apiserver/pkg/admission/plugin/policy/generic"
 
 	"github.com/celgate/celgate/go/testing/harness"
 )
@@ -29,6 +32,7 @@ func RunOwnOrder(ctx context.Context, options Options) (*Report, error) {
 
 // RunReal compares small clusters in which both plugins use their own sources, with informers and timers.
 func RunReal(ctx context.Context, options Options) (*Report, error) {
+	defer generic.SetPolicyRefreshIntervalForTests(10 * time.Millisecond)()
 	return runSmall(ctx, options, realTogether, func(ctx context.Context, cluster int) (*harness.Script, *harness.Difference, error) {
 		g := NewGenerator(options.Seed, uint64(cluster), workerPrefix(0), nil)
 		g.small, g.real = true, true

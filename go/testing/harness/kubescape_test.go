@@ -41,6 +41,9 @@ type kubescapeFile struct {
 
 // Both engines give the expected verdict in every case of Kubescape's library, and agree in everything else.
 func TestKubescape(t *testing.T) {
+	if testing.Short() {
+		t.Skip("starts two plugins for each of several hundred cases")
+	}
 	files, err := filepath.Glob(filepath.Join(corpus(t, "kubescape"), "*.json"))
 	if err != nil {
 		t.Fatal(err)

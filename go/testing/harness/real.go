@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"time"
 
+	v1 "k8s.io/api/admissionregistration/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -15,9 +16,14 @@ import (
 	clienttesting "k8s.io/client-go/testing"
 )
 
-// settleTime is how long plugins may take to see a change. In this time, upstream's random order must also match
-// celgate's once.
-const settleTime = 20 * time.Second
+// settleTime is how long plugins may take to see a change, and upstream to find celgate's order.
+const settleTime = 30 * time.Second
+
+// reorder makes upstream's source list its policies and bindings again, in a new random order. The binding has no policy.
+var reorder = Change{Apply: &v1.ValidatingAdmissionPolicyBinding{
+	ObjectMeta: metav1.ObjectMeta{Name: "reorder"},
+	Spec:       v1.ValidatingAdmissionPolicyBindingSpec{PolicyName: "absent"},
+}}
 
 // Apply changes the cluster's API server. It ignores changes of served kinds, and cannot hide a change from informers.
 func (c *Cluster) Apply(change Change) error {
@@ -65,7 +71,7 @@ func (c *Cluster) each(object runtime.Object, do func(clienttesting.ObjectTracke
 }
 
 // CompareReal runs a script with both plugins and their own informers and timers. After each change it waits until
-// both agree, which may take several tries as upstream has a random order.
+// both agree, which may take many tries as upstream has a random order. Callers shorten upstream's refresh interval.
 func CompareReal(ctx context.Context, script *Script) (*Difference, error) {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
@@ -86,7 +92,11 @@ func CompareReal(ctx context.Context, script *Script) (*Difference, error) {
 		difference := "not tried"
 		for deadline := time.Now().Add(settleTime); difference != "" && time.Now().Before(deadline) && ctx.Err() == nil; {
 			if _, difference = pair.Do(ctx, step.Request.Copy()); difference != "" {
-				time.Sleep(50 * time.Millisecond)
+				if err := pair.Upstream.Apply(reorder); err != nil {
+					return nil, err
+				}
+				pair.Upstream.version = pair.Celgate.version // later params get the same resourceVersion in both
+				time.Sleep(10 * time.Millisecond)
 			}
 		}
 		if difference != "" {

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"os"
 	"runtime"
+	"runtime/debug"
 	"runtime/pprof"
 	"time"
 
@@ -14,6 +15,7 @@ import (
 
 // Run runs a soak test. Its error is a fault of the harness. What is wrong with the plugin is in the report.
 func Run(ctx context.Context, options Options) (*Report, error) {
+	defer debug.SetGCPercent(debug.SetGCPercent(100)) // the limits of memory assume Go's default
 	runtime.GC()
 	handles, goroutines := cabi.Live(), runtime.NumGoroutine()
 	report := &Report{start: time.Now()}

@@ -83,6 +83,9 @@ func (f *faulty) Refresh(ctx context.Context) error {
 }
 
 func TestFaultsAreFound(t *testing.T) {
+	if testing.Short() {
+		t.Skip("this tests the soak test itself, for 25 seconds")
+	}
 	for name, c := range map[string]struct {
 		fault faulty
 		want  string

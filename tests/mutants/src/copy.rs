@@ -11,8 +11,16 @@ use crate::change::{Change, apply, changes};
 use crate::table::Table;
 
 /// What the library is built from, and the other members of the workspace, without which Cargo does not read it.
-const COPIED: &[&str] =
-    &["Cargo.toml", "Cargo.lock", "build.rs", "cbindgen.toml", "rust", "tests/abi", "tests/mutants"];
+const COPIED: &[&str] = &[
+    "Cargo.toml",
+    "Cargo.lock",
+    "build.rs",
+    "cbindgen.toml",
+    "rust",
+    "tests/abi",
+    "tests/fuzz/targets",
+    "tests/mutants",
+];
 
 /// Lines at the end of a crate's root that take in a module of the copy.
 const MODULES: &[(&str, &str)] = &[

@@ -294,6 +294,9 @@ func TestTypeCheckingOfTheDocumentation(t *testing.T) {
 
 // Every expression against every set of rules.
 func TestTypeCheckingAsUpstream(t *testing.T) {
+	if testing.Short() {
+		t.Skip("upstream's type checker takes 10 seconds")
+	}
 	checkers := newTypeCheckers()
 	random := rand.New(rand.NewPCG(1, 2))
 	pick := func() v1.Validation {

@@ -3,6 +3,7 @@
 //!
 //! They run without a fuzzer, too: `tests/replay.rs` calls them with their seeds. The programs in `fuzz_targets/` call
 //! them from libFuzzer.
+#![allow(clippy::unwrap_used, clippy::expect_used, clippy::panic, reason = "a panic is how a target reports a bug")]
 
 pub mod abi;
 pub mod checker;

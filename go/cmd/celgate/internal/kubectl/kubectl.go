@@ -51,7 +51,7 @@ func New(transport http.RoundTripper, mapping *meta.RESTMapping, options Options
 	if config.GroupVersion = new(mapping.GroupVersionKind.GroupVersion()); config.GroupVersion.Group == "" {
 		config.APIPath = "/api"
 	}
-	register(mapping.GroupVersionKind)
+	registerKinds()
 	c := &Client{Options: options, mapping: mapping}
 	var err error
 	c.rest, err = rest.RESTClientForConfigAndClient(config, &http.Client{Transport: &shortcuts{next: transport, absent: &c.Absent}})

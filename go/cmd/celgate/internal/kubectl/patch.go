@@ -3,13 +3,14 @@ package kubectl
 import (
 	"io"
 	"maps"
+	"reflect"
+	"sync"
 
 	corev1 "k8s.io/api/core/v1"
 	apiextensionsv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
 	"k8s.io/apimachinery/pkg/api/meta"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime"
-	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/cli-runtime/pkg/resource"
 	clientscheme "k8s.io/client-go/kubernetes/scheme"
@@ -19,23 +20,18 @@ import (
 	"k8s.io/kubectl/pkg/util"
 )
 
-// register adds a built-in kind to kubectl's scheme. Kubectl learns how to merge lists from the server's OpenAPI schemas.
+// registerKinds adds all built-in kinds to kubectl's scheme. Kubectl learns how to merge lists from the server's OpenAPI schemas.
 // Without them it reads the tags of Go types, from which these schemas are generated, but its scheme lacks some groups.
-func register(kind schema.GroupVersionKind) {
-	if scheme.Scheme.Recognizes(kind) {
-		return
-	}
-	switch kind {
-	case apiextensionsv1.SchemeGroupVersion.WithKind("CustomResourceDefinition"):
-		scheme.Scheme.AddKnownTypeWithName(kind, &apiextensionsv1.CustomResourceDefinition{})
-	case apiregistrationv1.SchemeGroupVersion.WithKind("APIService"):
-		scheme.Scheme.AddKnownTypeWithName(kind, &apiregistrationv1.APIService{})
-	default:
-		if example, err := clientscheme.Scheme.New(kind); err == nil {
-			scheme.Scheme.AddKnownTypeWithName(kind, example)
+// The scheme has no lock, so every use of kubectl's libraries calls this first.
+var registerKinds = sync.OnceFunc(func() {
+	scheme.Scheme.AddKnownTypes(apiextensionsv1.SchemeGroupVersion, &apiextensionsv1.CustomResourceDefinition{})
+	scheme.Scheme.AddKnownTypes(apiregistrationv1.SchemeGroupVersion, &apiregistrationv1.APIService{})
+	for kind, goType := range clientscheme.Scheme.AllKnownTypes() {
+		if !scheme.Scheme.Recognizes(kind) {
+			scheme.Scheme.AddKnownTypeWithName(kind, reflect.New(goType).Interface().(runtime.Object))
 		}
 	}
-}
+})
 
 // Update changes an object from the state in one file to that in another, with the three-way merge of `kubectl apply`.
 // Unlike Apply it writes no annotation, and sends a request even if nothing changes. If before is nil, the original
@@ -89,7 +85,7 @@ func setOriginal(current runtime.Object, file *unstructured.Unstructured) error 
 
 // Merge returns the result of `kubectl apply --dry-run=client` for an existing object and a manifest.
 func Merge(mapping *meta.RESTMapping, current, object *unstructured.Unstructured) (*unstructured.Unstructured, error) {
-	register(mapping.GroupVersionKind)
+	registerKinds()
 	modified, err := util.GetModifiedConfiguration(object.DeepCopy(), true, unstructured.UnstructuredJSONScheme)
 	if err != nil {
 		return nil, err

@@ -176,6 +176,7 @@ func (a *applied) difference(v *Verdict) string {
 // differenceOfMessage compares the words in the first line of a denial. Their order is that of maps in some.
 func (a *applied) differenceOfMessage(v *Verdict) string {
 	line, _, _ := strings.Cut(strings.TrimPrefix(v.Message, "kubectl: "), "\n")
+	line = regexp.MustCompile(`^\S+ (".*" is invalid)`).ReplaceAllString(line, "$1") // kubectl omits the group if this is its only error
 	theirs := random.ReplaceAllString(a.errorsAbout(v), "RANDOM")
 	for _, word := range regexp.MustCompile(`[\w.]+`).FindAllString(random.ReplaceAllString(line, "RANDOM"), -1) {
 		if !strings.Contains(theirs, word) {
@@ -287,7 +288,7 @@ func TestSameResultsAsKubectl(t *testing.T) {
 
 	const policies = "testdata/policies.yaml"
 	c.kubectl("create", "-f", policies)
-	time.Sleep(2500 * time.Millisecond) // plugins look for new policies every second
+	c.waitForPolicies()
 	for i, way := range ways {
 		folders := prepared[i]
 		verdicts := map[string][]*Verdict{
@@ -310,6 +311,25 @@ func TestSameResultsAsKubectl(t *testing.T) {
 	for _, outcome := range []string{"CREATE admitted", "CREATE denied", "UPDATE admitted with warnings", "UPDATE denied", "UPDATE unchanged"} {
 		if c.counts[outcome] == 0 {
 			t.Errorf("no verdict is %s", outcome)
+		}
+	}
+}
+
+// waitForPolicies waits until both plugins have the last binding of testdata/policies.yaml, and the schema of Widgets. A
+// server looks for new policies every second, and for new schemas every five.
+func (c *realCluster) waitForPolicies() {
+	path := filepath.Join(c.dir, "probe.yaml")
+	probe := `{apiVersion: v1, kind: Pod, metadata: {name: probe, labels: {zone: a}}, spec: {containers: [{name: c, image: i}]}}
+---
+{apiVersion: example.com/v1, kind: Widget, metadata: {name: probe, labels: {tier: a}}, spec: {colour: red}}`
+	must(0, os.WriteFile(path, []byte("# a Pod for the policy spec, and a Widget for the policy label\n"+probe), 0o600))
+	for deadline := time.Now().Add(time.Minute); ; time.Sleep(200 * time.Millisecond) {
+		stdout, stderr := c.kubectl("create", "--dry-run=server", "-o", "yaml", "-f", path)
+		if strings.Contains(stdout, "hostname: changed") && strings.Contains(stdout, "seen: CREATE") && strings.Contains(stderr, "seen probe:") {
+			return
+		}
+		if time.Now().After(deadline) {
+			c.Fatalf("the policies are not in force:\n%s%s", stdout, stderr)
 		}
 	}
 }
