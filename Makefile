@@ -19,7 +19,7 @@ Build and try
   make install                  install library, header and celgate.pc: PREFIX=/usr/local DESTDIR=
 
 Test
-  make test                     unit tests, short comparisons with upstream, end-to-end tests
+  make test                     unit tests, comparisons with upstream, end-to-end tests
   make go-test DIR=go/...       the tests of one Go package; ARGS='-run NAME -v'
   make lint                     formatting and linters
   make test-all                 make test, long comparisons, sanitizers, installation, and the next Kubernetes version

@@ -40,14 +40,14 @@ The exit status is 0 if no object violates an enforced policy, 1 if any does, an
 				return fmt.Errorf("--output=%s must be one of %s", output, strings.Join(audit.Formats, ", "))
 			}
 			if all && options.Namespace != "" {
-				return errors.New("--namespace and --all-namespaces exclude each other")
+				return errors.New("--namespace and --all-namespaces are mutually exclusive")
 			}
 			cluster, err := live.Connect(connection)
 			if err != nil {
 				return err
 			}
 			stderr := command.ErrOrStderr()
-			fmt.Fprintf(stderr, "Reading cluster %s. Nothing is written to it.\n", report.Printable(cluster.Name))
+			fmt.Fprintf(stderr, "Reading cluster %s. Access is read-only.\n", report.Printable(cluster.Name))
 			result, err := audit.Run(command.Context(), cluster, options, report.NewProgress(stderr, stderrIsTerminal()))
 			if err != nil {
 				return err

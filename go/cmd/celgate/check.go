@@ -62,7 +62,7 @@ The exit status is 0 if all objects are admitted, 1 if any is denied, and 2 if a
 				fmt.Fprint(command.ErrOrStderr(), summary.Notes())
 			}
 			if err == nil && output == "text" && summary.Changed > 0 {
-				_, err = fmt.Fprintf(command.OutOrStdout(), "Policies change %s. `celgate explain` shows what.\n",
+				_, err = fmt.Fprintf(command.OutOrStdout(), "Policies change %s. Run `celgate explain` to see the changes.\n",
 					report.Count(summary.Changed, "object", "objects"))
 			}
 			switch {

@@ -56,19 +56,17 @@ The exit status is 0 if every object has a verdict, even a denial, and 2 otherwi
 			explainer := explain.New(checker.Server())
 			explainer.Only, explainer.Full = policy, full || output == "json"
 			summary := &verdict.Summary{}
-			for _, source := range sources {
-				for document, err := range source.Documents(nil) {
-					v, err := decide(command, checker, document, request, err)
-					if err != nil {
-						return err
-					}
-					summary.Add(v)
-					if err := writeExplanation(command, output, v, explainer); err != nil {
-						return err
-					}
+			for document, err := range manifests.All(sources) {
+				v, err := decide(command, checker, document, request, err)
+				if err != nil {
+					return err
+				}
+				summary.Add(v)
+				if err := writeExplanation(command, output, v, explainer); err != nil {
+					return err
 				}
 			}
-			summary.Finish(checker, nil)
+			summary.Finish(checker, manifests.Skipped(sources))
 			fmt.Fprint(command.ErrOrStderr(), summary.Notes())
 			switch {
 			case summary.Total() == 0:

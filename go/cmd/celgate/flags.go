@@ -31,7 +31,7 @@ func addRequestFlags(flags *pflag.FlagSet, cluster *verdict.Cluster, request *ve
 	flags.BoolVar(&request.ServerSide, "server-side", false, "Use server-side apply, as Flux and Argo CD can")
 	flags.BoolVar(&request.ForceConflicts, "force-conflicts", false, "With --server-side, take ownership of fields from other field managers")
 	flags.StringVar(&request.FieldManager, "field-manager", "", "Name of the manager used to track field ownership. Defaults to kubectl's")
-	flags.StringArrayVar(&cluster.Old, "old", nil, "File with the former state of the objects. They are then checked as updates")
+	flags.StringArrayVar(&cluster.Old, "old", nil, "File with the old version of the objects. They are then checked as updates")
 	flags.StringVar(&request.Subresource, "subresource", "", "Subresource to send the request to, such as status or 'exec?command=sh'")
 	flags.Var((*dryRun)(&request.DryRun), "dry-run",
 		"Must be \"server\" (send dry-run requests, which policies can detect) or \"none\" (simulate a normal request)")
@@ -70,7 +70,7 @@ func (f *files) addFlag(flags *pflag.FlagSet) {
 func (f *files) paths(args []string) ([]string, error) {
 	paths := slices.Concat(f.flag, args)
 	if len(paths) == 0 {
-		return nil, errors.New("name the files or folders to check, or \"-\" for a pipe")
+		return nil, errors.New("specify the files or directories to check, or \"-\" for stdin")
 	}
 	return paths, nil
 }

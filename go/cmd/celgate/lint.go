@@ -30,7 +30,7 @@ The exit status is 0 without findings, 1 with findings, and 2 if something canno
 		RunE: func(command *cobra.Command, args []string) error {
 			for _, name := range options.Ignore {
 				if !lint.IsRule(name) {
-					return fmt.Errorf("--ignore=%s names no rule", name)
+					return fmt.Errorf("--ignore=%s is not a known rule", name)
 				}
 			}
 			if options.Policies = args; len(args) == 0 {

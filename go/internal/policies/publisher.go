@@ -86,7 +86,7 @@ func (p *Publisher[P, B]) refreshStatic() {
 	p.lock.Lock()
 	defer p.lock.Unlock()
 	if err := p.rebuild(); err != nil {
-		utilruntime.HandleError(fmt.Errorf("failed to take over static policies: %w", err))
+		utilruntime.HandleError(fmt.Errorf("failed to load static policies: %w", err))
 	}
 }
 
@@ -117,7 +117,7 @@ func (p *Publisher[P, B]) rebuild() error {
 	previous := p.current.Load()
 	if previous != nil {
 		if err := next.takeOverPlans(previous); err != nil {
-			utilruntime.HandleError(fmt.Errorf("plans must be made when requests come: %w", err))
+			utilruntime.HandleError(fmt.Errorf("plans will be built on demand: %w", err))
 		}
 	}
 	p.static.Store(static)

@@ -124,7 +124,7 @@ func (o *object) apply(c change) (changed, supported bool) {
 	isCopy := prepared != o.VersionedObject.Object()
 	result, outcome := c.apply(prepared)
 	switch {
-	case outcome == jsonpatch.Unfit:
+	case outcome == jsonpatch.Fallback:
 		return false, false
 	case outcome == jsonpatch.TestFailed && isCopy:
 		result = o.copy() // upstream skips the round trip but still applies defaults
@@ -148,7 +148,7 @@ func (o *object) normalize(trip roundtrip.Trip) (result runtime.Object, supporte
 	if o.trips[trip] == stable {
 		return result, true
 	}
-	if o.trips[trip] == untried || !trip.Keeps(result) {
+	if o.trips[trip] == untried || !trip.IsNoOp(result) {
 		if result = o.copy(); !trip.Apply(result) {
 			return nil, false
 		}

@@ -42,7 +42,7 @@ func (c configurationChange) keepsNormalized() bool { return c.onlyPodLabels }
 func (c configurationChange) apply(object runtime.Object) (runtime.Object, jsonpatch.Outcome) {
 	switch changed, supported := c.ApplyTo(object); {
 	case !supported:
-		return object, jsonpatch.Unfit
+		return object, jsonpatch.Fallback
 	case changed:
 		return object, jsonpatch.Changed
 	}

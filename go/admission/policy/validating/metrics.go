@@ -29,8 +29,8 @@ var counted = []struct {
 }{
 	{describe("celgate_evaluations_total", "Policies evaluated, counted once per request and distinct param."),
 		func(t cabi.Totals) uint64 { return t.Evaluations }},
-	{describe("celgate_requests_total", "Requests that policies could match, so that the core was called."), func(t cabi.Totals) uint64 { return t.Requests }},
-	{describe("celgate_input_rounds_total", "Times that the core stopped for answers of the API server: authorization checks, params, namespaces."),
+	{describe("celgate_requests_total", "Requests that could match a policy and were passed to the core."), func(t cabi.Totals) uint64 { return t.Requests }},
+	{describe("celgate_input_rounds_total", "Number of times the core suspended evaluation for a lookup: authorization checks, params, namespaces."),
 		func(t cabi.Totals) uint64 { return t.Questions }},
 	{describe("celgate_yields_total", "Times that the core paused a long evaluation."), func(t cabi.Totals) uint64 { return t.Yields }},
 	{describe("celgate_encoded_bytes_total", "Bytes of requests encoded for the core."), func(t cabi.Totals) uint64 { return t.Bytes }},

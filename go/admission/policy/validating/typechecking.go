@@ -95,12 +95,12 @@ func (c *TypeChecker) typed(kind schema.GroupVersionKind) (typed typedKind, know
 	resolved, err := c.SchemaResolver.ResolveSchema(kind)
 	if err != nil {
 		if !errors.Is(err, resolver.ErrSchemaNotFound) {
-			klog.V(2).ErrorS(err, "Type checking goes without a schema that cannot be resolved", "gvk", kind)
+			klog.V(2).ErrorS(err, "Type checking skips a schema that cannot be resolved", "gvk", kind)
 		}
 		return typed, false
 	}
 	if typed.Schema, err = c.written.json(resolved); err != nil {
-		klog.V(2).ErrorS(err, "Type checking goes without a schema that cannot be written", "gvk", kind)
+		klog.V(2).ErrorS(err, "Type checking skips a schema that cannot be encoded", "gvk", kind)
 		return typed, false
 	}
 	return typed, true

@@ -107,7 +107,7 @@ func (c *call) run() {
 	})
 	hook, ok := c.invocation.Webhook.GetValidatingWebhook()
 	if !ok {
-		utilruntime.HandleError(fmt.Errorf("webhook %q is no validating webhook", c.invocation.Webhook.GetUID()))
+		utilruntime.HandleError(fmt.Errorf("webhook %q is not a validating webhook", c.invocation.Webhook.GetUID()))
 		return
 	}
 	c.name = hook.Name

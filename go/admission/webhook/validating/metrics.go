@@ -10,7 +10,7 @@ import (
 var (
 	skipped = metrics.NewCounter(&metrics.CounterOpts{
 		Name:           "celgate_webhooks_skipped_total",
-		Help:           "Webhooks that match conditions kept from being called.",
+		Help:           "Webhook calls skipped because of matchConditions.",
 		StabilityLevel: metrics.ALPHA,
 	})
 	coreFailures = metrics.NewCounter(&metrics.CounterOpts{
@@ -20,13 +20,13 @@ var (
 	})
 	matchingSeconds = metrics.NewHistogram(&metrics.HistogramOpts{
 		Name:           "celgate_webhook_matching_seconds",
-		Help:           "Time to find out which webhooks a request calls, of requests that any could match.",
+		Help:           "Time to match webhooks, for requests that at least one webhook could match.",
 		Buckets:        metrics.ExponentialBuckets(0.000001, 4, 10),
 		StabilityLevel: metrics.ALPHA,
 	})
 	callSeconds = metrics.NewHistogram(&metrics.HistogramOpts{
 		Name:           "celgate_webhook_call_seconds",
-		Help:           "Time that a request waits for its webhooks, which are called at once.",
+		Help:           "Time that a request waits for its webhooks, which are called in parallel.",
 		Buckets:        metrics.ExponentialBuckets(0.001, 2, 15),
 		StabilityLevel: metrics.ALPHA,
 	})

@@ -103,7 +103,7 @@ func TestUsualPoliciesFit(t *testing.T) {
 			if got != c.want {
 				t.Errorf("outcome %d, want %d", got, c.want)
 			}
-			if got != Unfit {
+			if got != Fallback {
 				fit++
 			}
 		})
@@ -118,14 +118,14 @@ func TestExactness(t *testing.T) {
 		want         Outcome
 		operations   []Operation
 	}{
-		{"no labels to add to", "config map", Unfit, []Operation{op("add", "/metadata/labels/a", "b")}},
-		{"no entry to remove", "pod", Unfit, []Operation{op("remove", "/metadata/labels/none")}},
-		{"no field to remove", "pod", Unfit, []Operation{op("remove", "/spec/nodeName")}},
+		{"no labels to add to", "config map", Fallback, []Operation{op("add", "/metadata/labels/a", "b")}},
+		{"no entry to remove", "pod", Fallback, []Operation{op("remove", "/metadata/labels/none")}},
+		{"no field to remove", "pod", Fallback, []Operation{op("remove", "/spec/nodeName")}},
 		{"replace a missing entry", "pod", Changed, []Operation{op("replace", "/metadata/labels/none", "x")}},
 		{"replace a missing field", "pod", Changed, []Operation{op("replace", "/spec/nodeName", "x")}},
-		{"replace at the end of a list", "pod", Unfit, []Operation{op("replace", "/spec/containers/-", sidecar)}},
-		{"index beyond the list", "pod", Unfit, []Operation{op("add", "/spec/containers/3", sidecar)}},
-		{"negative index", "pod", Unfit, []Operation{op("remove", "/spec/containers/-1")}},
+		{"replace at the end of a list", "pod", Fallback, []Operation{op("replace", "/spec/containers/-", sidecar)}},
+		{"index beyond the list", "pod", Fallback, []Operation{op("add", "/spec/containers/3", sidecar)}},
+		{"negative index", "pod", Fallback, []Operation{op("remove", "/spec/containers/-1")}},
 		{"index with a sign", "pod", Changed, []Operation{op("remove", "/spec/containers/+1")}},
 		{"escaped tilde before a one", "pod", Changed, []Operation{op("add", "/metadata/labels/a~01~1", "x")}},
 		{"null as a label", "pod", Changed, []Operation{op("add", "/metadata/labels/a", nil)}},
@@ -134,25 +134,25 @@ func TestExactness(t *testing.T) {
 		{"a missing field is not null", "pod", TestFailed, []Operation{op("test", "/spec/nodeName", nil)}},
 		{"a missing field has no value", "pod", Unchanged, []Operation{op("test", "/spec/nodeName")}},
 		{"an empty struct is null", "bare pod", Unchanged, []Operation{op("test", "/spec/containers/0/resources", nil)}},
-		{"a number is no text", "pod", Unfit, []Operation{op("add", "/metadata/labels/a", int64(1))}},
-		{"a fraction is no integer", "deployment", Unfit, []Operation{op("add", "/spec/replicas", 1.5)}},
-		{"too large a number", "deployment", Unfit, []Operation{op("add", "/spec/replicas", int64(1)<<40)}},
-		{"CEL writes large numbers as text", "custom object", Unfit, []Operation{op("add", "/spec/size", int64(1)<<60)}},
-		{"unknown field", "pod", Unfit, []Operation{op("add", "/spec/unknown", "x")}},
-		{"unknown field in a value", "pod", Unfit, []Operation{op("add", "/spec/containers/-", object{"name": "x", "Image": "y"})}},
-		{"the kind", "custom object", Unfit, []Operation{op("replace", "/kind", "Other")}},
-		{"the whole object", "pod", Unfit, []Operation{op("replace", "", object{})}},
-		{"path without a slash", "pod", Unfit, []Operation{op("add", "metadata/labels/a", "x")}},
-		{"a null has no members", "custom object", Unfit, []Operation{op("add", "/spec/none/a", "x")}},
-		{"a value without the field that its type always has", "pod", Unfit,
+		{"a number is no text", "pod", Fallback, []Operation{op("add", "/metadata/labels/a", int64(1))}},
+		{"a fraction is no integer", "deployment", Fallback, []Operation{op("add", "/spec/replicas", 1.5)}},
+		{"too large a number", "deployment", Fallback, []Operation{op("add", "/spec/replicas", int64(1)<<40)}},
+		{"CEL writes large numbers as text", "custom object", Fallback, []Operation{op("add", "/spec/size", int64(1)<<60)}},
+		{"unknown field", "pod", Fallback, []Operation{op("add", "/spec/unknown", "x")}},
+		{"unknown field in a value", "pod", Fallback, []Operation{op("add", "/spec/containers/-", object{"name": "x", "Image": "y"})}},
+		{"the kind", "custom object", Fallback, []Operation{op("replace", "/kind", "Other")}},
+		{"the whole object", "pod", Fallback, []Operation{op("replace", "", object{})}},
+		{"path without a slash", "pod", Fallback, []Operation{op("add", "metadata/labels/a", "x")}},
+		{"a null has no members", "custom object", Fallback, []Operation{op("add", "/spec/none/a", "x")}},
+		{"a value without the field that its type always has", "pod", Fallback,
 			[]Operation{op("add", "/spec/containers/2", object{"name": "x"}), op("add", "/spec/containers/2/resources/limits", object{"cpu": "1"})}},
-		{"an appended element without the field", "pod", Unfit,
+		{"an appended element without the field", "pod", Fallback,
 			[]Operation{op("add", "/spec/containers/-", object{"name": "x"}), op("add", "/spec/containers/2/resources/limits", object{"cpu": "1"})}},
-		{"a removed field that its type always has", "bare pod", Unfit,
+		{"a removed field that its type always has", "bare pod", Fallback,
 			[]Operation{op("remove", "/spec/containers/0/resources"), op("remove", "/spec/containers/0/resources")}},
 		{"emptied labels still exist", "namespace", TestFailed, []Operation{op("remove", "/metadata/labels/team"), op("test", "/metadata/labels/x", "y")}},
 		{
-			"emptied labels compare as an object", "namespace", Unfit,
+			"emptied labels compare as an object", "namespace", Fallback,
 			[]Operation{op("remove", "/metadata/labels/team"), op("test", "/metadata/labels", object{})},
 		},
 	} {
@@ -169,7 +169,7 @@ func TestRawJSONIsNotCompared(t *testing.T) {
 	revision := decodeObject(t, "config map").(*corev1.ConfigMap)
 	revision.ManagedFields = []metav1.ManagedFieldsEntry{{Manager: "x", FieldsV1: metav1.NewFieldsV1(`{"f:b":{},"f:a":{}}`)}}
 	metadata := content(revision)["metadata"]
-	if got := compare(t, revision, []Operation{op("test", "/metadata", metadata)}); got != Unfit {
+	if got := compare(t, revision, []Operation{op("test", "/metadata", metadata)}); got != Fallback {
 		t.Error(got)
 	}
 	if got := compare(t, revision, []Operation{op("add", "/metadata/labels", object{"a": "b"})}); got != Changed {
@@ -180,7 +180,7 @@ func TestRawJSONIsNotCompared(t *testing.T) {
 func TestEmptyMapIsAbsent(t *testing.T) {
 	pod := decodeObject(t, "bare pod").(*corev1.Pod)
 	pod.Labels = map[string]string{}
-	if got := compare(t, pod, []Operation{op("add", "/metadata/labels/a", "b")}); got != Unfit {
+	if got := compare(t, pod, []Operation{op("add", "/metadata/labels/a", "b")}); got != Fallback {
 		t.Error(got)
 	}
 }
@@ -210,7 +210,7 @@ func TestResultsShareNoValues(t *testing.T) {
 func TestOtherTypesDoNotFit(t *testing.T) {
 	p := Compile(&corev1.Pod{}, nil)
 	for _, object := range []runtime.Object{nil, &corev1.Service{}, (*corev1.Pod)(nil), decodeObject(t, "custom object")} {
-		if _, outcome := p.Apply(object); outcome != Unfit {
+		if _, outcome := p.Apply(object); outcome != Fallback {
 			t.Errorf("%T: outcome %d", object, outcome)
 		}
 	}

@@ -19,7 +19,7 @@ func compare(t testing.TB, object runtime.Object, operations []Operation) Outcom
 	object = object.DeepCopyObject()
 	p := Compile(object, operations)
 	if p == nil || !roundtrip.JSON.Apply(object) {
-		return Unfit
+		return Fallback
 	}
 	before := object.DeepCopyObject()
 	got, outcome := p.Apply(object)
@@ -34,8 +34,8 @@ func compare(t testing.TB, object runtime.Object, operations []Operation) Outcom
 	if outcome != Changed && got != object {
 		fail("outcome %d with another object", outcome)
 	}
-	if outcome == Unfit {
-		return Unfit
+	if outcome == Fallback {
+		return Fallback
 	}
 	want, err := upstream(given, operations)
 	if err != nil {

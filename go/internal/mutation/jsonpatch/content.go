@@ -21,7 +21,7 @@ func (o *operation) edit(v any, tokens []string) (any, Outcome) {
 			return o.editList(v, tokens)
 		}
 	}
-	return nil, Unfit
+	return nil, Fallback
 }
 
 func (o *operation) editMap(m map[string]any, tokens []string) (any, Outcome) {
@@ -29,7 +29,7 @@ func (o *operation) editMap(m map[string]any, tokens []string) (any, Outcome) {
 	old, present := m[name]
 	if len(tokens) == 1 && o.action == remove {
 		if !present {
-			return nil, Unfit
+			return nil, Fallback
 		}
 		m = maps.Clone(m)
 		delete(m, name)
@@ -50,13 +50,13 @@ func (o *operation) editList(list []any, tokens []string) (any, Outcome) {
 	}
 	i, err := strconv.Atoi(tokens[0])
 	if err != nil || i < 0 || i > len(list) {
-		return nil, Unfit
+		return nil, Fallback
 	}
 	if len(tokens) == 1 && o.action == add {
 		return slices.Insert(slices.Clip(list), i, runtime.DeepCopyJSONValue(o.value)), Changed
 	}
 	if i == len(list) {
-		return nil, Unfit
+		return nil, Fallback
 	}
 	if len(tokens) == 1 && o.action == remove {
 		return slices.Delete(slices.Clone(list), i, i+1), Changed
@@ -79,7 +79,7 @@ func (o *operation) editMember(old any, present bool, tokens []string) (any, Out
 	case o.action == test:
 		// Upstream distinguishes null in a document from null in a patch.
 		if present && old == nil {
-			return nil, Unfit
+			return nil, Fallback
 		}
 		return nil, o.testJSON(old)
 	case present && sameJSON(old, o.value):

@@ -35,7 +35,7 @@ func TestGeneratedPatches(t *testing.T) {
 					operations := g.patch(doc, source)
 					outcome := compare(t, object, operations)
 					outcomes[outcome]++
-					if outcome == Unfit {
+					if outcome == Fallback {
 						if _, err := upstream(object, operations); err == nil {
 							missed++
 						}
@@ -48,7 +48,7 @@ func TestGeneratedPatches(t *testing.T) {
 		}
 	}
 	t.Logf("%d kinds: %d patches change the object, %d do not, %d fail their test, %d do not fit, %d of them without an error upstream",
-		len(g.kinds), outcomes[Changed], outcomes[Unchanged], outcomes[TestFailed], outcomes[Unfit], missed)
+		len(g.kinds), outcomes[Changed], outcomes[Unchanged], outcomes[TestFailed], outcomes[Fallback], missed)
 }
 
 // places are close to each other, with values that fit some of them.
@@ -105,5 +105,5 @@ func TestRelatedOperations(t *testing.T) {
 		}
 	}
 	t.Logf("%d patches change the object, %d do not, %d fail their test, %d do not fit",
-		outcomes[Changed], outcomes[Unchanged], outcomes[TestFailed], outcomes[Unfit])
+		outcomes[Changed], outcomes[Unchanged], outcomes[TestFailed], outcomes[Fallback])
 }

@@ -27,7 +27,7 @@ func (o *operation) dryRun(parent reflect.Value) Outcome {
 		case o.action == add && s.index <= n:
 			return Changed
 		case s.index >= n:
-			return Unfit
+			return Fallback
 		case o.action == remove:
 			return Changed
 		}
@@ -37,7 +37,7 @@ func (o *operation) dryRun(parent reflect.Value) Outcome {
 	case remove:
 		switch {
 		case !present:
-			return Unfit
+			return Fallback
 		case s.kind == inStruct && old.IsZero():
 			return Unchanged
 		}
@@ -55,7 +55,7 @@ func (o *operation) dryRunLabel(labels map[string]string) Outcome {
 	old, present := labels[o.last().name]
 	switch {
 	case o.action == remove && !present:
-		return Unfit
+		return Fallback
 	case o.action != remove && present && old == o.template.String():
 		return Unchanged
 	}
@@ -81,7 +81,7 @@ func (o *operation) test(v reflect.Value, present bool) Outcome {
 	}
 	content, ok := o.last().toJSON(v)
 	if !ok {
-		return Unfit
+		return Fallback
 	}
 	return o.testJSON(content)
 }
@@ -124,7 +124,7 @@ func (o *operation) testJSON(v any) Outcome {
 	}
 	switch {
 	case !certain:
-		return Unfit
+		return Fallback
 	case passed:
 		return Unchanged
 	}

@@ -20,8 +20,8 @@ type Operation struct {
 type Outcome uint8
 
 const (
-	// Unfit means that the caller must fall back to upstream for this object, which includes patches that fail there.
-	Unfit Outcome = iota
+	// Fallback means that the caller must fall back to upstream for this object, which includes patches that fail there.
+	Fallback Outcome = iota
 	// TestFailed means that a test operation failed. Upstream returns the given object, without a round trip through
 	// JSON.
 	TestFailed
@@ -89,17 +89,17 @@ func (p *Patch) Apply(object runtime.Object) (runtime.Object, Outcome) {
 	}
 	root := reflect.ValueOf(object)
 	if !root.IsValid() || root.Type() != p.typ || root.IsNil() {
-		return object, Unfit
+		return object, Fallback
 	}
 	e := editor{root: root.Elem()}
 	for i := range p.operations {
 		o := &p.operations[i]
 		parent, ok := o.find(e.root)
 		if !ok {
-			return object, Unfit
+			return object, Fallback
 		}
 		switch outcome := o.dryRun(parent); outcome {
-		case Unfit, TestFailed:
+		case Fallback, TestFailed:
 			return object, outcome
 		case Changed:
 			e.write(o)
@@ -114,7 +114,7 @@ func (p *Patch) Apply(object runtime.Object) (runtime.Object, Outcome) {
 func (p *Patch) applyUnstructured(object *unstructured.Unstructured) (runtime.Object, Outcome) {
 	// Upstream cannot decode an object without a kind.
 	if object == nil || object.GetKind() == "" {
-		return object, Unfit
+		return object, Fallback
 	}
 	result := Unchanged
 	var content any = object.Object
@@ -122,7 +122,7 @@ func (p *Patch) applyUnstructured(object *unstructured.Unstructured) (runtime.Ob
 		o := &p.operations[i]
 		edited, outcome := o.edit(content, o.tokens)
 		switch outcome {
-		case Unfit, TestFailed:
+		case Fallback, TestFailed:
 			return object, outcome
 		case Changed:
 			content, result = edited, Changed

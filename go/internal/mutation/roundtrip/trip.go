@@ -28,9 +28,9 @@ func (t Trip) Apply(object runtime.Object) bool {
 	return !w.unsupported
 }
 
-// Keeps reports whether the round trip would leave an object unchanged. The object must have been through Apply with its
+// IsNoOp reports whether the round trip would leave an object unchanged. The object must have been through Apply with its
 // current managedFields. Their FieldsV1, often the largest part of an object, are not read again.
-func (t Trip) Keeps(object runtime.Object) bool {
+func (t Trip) IsNoOp(object runtime.Object) bool {
 	w := walk{}
 	w.maps = w.buffer[:0]
 	t.run(&w, object)

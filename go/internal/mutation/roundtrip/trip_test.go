@@ -95,17 +95,17 @@ func TestApplyGivesTheValueOfTheRealTrip(t *testing.T) {
 	for trip := range roundtrip.Count {
 		for name, object := range cases() {
 			want := actually(t, trip, new(cases()[name]))
-			if name != "managed fields" && trip.Keeps(&object) {
+			if name != "managed fields" && trip.IsNoOp(&object) {
 				t.Errorf("trip %d keeps %s", trip, name)
 			}
 			if d := objecttest.Diff(object, cases()[name]); d != "" {
-				t.Errorf("trip %d, %s: Keeps has changed %s", trip, name, d)
+				t.Errorf("trip %d, %s: IsNoOp has changed %s", trip, name, d)
 			}
 			if !trip.Apply(&object) {
 				t.Errorf("trip %d does not support %s", trip, name)
 			} else if d := objecttest.Diff(&object, want); d != "" {
 				t.Errorf("trip %d, %s: %s", trip, name, d)
-			} else if !trip.Keeps(&object) {
+			} else if !trip.IsNoOp(&object) {
 				t.Errorf("trip %d would change %s again", trip, name)
 			}
 		}
@@ -148,7 +148,7 @@ func TestUnsupportedObjects(t *testing.T) {
 func TestTripsDoNotKeepSharedMaps(t *testing.T) {
 	shared := map[string]string{"a": "b"}
 	for trip := range roundtrip.Count {
-		if trip.Keeps(&gadget{Metadata: metav1.ObjectMeta{Labels: shared, Annotations: shared}}) {
+		if trip.IsNoOp(&gadget{Metadata: metav1.ObjectMeta{Labels: shared, Annotations: shared}}) {
 			t.Errorf("trip %d keeps them", trip)
 		}
 	}

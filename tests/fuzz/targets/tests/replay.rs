@@ -1,4 +1,5 @@
 //! Runs every target with its seeds.
+#![allow(clippy::panic, reason = "a test that cannot go on has failed")]
 
 use celgate_fuzz_targets::{TARGETS, seeds};
 

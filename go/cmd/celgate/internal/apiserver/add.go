@@ -51,7 +51,7 @@ func (s *Server) complete(object *unstructured.Unstructured, mapping *meta.RESTM
 	return s.decode(object, mapping.Resource.GroupResource())
 }
 
-// Replace adds an object to the running server, and returns a function that restores the former state.
+// Replace adds an object to the running server, and returns a function that restores the old version.
 func (s *Server) Replace(object *unstructured.Unstructured) (restore func(), err error) {
 	mapping, err := s.FindStored(object)
 	if err != nil {

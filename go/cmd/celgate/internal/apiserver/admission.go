@@ -134,7 +134,7 @@ func (c chain) Admit(ctx context.Context, a admission.Attributes, o admission.Ob
 	return c.Interface.(admission.MutationInterface).Admit(ctx, a, o)
 }
 
-// Validate implements admission.ValidationInterface. It skips requests that create an object's former state.
+// Validate implements admission.ValidationInterface. It skips requests that create an object's old version.
 func (c chain) Validate(ctx context.Context, a admission.Attributes, o admission.ObjectInterfaces) error {
 	current := c.server.current.Load()
 	if current != nil && current.preparing {

@@ -61,7 +61,7 @@ type Evaluated struct {
 
 // exchange is the state of an in-flight request. Its methods are no-ops on a nil receiver.
 type exchange struct {
-	// preparing is true if the request creates the former state of an object.
+	// preparing is true if the request creates the old version of an object.
 	preparing bool
 
 	// lock guards the fields that plugins write from other goroutines.

@@ -54,7 +54,7 @@ func (s *Server) noteUnknowns(current *exchange) {
 		}
 	}
 	if userReader != nil && a.GetUserInfo().GetName() == administrator.Name {
-		current.recordAssumption(Assumption{DefaultUser, "policy " + userReader.Name, "Name another with --as"})
+		current.recordAssumption(Assumption{DefaultUser, "policy " + userReader.Name, "Use --as to choose another user"})
 	}
 	if namespace := a.GetNamespace(); s.assumedNamespaces[namespace] && a.GetKind().Kind != "Namespace" && !s.Complete {
 		if namespaceReader == nil {

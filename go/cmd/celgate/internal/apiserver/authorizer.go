@@ -36,7 +36,7 @@ func (s *Server) newAuthorizer() (authorizer.Authorizer, error) {
 			if apierrors.IsNotFound(err) || err != nil {
 				s.current.Load().recordUnknown(fmt.Sprintf("a role: %s", err))
 			} else if !s.hasBindings(bindings, clusterBindings.ClusterRoleBindingLister) {
-				s.current.Load().recordUnknown(fmt.Sprintf("what %q may do: no RoleBinding or ClusterRoleBinding is known", a.GetUser().GetName()))
+				s.current.Load().recordUnknown(fmt.Sprintf("the permissions of %q: no RoleBinding or ClusterRoleBinding is known", a.GetUser().GetName()))
 			}
 		}
 		return decision, reason, err

@@ -133,7 +133,7 @@ func (s *Session) replace(resource schema.GroupResource, key string, object runt
 	}
 }
 
-// Prepare calls create to set up the former state of an object, so that it gets everything that the server adds, such
+// Prepare calls create to set up the old version of an object, so that it gets everything that the server adds, such
 // as a Job's selector. The object may predate the policies, so they are skipped, and only API validation can reject it.
 func (s *Session) Prepare(resource schema.GroupResource, key string, create func() error) error {
 	s.set(s.server.table(resource), key, nil)

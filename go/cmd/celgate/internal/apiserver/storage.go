@@ -100,7 +100,7 @@ func (s *tableStorage) encoded(object runtime.Object) (runtime.Object, error) {
 // read copies a stored object into out. Custom resources are converted to the requested version.
 func (s *tableStorage) read(stored, out runtime.Object) error {
 	if reflect.TypeOf(out) != reflect.TypeOf(stored) {
-		return fmt.Errorf("the storage has a %T, and not a %T", stored, out)
+		return fmt.Errorf("stored object is %T, want %T", stored, out)
 	}
 	custom, isCustom := out.(*unstructured.Unstructured)
 	if isCustom && !s.server.convertsByWebhook(s.config.GroupResource) {
@@ -204,7 +204,7 @@ func (s *tableStorage) GuaranteedUpdate(
 
 // Watch implements storage.Interface.
 func (s *tableStorage) Watch(context.Context, string, storage.ListOptions) (watch.Interface, error) {
-	return nil, fmt.Errorf("this server has no watches")
+	return nil, fmt.Errorf("watch is not supported")
 }
 
 // Stats implements storage.Interface.

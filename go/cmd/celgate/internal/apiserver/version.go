@@ -25,7 +25,7 @@ func Emulate(version string) error {
 		err = registry.Set()
 	}
 	if err = errors.Join(append(registry.Validate(), err)...); err != nil {
-		return fmt.Errorf("it has Kubernetes %s, and can answer as older versions that this one can emulate: %w", baseversion.DefaultKubeBinaryVersion, err)
+		return fmt.Errorf("this build contains Kubernetes %s and supports only the versions that it can emulate: %w", baseversion.DefaultKubeBinaryVersion, err)
 	}
 	return nil
 }

@@ -67,7 +67,7 @@ func (a webhookAnswers) RoundTrip(r *http.Request) (*http.Response, error) {
 	}
 	if review.Kind == "ConversionReview" {
 		a.server.current.Load().recordConversion()
-		return nil, errors.New("celgate calls no conversion webhook")
+		return nil, errors.New("celgate does not call conversion webhooks")
 	}
 	a.server.current.Load().recordWebhook(strings.TrimPrefix(r.URL.Path, "/"))
 	review.Response = &admissionv1.AdmissionResponse{UID: review.Request.UID, Allowed: true}

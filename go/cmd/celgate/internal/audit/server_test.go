@@ -161,7 +161,7 @@ func TestSameObjectsAreDeniedAsByServer(t *testing.T) {
 			t.Fatalf("no problem is reported: %v", err)
 		}
 	}
-	if !strings.Contains(result.Problems[0], "the discovery of down.example.org/v1 has failed") {
+	if !strings.Contains(result.Problems[0], "discovery of down.example.org/v1 failed") {
 		t.Errorf("problems: %s", result.Problems)
 	}
 }

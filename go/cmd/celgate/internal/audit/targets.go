@@ -133,7 +133,7 @@ func named(known *live.Resources, words []string) ([]schema.GroupResource, error
 	for _, word := range words {
 		found := known.Named(word)
 		if len(found) == 0 {
-			return nil, fmt.Errorf("--kinds: the cluster has no %q. `kubectl api-resources` lists what it has", word)
+			return nil, fmt.Errorf("--kinds: the cluster has no %q. `kubectl api-resources` lists its resources", word)
 		}
 		all = append(all, found...)
 	}

@@ -65,16 +65,16 @@ func (e *Explainer) whyUnmatched(evaluated *apiserver.Evaluated, constraints *ad
 	}{
 		{
 			admissionregistrationv1.MatchResources{ResourceRules: constraints.ResourceRules, MatchPolicy: constraints.MatchPolicy},
-			"no resource rule has " + request + " in " + a.GetResource().Version,
+			"no resource rule matches " + request + " in " + a.GetResource().Version,
 		},
 		{
 			admissionregistrationv1.MatchResources{ExcludeResourceRules: constraints.ExcludeResourceRules, MatchPolicy: constraints.MatchPolicy},
 			"excludeResourceRules have " + request,
 		},
 		{admissionregistrationv1.MatchResources{NamespaceSelector: constraints.NamespaceSelector},
-			fmt.Sprintf("namespaceSelector wants %s, but namespace %s has %s",
+			fmt.Sprintf("namespaceSelector requires %s, but namespace %s has %s",
 				metav1.FormatLabelSelector(constraints.NamespaceSelector), a.GetNamespace(), e.namespaceLabels(a))},
-		{admissionregistrationv1.MatchResources{ObjectSelector: constraints.ObjectSelector}, fmt.Sprintf("objectSelector wants %s, but the object has %s",
+		{admissionregistrationv1.MatchResources{ObjectSelector: constraints.ObjectSelector}, fmt.Sprintf("objectSelector requires %s, but the object has %s",
 			metav1.FormatLabelSelector(constraints.ObjectSelector), objectLabels(a))},
 	}
 	for _, try := range parts {

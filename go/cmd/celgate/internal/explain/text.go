@@ -54,7 +54,7 @@ func (e *Explanation) Text(full bool) string {
 	}
 	if shortened {
 		paragraphs = append(paragraphs,
-			strings.Join(append(closing, "--full shows all policies and all parts of their expressions, and --policy NAME one policy."), "\n"))
+			strings.Join(append(closing, "Use --full to show all policies and subexpressions, or --policy NAME to show one policy."), "\n"))
 	}
 	var text strings.Builder
 	for _, paragraph := range paragraphs {
@@ -69,7 +69,7 @@ func (p *Policy) summary() string {
 	case p.Unmatched != "":
 		return "no match: " + p.Unmatched
 	case p.NotReached:
-		return "not evaluated, as the request ends earlier"
+		return "not evaluated, because the request is rejected earlier"
 	case !p.uneventful:
 		return ""
 	case slices.ContainsFunc(p.Bindings, func(b *Binding) bool {
@@ -102,7 +102,7 @@ func (p *Policy) lines(short bool) []string {
 	case p.Unmatched != "":
 		out.add(0, "%s does not match: %s", p.Name, p.Unmatched)
 	case p.NotReached:
-		out.add(0, "%s is not evaluated: the request ends earlier", p.Name)
+		out.add(0, "%s is not evaluated: the request is rejected earlier", p.Name)
 	case p.Error != "":
 		out.add(0, "%s matches\nerror: %s", p.Name, p.Error)
 	default:
@@ -171,7 +171,7 @@ func (p *printer) evaluation(e *Evaluation, depth int) {
 		}
 	}
 	for _, change := range e.Pruned {
-		p.add(depth, "the server drops %s: the definition has no such field", changes.PathText(change.Path))
+		p.add(depth, "the server drops %s: the CRD has no such field", changes.PathText(change.Path))
 	}
 	if len(e.Mutations) > 0 && len(e.Changes) == 0 {
 		p.add(depth, "no changes")
@@ -188,7 +188,7 @@ func (p *printer) tree(v *Value, depth int) {
 	p.parts(v, depth+1)
 	if more := len(p.lines) - first - shortLines; p.short && more > 1 {
 		p.lines = p.lines[:first+shortLines]
-		p.add(depth+1, "and %d more parts", more)
+		p.add(depth+1, "and %d more subexpressions", more)
 	}
 }
 

@@ -15,7 +15,7 @@ import (
 func checkBound(l *linter, p *policy) error {
 	if len(p.bindings) == 0 {
 		l.report(p.document, NoBinding, "metadata.name", 0, "the policy has no binding: it has no effect",
-			"add a binding with this policyName, give its file with --with, or --ignore "+NoBinding+" for a library")
+			"add a binding with this policyName, pass its file with --with, or --ignore "+NoBinding+" for a library")
 	}
 	return nil
 }
@@ -24,7 +24,7 @@ func checkBound(l *linter, p *policy) error {
 func checkPolicyName(l *linter, b *binding) {
 	if b.policy == nil && l.hasPolicies[b.policyKind()] {
 		l.report(b.document, NoSuchPolicy, "spec.policyName", 0, fmt.Sprintf("there is no policy %s: the binding has no effect", b.Spec.PolicyName),
-			"correct the name, or give the file of the policy with --with")
+			"correct the name, or pass the policy's file with --with")
 	}
 }
 
@@ -35,7 +35,7 @@ func checkParamRef(l *linter, b *binding) {
 		return
 	}
 	if paramRef.ParameterNotFoundAction == nil {
-		l.report(b.document, ParamNotFoundAction, "spec.paramRef", 0, "the server refuses a paramRef without parameterNotFoundAction",
+		l.report(b.document, ParamNotFoundAction, "spec.paramRef", 0, "the server rejects a paramRef without parameterNotFoundAction",
 			"add parameterNotFoundAction: Deny, or Allow to admit requests while there is no param")
 	}
 	if b.policy == nil || b.policy.Spec.ParamKind == nil {
@@ -72,7 +72,7 @@ func checkParamRef(l *linter, b *binding) {
 		effect = b.policy.onFailure()
 	}
 	l.report(b.document, MissingParam, field, 0, fmt.Sprintf("there is no %s %s: %s", kind.Kind, what, effect),
-		"correct the reference, or give the file of the param with --with")
+		"correct the reference, or pass the param's file with --with")
 }
 
 func namespaceOf(object *unstructured.Unstructured) string {
@@ -103,7 +103,7 @@ func checkOverlap(l *linter, b *binding) {
 		return
 	}
 	selected, matched := b.Spec.MatchResources, b.policy.Spec.MatchConstraints
-	advice := fmt.Sprintf("select a part of what policy %s matches", b.policy.Name)
+	advice := fmt.Sprintf("select a subset of what policy %s matches", b.policy.Name)
 	if len(selected.ResourceRules) > 0 && !slices.ContainsFunc(selected.ResourceRules, func(ours v1.NamedRuleWithOperations) bool {
 		return slices.ContainsFunc(matched.ResourceRules, func(theirs v1.NamedRuleWithOperations) bool { return overlap(&ours, &theirs) })
 	}) {

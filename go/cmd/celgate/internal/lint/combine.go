@@ -11,7 +11,7 @@ import (
 
 // combinedEffects replace, in combined findings, the effects that name a kind or a single policy.
 var combinedEffects = map[string]string{
-	Finalizer: "objects that break these policies already cannot be deleted if they have finalizers: the UPDATE that removes them is denied",
+	Finalizer: "objects that already violate these policies cannot be deleted if they have finalizers: the UPDATE that removes them is denied",
 	NoBinding: "these policies have no binding: they have no effect",
 }
 
@@ -48,7 +48,7 @@ func Combine(findings []Finding) (combined []Finding) {
 			}
 			f.Advice += "\n" + label + ": " + report.Names(names)
 			if report.Names(names) != strings.Join(names, ", ") {
-				f.Advice += ", which --output=json has"
+				f.Advice += ", listed by --output=json"
 			}
 		}
 		combined = append(combined, f)

@@ -22,7 +22,7 @@ func (l *linter) explain(p *policy, b *binding, t *trial, x *expression, value r
 			l.report(p.document, MessageExpression, x.field, failed.lineIn(x),
 				fmt.Sprintf("on %s of %s %s, the messageExpression fails: %s. Users then see the text of the expression", t.operation,
 					article(t.kind()), t.kind(), failed),
-				"add a message, which is shown instead, or read only fields that are always there")
+				"add a message, which is shown instead, or read only fields that are always present")
 		}
 		return
 	}
@@ -41,10 +41,10 @@ func (l *linter) explain(p *policy, b *binding, t *trial, x *expression, value r
 	switch {
 	case root == plugincel.ObjectVarName && t.object == nil:
 		l.report(p.document, NullObject, field, line, "object is null on DELETE: "+consequence,
-			"read oldObject on DELETE, or take DELETE out of operations")
+			"read oldObject on DELETE, or remove DELETE from operations")
 	case root == plugincel.OldObjectVarName && t.oldObject == nil:
 		l.report(p.document, NullObject, field, line, "oldObject is null on CREATE: "+consequence,
-			"write oldObject == null || … before it, or take CREATE out of operations")
+			"write oldObject == null || … before it, or remove CREATE from operations")
 	case root == plugincel.ParamsVarName:
 		if b != nil && b.Spec.ParamRef == nil {
 			l.report(b.document, MissingParam, "spec", 0,
@@ -53,7 +53,7 @@ func (l *linter) explain(p *policy, b *binding, t *trial, x *expression, value r
 	case root == plugincel.ObjectVarName || root == plugincel.OldObjectVarName:
 		if l.fields.isUnknown(p, failed.expression, t.any().GroupVersionKind(), key) {
 			l.report(p.document, UnknownField, field, line, fmt.Sprintf("%s %s has no field %s: %s", article(t.kind()), t.kind(), read.text, consequence),
-				"correct the name, or exclude the kind first, with object.kind or with a rule of its own")
+				"correct the name, or exclude the kind first, with object.kind or with a separate rule")
 			return
 		}
 		l.optional(p, failed.expression, read, line, fmt.Sprintf("%s %s may have no %s: %s", article(t.kind()), t.kind(), read.text, consequence))

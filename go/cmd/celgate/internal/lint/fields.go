@@ -188,7 +188,7 @@ func checkFields(l *linter, p *policy) error {
 			}
 			l.report(p.document, UnknownField, x.field, unknown.line,
 				fmt.Sprintf("%s has no field %s there: has() is always false, and reading it fails", strings.Join(names, ", "), unknown.unknownField),
-				"correct the name. `kubectl explain` has the fields")
+				"correct the name. `kubectl explain` lists the fields")
 		}
 	}
 	return nil

@@ -210,7 +210,7 @@ func (l *linter) isAccepted(about *document) (bool, error) {
 	if _, unserved := l.server.Find(about.Object.GroupVersionKind()); meta.IsNoMatchError(unserved) {
 		advice := "write apiVersion: " + object.GetAPIVersion()
 		if err != nil {
-			advice = "name a newer version with --kubernetes, or enable the feature and its API in the cluster"
+			advice = "select a newer version with --kubernetes, or enable the feature and its API in the cluster"
 		}
 		l.report(about, UnservedVersion, "apiVersion", 0,
 			fmt.Sprintf("Kubernetes %s does not serve %s by default: the object cannot be created", apiserver.Version(), about.Object.GetAPIVersion()), advice)

@@ -84,7 +84,7 @@ func (l *linter) checkMutations(p *policy, b *binding, t *trial, o *trialResult)
 		for _, change := range pruned {
 			l.report(p.document, PatchError, x.field, 1,
 				fmt.Sprintf("%s %s has no field %s: the server drops it from the object", article(t.kind()), t.kind(), changes.PathText(change.Path)),
-				"correct the field, which `kubectl explain` has")
+				"correct the field (see `kubectl explain`)")
 		}
 	}
 	return l.checkUpdate(p, t, o)
@@ -94,14 +94,14 @@ func (l *linter) reportMisfit(p *policy, t *trial, x *expression, failure *trace
 	consequence, advice := p.onFailure(), "add what is missing first, but no empty map, which is dropped, or use an ApplyConfiguration, which merges fields"
 	switch {
 	case failure.Fatal:
-		consequence, advice = "the server refuses the request, whatever the failurePolicy", "correct the field, which `kubectl explain` has"
+		consequence, advice = "the server rejects the request regardless of the failurePolicy", "correct the field (see `kubectl explain`)"
 	case p.mutations[x.index].ApplyConfiguration != nil:
-		advice = "correct the field, which `kubectl explain` has, or use a JSONPatch for lists and maps that can only be replaced as a whole"
+		advice = "correct the field (see `kubectl explain`), or use a JSONPatch for lists and maps that can only be replaced as a whole"
 	case copiesStruct:
 		advice = "patch single elements by their index: after a matchCondition, a struct that is read from object cannot be the value of a patch"
 	}
 	l.report(p.document, PatchError, x.field, 1,
-		fmt.Sprintf("%s %s may not fit the mutation: %s. Then %s", article(t.kind()), t.kind(), failure.Message, consequence), advice)
+		fmt.Sprintf("%s %s may be incompatible with the mutation: %s. Then %s", article(t.kind()), t.kind(), failure.Message, consequence), advice)
 }
 
 // copiesStruct reports whether a JSON patch uses a map from the request's object as a value. Literals have other Go types.
@@ -147,10 +147,10 @@ func (l *linter) checkUpdate(p *policy, t *trial, o *trialResult) error {
 		return err
 	}
 	l.report(p.document, ImmutableField, "spec.matchConstraints.resourceRules", 0,
-		fmt.Sprintf("the policy changes %s on UPDATE, where that cannot change: %s %s from before the policy can no longer be updated, nor lose a finalizer",
+		fmt.Sprintf("the policy changes %s on UPDATE, but the field is immutable: %s %s that predate the policy can no longer be updated or have finalizers removed",
 			changes.PathText(o.evaluated.Changes[0].Path), article(t.kind()), t.kind()),
 		fmt.Sprintf(
-			"take UPDATE out of operations, or add a matchCondition: request.operation != 'UPDATE' || request.resource.resource != '%s'", t.resource.Resource))
+			"remove UPDATE from operations, or add a matchCondition: request.operation != 'UPDATE' || request.resource.resource != '%s'", t.resource.Resource))
 	return nil
 }
 

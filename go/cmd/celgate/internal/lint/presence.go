@@ -28,7 +28,7 @@ func (x *expression) presenceAdvice(read *read) string {
 	}
 	condition, value := x.conditionOf(read)
 	if !x.isCondition(condition) {
-		return fmt.Sprintf("test it first: %s ? … : <the value without it>", test)
+		return fmt.Sprintf("check for it first: %s ? … : <the value without it>", test)
 	}
 	either, both := absent+" || …", test+" && …"
 	if isPartOfAnd(condition) {
@@ -36,13 +36,13 @@ func (x *expression) presenceAdvice(read *read) string {
 	}
 	switch {
 	case value == types.True:
-		return "test it first: " + either
+		return "check for it first: " + either
 	case value == types.False || value == zero:
-		return "test it first: " + both
+		return "check for it first: " + both
 	case x.role == validation && isRequired(condition):
-		return fmt.Sprintf("test it first: %s, or %s if it must be there", either, both)
+		return fmt.Sprintf("check for it first: %s, or %s if it is required", either, both)
 	default:
-		return fmt.Sprintf("test it first: %s, or %s to be false without it", either, both)
+		return fmt.Sprintf("check for it first: %s, or %s to be false without it", either, both)
 	}
 }
 

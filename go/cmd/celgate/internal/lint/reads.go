@@ -163,7 +163,7 @@ func checkReads(l *linter, p *policy) error {
 			}
 			if name == "ephemeralContainers" && x.role != message && l.lacks(p, "pods", "pods/ephemeralcontainers", name) {
 				l.report(p.document, EphemeralContainers, x.field, x.line(node.ID()),
-					"ephemeralContainers are only added through pods/ephemeralcontainers, which no rule has: `kubectl debug` is not checked",
+					"ephemeralContainers are only added through pods/ephemeralcontainers, which no rule matches: `kubectl debug` is not checked",
 					"add pods/ephemeralcontainers to the resources of the rule for pods, with operation UPDATE")
 			}
 		}
@@ -179,7 +179,7 @@ func checkNamespaceReads(l *linter, p *policy) error {
 	for _, x := range p.expressions {
 		if x.role == matchCondition && x.has(func(node celast.Expr) bool { return node.AsIdent() == plugincel.NamespaceVarName }) {
 			l.report(p.document, NamespaceInCondition, x.field, 1,
-				"namespaceObject is null in matchConditions, whatever the namespace has. If the expression fails, "+p.onFailure(),
+				"namespaceObject is null in matchConditions, for every namespace. If the expression fails, "+p.onFailure(),
 				"select by the namespace's labels with a namespaceSelector, or move the test into the validations or mutations")
 		}
 	}

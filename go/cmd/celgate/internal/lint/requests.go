@@ -184,8 +184,8 @@ func (l *linter) checkDenial(s *stage, t *trial, o *trialResult) error {
 			return slices.Contains(rule.APIGroups, "*")
 		}) {
 			l.report(p.document, NodeLease, "spec.matchConstraints.resourceRules", 0,
-				"the rules match all groups, and the policy denies that nodes renew their leases: all nodes become NotReady",
-				"name the resources that the policy is about, or exclude these leases with a matchCondition: "+
+				"the rules match all groups, and the policy blocks node lease renewal: all nodes become NotReady",
+				"list only the resources that the policy should check, or exclude these leases with a matchCondition: "+
 					"request.resource.resource != 'leases' || request.?namespace.orValue('') != 'kube-node-lease'")
 		}
 		return nil
@@ -199,7 +199,7 @@ func (l *linter) checkDenial(s *stage, t *trial, o *trialResult) error {
 	o, err := s.run(&unchanged)
 	if err == nil && o != nil && o.denies(p) {
 		l.report(p.document, Finalizer, "spec.matchConstraints.resourceRules", 0,
-			"an object that breaks the policy already cannot be deleted: "+t.kind()+"s have finalizers, and the UPDATE that removes them is denied",
+			"an object that already violates the policy cannot be deleted: "+t.kind()+"s have finalizers, and the UPDATE that removes them is denied",
 			"admit updates that only remove finalizers, with a matchCondition: "+exceptFinalizerRemoval)
 	}
 	return err
@@ -240,7 +240,7 @@ func (a *annotations) report(l *linter, p *policy) {
 			continue
 		}
 		l.report(p.document, AuditAnnotation, x.field, 1,
-			"the annotation is written for each request that the policy matches, and not only for those that break it",
-			"let valueExpression be empty if there is nothing to tell: <condition> ? <text> : ''")
+			"the annotation is written for each request that the policy matches, not only for violations",
+			"return an empty string when there is nothing to report: <condition> ? <text> : ''")
 	}
 }

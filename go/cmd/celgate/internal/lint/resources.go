@@ -140,7 +140,7 @@ func checkRules(l *linter, p *policy) error {
 			if resource == "*" || l.mayExist(&rule, resource) {
 				continue
 			}
-			advice := "write the plural name in lower case, and its group and version, as `kubectl api-resources` has them"
+			advice := "write the plural name in lower case, and its group and version, as `kubectl api-resources` lists them"
 			if found, ok := l.similar(&rule, resource); ok && slices.Contains(rule.APIGroups, "*") {
 				advice = fmt.Sprintf("write %q", found.Resource)
 			} else if ok {

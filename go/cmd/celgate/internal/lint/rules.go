@@ -41,19 +41,19 @@ var Rules = []Rule{
 	{MessageExpression, "a messageExpression fails when it is needed, and there is no message"},
 	{EphemeralContainers, "ephemeralContainers are checked, and the rules have pods but not pods/ephemeralcontainers"},
 	{Scale, "replicas are checked, and the rules lack the subresource scale, such as deployments/scale"},
-	{NoSuchResource, "a rule has a resource that does not exist, such as pod for pods"},
+	{NoSuchResource, "a rule names a resource that does not exist, such as pod for pods"},
 	{NoOverlap, "a binding selects nothing that its policy matches"},
-	{NoSuchPolicy, "a binding names a policy that is not there"},
-	{MissingParam, "a binding names a param that is not there, or none, and the policy reads params"},
+	{NoSuchPolicy, "a binding refers to a policy that does not exist"},
+	{MissingParam, "the policy reads params, but the binding has no paramRef or refers to a missing param"},
 	{ParamNotFoundAction, "a paramRef has no parameterNotFoundAction"},
 	{UnknownField, "an expression reads a field that a matched kind does not have"},
 	{TypeError, "an expression uses a field as if it had another type, such as replicas < '5'"},
 	{EscapedKey, "a key is escaped as in CRD rules, such as labels.example__dot__com for labels['example.com']"},
-	{NodeLease, "a rule for all resources denies the leases of nodes"},
+	{NodeLease, "a rule for all resources blocks node lease renewal"},
 	{Finalizer, "an UPDATE rule blocks finalizer removal, so that objects are never deleted"},
 	{AuditAnnotation, "an audit annotation is written for admitted requests, too"},
-	{PatchError, "a mutation does not fit a valid object, such as a JSON patch that adds a label where there are no labels"},
-	{ImmutableField, "a mutation changes a field on UPDATE that cannot change, such as the containers of a Pod"},
+	{PatchError, "a mutation fails on a valid object, such as a JSON patch that adds a label where there are no labels"},
+	{ImmutableField, "a mutation changes an immutable field on UPDATE, such as the containers of a Pod"},
 	{NamespaceInCondition, "a matchCondition reads namespaceObject, which is null there"},
 	{NoBinding, "a policy has no binding, and so no effect"},
 	{UnservedVersion, "the apiVersion of a policy or binding is not served by default"},
@@ -70,7 +70,7 @@ func Describe(name string) string {
 	if at := slices.IndexFunc(Rules, func(rule Rule) bool { return rule.Name == name }); at >= 0 {
 		return "A policy or binding where " + Rules[at].Summary
 	}
-	return "A document that cannot be read, or that the server refuses"
+	return "A document that cannot be read, or that the server rejects"
 }
 
 // IsRule reports whether there is a rule with a name.

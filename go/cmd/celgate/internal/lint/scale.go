@@ -52,7 +52,7 @@ func (p *policy) scaleAdvice(resource string) string {
 		})
 	}
 	if slices.ContainsFunc(p.expressions, needsMore) {
-		return fmt.Sprintf("check %s/scale in a policy of its own, as a Scale lacks the other fields, and %s", resource, read)
+		return fmt.Sprintf("check %s/scale in a separate policy, as a Scale lacks the other fields, and %s", resource, read)
 	}
 	return fmt.Sprintf("add %s/scale to resources, and %s", resource, read)
 }

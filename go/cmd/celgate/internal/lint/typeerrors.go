@@ -99,7 +99,7 @@ func checkTypes(l *linter, p *policy) error {
 			}
 		}
 		if len(texts) > 0 {
-			l.report(p.document, TypeError, x.field, line, strings.Join(texts, "\n"), "use a value of the field's type. `kubectl explain` has it")
+			l.report(p.document, TypeError, x.field, line, strings.Join(texts, "\n"), "use a value of the field's type. `kubectl explain` shows it")
 		}
 	}
 	return nil

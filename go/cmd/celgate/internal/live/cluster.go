@@ -55,7 +55,7 @@ func Connect(o Options) (*Cluster, error) {
 	})
 	config, err := loader.ClientConfig()
 	if clientcmd.IsEmptyConfig(err) {
-		return nil, errors.New("there is no cluster: name its kubeconfig with --kubeconfig FILE or $KUBECONFIG")
+		return nil, errors.New("no cluster is configured: specify a kubeconfig with --kubeconfig FILE or $KUBECONFIG")
 	}
 	if err != nil {
 		return nil, err
@@ -96,7 +96,7 @@ type readOnly struct{ next http.RoundTripper }
 // RoundTrip implements http.RoundTripper.
 func (r readOnly) RoundTrip(request *http.Request) (*http.Response, error) {
 	if request.Method != http.MethodGet {
-		return nil, fmt.Errorf("celgate only reads: %s %s is not sent", request.Method, request.URL.Path)
+		return nil, fmt.Errorf("celgate is read-only: %s %s was not sent", request.Method, request.URL.Path)
 	}
 	return r.next.RoundTrip(request)
 }

@@ -149,7 +149,7 @@ func decode(data []byte, kind schema.GroupVersionKind, typed bool) (*list, error
 	}
 	about, err := meta.ListAccessor(decoded)
 	if err != nil {
-		return nil, fmt.Errorf("the server sent no list, but a %T", decoded)
+		return nil, fmt.Errorf("expected a list from the server, got %T", decoded)
 	}
 	page := &list{continueToken: about.GetContinue(), bytes: len(data)}
 	if remaining := about.GetRemainingItemCount(); remaining != nil {

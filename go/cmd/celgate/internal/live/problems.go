@@ -87,7 +87,7 @@ func IsTimeout(err error) bool {
 
 func withTimeoutHint(err error) error {
 	if IsTimeout(err) {
-		return fmt.Errorf("%w. --request-timeout sets how long to wait", err)
+		return fmt.Errorf("%w. Use --request-timeout to wait longer", err)
 	}
 	return err
 }

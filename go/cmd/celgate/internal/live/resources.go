@@ -62,7 +62,7 @@ func (c *Cluster) Resources(context.Context) (*Resources, error) {
 	c.resources = newResources(lists, preferred)
 	failed, _ := discovery.GroupDiscoveryFailedErrorGroups(err)
 	for version, cause := range failed {
-		c.resources.Failed[version.Group] = fmt.Errorf("the discovery of %s has failed, so its objects cannot be read: %w", version, withTimeoutHint(cause))
+		c.resources.Failed[version.Group] = fmt.Errorf("discovery of %s failed, so its objects cannot be read: %w", version, withTimeoutHint(cause))
 	}
 	return c.resources, nil
 }

@@ -161,7 +161,7 @@ func syntaxError(place Place, chunk []byte, err error) error {
 	case bytes.Contains(near, []byte("\u00a0")):
 		text += ". There is a no-break space instead of a space"
 	case bytes.Contains(near, []byte("```")):
-		text += ". Leave out the lines with ```"
+		text += ". Remove the lines with ```"
 	case bytes.Contains(near, []byte("{{")):
 		text += ". This is a template: render it first, as with `helm template`"
 	}

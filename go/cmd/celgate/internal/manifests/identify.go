@@ -24,7 +24,7 @@ func isForeign(err error) bool {
 func identify(value []byte) error {
 	var fields map[string]json.RawMessage
 	if json.Unmarshal(value, &fields) != nil {
-		return foreignError{errors.New("no Kubernetes object: the document is not a mapping")}
+		return foreignError{errors.New("not a Kubernetes object: the document is not a mapping")}
 	}
 	var version, kind string
 	var problems []string
@@ -38,18 +38,18 @@ func identify(value []byte) error {
 		}
 	}
 	if strings.HasPrefix(version, "kustomize.config.k8s.io/") || version == "" && kind == "Kustomization" {
-		return foreignError{errors.New("this is for kustomize. Check the objects that `kustomize build` prints")}
+		return foreignError{errors.New("this is a kustomization. Check the objects that `kustomize build` prints")}
 	}
 	if len(problems) == 0 {
 		_, err := schema.ParseGroupVersion(version)
 		return err
 	}
 	if fields["Pulled"] != nil && fields["Digest"] != nil {
-		return errors.New("the lines Pulled: and Digest: are a message of Helm, which kubectl refuses. " +
+		return errors.New("the lines Pulled: and Digest: are Helm's log output, which kubectl rejects. " +
 			"Run `helm pull` first, or remove them with `sed '/^Pulled:/d;/^Digest:/d'`")
 	}
 	slices.Sort(problems)
-	err := errors.New("no Kubernetes object: " + strings.Join(problems, ", and "))
+	err := errors.New("not a Kubernetes object: " + strings.Join(problems, ", and "))
 	if !resemblesObject(fields) {
 		return foreignError{err}
 	}

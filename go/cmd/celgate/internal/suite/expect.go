@@ -33,12 +33,12 @@ func (t *Test) compare(o *objectResult) string {
 	case expected == Unmatched && matches:
 		return fmt.Sprintf("expected that %s does not match %s, but it does", t.Policy, o.Object())
 	case !o.reached && !matches && (expected == Unmatched || t.Policy != ""):
-		return fmt.Sprintf("%s is not evaluated for %s, as the request ends earlier\n%s", cmp.Or(t.Policy, "a policy"), o.Object(),
+		return fmt.Sprintf("%s is not evaluated for %s, because the request is rejected earlier\n%s", cmp.Or(t.Policy, "a policy"), o.Object(),
 			cmp.Or(o.Message, "kubectl sends no request: nothing changes"))
 	case expected == Unmatched:
 		return ""
 	case t.Policy != "" && !matches:
-		return fmt.Sprintf("%s does not match %s. Say `expect: unmatched` if it should not", t.Policy, o.Object())
+		return fmt.Sprintf("%s does not match %s. Use `expect: unmatched` if that is intended", t.Policy, o.Object())
 	case actual != expected:
 		return strings.TrimSuffix(fmt.Sprintf("expected %s, but %s is %s\n%s", expected, o.Object(), actual, said), "\n")
 	case t.Message != "" && said == "":
@@ -54,7 +54,7 @@ func (t *Test) compare(o *objectResult) string {
 	case t.Policy != "" && (byPolicy || !t.hasMutated(o)):
 		return fmt.Sprintf("%s does not deny %s, but %s\n%s", t.Policy, o.Object(), denier(denial, byPolicy), said)
 	case !byPolicy && t.Message == "":
-		return fmt.Sprintf("no policy denies %s, but the server itself. Expect its message if that is meant\n%s", o.Object(), said)
+		return fmt.Sprintf("no policy denies %s; the server itself does. Set `message` if that is intended\n%s", o.Object(), said)
 	}
 	return ""
 }

@@ -2,6 +2,7 @@ package suite
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -95,7 +96,7 @@ func (r *Run) Suite(ctx context.Context, path string) error {
 	}
 	summary.Finish(checker, nil)
 	if summary.Policies == 0 && len(summary.Warnings) == 0 {
-		summary.Warnings = []string{"no policy is in force. Name their files in `policies`"}
+		summary.Warnings = []string{"no policy is in force. List policy files under `policies`"}
 	}
 	for note := range strings.Lines(summary.Notes()) {
 		fmt.Fprintf(r.Notes, "%s: %s", report.Printable(s.path), fields.Replace(note))
@@ -111,14 +112,14 @@ func (t *Test) checkPolicyExists(policies []string) error {
 	if t.Policy == "" || slices.Contains(policies, t.Policy) {
 		return nil
 	}
-	return fmt.Errorf("policy %s does not exist. Known are: %s", t.Policy, strings.Join(append(policies, "no others"), ", "))
+	return fmt.Errorf("policy %s does not exist. Known policies: %s", t.Policy, cmp.Or(strings.Join(policies, ", "), "none"))
 }
 
 // result compares a test's results with its expectation.
 func (s *Suite) result(test *Test) report.Result {
 	result := report.Result{
 		Place: manifests.Place{File: s.path, Line: test.line}, Title: test.Name, Outcome: Passed, Rule: test.Policy,
-		RuleDescription: "A test of policies does not pass",
+		RuleDescription: "A policy test failed",
 	}
 	var failures []string
 	for _, o := range test.objectResults {
@@ -156,7 +157,7 @@ func (s *Suite) relative(path string) string {
 		return path
 	}
 	if path = filepath.Join(filepath.Dir(s.path), path); path == live.Path {
-		return "./" + path // a folder of that name
+		return "./" + path // a directory of that name
 	}
 	return path
 }
@@ -226,13 +227,11 @@ func (s *Suite) objects(test *Test, field json.RawMessage) ([]*manifests.Documen
 	if err != nil {
 		return nil, err
 	}
-	for _, source := range sources {
-		for document, err := range source.Documents(nil) {
-			if err != nil {
-				return nil, err
-			}
-			found = append(found, document)
+	for document, err := range manifests.All(sources) {
+		if err != nil {
+			return nil, err
 		}
+		found = append(found, document)
 	}
 	if len(found) == 0 {
 		return nil, fmt.Errorf("%s has no objects", path)

@@ -44,10 +44,10 @@ type Test struct {
 	Name string `json:"name"`
 	// Object is a file name or an inline object.
 	Object json.RawMessage `json:"object"`
-	// Patch is a merge patch for the object. An update has the object as its former state, and the patched one as its new
+	// Patch is a merge patch for the object. An update has the object as its old version, and the patched one as its new
 	// state.
 	Patch json.RawMessage `json:"patch"`
-	// Old is the former state of the object: a file name or an inline object.
+	// Old is the old version of the object: a file name or an inline object.
 	Old json.RawMessage `json:"old"`
 
 	Operation   verdict.Operation `json:"operation"`
@@ -175,7 +175,7 @@ func checkSingleDocument(text []byte) error {
 		case err != nil:
 			return err
 		case !first && len(document.Content) > 0 && document.Content[0].Tag != "!!null":
-			return fmt.Errorf("line %d begins a second YAML document, but a file has one suite. Put it into a folder of its own", document.Line)
+			return fmt.Errorf("line %d begins a second YAML document, but a file has one suite. Move it to a separate directory", document.Line)
 		}
 	}
 }

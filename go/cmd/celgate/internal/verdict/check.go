@@ -32,9 +32,9 @@ func undecidablef(format string, args ...any) error {
 func missing(unknown ...string) string {
 	if slices.Contains(unknown, apiserver.ConversionWebhook) {
 		return "unknown: " + apiserver.ConversionWebhook + ", which celgate does not call. " +
-			"The object, its former state or a policy has another version of the resource"
+			"The object, the existing object or a policy uses another version of the resource"
 	}
-	return fmt.Sprintf("unknown: %s. Add it with --with FILE, or say with --complete that the cluster does not have it",
+	return fmt.Sprintf("unknown: %s. Add it with --with FILE, or use --complete if the cluster does not have it",
 		report.Printable(strings.Join(unknown, ", ")))
 }
 

@@ -22,7 +22,7 @@ import (
 func (c *Checker) addCluster(ctx context.Context, policies bool) (err error) {
 	if c.live = c.cluster.Live; c.live == nil {
 		if _, err := os.Stat(live.Path); err == nil && c.cluster.Connection.Kubeconfig+c.cluster.Connection.Context == "" {
-			return fmt.Errorf("%q is a folder here, and stands for a Kubernetes cluster: write ./%[1]s, or name the cluster with --context", live.Path)
+			return fmt.Errorf("%q is both a directory and the keyword for a cluster: write ./%[1]s for the directory, or pass --context", live.Path)
 		}
 		if c.live, err = live.Connect(c.cluster.Connection); err != nil {
 			return err

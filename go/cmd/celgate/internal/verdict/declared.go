@@ -48,12 +48,12 @@ func (c *Checker) declare(ctx context.Context, sources []manifests.Source, kinds
 			continue
 		}
 		key := keyOf(mapping, object)
-		before, err := c.formerOf(ctx, mapping, object, document.Place)
+		before, err := c.oldVersionOf(ctx, mapping, object, document.Place)
 		if err != nil {
 			continue
 		}
-		given := c.formers[key]
-		c.declared[key], c.formers[key] = &declaration{mapping: mapping}, before
+		given := c.oldVersions[key]
+		c.declared[key], c.oldVersions[key] = &declaration{mapping: mapping}, before
 		if before.isStored() {
 			if object, err = kubectl.Merge(mapping, before.object, object); err != nil {
 				continue
@@ -81,7 +81,7 @@ func (c *Checker) keepPolicy(mapping *meta.RESTMapping, inForce, checked *unstru
 	withDefaults, _ := c.server.Get(mapping, inForce.GetName())
 	if withDefaults != nil && !reflect.DeepEqual(withDefaults.Object["spec"], inForce.Object["spec"]) {
 		c.warnings = append(c.warnings,
-			fmt.Sprintf("%s changes %s %s, but objects are checked against the one in force. To use the new one, give it with a later -p",
+			fmt.Sprintf("%s changes %s %s, but objects are checked against the one in force. To use the new one, pass it with a later -p",
 				place, inForce.GetKind(), inForce.GetName()))
 	}
 	_ = c.server.Add(inForce) // it was stored before
@@ -106,7 +106,7 @@ func (a *attempt) followOrder(mapping *meta.RESTMapping) error {
 		if later.reached || later.mapping.Resource.Group != rbacv1.GroupName {
 			continue
 		}
-		if before := a.formers[key].object; before == nil {
+		if before := a.oldVersions[key].object; before == nil {
 			a.session.Remove(later.mapping.Resource.GroupResource(), key.name)
 		} else if err := a.session.Put(later.mapping, before); err != nil {
 			return err
@@ -117,5 +117,5 @@ func (a *attempt) followOrder(mapping *meta.RESTMapping) error {
 
 // isNew reports whether an object exists only in the checked files.
 func (c *Checker) isNew(key objectKey) bool {
-	return c.declared[key] != nil && c.formers[key].object == nil && !c.formers[key].ofPolicies
+	return c.declared[key] != nil && c.oldVersions[key].object == nil && !c.oldVersions[key].ofPolicies
 }

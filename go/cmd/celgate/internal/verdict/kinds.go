@@ -27,7 +27,7 @@ func (c *Checker) adviceFor(kind schema.GroupVersionKind) string {
 			return "In the cluster, " + known.Failed[kind.Group].Error()
 		} else if err == nil && known.OfKind(kind) != nil && apiserver.IsBuiltIn(kind.Group) {
 			return fmt.Sprintf(
-				"The cluster serves it, but a default server of Kubernetes %s does not. --kubernetes names the cluster's version", apiserver.Version())
+				"The cluster serves it, but a default server of Kubernetes %s does not. Use --kubernetes to select the cluster's version", apiserver.Version())
 		} else if err == nil && known.OfKind(kind) != nil && c.server.Complete {
 			return "The cluster has it from an aggregated API server, whose validation celgate does not know"
 		}
@@ -43,7 +43,7 @@ func (c *Checker) adviceFor(kind schema.GroupVersionKind) string {
 	question := "Did you mean " + strings.Join(names, " or ") + "?"
 	switch {
 	case len(similar) > 0 && mayBeCustom && similar[0].Group != kind.Group:
-		return fmt.Sprintf("%s Otherwise add a definition for the group %s with --with FILE", question, kind.Group)
+		return fmt.Sprintf("%s Otherwise add a CustomResourceDefinition for the group %s with --with FILE", question, kind.Group)
 	case len(similar) > 0:
 		return question
 	case mayBeCustom:

@@ -252,7 +252,7 @@ func (c *comparison) compare(what string, verdicts []*Verdict, theirs *applied) 
 }
 
 // TestSameResultsAsKubectl has kubectl apply generated files to a real server, puts policies in force, and has it apply other
-// versions of the files. Decisions, messages and stored objects must be the checker's, whether it learns the former state
+// versions of the files. Decisions, messages and stored objects must be the checker's, whether it learns the old version
 // from the first files, from an export or from the cluster.
 func TestSameResultsAsKubectl(t *testing.T) {
 	c := &comparison{realCluster: startCluster(t), counts: map[string]int{}}

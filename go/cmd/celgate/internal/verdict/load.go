@@ -25,9 +25,9 @@ type Checker struct {
 	server  *apiserver.Server
 	// namespace is the default namespace.
 	namespace string
-	// formers holds the former states of objects that come from files or differ from what the server has.
-	formers  map[objectKey]*formerState
-	declared map[objectKey]*declaration
+	// oldVersions holds the old versions of objects that come from files or differ from what the server has.
+	oldVersions map[objectKey]*oldVersion
+	declared    map[objectKey]*declaration
 	// sources are all files that flags name.
 	sources  []manifests.Source
 	warnings []string
@@ -54,7 +54,7 @@ func New(ctx context.Context, cluster *Cluster, sources []manifests.Source) (*Ch
 	}
 	server.Complete = cluster.Complete
 	c := &Checker{
-		cluster: cluster, server: server, namespace: cmp.Or(cluster.Namespace, "default"), formers: map[objectKey]*formerState{},
+		cluster: cluster, server: server, namespace: cmp.Or(cluster.Namespace, "default"), oldVersions: map[objectKey]*oldVersion{},
 		declared: map[objectKey]*declaration{},
 	}
 	if err := c.load(ctx, sources); err != nil {
@@ -151,12 +151,12 @@ func definitionsFirst(documents []*manifests.Document) []*manifests.Document {
 
 // addExisting adds the existing objects from files. Later objects replace earlier ones of the same name.
 func (c *Checker) addExisting(policies, with, old []*manifests.Document) error {
-	origins := map[*manifests.Document]formerState{}
+	origins := map[*manifests.Document]oldVersion{}
 	for _, document := range policies {
-		origins[document] = formerState{ofPolicies: true}
+		origins[document] = oldVersion{ofPolicies: true}
 	}
 	for _, document := range old {
-		origins[document] = formerState{isOld: true}
+		origins[document] = oldVersion{isOld: true}
 	}
 	var replaced []string
 	for _, document := range definitionsFirst(slices.Concat(policies, with, old)) {
@@ -174,13 +174,13 @@ func (c *Checker) addExisting(policies, with, old []*manifests.Document) error {
 		}
 		key, state := keyOf(mapping, object), origins[document]
 		state.object, state.place = object, document.Place
-		if earlier := c.formers[key]; earlier != nil && earlier.isOld == state.isOld && !reflect.DeepEqual(earlier.object, object) {
+		if earlier := c.oldVersions[key]; earlier != nil && earlier.isOld == state.isOld && !reflect.DeepEqual(earlier.object, object) {
 			replaced = append(replaced, fmt.Sprintf("%s %s (%s and %s)", object.GetKind(), key.name, earlier.place, state.place))
 		}
-		c.formers[key] = &state
+		c.oldVersions[key] = &state
 	}
 	if len(replaced) > 0 {
-		c.warnings = append(c.warnings, "of objects that are defined twice, the later counts: "+report.Names(replaced))
+		c.warnings = append(c.warnings, "objects are defined twice, and the later definition is used: "+report.Names(replaced))
 	}
 	return nil
 }
@@ -246,11 +246,11 @@ func (c *Checker) Warnings() []string {
 		warnings = append(warnings, "there is no policy in "+report.Printable(strings.Join(c.cluster.Policies, ", ")))
 	}
 	if c.live != nil && len(c.cluster.Policies) == 0 {
-		warnings = append(warnings, "the policies of the cluster are left out. Add them with -p cluster")
+		warnings = append(warnings, "the cluster's policies are not used. Add them with -p cluster")
 	}
 	if c.live != nil && !c.cluster.PoliciesOnly {
 		for _, problem := range c.live.Problems() {
-			warnings = append(warnings, fmt.Sprintf("not all of cluster %s is known: %s", c.live.Name, problem))
+			warnings = append(warnings, fmt.Sprintf("cluster %s could not be read completely: %s", c.live.Name, problem))
 		}
 	}
 	return warnings

@@ -16,7 +16,7 @@ type Cluster struct {
 	// Policies and With are files, directories, "-", or live.Path for the cluster of Connection. They supply existing
 	// objects: Policies has policies, bindings and params, and With everything else.
 	Policies, With []string
-	// Old are files with the former state of objects that are updated.
+	// Old are files with the old version of objects that are updated.
 	Old []string
 	// Complete is true if the cluster has no other objects.
 	Complete bool
@@ -47,7 +47,7 @@ type Request struct {
 func (r *Request) Validate() error {
 	switch {
 	case r.User == "" && len(r.Groups) > 0:
-		return errors.New("groups need a user: name it with --as")
+		return errors.New("groups require a user: specify one with --as")
 	case r.Operation == Connect && r.Subresource == "":
 		return errors.New("--operation=connect needs --subresource")
 	case r.ForceConflicts && !r.ServerSide:

@@ -32,17 +32,17 @@ func (a *attempt) send() error {
 		return err
 	}
 	if flag := a.cluster.Namespace; flag != "" && written != flag && written != "" && a.object.GetNamespace() != "" {
-		a.assume(fmt.Sprintf("--namespace=%s is only for objects that name none", flag), "kubectl refuses those of other namespaces if it gets the same flag")
+		a.assume(fmt.Sprintf("--namespace=%s applies only to objects without a namespace", flag), "With this flag, kubectl rejects objects of other namespaces")
 	}
 	if err := a.followOrder(mapping); err != nil {
 		return err
 	}
-	before, err := a.formerOf(a.ctx, mapping, a.object, a.verdict.Place)
+	before, err := a.oldVersionOf(a.ctx, mapping, a.object, a.verdict.Place)
 	if a.Operation == Create && a.Subresource == "" && !live.IsTimeout(err) { // a user may create what they cannot read
 		if err == nil && before.object != nil {
 			a.assume("objects that exist are created as if they did not", "A server answers AlreadyExists")
 		}
-		before = &formerState{}
+		before = &oldVersion{}
 	} else if err != nil {
 		return err
 	}
@@ -50,10 +50,10 @@ func (a *attempt) send() error {
 		if a.live != nil {
 			a.assume("objects that the cluster does not have exist as in their files", "A server answers NotFound")
 		}
-		before = &formerState{object: a.object}
+		before = &oldVersion{object: a.object}
 	}
 	if before.object == nil && a.Operation == Update {
-		return undecidablef("unknown: the former state of %s %s. Name its file with --old, or add it with --with", a.object.GetKind(), a.object.GetName())
+		return undecidablef("unknown: the old version of %s %s. Pass it with --old or --with", a.object.GetKind(), a.object.GetName())
 	}
 	if err := a.establish(a.session, before, mapping, keyOf(mapping, a.object), a.Request); err != nil {
 		return err
@@ -68,7 +68,7 @@ func (a *attempt) send() error {
 }
 
 // write uses kubectl to create or update the object, or one of its subresources.
-func (a *attempt) write(mapping *meta.RESTMapping, before *formerState, subresource string) error {
+func (a *attempt) write(mapping *meta.RESTMapping, before *oldVersion, subresource string) error {
 	client, err := kubectl.New(a.session.Transport(a.User, a.Groups), mapping, a.Options)
 	if err != nil {
 		return err
@@ -91,14 +91,14 @@ func (a *attempt) write(mapping *meta.RESTMapping, before *formerState, subresou
 }
 
 // noteUnknownOwners records an assumption if an object does not track which of its fields were applied.
-func (a *attempt) noteUnknownOwners(before *formerState) {
+func (a *attempt) noteUnknownOwners(before *oldVersion) {
 	switch {
 	case !before.isStored() || before.place.File == "" && a.live == nil:
 	case !a.ServerSide && !kubectl.WasApplied(before.object):
 		a.assume("objects without a last-applied-configuration annotation keep the fields that files omit",
-			"If they were applied on the server's side, use --server-side")
+			"If they were applied server-side, use --server-side")
 	case a.ServerSide && len(before.object.GetManagedFields()) == 0:
-		a.assume("objects without managedFields were never applied on the server's side", "Export them with `kubectl get --show-managed-fields`")
+		a.assume("objects without managedFields were never applied server-side", "Export them with `kubectl get --show-managed-fields`")
 	}
 }
 

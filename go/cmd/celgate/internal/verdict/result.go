@@ -17,11 +17,11 @@ func (v *Verdict) Result() report.Result {
 	var reasons []trace.Violation
 	switch {
 	case v.Kind == "":
-		r.Level, r.Outcome, r.RuleDescription = report.Error, "cannot be read", "The document is no valid Kubernetes manifest"
+		r.Level, r.Outcome, r.RuleDescription = report.Error, "cannot be read", "The document is not a valid Kubernetes manifest"
 	case v.Decision == Undecided:
 		r.Level, r.Outcome, r.RuleDescription = report.Error, "cannot be decided", "The verdict depends on something that is not known"
 	case v.Decision == Denied:
-		r.Level, r.RuleDescription = report.Error, "The API server or kubectl refuses the object"
+		r.Level, r.RuleDescription = report.Error, "The API server or kubectl rejects the object"
 		if denial, ok := v.Denial(); ok {
 			reasons = append(reasons, denial)
 		}
@@ -67,7 +67,7 @@ func (v *Verdict) lines() (lines []string) {
 	}
 	if v.TruncatedWarnings > 0 {
 		lines = append(lines,
-			fmt.Sprintf("The server cuts or drops %s. --all lists those of policies in full", report.Count(v.TruncatedWarnings, "warning", "warnings")))
+			fmt.Sprintf("The server truncates or drops %s. --all lists those of policies in full", report.Count(v.TruncatedWarnings, "warning", "warnings")))
 	}
 	return lines
 }
@@ -92,7 +92,7 @@ func (v *Verdict) allLines() (lines []string) {
 		lines = append(lines, "Warning: "+warning)
 	}
 	if v.Decision == Denied && !v.Evaluated.Validated {
-		lines = append(lines, "The request ends before validating policies are evaluated.")
+		lines = append(lines, "The request is rejected before validating policies are evaluated.")
 	}
 	return lines
 }

@@ -48,9 +48,9 @@ func (a *attempt) sendScale() error {
 	scaled := a.server.Scaled(key)
 	switch {
 	case len(scaled) == 0:
-		return undecidablef("unknown: what the Scale %s scales. Add that object with --with FILE", key)
+		return undecidablef("unknown: the target of Scale %s. Add that object with --with FILE", key)
 	case len(scaled) > 1:
-		return undecidablef("%s %s and %s can be scaled. Use --subresource scale with the object that is meant", key, scaled[0].Resource, scaled[1].Resource)
+		return undecidablef("%s %s and %s can be scaled. Use --subresource scale with the intended object", key, scaled[0].Resource, scaled[1].Resource)
 	}
 	a.verdict.Operation = Update
 	kind, err := a.server.KindFor(scaled[0])
@@ -63,7 +63,7 @@ func (a *attempt) sendScale() error {
 	return a.sendRaw(&apiserver.Request{Method: http.MethodPut, Resource: scaled[0], Subresource: "scale"}, a.object)
 }
 
-// establishParent sets up the former state of the object of the given kind that has the checked object's name.
+// establishParent sets up the old version of the object of the given kind that has the checked object's name.
 func (a *attempt) establishParent(kind schema.GroupVersionKind) (mapping *meta.RESTMapping, exists bool, err error) {
 	parent := &unstructured.Unstructured{}
 	parent.SetGroupVersionKind(kind)
@@ -74,7 +74,7 @@ func (a *attempt) establishParent(kind schema.GroupVersionKind) (mapping *meta.R
 	}
 	a.object.SetNamespace(parent.GetNamespace())
 	key := keyOf(mapping, parent)
-	before, err := a.formerOf(a.ctx, mapping, parent, manifests.Place{})
+	before, err := a.oldVersionOf(a.ctx, mapping, parent, manifests.Place{})
 	if err != nil || before.object == nil && a.declared[key] != nil { // the same files create it
 		return mapping, true, err
 	}
@@ -82,7 +82,7 @@ func (a *attempt) establishParent(kind schema.GroupVersionKind) (mapping *meta.R
 }
 
 // sendToSubresource sends a request to a subresource of the object, which exists.
-func (a *attempt) sendToSubresource(mapping *meta.RESTMapping, before *formerState) error {
+func (a *attempt) sendToSubresource(mapping *meta.RESTMapping, before *oldVersion) error {
 	name, rest, _ := strings.Cut(a.Subresource, "?")
 	query, err := url.ParseQuery(rest)
 	if err != nil {

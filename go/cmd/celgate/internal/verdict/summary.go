@@ -132,5 +132,5 @@ func (s *Summary) String() string {
 	if len(s.Webhooks) > 0 {
 		return text.String() + ". Not simulated: the answers of the webhooks " + report.Printable(strings.Join(s.Webhooks, ", ")) + "."
 	}
-	return text.String() + ". Not simulated: webhooks that the files do not have, and resource quotas."
+	return text.String() + ". Not simulated: webhooks that are not in the files, and resource quotas."
 }

@@ -13,7 +13,7 @@
   changes: "^CREATE configmaps .*: denied by an error -> denied$"
 - rule: null-object
   policy: {rule: "configmaps CREATE,DELETE", validation: "object.metadata.name != 'a'"}
-  quote: "take DELETE out of operations"
+  quote: "remove DELETE from operations"
   edits: [['"CREATE","DELETE"', '"CREATE"']]
   changes: "^DELETE configmaps .*: denied by an error -> admitted$"
 - rule: null-object
@@ -37,7 +37,7 @@
   changes: "^UPDATE deployments/scale .* to 9: admitted -> denied$"
 - rule: scale
   policy: {rule: "deployments CREATE,UPDATE", validation: "object.spec.replicas <= 5", spec: {matchConditions: [{name: a, expression: "object.spec.template.spec.dnsPolicy != ''"}]}}
-  quote: "check deployments/scale in a policy of its own"
+  quote: "check deployments/scale in a separate policy"
   add: {rule: "deployments/scale UPDATE", validation: "object.spec.?replicas.orValue(0) <= 5"}
   changes: "^UPDATE deployments/scale .* to 9: admitted -> denied$"
 - rule: no-such-resource
@@ -47,7 +47,7 @@
   changes: "^CREATE configmaps .*: admitted -> denied$"
 - rule: no-overlap
   policy: {rule: "configmaps CREATE", validation: "false", binding: {matchResources: {resourceRules: [{apiGroups: [""], apiVersions: [v1], operations: [UPDATE], resources: [configmaps]}]}}}
-  quote: "select a part of what policy p matches"
+  quote: "select a subset of what policy p matches"
   edits: [['"UPDATE"', '"CREATE"']]
   changes: "^CREATE configmaps .*: admitted -> denied$"
 - rule: no-such-policy

@@ -117,4 +117,4 @@ spec:
   mutations:
   - patchType: JSONPatch
     jsonPatch:
-      expression: "[JSONPatch{op: 'add', path: '/spec/hostNetwerk', value: true}]" # want: patch-error "whatever the failurePolicy"
+      expression: "[JSONPatch{op: 'add', path: '/spec/hostNetwerk', value: true}]" # want: patch-error "regardless of the failurePolicy"

@@ -13,25 +13,25 @@ import (
 	"github.com/celgate/celgate/go/cmd/celgate/internal/manifests"
 )
 
-// formerState is the state of an object before it is checked.
-type formerState struct {
+// oldVersion is the state of an object before it is checked.
+type oldVersion struct {
 	// object is nil if it does not exist.
 	object *unstructured.Unstructured
 	// place is empty unless a file has the object.
 	place manifests.Place
-	// isOld is true if the user supplied it as the former state.
+	// isOld is true if the user supplied it as the old version.
 	isOld bool
 	// ofPolicies is true if it comes from --policies. Such directories often contain test manifests that were never applied.
 	ofPolicies bool
 }
 
 // isStored reports whether the object was read from a server. Otherwise it is a manifest that somebody has applied.
-func (f *formerState) isStored() bool { return f.object != nil && f.object.GetUID() != "" }
+func (f *oldVersion) isStored() bool { return f.object != nil && f.object.GetUID() != "" }
 
-// formerOf returns the former state of a checked object, from files, the cluster or the default objects of every cluster.
-func (c *Checker) formerOf(ctx context.Context, mapping *meta.RESTMapping, object *unstructured.Unstructured, place manifests.Place) (*formerState, error) {
+// oldVersionOf returns the old version of a checked object, from files, the cluster or the default objects of every cluster.
+func (c *Checker) oldVersionOf(ctx context.Context, mapping *meta.RESTMapping, object *unstructured.Unstructured, place manifests.Place) (*oldVersion, error) {
 	key := keyOf(mapping, object)
-	known := c.formers[key]
+	known := c.oldVersions[key]
 	// The same directory may be passed for its namespaces and for its manifests. Reapplying these unchanged would check nothing.
 	if known != nil && (known.isOld || !known.ofPolicies && !samePlace(known.place, place)) {
 		return known, nil
@@ -41,13 +41,13 @@ func (c *Checker) formerOf(ctx context.Context, mapping *meta.RESTMapping, objec
 		if err != nil && !live.IsTimeout(err) {
 			err = undecidablef("%s", err)
 		}
-		return &formerState{object: existing}, err
+		return &oldVersion{object: existing}, err
 	}
 	if known != nil {
-		return &formerState{ofPolicies: known.ofPolicies}, nil
+		return &oldVersion{ofPolicies: known.ofPolicies}, nil
 	}
 	existing, err := c.server.Get(mapping, key.name)
-	return &formerState{object: existing}, err
+	return &oldVersion{object: existing}, err
 }
 
 func samePlace(a, b manifests.Place) bool {
@@ -60,16 +60,16 @@ func samePlace(a, b manifests.Place) bool {
 }
 
 // original returns the manifest that an update uses to find the fields to remove, or nil to use the object's annotation.
-func (f *formerState) original(object *unstructured.Unstructured) *unstructured.Unstructured {
+func (f *oldVersion) original(object *unstructured.Unstructured) *unstructured.Unstructured {
 	if f.isStored() && (!f.isOld || kubectl.WasApplied(f.object) && object.GetUID() == "") {
 		return nil
 	}
 	return f.object
 }
 
-// establish sets up an object's former state, or its absence, in a session. A manifest is applied in the same way as
+// establish sets up an object's old version, or its absence, in a session. A manifest is applied in the same way as
 // the checked object will be.
-func (c *Checker) establish(session *apiserver.Session, f *formerState, mapping *meta.RESTMapping, key objectKey, r *Request) error {
+func (c *Checker) establish(session *apiserver.Session, f *oldVersion, mapping *meta.RESTMapping, key objectKey, r *Request) error {
 	resource := mapping.Resource.GroupResource()
 	if f.object == nil {
 		session.Remove(resource, key.name)
@@ -101,12 +101,12 @@ func (c *Checker) establish(session *apiserver.Session, f *formerState, mapping 
 	if refusal := refusalOf(session); err != nil && refusal != nil && len(refusal.Unknown) > 0 {
 		return &undecidable{missing(refusal.Unknown...)}
 	} else if err != nil {
-		return undecidablef("the former state of %s %s is not valid: %s", f.object.GetKind(), f.object.GetName(), messageOf(refusal, err))
+		return undecidablef("the old version of %s %s is invalid: %s", f.object.GetKind(), f.object.GetName(), messageOf(refusal, err))
 	}
 	return nil
 }
 
-// Replace puts an object into the cluster, as the former state of one that is updated, until restore is called.
+// Replace puts an object into the cluster, as the old version of one that is updated, until restore is called.
 func (c *Checker) Replace(object *unstructured.Unstructured) (restore func(), err error) {
 	object = object.DeepCopy()
 	mapping, err := c.locate(object)
@@ -121,10 +121,10 @@ func (c *Checker) Replace(object *unstructured.Unstructured) (restore func(), er
 		return nil, err
 	}
 	key := keyOf(mapping, object)
-	before := c.formers[key]
-	c.formers[key] = &formerState{object: object, isOld: true}
+	before := c.oldVersions[key]
+	c.oldVersions[key] = &oldVersion{object: object, isOld: true}
 	return func() {
 		undo()
-		c.formers[key] = before
+		c.oldVersions[key] = before
 	}, nil
 }
