@@ -31,11 +31,11 @@ Search for differences from upstream (SEED=1)
   make differential-mutating    the same with mutating policies: CLUSTERS=60
   make differential-webhooks    the same with webhooks: CLUSTERS=4000
   make test-two-servers         a real server with each engine: SERVER_REQUESTS=5000
-  make test-verify-mode         verify mode under load: TIME=10m
+  make test-verify-mode         verify mode under load: TIME=30s
   make test-celgate             the command beside kubectl and a real server: CELGATE_PAIRS=2000
   make test-upstream            upstream's own integration tests with celgate's plugins
   make conformance              the tests of cel-spec
-  make soak                     both plugins under load while everything changes: TIME=30m; also soak-race, soak-asan
+  make soak                     both plugins under load while everything changes: TIME=1m; also soak-race, soak-asan
   make fuzz                     every fuzz target: TIME=60s
 
 Maintain

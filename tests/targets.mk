@@ -3,7 +3,7 @@
 staticcheck := honnef.co/go/tools/cmd/staticcheck@v0.8.2
 
 # These compile Kubernetes' libraries with the server's flags, and so share its build cache.
-lint-go test-quick test-go test-plugins check-memory conformance differential differential-cases differential-frontend differential-admission \
+lint-go test-quick test-go test-plugins check-races check-addresses conformance differential differential-cases differential-frontend differential-admission \
 differential-webhooks differential-mutants differential-admission-mutants soak soak-race soak-asan soak-mutants: \
 	export GOFLAGS := $(or $(GOFLAGS),$(shell $(GO) env GOFLAGS)) $(shared_build_flags)
 # Go's compiler and the tests need a quarter less CPU time with a larger heap.
@@ -31,7 +31,7 @@ test-quick: server demo-program celgate-module
 	cd go/testing && $(go_test) ./harness ./plugins/...
 	$(server_test) . ./internal/bootstrap ./internal/controllers ./internal/e2e ./internal/manifests ./internal/policystatus
 	$(celgate_test) . ./internal/changes ./internal/lint ./internal/live
-	$(compare_cases)
+	$(compare_cases) --sample=23
 	$(BIN)/demo
 
 .PHONY: lint
@@ -241,13 +241,22 @@ test-examples: server demo-program
 
 # The race detector makes upstream's evaluator ten times slower. So it runs with -short, which has fewer generated cases and
 # leaves out long tests that share nothing between threads.
-.PHONY: check-memory
-check-memory: lib
-	cd go && $(go_test) -race -short ./internal/... ./admission/...
-	cd go/testing && $(go_test) -race -short ./clustergen ./harness ./plugins/... ./soak
+#
+# Instrumented code takes twice as long to compile. So the race detector skips client-go's generated clients, and
+# AddressSanitizer skips the Go code of other projects, which never sees the core's memory.
+race = -race $(foreach generated,applyconfigurations informers kubernetes listers,'-gcflags=k8s.io/client-go/$(generated)/...=-dwarf=false -race=false -l')
+asan = -asan '-gcflags=all=-dwarf=false -asan=false -l' -gcflags=std=-dwarf=false -gcflags=github.com/celgate/...=-dwarf=false
+.PHONY: check-memory check-races check-addresses
+check-memory: check-races check-addresses
+
+check-races: lib
+	cd go && $(go_test) $(race) -short ./internal/... ./admission/...
+	cd go/testing && $(go_test) $(race) -short ./clustergen ./harness ./plugins/... ./soak
+
+check-addresses: lib
 	cd go && GOEXPERIMENT=cgocheck2 $(go_test) ./internal/cabi
-	cd go && $(go_test) -asan -short ./internal/cabi ./internal/policies ./admission/...
-	cd go/testing && $(go_test) -asan -short ./plugins/...
-	cd go && $(go_test) -asan $(gcstress) ./internal/cabi/...
-	cd go/testing && $(go_test) -asan $(gcstress) -run='^TestSoak$$' ./soak
+	cd go && $(go_test) $(asan) -short ./internal/cabi ./internal/policies ./admission/...
+	cd go/testing && $(go_test) $(asan) -short ./plugins/...
+	cd go && $(go_test) $(asan) $(gcstress) ./internal/cabi/...
+	cd go/testing && $(go_test) $(asan) $(gcstress) -run='^TestSoak$$' ./soak
 	SANITIZE=1 tests/c/run

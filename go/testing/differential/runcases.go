@@ -35,6 +35,17 @@ func CheckCases(engines *Engines, cases []Case, options Options) (*Report, error
 	return report, err
 }
 
+// Sample returns all cases that are written out, and every nth of those that lines with lists expand to.
+func Sample(cases []Case, n int) []Case {
+	var kept []Case
+	for i, c := range cases {
+		if !c.listed || i%n == 0 {
+			kept = append(kept, c)
+		}
+	}
+	return kept
+}
+
 // check compares one case.
 func (w *worker) check(c Case) error {
 	inputs := w.pool[:1]

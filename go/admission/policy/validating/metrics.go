@@ -40,8 +40,8 @@ var (
 	failuresDesc = describe("celgate_core_failures_total", "Requests that the core could not decide because of a bug; failurePolicy decided.")
 	policiesDesc = describe("celgate_policies", "Policies in force, those with at least one binding.")
 	policyDesc   = metrics.NewDesc("celgate_policy_evaluations_total",
-		"Evaluations of a policy in force, those that admitted included, counted once per request and distinct param. "+
-			"Policies of one name count together.", []string{"policy"}, nil, metrics.ALPHA, "")
+		"Evaluations of a policy in force, including admitted requests, counted once per request and distinct param. "+
+			"Aggregated by policy name.", []string{"policy"}, nil, metrics.ALPHA, "")
 	handlesDesc = describe("celgate_core_handles", "Objects that the core holds: policies, bindings, param sets, snapshots, plans.")
 )
 

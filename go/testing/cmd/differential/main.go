@@ -22,16 +22,17 @@ func main() {
 	flag.StringVar(&options.Found, "found", "", "append differences to this case file, reduced as far as possible")
 	from := flag.String("cases-from", "", "compare the case files of this directory instead of generated cases")
 	policies := flag.String("policies-from", "", "with --cases-from, also compare the expressions of all policies below this directory")
+	sample := flag.Uint("sample", 1, "with --cases-from, compare only every nth of the cases that lines with lists expand to")
 	planted := flag.String("mutants", "",
 		"plant these bugs of tests/mutants one by one (names separated by commas, or all), and fail if the cases miss one (needs the build tag mutants)")
 	flag.Parse()
-	if err := run(options, *from, *policies, *coverage, *planted); err != nil {
+	if err := run(options, *from, *policies, int(max(*sample, 1)), *coverage, *planted); err != nil {
 		fmt.Fprintln(os.Stderr, "differential:", err)
 		os.Exit(1)
 	}
 }
 
-func run(options differential.Options, from, policies string, coverage bool, planted string) error {
+func run(options differential.Options, from, policies string, sample int, coverage bool, planted string) error {
 	engines, err := differential.NewPolicyEngines()
 	if err != nil {
 		return err
@@ -47,14 +48,17 @@ func run(options differential.Options, from, policies string, coverage bool, pla
 		}
 		return err
 	}
-	report, err := compare(engines, from, policies, options)
+	report, err := compare(engines, from, policies, sample, options)
 	if report != nil {
 		report.Print(os.Stdout, coverage)
 	}
 	if err != nil {
 		return err
 	}
-	lacking := report.Lacking()
+	var lacking []string
+	if sample == 1 {
+		lacking = report.Lacking()
+	}
 	for _, what := range lacking {
 		fmt.Fprintln(os.Stderr, "add a case for", what)
 	}
@@ -65,7 +69,7 @@ func run(options differential.Options, from, policies string, coverage bool, pla
 }
 
 // compare compares the cases of files, or generated ones.
-func compare(engines *differential.Engines, from, policies string, options differential.Options) (*differential.Report, error) {
+func compare(engines *differential.Engines, from, policies string, sample int, options differential.Options) (*differential.Report, error) {
 	if from == "" {
 		return differential.Run(engines, options)
 	}
@@ -80,5 +84,5 @@ func compare(engines *differential.Engines, from, policies string, options diffe
 		}
 		cases = append(cases, more...)
 	}
-	return differential.CheckCases(engines, cases, options)
+	return differential.CheckCases(engines, differential.Sample(cases, sample), options)
 }

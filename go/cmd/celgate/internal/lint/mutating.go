@@ -91,7 +91,7 @@ func (l *linter) checkMutations(p *policy, b *binding, t *trial, o *trialResult)
 }
 
 func (l *linter) reportMisfit(p *policy, t *trial, x *expression, failure *trace.Failure, copiesStruct bool) {
-	consequence, advice := p.onFailure(), "add what is missing first, but no empty map, which is dropped, or use an ApplyConfiguration, which merges fields"
+	consequence, advice := p.onFailure(), "create the parent first (an empty map is dropped), or use an ApplyConfiguration, which merges fields"
 	switch {
 	case failure.Fatal:
 		consequence, advice = "the server rejects the request regardless of the failurePolicy", "correct the field (see `kubectl explain`)"

@@ -42,7 +42,7 @@ func (x *expression) presenceAdvice(read *read) string {
 	case x.role == validation && isRequired(condition):
 		return fmt.Sprintf("check for it first: %s, or %s if it is required", either, both)
 	default:
-		return fmt.Sprintf("check for it first: %s, or %s to be false without it", either, both)
+		return fmt.Sprintf("check for it first: %s, or %s to return false if it is absent", either, both)
 	}
 }
 

@@ -48,7 +48,7 @@ func (a *attempt) send() error {
 	}
 	if before.object == nil && (a.Subresource != "" || a.Operation == Delete) {
 		if a.live != nil {
-			a.assume("objects that the cluster does not have exist as in their files", "A server answers NotFound")
+			a.assume("objects that are missing from the cluster exist as their manifests define them", "A server answers NotFound")
 		}
 		before = &oldVersion{object: a.object}
 	}

@@ -1,6 +1,7 @@
 package verdict
 
 import (
+	"cmp"
 	"fmt"
 	"net/http"
 	"net/url"
@@ -93,7 +94,7 @@ func (a *attempt) sendToSubresource(mapping *meta.RESTMapping, before *oldVersio
 		return err
 	}
 	if !slices.Contains(known, name) {
-		return undecidablef("%s have no subresource %s, but %s", mapping.Resource.Resource, name, strings.Join(append(known, "no others"), ", "))
+		return undecidablef("%s have no subresource %s. Available: %s", mapping.Resource.Resource, name, cmp.Or(strings.Join(known, ", "), "none"))
 	}
 	switch name {
 	case "exec", "attach", "portforward", "proxy":

@@ -66,7 +66,7 @@ spec:
   - expression: object.spec.template.metadata.annotations['team'] != '' # want: optional-field "first: has(object.spec.template.metadata.annotations) && …"
   # Only the author knows.
   - expression: object.spec.template.spec.priorityClassName != 'high' # want: optional-field "!has(object.spec.template.spec.priorityClassName) || …, or has(object.spec.template.spec.priorityClassName) && … if it is required"
-  - expression: "!(object.spec.template.spec.priorityClassName == 'high' || false)" # want: optional-field "first: !has(object.spec.template.spec.priorityClassName) || …, or has(object.spec.template.spec.priorityClassName) && … to be false without it"
+  - expression: "!(object.spec.template.spec.priorityClassName == 'high' || false)" # want: optional-field "first: !has(object.spec.template.spec.priorityClassName) || …, or has(object.spec.template.spec.priorityClassName) && … to return false if it is absent"
   - expression: variables.nodes.size() < 9
 ---
 apiVersion: admissionregistration.k8s.io/v1

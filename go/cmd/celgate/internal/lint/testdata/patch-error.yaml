@@ -9,7 +9,7 @@ spec:
   mutations:
   - patchType: JSONPatch
     jsonPatch:
-      expression: "[JSONPatch{op: 'add', path: '/metadata/labels/team', value: 'a'}]" # want: patch-error "add what is missing first, but no empty map, which is dropped, or use an ApplyConfiguration, which merges fields"
+      expression: "[JSONPatch{op: 'add', path: '/metadata/labels/team', value: 'a'}]" # want: patch-error "create the parent first (an empty map is dropped), or use an ApplyConfiguration, which merges fields"
 ---
 apiVersion: admissionregistration.k8s.io/v1
 kind: MutatingAdmissionPolicy
