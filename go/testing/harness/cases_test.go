@@ -159,6 +159,9 @@ func runDifferent(ctx context.Context, t *testing.T, pair *Pair, c *Case, path s
 
 // Both engines also agree without informers and timers. This compares metrics, too, and makes changes between requests.
 func TestScripts(t *testing.T) {
+	if testing.Short() {
+		t.Skip("takes 14 seconds, one request at a time")
+	}
 	for path, c := range cases(t) {
 		if slices.ContainsFunc(c.Requests, func(r CaseRequest) bool { return r.Differs != nil }) {
 			continue

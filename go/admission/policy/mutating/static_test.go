@@ -50,6 +50,9 @@ func updated(t *testing.T, plugin admission.MutationInterface) string {
 // Static policies come first, even without match conditions. Upstream then keeps objects as their mutations have read them,
 // and later expressions compare these in another way.
 func TestStaticPoliciesAsUpstream(t *testing.T) {
+	if testing.Short() {
+		t.Skip("starts 50 plugins, each of which parses OpenAPI schemas")
+	}
 	const compare = "Object{metadata: Object.metadata{labels: {'same': string(object.spec == oldObject.spec), 'count': string(size(object.metadata.labels))}}}"
 	const leftToUpstream = "Object{} == Object{} ? " + compare + " : " + compare
 	ignoring := func(objects []runtime.Object) []runtime.Object {
