@@ -9,12 +9,12 @@ differential-webhooks differential-mutants differential-admission-mutants soak s
 # Go's compiler and the tests need a quarter less CPU time with a larger heap.
 test test-all: export GOGC ?= 400
 
-# Go caches the results of tests, but does not notice a changed C library, program, or file of another module. So the
-# linker's flags contain a checksum of those, and of the files $(1). `make lint` runs vet, which first analyses all of
-# Kubernetes. Many tests wait, so more of them run at once than there are cores.
+# Go caches the results of tests, but does not notice a changed C library, program, or file of another module. The flag
+# -skip is part of the cache's key, so it carries a checksum of those, and of the files $(1). It matches no test.
+# `make lint` runs vet, which first analyses all of Kubernetes. Many tests wait, so more run at once than there are cores.
 test_inputs = $(shell find $(CURDIR)/go $(CURDIR)/examples $(CURDIR)/tests/cases $(wildcard $(CELGATE_CORPUS)/.) $(addprefix $(CURDIR)/,$(1)) \
 	-type f ! -name '*.go' -exec cksum {} + | sort | cksum | tr -d ' ')
-go_test = $(GO) test -vet=off -timeout=30m -parallel=8 -ldflags=-X=main.testInputs=$(call test_inputs,$(1))
+go_test = $(GO) test -vet=off -timeout=30m -parallel=8 -skip=inputs-$(call test_inputs,$(1))
 
 .PHONY: test
 test: server demo-program celgate-module
