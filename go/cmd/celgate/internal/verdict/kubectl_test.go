@@ -322,7 +322,7 @@ func (c *realCluster) waitForPolicies() {
 	probe := `{apiVersion: v1, kind: Pod, metadata: {name: probe, labels: {zone: a}}, spec: {containers: [{name: c, image: i}]}}
 ---
 {apiVersion: example.com/v1, kind: Widget, metadata: {name: probe, labels: {tier: a}}, spec: {colour: red}}`
-	must(0, os.WriteFile(path, []byte("# a Pod for the policy spec, and a Widget for the policy label\n"+probe), 0o600))
+	must(0, os.WriteFile(path, []byte("# a Pod for the policy spec, and a Widget for the policy widget\n"+probe), 0o600))
 	for deadline := time.Now().Add(time.Minute); ; time.Sleep(200 * time.Millisecond) {
 		stdout, stderr := c.kubectl("create", "--dry-run=server", "-o", "yaml", "-f", path)
 		if strings.Contains(stdout, "hostname: changed") && strings.Contains(stdout, "seen: CREATE") && strings.Contains(stderr, "seen probe:") {

@@ -36,7 +36,7 @@ kind: MutatingAdmissionPolicy
 metadata: {name: label}
 spec:
   matchConstraints:
-    resourceRules: [{apiGroups: ["*"], apiVersions: ["*"], operations: [CREATE, UPDATE], resources: [pods, deployments, jobs, configmaps, services, widgets]}]
+    resourceRules: [{apiGroups: ["*"], apiVersions: ["*"], operations: [CREATE, UPDATE], resources: [pods, deployments, jobs, configmaps, services]}]
     objectSelector: {matchExpressions: [{key: tier, operator: Exists}]}
   failurePolicy: Fail
   reinvocationPolicy: Never
@@ -48,13 +48,13 @@ kind: MutatingAdmissionPolicyBinding
 metadata: {name: label}
 spec: {policyName: label}
 ---
-# Pods from before this policy cannot be updated, and Widgets lose the field again.
+# Pods from before this policy cannot be updated.
 apiVersion: admissionregistration.k8s.io/v1
 kind: MutatingAdmissionPolicy
 metadata: {name: spec}
 spec:
   matchConstraints:
-    resourceRules: [{apiGroups: ["", example.com], apiVersions: [v1], operations: [CREATE, UPDATE], resources: [pods, widgets]}]
+    resourceRules: [{apiGroups: [""], apiVersions: [v1], operations: [CREATE, UPDATE], resources: [pods]}]
     objectSelector: {matchExpressions: [{key: zone, operator: Exists}]}
     matchPolicy: Exact
   failurePolicy: Fail
@@ -66,3 +66,23 @@ apiVersion: admissionregistration.k8s.io/v1
 kind: MutatingAdmissionPolicyBinding
 metadata: {name: spec}
 spec: {policyName: spec}
+---
+# The server prunes the second mutation's field. The first mutation would fail after the second, and upstream's order of
+# policies is random, so both are in one policy.
+apiVersion: admissionregistration.k8s.io/v1
+kind: MutatingAdmissionPolicy
+metadata: {name: widget}
+spec:
+  matchConstraints:
+    resourceRules: [{apiGroups: [example.com], apiVersions: ["*"], operations: [CREATE, UPDATE], resources: [widgets]}]
+    objectSelector: {matchExpressions: [{key: tier, operator: Exists}]}
+  failurePolicy: Fail
+  reinvocationPolicy: Never
+  mutations:
+  - {patchType: ApplyConfiguration, applyConfiguration: {expression: "Object{metadata: Object.metadata{labels: {'seen': request.operation}}}"}}
+  - {patchType: JSONPatch, jsonPatch: {expression: "request.kind.version == 'v1' ? [JSONPatch{op: 'add', path: '/spec/hostname', value: 'changed'}] : []"}}
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: MutatingAdmissionPolicyBinding
+metadata: {name: widget}
+spec: {policyName: widget}
