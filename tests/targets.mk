@@ -239,7 +239,7 @@ test-examples: server demo-program
 	@! $(BIN)/demo --without-policies >build/demo-without-policies.log || { echo "bin/demo --without-policies must fail, but did not"; exit 1; }
 	@grep -q 'unexpected results' build/demo-without-policies.log
 
-# The race detector makes upstream's evaluator ten times slower. So it runs with -short, which has fewer generated cases and
+# The race detector makes these tests several times slower. So it runs with -short, which has fewer generated cases and
 # leaves out long tests that share nothing between threads.
 #
 # Instrumented code takes twice as long to compile. So the race detector skips client-go's generated clients, and

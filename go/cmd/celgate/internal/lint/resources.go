@@ -147,7 +147,8 @@ func checkRules(l *linter, p *policy) error {
 				advice = fmt.Sprintf("write resource %q with apiGroup %q and apiVersion %q", found.Resource, found.Group, found.Version)
 			}
 			l.report(p.document, NoSuchResource, fmt.Sprintf("spec.matchConstraints.resourceRules[%d].resources[%d]", i, j), 0,
-				fmt.Sprintf("resource %s does not exist in apiGroups %q and apiVersions %q: the rule never matches it", name, rule.APIGroups, rule.APIVersions), advice)
+				fmt.Sprintf("resource %s does not exist in apiGroups %q and apiVersions %q: the rule never matches it",
+					name, rule.APIGroups, rule.APIVersions), advice)
 		}
 	}
 	return nil

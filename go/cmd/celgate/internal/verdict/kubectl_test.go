@@ -176,7 +176,9 @@ func (a *applied) difference(v *Verdict) string {
 // differenceOfMessage compares the words in the first line of a denial. Their order is that of maps in some.
 func (a *applied) differenceOfMessage(v *Verdict) string {
 	line, _, _ := strings.Cut(strings.TrimPrefix(v.Message, "kubectl: "), "\n")
-	line = regexp.MustCompile(`^\S+ (".*" is invalid)`).ReplaceAllString(line, "$1") // kubectl omits the group if this is its only error
+	if regexp.MustCompile(`(?m)^The \w+ "`).MatchString(a.stderr) { // kubectl's form for a single error, which has no group
+		line = regexp.MustCompile(`^\S+ (".*" is invalid)`).ReplaceAllString(line, "$1")
+	}
 	theirs := random.ReplaceAllString(a.errorsAbout(v), "RANDOM")
 	for _, word := range regexp.MustCompile(`[\w.]+`).FindAllString(random.ReplaceAllString(line, "RANDOM"), -1) {
 		if !strings.Contains(theirs, word) {

@@ -89,7 +89,8 @@ func textOf(a apiserver.Assumption) string {
 func (s *Summary) Finish(c *Checker, skipped []string) {
 	s.Policies, s.Warnings = len(c.server.Policies().InForce()), c.Warnings()
 	if len(s.repeated) > 0 {
-		s.Warnings = append(s.Warnings, "objects that occur twice are checked independently, but kubectl would apply the second as an update: "+report.Names(s.repeated))
+		s.Warnings = append(s.Warnings,
+			"objects that occur twice are checked independently, but kubectl would apply the second as an update: "+report.Names(s.repeated))
 	}
 	s.SkippedFiles = slices.Compact(slices.Sorted(slices.Values(slices.Concat(c.SkippedFiles(), skipped))))
 }
