@@ -78,13 +78,15 @@ const widgetSchema = `{
 			"paused": {"type": "boolean"},
 			"convertedTo": {"type": "string"},
 			"port": {"x-kubernetes-int-or-string": true},
-			"containers": {"type": "array", "x-kubernetes-list-type": "map", "x-kubernetes-list-map-keys": ["name"], "items": {"type": "object", "required": ["name"], "properties": {
+			"containers": {"type": "array", "x-kubernetes-list-type": "map", "x-kubernetes-list-map-keys": ["name"], "items": {"type": "object",
+			"required": ["name"], "properties": {
 				"name": {"type": "string"},
 				"image": {"type": "string"},
 				"args": {"type": "array", "items": {"type": "string"}, "x-kubernetes-list-type": "atomic"},
 				"resources": {"type": "object", "properties": {"limits": {"type": "object", "additionalProperties": {"x-kubernetes-int-or-string": true}}}}
 			}}},
-			"ports": {"type": "array", "x-kubernetes-list-type": "map", "x-kubernetes-list-map-keys": ["port", "protocol"], "items": {"type": "object", "required": ["port", "protocol"], "properties": {
+			"ports": {"type": "array", "x-kubernetes-list-type": "map", "x-kubernetes-list-map-keys": ["port", "protocol"], "items": {"type": "object",
+			"required": ["port", "protocol"], "properties": {
 				"port": {"type": "integer"},
 				"protocol": {"type": "string"},
 				"name": {"type": "string"}

@@ -60,7 +60,8 @@ const (
 type lister struct{ module, flags, packages string }
 
 // listFormat has fields separated by tabs, with the files last.
-const listFormat = `{{.ImportPath}}	{{.Stale}}	{{.StaleReason}}	{{len .Deps}}	{{.Dir}}{{range .GoFiles}}	{{.}}{{end}}{{range .CgoFiles}}	{{.}}{{end}}`
+const listFormat = `{{.ImportPath}}	{{.Stale}}	{{.StaleReason}}	{{len .Deps}}	{{.Dir}}` +
+	`{{range .GoFiles}}	{{.}}{{end}}{{range .CgoFiles}}	{{.}}{{end}}`
 
 // list runs go list.
 func (l *lister) list(ctx context.Context) (*work, error) {
