@@ -128,6 +128,9 @@ func TestStatus(t *testing.T) {
 	if got := b.status(start.Add(30 * time.Second)); got != want {
 		t.Errorf("%q, want %q", got, want)
 	}
+	if got := b.status(start.Add(2 * time.Minute)); strings.Contains(got, "left") {
+		t.Errorf("an estimate while Go waits: %q", got)
+	}
 }
 
 func TestWorkIsListed(t *testing.T) {

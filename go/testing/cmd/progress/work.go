@@ -138,7 +138,9 @@ func (r *rate) left(now time.Time) (time.Duration, bool) {
 	}
 	first, last := r.moments[0], r.moments[len(r.moments)-1]
 	elapsed := now.Sub(first.at)
-	if elapsed < rateStart || last.finished == first.finished {
+	// While Go waits for the core, the estimate would only grow.
+	isStalled := now.Sub(last.at) > 20*time.Second
+	if elapsed < rateStart || last.finished == first.finished || isStalled {
 		return 0, false
 	}
 	perByte := float64(elapsed) / float64(last.finished-first.finished)

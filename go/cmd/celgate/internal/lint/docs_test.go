@@ -22,7 +22,7 @@ var updateDocs = flag.Bool("update", false, "write docs/lint-rules.md instead of
 
 const docsPath = "../../../../../docs/lint-rules.md"
 
-const docsIntroduction = `<!-- Generated from rules.go and testdata/advice.yaml in go/cmd/celgate/internal/lint. Update it there: go test -run Docs -update -->
+const docsIntroduction = `<!-- Generated from rules.go and testdata/advice.yaml in go/cmd/celgate/internal/lint. CONTRIBUTING.md says how to update it. -->
 
 # Lint rules
 
@@ -51,7 +51,7 @@ func TestDocs(t *testing.T) {
 	if *updateDocs {
 		must(0, os.WriteFile(docsPath, []byte(page), 0o644))
 	} else if string(must(os.ReadFile(docsPath))) != page {
-		t.Error("docs/lint-rules.md is stale: run `go test -run Docs -update` in this directory")
+		t.Error("docs/lint-rules.md is stale: run `make go-test DIR=go/cmd/celgate/internal/lint ARGS=-update`")
 	}
 }
 

@@ -148,7 +148,7 @@ func (l *linter) checkUpdate(p *policy, t *trial, o *trialResult) error {
 	}
 	l.report(p.document, ImmutableField, "spec.matchConstraints.resourceRules", 0,
 		fmt.Sprintf("the policy changes %s on UPDATE, but the field is immutable: "+
-			"%s %s that predate the policy can no longer be updated or have finalizers removed",
+			"%s %s that predates the policy can no longer be updated or have finalizers removed",
 			changes.PathText(o.evaluated.Changes[0].Path), article(t.kind()), t.kind()),
 		fmt.Sprintf(
 			"remove UPDATE from operations, or add a matchCondition: request.operation != 'UPDATE' || request.resource.resource != '%s'", t.resource.Resource))

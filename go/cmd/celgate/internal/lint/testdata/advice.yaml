@@ -1,6 +1,9 @@
 # Each case has a policy with a mistake, and the edits that follow the advice. Quote is a part of the advice. An edit to
 # ADVISED_CONDITION adds the match condition that the advice has. Only the requests that match `changes` may be decided
 # otherwise afterwards, and one of them must be.
+#
+# `policy` is short for a policy with its binding. `rule` has resources and operations, and `validation` an expression or
+# `mutation` a mutation. `spec` and `binding` add fields to the two objects. shortPolicy in advice_test.go has all keys.
 - rule: optional-field
   policy: {rule: "pods CREATE", validation: "!object.spec.hostNetwork"}
   quote: "!has(object.spec.hostNetwork) || …"
