@@ -24,7 +24,8 @@ bench-expressions: prerequisites
 	$(BIN)/bench-expressions --out=$(bench_results) $(EXPRESSIONS_FLAGS)
 
 .PHONY: bench-server
-bench-server: server
-	cd benchmarks && $(GO) build -o ../$(BIN)/bench-server ./server
+bench-server: server etcd
+	cd benchmarks && $(GO) build -modfile=../build/benchmarks.mod $(shared_build_flags) -o ../$(BIN)/bench-server ./server
+	$(BIN)/bench-server --realistic --rounds=5 --out=$(bench_results) $(SERVER_FLAGS)
 	$(BIN)/bench-server --out=$(bench_results) $(SERVER_FLAGS)
 	$(BIN)/bench-server --mutating --out=$(bench_results) $(SERVER_FLAGS)

@@ -14,8 +14,8 @@ import (
 	"github.com/celgate/celgate/go/testing/measurement"
 )
 
-// threadedWorkloads are the workloads that are also measured with several threads.
-var threadedWorkloads = []string{"matching/1/versioned", "matching/100/versioned", "not-matching/1000", "webhooks-excluded/50"}
+// threadedWorkloads are the synthetic workloads that are also measured with several threads, as all realistic ones are.
+var threadedWorkloads = []string{"matching/1/versioned", "matching/100/versioned", "not-matching/1000", "denied/100", "webhooks-excluded/50"}
 
 // throughput is the number of requests that an engine answers in a second when several threads send them at the same
 // time. Each thread has its own core.

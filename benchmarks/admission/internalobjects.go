@@ -23,9 +23,9 @@ func internalPods() ([]admission.Attributes, error) {
 	}, workloads.PodKind, workloads.PodResource)
 }
 
-// allWorkloads returns the shared workloads and those with MutatingAdmissionPolicies. After each matching/N/versioned, it
+// syntheticWorkloads returns the shared workloads and those with MutatingAdmissionPolicies. After each matching/N/versioned, it
 // adds matching/N/internal, which is the same with internal objects.
-func allWorkloads() []*workloads.Workload {
+func syntheticWorkloads() []*workloads.Workload {
 	var all []*workloads.Workload
 	for _, w := range workloads.All() {
 		all = append(all, w)

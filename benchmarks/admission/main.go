@@ -13,6 +13,7 @@ import (
 	"os"
 	"regexp"
 	"slices"
+	"strings"
 	"time"
 
 	"k8s.io/klog/v2"
@@ -54,8 +55,12 @@ func run(out, filter string, p pace, older *olderUpstream, cores bool, policies 
 	if err != nil {
 		return err
 	}
+	all, err := realisticWorkloads()
+	if err != nil {
+		return err
+	}
 	var chosen []*workloads.Workload
-	for _, w := range allWorkloads() {
+	for _, w := range append(all, syntheticWorkloads()...) {
 		if only.MatchString(w.Name) {
 			chosen = append(chosen, w)
 		}
@@ -114,7 +119,7 @@ func (r *report) measureWorkloads(chosen []*workloads.Workload, p pace, older *o
 // measureCores measures throughput with each number of threads, and prints it.
 func (r *report) measureCores(chosen []*workloads.Workload, p pace) error {
 	for _, w := range chosen {
-		if !slices.Contains(threadedWorkloads, w.Name) {
+		if !strings.HasPrefix(w.Name, "realistic/") && !slices.Contains(threadedWorkloads, w.Name) {
 			continue
 		}
 		measured, err := measureCores(w, p)

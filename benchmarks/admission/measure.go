@@ -145,12 +145,13 @@ func (s *session) checkAllocations(all []measured) error {
 	if !allowed || strings.HasPrefix(s.Name, "webhooks") {
 		return nil
 	}
-	request := s.requests[0]
-	conversion := testing.AllocsPerRun(100, func() {
-		if _, err := admission.ConvertToGVK(request.GetObject(), request.GetKind(), s.Objects); err != nil {
-			panic(err)
+	conversion := testing.AllocsPerRun(10, func() {
+		for _, request := range s.requests {
+			if _, err := admission.NewVersionedAttributes(request, request.GetKind(), s.Objects); err != nil {
+				panic(err)
+			}
 		}
-	})
+	})/float64(len(s.requests)) - 1 // for the VersionedAttributes
 	for _, m := range all {
 		least := math.Inf(1)
 		for _, sample := range m.samples {

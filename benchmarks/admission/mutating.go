@@ -25,7 +25,7 @@ func mutatingWorkloads() []*workloads.Workload {
 	var all []*workloads.Workload
 	add := func(name string, n int, mutation func(i int) v1.Mutation, conditions func(i int) []v1.MatchCondition) {
 		all = append(all, &workloads.Workload{
-			Name: fmt.Sprintf("mutating-%s/%d/internal", name, n), Objects: internalObjects, Requests: changeablePods, Renew: renew,
+			Name: fmt.Sprintf("mutating-%s/%d/internal", name, n), Objects: internalObjects, Requests: changeablePods, Renew: renew, Mutates: true,
 			Cluster: func() (*workloads.Cluster, error) {
 				cluster := &workloads.Cluster{}
 				for i := range n {
@@ -126,7 +126,7 @@ func changeablePods() ([]admission.Attributes, error) {
 func renew(request admission.Attributes) admission.Attributes {
 	r := request.(*changeableRequest)
 	*r.GetObject().(*core.Pod) = r.original
-	return admission.NewAttributesRecord(r.GetObject(), nil, r.GetKind(), r.GetNamespace(), r.GetName(),
+	return admission.NewAttributesRecord(r.GetObject(), r.GetOldObject(), r.GetKind(), r.GetNamespace(), r.GetName(),
 		r.GetResource(), "", r.GetOperation(), r.GetOperationOptions(), false, r.GetUserInfo())
 }
 

@@ -9,10 +9,14 @@
 //
 // The command prints a table with a line for each server, and writes server.json, server.md and server.svg. With -mutating,
 // the names of the files begin with server-mutating.
+//
+// With -realistic, it instead measures the time in the plugins for the workloads of package realistic, and writes
+// server-realistic.json and server-realistic.md.
 package main
 
 import (
 	"context"
+	"errors"
 	"flag"
 	"fmt"
 	"os"
@@ -31,26 +35,31 @@ import (
 )
 
 type options struct {
-	binary, dir string
-	port        int
-	engines     []string
-	policies    []int
-	mutating    bool
-	rounds      int
-	roundTime   time.Duration
-	clients     int
-	out         string
+	binary, etcd, dir string
+	port              int
+	engines           []string
+	policies          []int
+	mutating          bool
+	realistic         bool
+	filter            string
+	rounds            int
+	roundTime         time.Duration
+	clients           int
+	out               string
 }
 
 func main() {
 	var o options
 	flag.StringVar(&o.binary, "server", "bin/kube-apiserver", "kube-apiserver binary to measure")
+	flag.StringVar(&o.etcd, "etcd", "bin/etcd", "etcd binary for -realistic, whose servers run no controllers")
 	flag.StringVar(&o.dir, "dir", "build/bench-server", "directory for the data and logs of the servers; its old content is deleted")
 	flag.IntVar(&o.port, "secure-port", 16444, "port of the first server; the others use the ports after it")
 	engines := flag.String("engines", "upstream,celgate", "engines to measure: upstream, celgate, verify")
 	policies := flag.String("policies", "",
 		"at least two numbers of policies in ascending order; the first is the baseline for the others (default 0,10,100,300,1000, with -mutating 0,20,100)")
 	flag.BoolVar(&o.mutating, "mutating", false, "measure MutatingAdmissionPolicies")
+	flag.BoolVar(&o.realistic, "realistic", false, "measure the time in the plugins for realistic policies and objects")
+	flag.StringVar(&o.filter, "filter", "", "with -realistic, measure only workloads whose names match this regular expression")
 	flag.IntVar(&o.rounds, "rounds", 10, "number of rounds for each pair of servers")
 	flag.DurationVar(&o.roundTime, "round-time", 2500*time.Millisecond, "time that each of the two servers runs in a round")
 	flag.IntVar(&o.clients, "clients", 4, "number of concurrent clients")
@@ -69,9 +78,14 @@ func main() {
 	}
 	counts, err := parseCounts(*policies)
 	if o.policies = counts; err == nil {
-		if *redraw {
+		switch {
+		case o.rounds < 1 || o.clients < 1:
+			err = errors.New("--rounds and --clients must be at least 1")
+		case *redraw:
 			err = redrawReport(o.out, o.mutating)
-		} else {
+		case o.realistic:
+			err = runRealistic(ctx, &o)
+		default:
 			err = run(ctx, &o)
 		}
 	}
@@ -97,9 +111,6 @@ func parseCounts(list string) (numbers []int, err error) {
 }
 
 func run(ctx context.Context, o *options) error {
-	if o.rounds < 1 || o.clients < 1 {
-		return fmt.Errorf("--rounds and --clients must be at least 1")
-	}
 	var servers []*measuredServer
 	defer func() {
 		for _, c := range servers {

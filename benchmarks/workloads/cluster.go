@@ -3,6 +3,7 @@ package workloads
 import (
 	v1 "k8s.io/api/admissionregistration/v1"
 	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime"
 )
 
@@ -11,6 +12,8 @@ type Cluster struct {
 	Policies   []*v1.ValidatingAdmissionPolicy
 	Bindings   []*v1.ValidatingAdmissionPolicyBinding
 	ConfigMaps []*corev1.ConfigMap
+	// CustomParams are custom resources without a namespace.
+	CustomParams []*unstructured.Unstructured
 	// Webhooks is nil unless the workload measures the plugin for webhooks.
 	Webhooks *v1.ValidatingWebhookConfiguration
 	// Mutating and MutatingBindings are empty unless the workload measures the plugin for MutatingAdmissionPolicies.

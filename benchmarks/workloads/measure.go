@@ -3,12 +3,14 @@ package workloads
 import (
 	"context"
 	"encoding/json"
-	"fmt"
 	"runtime"
+	"slices"
+	"strings"
 	"syscall"
 	"time"
 
 	"k8s.io/apiserver/pkg/admission"
+	"k8s.io/apiserver/pkg/warning"
 )
 
 // Sample is the cost of one request, as the average of one round of a plugin.
@@ -29,32 +31,39 @@ func CPUTime() time.Duration {
 	return time.Duration(usage.Utime.Nano() + usage.Stime.Nano())
 }
 
-// Decisions returns a plugin's decision for each request: an empty text if it is allowed, or the error's text. If the
-// plugin changes objects, the decision is the object as JSON instead of an empty text.
+// Decisions returns a plugin's decision for each request: its warnings, and its error or else the object that it has changed. The
+// decision is empty for a request that is simply allowed.
 func (w *Workload) Decisions(r *Running, requests []admission.Attributes) []string {
 	var all []string
 	for _, request := range requests {
-		decision := ""
-		if err := w.send(r, request); err != nil {
-			decision = fmt.Sprint(err)
-		} else if w.Renew != nil {
+		var texts warnings
+		err := w.send(warning.WithWarningRecorder(context.Background(), &texts), r, request)
+		slices.Sort(texts) // upstream's order of policies is random
+		if err != nil {
+			texts = append(texts, err.Error())
+		} else if w.Mutates {
 			object, err := json.Marshal(request.GetObject())
 			if err != nil {
 				panic(err)
 			}
-			decision = string(object)
+			texts = append(texts, string(object))
 		}
-		all = append(all, decision)
+		all = append(all, strings.Join(texts, "\n"))
 	}
 	return all
 }
 
+type warnings []string
+
+// AddWarning implements warning.Recorder.
+func (w *warnings) AddWarning(_, text string) { *w = append(*w, text) }
+
 // send sends one request to a plugin, and returns the plugin's error.
-func (w *Workload) send(r *Running, request admission.Attributes) error {
+func (w *Workload) send(ctx context.Context, r *Running, request admission.Attributes) error {
 	if w.Renew != nil {
 		request = w.Renew(request)
 	}
-	return r.decide(context.Background(), request, w.Objects)
+	return r.decide(ctx, request, w.Objects)
 }
 
 // Calibrate returns how many requests take about roundTime.
@@ -81,14 +90,17 @@ func evictCaches() {
 // Send sends n requests. For a cold workload, it returns the time that the requests took, without the time between
 // them.
 func (w *Workload) Send(r *Running, requests []admission.Attributes, n int) (inRequests time.Duration) {
+	var texts warnings
+	ctx := warning.WithWarningRecorder(context.Background(), &texts)
 	for i := range n {
+		texts = texts[:0]
 		if !w.Cold {
-			_ = w.send(r, requests[i%len(requests)])
+			_ = w.send(ctx, r, requests[i%len(requests)])
 			continue
 		}
 		evictCaches()
 		began := time.Now()
-		_ = w.send(r, requests[i%len(requests)])
+		_ = w.send(ctx, r, requests[i%len(requests)])
 		inRequests += time.Since(began)
 	}
 	return inRequests

@@ -99,8 +99,13 @@ func StartPolicies(engine string, p PolicyPlugin, cluster *Cluster) (*Running, e
 func (r *Running) initialize(p policyPlugin, cluster *Cluster) {
 	mapper := meta.NewDefaultRESTMapper([]schema.GroupVersion{corev1.SchemeGroupVersion})
 	mapper.Add(corev1.SchemeGroupVersion.WithKind("ConfigMap"), meta.RESTScopeNamespace)
+	params := cluster.params()
+	for _, param := range cluster.CustomParams {
+		mapper.Add(param.GroupVersionKind(), meta.RESTScopeRoot)
+		params = append(params, param)
+	}
 	p.SetRESTMapper(mapper)
-	p.SetDynamicClient(dynamicfake.NewSimpleDynamicClient(clientgoscheme.Scheme, cluster.params()...))
+	p.SetDynamicClient(dynamicfake.NewSimpleDynamicClient(clientgoscheme.Scheme, params...))
 	p.SetDrainedNotification(r.stop)
 }
 

@@ -18,9 +18,10 @@ type Workload struct {
 	Cluster  func() (*Cluster, error)
 	Requests func() ([]admission.Attributes, error)
 	Objects  admission.ObjectInterfaces
-	// Renew returns a request with its original object, for plugins that change it. It is nil for other plugins. Its cost
-	// is not part of the samples.
+	// Renew returns a request with its original object, and without annotations. It may be nil. Its cost is not part of the samples.
 	Renew func(admission.Attributes) admission.Attributes
+	// Mutates is whether plugins change the objects.
+	Mutates bool
 	// Cold is whether the processor's caches are emptied between requests.
 	Cold bool
 	// Slow is whether the workload is measured with fewer rounds.
@@ -117,6 +118,7 @@ func All() []*Workload {
 		add(fmt.Sprintf("bindings/%d", n), clusterOf(func() *Cluster { return manyBindings(n) }), versionedPods).Slow = n > 100
 		add(fmt.Sprintf("configmap-params/%d", n), clusterOf(func() *Cluster { return manyParams(n) }), versionedPods).Slow = n > 100
 	}
+	add("denied/1", denying(1), versionedPods)
 	add("denied/100", denying(100), versionedPods)
 	add("update/100", matching(100), updatedPods)
 	add("custom-resource/100", clusterOf(func() *Cluster { return different(100, checks, widgetResource) }), widgets(widget))

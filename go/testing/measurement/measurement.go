@@ -27,7 +27,7 @@ func NewOrigin() Origin {
 	if info, ok := debug.ReadBuildInfo(); ok {
 		for _, dep := range info.Deps {
 			switch dep.Path {
-			case "k8s.io/apiserver", "github.com/google/cel-go":
+			case "k8s.io/apiserver", "k8s.io/client-go", "github.com/google/cel-go":
 				o.Versions[dep.Path] = dep.Version
 			}
 		}

@@ -1,0 +1,150 @@
+package main
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	v1 "k8s.io/api/admissionregistration/v1"
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/apimachinery/pkg/util/managedfields"
+	"k8s.io/apiserver/pkg/admission"
+	"k8s.io/apiserver/pkg/authentication/user"
+	"k8s.io/client-go/applyconfigurations"
+	"k8s.io/kubernetes/pkg/api/legacyscheme"
+	_ "k8s.io/kubernetes/pkg/apis/admissionregistration/install"
+	"k8s.io/kubernetes/pkg/apis/core"
+
+	"github.com/celgate/celgate/benchmarks/workloads"
+	"github.com/celgate/celgate/go/benchmarks/realistic"
+)
+
+// realisticWorkloads returns the workloads of package realistic whose objects are Pods.
+func realisticWorkloads() ([]*workloads.Workload, error) {
+	rollouts, err := realistic.Rollouts()
+	if err != nil {
+		return nil, err
+	}
+	var all []*workloads.Workload
+	for _, rollout := range rollouts {
+		violated := inProcess(rollout)
+		// celgate's plugin starts faster. The measurement then checks that upstream admits all requests, too.
+		s, err := newSession(violated, []string{"celgate"})
+		if err != nil {
+			return nil, fmt.Errorf("%s: %w", rollout, err)
+		}
+		s.close()
+		warnings := strings.Join(s.decisions, "\n")
+		admitted := rollout.Admitted(func(policy string) bool { return strings.Contains(warnings, "Policy '"+policy+"'") })
+		all = append(all, inProcess(admitted), violated)
+	}
+	mutations, err := realistic.PodMutations()
+	if err != nil {
+		return nil, err
+	}
+	return append(all, inProcess(mutations)), nil
+}
+
+func inProcess(w *realistic.Workload) *workloads.Workload {
+	return &workloads.Workload{
+		Name: fmt.Sprintf("realistic/%s/%d/internal", w, len(w.Policies)), Objects: internalObjects, Renew: renew, Mutates: w.Mutating,
+		Cluster:  func() (*workloads.Cluster, error) { return clusterOf(w) },
+		Requests: func() ([]admission.Attributes, error) { return podRequests(w.Requests) },
+	}
+}
+
+// clusterOf returns a workload's objects as a server stores them. The cluster has its own namespaces of the same names.
+func clusterOf(w *realistic.Workload) (*workloads.Cluster, error) {
+	cluster := &workloads.Cluster{}
+	for _, object := range slices.Concat(w.Setup, w.Policies, w.Bindings) {
+		object = object.DeepCopy()
+		object.SetResourceVersion("1")
+		object.SetUID(types.UID(object.GetName()))
+		if !legacyscheme.Scheme.Recognizes(object.GroupVersionKind()) {
+			if object.GetKind() != "CustomResourceDefinition" {
+				cluster.CustomParams = append(cluster.CustomParams, object)
+			}
+			continue
+		}
+		stored, err := withDefaults(object)
+		if err != nil {
+			return nil, err
+		}
+		stored.GetObjectKind().SetGroupVersionKind(schema.GroupVersionKind{}) // as from an informer
+		switch stored := stored.(type) {
+		case *v1.ValidatingAdmissionPolicy:
+			cluster.Policies = append(cluster.Policies, stored)
+		case *v1.ValidatingAdmissionPolicyBinding:
+			cluster.Bindings = append(cluster.Bindings, stored)
+		case *v1.MutatingAdmissionPolicy:
+			cluster.Mutating = append(cluster.Mutating, stored)
+		case *v1.MutatingAdmissionPolicyBinding:
+			cluster.MutatingBindings = append(cluster.MutatingBindings, stored)
+		case *corev1.ConfigMap:
+			cluster.ConfigMaps = append(cluster.ConfigMaps, stored)
+		}
+	}
+	return cluster, nil
+}
+
+func withDefaults(object *realistic.Object) (runtime.Object, error) {
+	typed, err := legacyscheme.Scheme.New(object.GroupVersionKind())
+	if err == nil {
+		err = runtime.DefaultUnstructuredConverter.FromUnstructuredWithValidation(object.Object, typed, true)
+	}
+	if err != nil {
+		return nil, fmt.Errorf("%s %s: %w", object.GetKind(), object.GetName(), err)
+	}
+	legacyscheme.Scheme.Default(typed)
+	return typed, nil
+}
+
+// podRequests returns requests as kube-apiserver passes them to plugins: with internal objects, defaults and managedFields.
+func podRequests(requests []realistic.Request) (all []admission.Attributes, err error) {
+	scheme := legacyscheme.Scheme
+	manager, err := managedfields.NewDefaultFieldManager(
+		applyconfigurations.NewTypeConverter(scheme), scheme, scheme, scheme, workloads.PodKind, core.SchemeGroupVersion, "", nil,
+	)
+	if err != nil {
+		return nil, err
+	}
+	for i, request := range requests {
+		versioned, err := withDefaults(request.Object)
+		if err != nil {
+			return nil, err
+		}
+		sent := &core.Pod{}
+		if err := scheme.Convert(versioned, sent, nil); err != nil {
+			return nil, err
+		}
+		object, err := manager.Update(&core.Pod{}, sent, "kube-controller-manager")
+		if err != nil {
+			return nil, err
+		}
+		var old, options runtime.Object = nil, &metav1.CreateOptions{}
+		operation := admission.Create
+		if request.Update != nil {
+			old, options, operation = object, &metav1.UpdateOptions{}, admission.Update
+			changed := object.(*core.Pod).DeepCopy()
+			for name, value := range (&realistic.Object{Object: request.Update}).GetLabels() {
+				changed.Labels[name] = value
+			}
+			if object, err = manager.Update(old, changed, "kubectl-label"); err != nil {
+				return nil, err
+			}
+		}
+		pod := object.(*core.Pod)
+		for k := range pod.ManagedFields {
+			pod.ManagedFields[k].Time = new(metav1.Unix(1.8e9+int64(i), 123456789)) // the same in each call
+		}
+		sender := &user.DefaultInfo{Name: fmt.Sprintf("system:serviceaccount:ci:deployer-%d", i%4), Groups: []string{user.AllAuthenticated}}
+		all = append(all, &changeableRequest{original: *pod, Attributes: admission.NewAttributesRecord(
+			pod, old, workloads.PodKind, pod.Namespace, pod.Name, workloads.PodResource, "", operation, options, false, sender,
+		)})
+	}
+	return all, nil
+}

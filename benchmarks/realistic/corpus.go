@@ -1,0 +1,113 @@
+package realistic
+
+import (
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+
+	"k8s.io/apimachinery/pkg/util/json"
+	"k8s.io/apimachinery/pkg/util/yaml"
+)
+
+// kubescapeCRD defines the params of Kubescape's policies.
+const kubescapeCRD = `
+apiVersion: apiextensions.k8s.io/v1
+kind: CustomResourceDefinition
+metadata: {name: controlconfigurations.kubescape.io}
+spec:
+  group: kubescape.io
+  scope: Cluster
+  names: {kind: ControlConfiguration, plural: controlconfigurations}
+  versions:
+  - {name: v1, served: true, storage: true, schema: {openAPIV3Schema: {type: object, x-kubernetes-preserve-unknown-fields: true}}}
+`
+
+// inCorpus returns the paths in the corpus that match a pattern, none if there is no corpus.
+func inCorpus(directory, pattern string) ([]string, error) {
+	corpus := os.Getenv("CELGATE_CORPUS")
+	if corpus == "" {
+		return nil, nil
+	}
+	return filepath.Glob(filepath.Join(corpus, directory, pattern))
+}
+
+// publicLibraries returns the corpus's validating policies for Pods, without bindings and requests.
+func publicLibraries() (all []*Workload, err error) {
+	for _, library := range [][2]string{{"kubescape", kubescapeCRD}, {"pod-security-standards", ""}} {
+		w, err := parse(library[0], "rollout", []byte(library[1]))
+		if err != nil {
+			return nil, err
+		}
+		paths, err := inCorpus(w.Source, "*.json")
+		if err != nil {
+			return nil, err
+		}
+		for _, path := range paths {
+			if err := w.addValidating(path); err != nil {
+				return nil, fmt.Errorf("%s: %w", path, err)
+			}
+		}
+		if len(w.Policies) > 0 {
+			all = append(all, w)
+		}
+	}
+	return all, nil
+}
+
+// addValidating adds the policy of a file, with the params of its first case.
+func (w *Workload) addValidating(path string) error {
+	content, err := os.ReadFile(path)
+	if err != nil {
+		return err
+	}
+	var file struct {
+		Policy *Object `json:"policy"`
+		Cases  []struct {
+			Params *Object `json:"params"`
+		} `json:"cases"`
+	}
+	if err := json.Unmarshal(content, &file); err != nil || !matches(file.Policy, "pods") {
+		return err
+	}
+	w.Policies = append(w.Policies, file.Policy)
+	if len(file.Cases) > 0 && file.Cases[0].Params != nil {
+		file.Cases[0].Params.SetName(file.Policy.GetName() + "-params")
+		w.Setup = append(w.Setup, file.Cases[0].Params)
+	}
+	return nil
+}
+
+func publicMutations() (all []*Workload, err error) {
+	directories, err := inCorpus("mutating", "*")
+	for _, directory := range directories {
+		w, err := readMutating(directory)
+		if err != nil {
+			return nil, fmt.Errorf("%s: %w", directory, err)
+		}
+		all = append(all, w)
+	}
+	return all, err
+}
+
+// readMutating reads policy.yaml, objects.yaml and the optional case.yaml, which makes the requests updates.
+func readMutating(directory string) (*Workload, error) {
+	policy, policyErr := os.ReadFile(filepath.Join(directory, "policy.yaml"))
+	content, objectsErr := os.ReadFile(filepath.Join(directory, "objects.yaml"))
+	update, caseErr := os.ReadFile(filepath.Join(directory, "case.yaml"))
+	if errors.Is(caseErr, fs.ErrNotExist) {
+		caseErr = nil
+	}
+	var request Request
+	objects, decodeErr := decode(content)
+	w, parseErr := parse("corpus", filepath.Base(directory), policy)
+	if err := errors.Join(policyErr, objectsErr, caseErr, decodeErr, parseErr, yaml.Unmarshal(update, &request)); err != nil {
+		return nil, err
+	}
+	w.Mutating = true
+	for _, request.Object = range objects {
+		w.Requests = append(w.Requests, request)
+	}
+	return w, nil
+}

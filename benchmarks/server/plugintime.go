@@ -1,0 +1,165 @@
+package main
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"fmt"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/celgate/celgate/go/benchmarks/realistic"
+	"github.com/celgate/celgate/go/testing/measurement"
+	"github.com/celgate/celgate/go/testing/testserver"
+)
+
+// requestsPerRound is a multiple of the number of requests in most workloads.
+const requestsPerRound = 72
+
+// runRealistic measures the time in the admission plugin for each realistic workload, in one server with each engine.
+func runRealistic(ctx context.Context, o *options) error {
+	only, err := regexp.Compile(o.filter)
+	if err != nil {
+		return err
+	}
+	rollouts, rolloutsErr := realistic.Rollouts()
+	mutations, mutationsErr := realistic.Mutations()
+	if err := errors.Join(rolloutsErr, mutationsErr); err != nil {
+		return err
+	}
+	var servers [2]*workloadServer
+	for i, engine := range []string{"upstream", "celgate"} {
+		server, err := testserver.Start(ctx, testserver.Options{
+			Binary: o.binary, Etcd: o.etcd, Engine: engine, Dir: filepath.Join(o.dir, engine), Port: strconv.Itoa(o.port + i),
+		})
+		if err != nil {
+			return err
+		}
+		defer server.Stop()
+		if servers[i], err = newWorkloadServer(server); err != nil {
+			return err
+		}
+	}
+	r := &pluginReport{Origin: measurement.NewOrigin()}
+	queue := slices.DeleteFunc(slices.Concat(rollouts, mutations), func(w *realistic.Workload) bool { return !only.MatchString(w.String()) })
+	for ; len(queue) > 0; queue = queue[1:] {
+		w := queue[0]
+		result, err := measurePlugins(ctx, servers, w, o.rounds)
+		if err != nil {
+			return fmt.Errorf("%s: %w", w, err)
+		}
+		fmt.Print(result.row())
+		r.Results = append(r.Results, result)
+		if slices.Contains(rollouts, w) {
+			// Upstream's metrics name only the policies that were violated.
+			counted := servers[0].metrics
+			queue = slices.Insert(queue, 1, w.Admitted(func(policy string) bool { return strings.Contains(counted, `,policy="`+policy+`"`) }))
+		}
+	}
+	fmt.Print("\n", r.summary())
+	if o.out == "" {
+		return nil
+	}
+	return measurement.Write(o.out, "server-realistic", r, r.markdown())
+}
+
+// measurePlugins installs a workload in both servers, checks that they give the same answers, and measures them in turns.
+func measurePlugins(ctx context.Context, servers [2]*workloadServer, w *realistic.Workload, rounds int) (result pluginResult, err error) {
+	for _, s := range servers {
+		if err := s.install(ctx, w); err != nil {
+			return result, err
+		}
+	}
+	if err := errors.Join(servers[0].awaitEnforcement(ctx, true), servers[1].awaitEnforcement(ctx, true)); err != nil {
+		return result, err
+	}
+	result = pluginResult{Source: w.Source, Name: w.Name, Mutating: w.Mutating, Policies: len(w.Policies)}
+	if result.Denied, err = awaitSameAnswers(ctx, servers, w); err != nil {
+		return result, err
+	}
+	var times [2][]float64
+	var last [2]pluginTotals
+	for round := range rounds + 1 { // the first one warms up
+		for i, s := range servers {
+			for n := range requestsPerRound {
+				if _, err := s.send(ctx, w.Requests[n%len(w.Requests)]); err != nil {
+					return result, err
+				}
+			}
+			totals, err := s.totals(ctx, w.Mutating)
+			if err != nil {
+				return result, err
+			}
+			if round > 0 {
+				times[i] = append(times[i], (totals.seconds-last[i].seconds)*1e9/requestsPerRound)
+				result.Fallbacks += int(totals.fallbacks - last[i].fallbacks)
+			}
+			last[i] = totals
+		}
+	}
+	result.UpstreamNs, result.CelgateNs = measurement.FigureOf(times[0]), measurement.FigureOf(times[1])
+	return result, errors.Join(
+		servers[0].uninstall(ctx), servers[1].uninstall(ctx), servers[0].awaitEnforcement(ctx, false), servers[1].awaitEnforcement(ctx, false),
+	)
+}
+
+// awaitSameAnswers returns how many requests both servers deny. Answers can differ until each has loaded params and schemas.
+func awaitSameAnswers(ctx context.Context, servers [2]*workloadServer, w *realistic.Workload) (denied int, err error) {
+	err = retry(ctx, func() error {
+		denied = 0
+		for _, request := range w.Requests {
+			theirs, theirErr := servers[0].send(ctx, request)
+			ours, ourErr := servers[1].send(ctx, request)
+			if err := errors.Join(theirErr, ourErr); err != nil {
+				return err
+			}
+			if theirs, ours := normalize(theirs), normalize(ours); theirs != ours {
+				return fmt.Errorf("the answers for %s differ:\nupstream: %s\ncelgate:  %s", request.Object.GetName(), theirs, ours)
+			}
+			if theirs, ours := servers[0].warnings, servers[1].warnings; !sameWarnings(theirs, ours) {
+				return fmt.Errorf("the warnings for %s differ:\nupstream: %q\ncelgate:  %q", request.Object.GetName(), theirs, ours)
+			}
+			if bytes.Contains(ours, []byte(`"status":"Failure"`)) {
+				denied++
+			}
+		}
+		return nil
+	})
+	return denied, err
+}
+
+// sameWarnings compares warnings in any order. Beyond 4,096 characters a server truncates and drops some, depending on that order.
+func sameWarnings(a, b []string) bool {
+	const surelyComplete = 4096 - 256
+	if len(strings.Join(a, "")) > surelyComplete && len(strings.Join(b, "")) > surelyComplete {
+		return true
+	}
+	return slices.Equal(slices.Sorted(slices.Values(a)), slices.Sorted(slices.Values(b)))
+}
+
+// generated matches what a server generates: UIDs, times, resource versions, and the name of the service account's volume.
+var generated = regexp.MustCompile(`[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}|\d{4}-\d\d-\d\dT[\d:]+Z|"resourceVersion":"\d+"|kube-api-access-\w+`)
+
+// normalize returns an answer without its generated parts. Upstream lists the errors of a patch in random order.
+func normalize(answer []byte) string {
+	text := generated.ReplaceAllString(string(answer), "…")
+	if !strings.Contains(text, `"status":"Failure"`) {
+		return text
+	}
+	words := strings.FieldsFunc(strings.ReplaceAll(text, `\n`, " "), func(r rune) bool { return strings.ContainsRune(` ,"`, r) })
+	slices.Sort(words)
+	return strings.Join(words, " ")
+}
+
+// retry calls attempt until it succeeds, and returns its last error after a minute.
+func retry(ctx context.Context, attempt func() error) error {
+	for deadline := time.Now().Add(time.Minute); ; time.Sleep(100 * time.Millisecond) {
+		if err := attempt(); err == nil || ctx.Err() != nil || time.Now().After(deadline) {
+			return err
+		}
+	}
+}
