@@ -2,47 +2,36 @@ package dispatch
 
 import (
 	"context"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
 
-	"go.opentelemetry.io/otel/trace"
 	"k8s.io/apiserver/pkg/admission"
 	admissionmetrics "k8s.io/apiserver/pkg/admission/metrics"
 	"k8s.io/component-base/metrics"
 
+	"github.com/celgate/celgate/go/internal/sharded"
 	"github.com/celgate/celgate/go/internal/wire"
 )
 
-// conditionVectors are upstream's metrics of match conditions, which its package does not export. The package looks up
-// counters by their labels at each use. A request that 50 webhooks exclude would then take five times as long
-// (BenchmarkExcluded). It is nil if the registry does not have them.
-var conditionVectors = sync.OnceValue(func() *vectors {
-	// The registry returns the vector that it has with this name, help and labels.
+// conditionVectors returns upstream's metrics of match conditions. They are nil if the registry does not have them.
+var conditionVectors = sync.OnceValues(func() (exclusions, seconds *sharded.Vector) {
 	const subsystem = "admission"
 	const common = "count, identified by name of resource containing the match condition and broken out for each kind " +
 		"containing matchConditions (webhook or policy), operation and admission type (validate or admit)."
 	labels := []string{"name", "kind", "type", "operation"}
-	exclusions := Registered(metrics.NewCounterVec(&metrics.CounterOpts{
+	exclusions = sharded.AdoptCounter(&metrics.CounterOpts{
 		Namespace: "apiserver", Subsystem: subsystem, Name: "match_condition_exclusions_total", StabilityLevel: metrics.ALPHA,
 		Help: "Admission match condition evaluation exclusions " + common,
-	}, labels))
-	seconds := Registered(metrics.NewHistogramVec(&metrics.HistogramOpts{
+	}, labels...)
+	seconds = sharded.AdoptHistogram(&metrics.HistogramOpts{
 		Namespace: "apiserver", Subsystem: subsystem, Name: "match_condition_evaluation_seconds", StabilityLevel: metrics.ALPHA,
 		Help: "Admission match condition evaluation time in seconds, identified by name and broken out for each kind " +
 			"containing matchConditions (webhook or policy), operation and type (validate or admit).",
-	}, labels))
-	if exclusions == nil || seconds == nil {
-		return nil
-	}
-	return &vectors{exclusions: exclusions, seconds: seconds}
+	}, labels...)
+	return exclusions, seconds
 })
-
-// vectors are metrics by name, kind, type and operation.
-type vectors struct {
-	exclusions *metrics.CounterVec
-	seconds    *metrics.HistogramVec
-}
 
 // ConditionLabels are the labels that upstream's metrics have for the match conditions of a policy or webhook.
 type ConditionLabels struct {
@@ -51,27 +40,19 @@ type ConditionLabels struct {
 	ExclusionType string
 }
 
-// ConditionMetrics are upstream's metrics of a snapshot's match conditions, looked up once for each policy or webhook and
-// operation.
+var operations = [...]admission.Operation{admission.Create, admission.Update, admission.Delete, admission.Connect}
+
+// ConditionMetrics are upstream's metrics of a snapshot's match conditions.
 type ConditionMetrics struct {
 	// Labels are by the number of the policy or webhook.
 	Labels []ConditionLabels
-	// found are by operation.
-	found [4]atomic.Pointer[boundMetrics]
+	// series are by operation, and then by that number. They are nil until their first use.
+	series [len(operations)]atomic.Pointer[[]atomic.Pointer[conditionSeries]]
 }
 
-// boundMetrics are the metrics of all policies or webhooks for one operation.
-type boundMetrics struct {
-	// resets are the Resets before which these metrics were looked up.
-	resets uint64
-	// of is by the number of the policy or webhook; nil where nothing has been observed yet.
-	of []atomic.Pointer[boundMetric]
-}
-
-type boundMetric struct {
+type conditionSeries struct {
 	// exclusions may be nil.
-	exclusions metrics.CounterMetric
-	seconds    metrics.ObserverMetric
+	exclusions, seconds *sharded.Series
 }
 
 // ConditionObserver updates upstream's metrics with the match conditions of one request.
@@ -80,103 +61,73 @@ type ConditionObserver struct {
 	Excluded int
 
 	ctx       context.Context
+	shard     sharded.Shard
 	operation admission.Operation
 	elapsed   time.Duration
-	seconds   float64
-	metrics   *ConditionMetrics
-	// bound is nil where upstream's own functions must be used.
-	bound []atomic.Pointer[boundMetric]
+	labels    []ConditionLabels
+	// series is nil if upstream's own functions must be used.
+	series []atomic.Pointer[conditionSeries]
 }
 
 // Observer returns the observer of a request. elapsed is the time for each policy or webhook.
-func (m *ConditionMetrics) Observer(ctx context.Context, operation admission.Operation, elapsed time.Duration) ConditionObserver {
-	o := ConditionObserver{ctx: ctx, operation: operation, elapsed: elapsed, seconds: elapsed.Seconds(), metrics: m}
-	index := operationIndex(operation)
-	// Upstream's histograms record the trace of a sampled request.
-	if conditionVectors() == nil || index < 0 || trace.SpanContextFromContext(ctx).IsSampled() {
+func (m *ConditionMetrics) Observer(ctx context.Context, w *Work, operation admission.Operation, elapsed time.Duration) ConditionObserver {
+	o := ConditionObserver{ctx: ctx, shard: w.Shard, operation: operation, elapsed: elapsed, labels: m.Labels}
+	index := slices.Index(operations[:], operation)
+	if exclusions, seconds := conditionVectors(); exclusions == nil || seconds == nil || index < 0 || sharded.IsSampled(ctx) {
 		return o
 	}
-	resets, found := Resets(), m.found[index].Load()
-	if found == nil || found.resets != resets {
-		found = &boundMetrics{resets: resets, of: make([]atomic.Pointer[boundMetric], len(m.Labels))}
-		m.found[index].Store(found)
+	if m.series[index].Load() == nil {
+		m.series[index].Store(new(make([]atomic.Pointer[conditionSeries], len(m.Labels))))
 	}
-	o.bound = found.of
+	o.series = *m.series[index].Load()
 	return o
-}
-
-func operationIndex(operation admission.Operation) int {
-	switch operation {
-	case admission.Create:
-		return 0
-	case admission.Update:
-		return 1
-	case admission.Delete:
-		return 2
-	case admission.Connect:
-		return 3
-	}
-	return -1
 }
 
 // Observe handles match conditions that excluded a policy or webhook, or failed.
 func (o *ConditionObserver) Observe(entry *wire.Entry) {
-	labels, operation := &o.metrics.Labels[entry.Hook], string(o.operation)
+	labels := &o.labels[entry.Hook]
 	for range entry.EvaluationErrors {
-		admissionmetrics.Metrics.ObserveMatchConditionEvalError(o.ctx, labels.Name, labels.Kind, labels.Type, operation)
+		admissionmetrics.Metrics.ObserveMatchConditionEvalError(o.ctx, labels.Name, labels.Kind, labels.Type, string(o.operation))
 	}
-	excluded := entry.Excluded || entry.Ignored
+	o.observe(entry.Hook, entry.Observed, entry.Excluded || entry.Ignored)
+}
+
+// Exclude is Observe for match conditions that excluded a policy without an error.
+func (o *ConditionObserver) Exclude(number uint32) { o.observe(number, true, true) }
+
+func (o *ConditionObserver) observe(number uint32, timed, excluded bool) {
 	if excluded {
 		o.Excluded++
 	}
-	counted := excluded && labels.ExclusionType != ""
-	if o.bound == nil {
-		if entry.Observed {
+	if o.series == nil {
+		labels, operation := &o.labels[number], string(o.operation)
+		if timed {
 			admissionmetrics.Metrics.ObserveMatchConditionEvaluationTime(o.ctx, o.elapsed, labels.Name, labels.Kind, labels.Type, operation)
 		}
-		if counted {
+		if excluded && labels.ExclusionType != "" {
 			admissionmetrics.Metrics.ObserveMatchConditionExclusion(o.ctx, labels.Name, labels.Kind, labels.ExclusionType, operation)
 		}
 		return
 	}
-	bound := o.of(entry.Hook)
-	if entry.Observed {
-		bound.seconds.Observe(o.seconds)
+	series := o.series[number].Load()
+	if series == nil {
+		series = o.newSeries(number)
 	}
-	if counted {
-		bound.exclusions.Inc()
+	if timed {
+		series.seconds.Observe(o.shard, o.elapsed)
 	}
-}
-
-// Exclude is Observe for match conditions that excluded a policy without an error.
-func (o *ConditionObserver) Exclude(number uint32) {
-	if o.bound == nil {
-		o.Observe(&wire.Entry{Kind: wire.EntryMatchConditions, Hook: number, Excluded: true, Observed: true})
-		return
-	}
-	o.Excluded++
-	bound := o.of(number)
-	bound.seconds.Observe(o.seconds)
-	if bound.exclusions != nil {
-		bound.exclusions.Inc()
+	if excluded && series.exclusions != nil {
+		series.exclusions.Inc(o.shard)
 	}
 }
 
-// of returns the metrics of a policy or webhook.
-func (o *ConditionObserver) of(number uint32) *boundMetric {
-	if known := o.bound[number].Load(); known != nil {
-		return known
-	}
-	return o.look(number)
-}
-
-// look looks up the metrics of a policy or webhook.
-func (o *ConditionObserver) look(number uint32) *boundMetric {
-	labels, operation := &o.metrics.Labels[number], string(o.operation)
-	found := &boundMetric{seconds: conditionVectors().seconds.WithLabelValues(labels.Name, labels.Kind, labels.Type, operation)}
+func (o *ConditionObserver) newSeries(number uint32) *conditionSeries {
+	labels, operation := &o.labels[number], string(o.operation)
+	exclusions, seconds := conditionVectors()
+	series := &conditionSeries{seconds: seconds.Series(labels.Name, labels.Kind, labels.Type, operation)}
 	if labels.ExclusionType != "" {
-		found.exclusions = conditionVectors().exclusions.WithLabelValues(labels.Name, labels.Kind, labels.ExclusionType, operation)
+		series.exclusions = exclusions.Series(labels.Name, labels.Kind, labels.ExclusionType, operation)
 	}
-	o.bound[number].Store(found)
-	return found
+	o.series[number].Store(series)
+	return series
 }

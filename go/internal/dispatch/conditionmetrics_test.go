@@ -4,7 +4,7 @@ import "testing"
 
 // Upstream's vectors are found: without them the plugin works, but slower.
 func TestConditionVectors(t *testing.T) {
-	if conditionVectors() == nil {
+	if exclusions, seconds := conditionVectors(); exclusions == nil || seconds == nil {
 		t.Error("upstream's metrics of match conditions are not found")
 	}
 }

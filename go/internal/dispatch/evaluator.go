@@ -49,7 +49,6 @@ func (v *Evaluator) Evaluate(
 		case cabi.OK:
 			return out, evaluations, nil
 		case cabi.NeedsInput:
-			w.Asked = true
 			if err := v.answer(ctx, w, a, params, out); err != nil {
 				return nil, 0, err
 			}

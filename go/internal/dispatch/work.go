@@ -6,6 +6,7 @@ import (
 	"k8s.io/apiserver/pkg/authorization/authorizer"
 
 	"github.com/celgate/celgate/go/internal/cabi"
+	"github.com/celgate/celgate/go/internal/sharded"
 	"github.com/celgate/celgate/go/internal/wire"
 )
 
@@ -15,8 +16,10 @@ type Work struct {
 	// Params are the current param sets by number; nil where a set has not synced or the plan does not use it.
 	Params  []*cabi.Params
 	Answers wire.Answers
-	// Asked says that the core has had questions.
-	Asked bool
+	// Shard is where the request's observations of metrics go.
+	Shard sharded.Shard
+	// Buffer is memory for texts that the plugin builds. It is empty when a request begins.
+	Buffer []byte
 	// NamespaceError is why the request's namespace could not be looked up.
 	NamespaceError error
 
@@ -25,7 +28,7 @@ type Work struct {
 }
 
 // NewWork makes a work.
-func NewWork() Work { return Work{Scratch: cabi.NewScratch()} }
+func NewWork() Work { return Work{Scratch: cabi.NewScratch(), Shard: sharded.NewShard()} }
 
 // ErrReplaced says that the request's plan belongs to a snapshot that has been replaced. The snapshot in force must
 // decide the request.
@@ -39,13 +42,19 @@ func (w *Work) Begin(plan *Plan) error {
 	return nil
 }
 
+// maxKeptBuffer is the size of the largest Buffer that the next request reuses.
+const maxKeptBuffer = 64 << 10
+
 // Reset ends the request, so that another can begin.
 func (w *Work) Reset() {
 	w.Scratch.Reset()
 	w.Answers.Reset()
+	if w.Buffer = w.Buffer[:0]; cap(w.Buffer) > maxKeptBuffer {
+		w.Buffer = nil
+	}
 	clear(w.Params)
 	w.Params = w.Params[:0]
-	w.authorizer, w.NamespaceError, w.Asked = nil, nil, false
+	w.authorizer, w.NamespaceError = nil, nil
 }
 
 // SameSlice reports whether two slices are the same memory. Sources give another slice whenever something has changed.

@@ -129,9 +129,6 @@ func (p *Plan[P, B]) keep(before, next *Snapshot[P, B]) *Plan[P, B] {
 	if p.used.Load() {
 		kept.idle = 0
 	}
-	if memo := p.Memo.Load(); memo != nil {
-		kept.Memo.Store(memo)
-	}
 	if p.View == before {
 		kept.View = next
 	}

@@ -19,8 +19,6 @@ type Plan[P, B Object] struct {
 	View *Snapshot[P, B]
 	// Numbers belong to the plan's engine, which may be an earlier snapshot's.
 	Numbers[P, B]
-	// Memo is what a plugin keeps from one request for the next.
-	Memo atomic.Value
 
 	// used says that a request has used the plan in this snapshot. idle is the number of earlier snapshots in a row
 	// without a use.

@@ -3,6 +3,7 @@ package policies
 import (
 	"fmt"
 	"slices"
+	"sync/atomic"
 
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/types"
@@ -37,8 +38,9 @@ type Numbers[P, B Object] struct {
 	Bindings []B
 	// BindingNames repeat them. Their objects are seldom in the processor's cache when a request comes.
 	BindingNames []string
-	// States are what the plugin keeps for the policies.
-	States []any
+	// States are what the plugin keeps for the policies. It fills BindingStates when it needs them.
+	States        []any
+	BindingStates []atomic.Value
 	// Conditions are upstream's metrics of match conditions.
 	Conditions *dispatch.ConditionMetrics
 	sets       []*paramSet
@@ -100,7 +102,7 @@ func newSnapshot[P, B Object](kind *Kind[P, B], exempt *Exemptions, hooks []Hook
 	if err != nil {
 		return nil, err
 	}
-	s.engine = engine
+	s.engine, s.BindingStates = engine, make([]atomic.Value, len(s.Bindings))
 	return s, nil
 }
 

@@ -103,4 +103,31 @@ type Mutation struct {
 	Before, After runtime.Object
 	// Plain is true if the expression read the object as unstructured content rather than as a Go value.
 	Plain bool
+	// Fallback is empty unless the mutation fell back to upstream's implementation.
+	Fallback Fallback
+}
+
+// Fallback is the reason for which a mutation falls back to upstream's implementation. It is a label of a metric.
+type Fallback string
+
+// The reasons. All but FallbackObject come from the core, and need upstream's evaluator.
+const (
+	FallbackCompilation Fallback = "compilation"
+	FallbackStruct      Fallback = "struct"
+	FallbackValue       Fallback = "value"
+	FallbackObject      Fallback = "object"
+)
+
+// Cause describes the reason to a policy's author.
+func (f Fallback) Cause() string {
+	switch f {
+	case FallbackCompilation:
+		return "the expression does not compile"
+	case FallbackStruct:
+		return "the expression reads or compares an Object or JSONPatch that it constructs"
+	case FallbackValue:
+		return "the patch has a value of an unusual type, or a struct whose type does not match its field"
+	default:
+		return "the whole object must be serialized to apply the patch"
+	}
 }

@@ -52,8 +52,6 @@ type Encoder struct {
 	hasRequest      bool
 	request         partialRequest
 	requestPointers requestPointers
-	// sortsLabels is set by SortLabels, until the next Reset.
-	sortsLabels bool
 }
 
 // item is a container whose children are still to be written.
@@ -97,7 +95,6 @@ func (e *Encoder) Put() {
 
 // Reset starts a new record with the given number of roots, all absent. It invalidates earlier bytes.
 func (e *Encoder) Reset(roots int) {
-	e.sortsLabels = false
 	e.release()
 	e.cells = append(e.cells[:0], make([]cell, 1+roots)...)
 	e.heap = e.heap[:0]

@@ -2,7 +2,6 @@ package wire
 
 import (
 	"reflect"
-	"slices"
 	"unsafe"
 
 	"k8s.io/apimachinery/pkg/api/resource"
@@ -26,10 +25,6 @@ func (e *Encoder) mapEntries(it *item) {
 	first := len(e.cells)
 	switch it.node.op {
 	case opMapString:
-		if e.sortsLabels {
-			e.sortedEntries(asMap[string](&it.ptr))
-			break
-		}
 		for k, v := range asMap[string](&it.ptr) {
 			e.cells = append(e.cells, e.stringCell(k), e.stringCell(v))
 		}
@@ -68,20 +63,6 @@ func (e *Encoder) mapEntries(it *item) {
 		flags |= flagSorted
 	}
 	e.close(it, tagMap, flags, n, first)
-}
-
-// SortLabels has this record's maps of strings written in the order of their keys, so that equal labels give equal bytes.
-func (e *Encoder) SortLabels() { e.sortsLabels = true }
-
-func (e *Encoder) sortedEntries(labels map[string]string) {
-	keys := make([]string, 0, 32) // on the stack
-	for key := range labels {
-		keys = append(keys, key)
-	}
-	slices.Sort(keys)
-	for _, key := range keys {
-		e.cells = append(e.cells, e.stringCell(key), e.stringCell(labels[key]))
-	}
 }
 
 // mapScratch is what reading a map of some other type by reflection needs, kept from one map of the type to the next.

@@ -76,9 +76,11 @@ type Entry struct {
 	Observed bool
 }
 
-// Report reads a report entry by entry. Its texts are copies.
+// Report reads a report entry by entry. Its texts share one copy of the report.
 type Report struct {
 	data []byte
+	// copied is data as a string, made for the first text. All texts are parts of it.
+	copied string
 	// at is where the next number or text begins.
 	at  int
 	err error
@@ -214,7 +216,13 @@ func (r *Report) text() string {
 	}
 	start := r.at
 	r.at += int(length)
-	return string(r.data[start:r.at])
+	if length == 0 {
+		return ""
+	}
+	if r.copied == "" {
+		r.copied = string(r.data)
+	}
+	return r.copied[start:r.at]
 }
 
 // fail keeps the first error; what follows it is not read.

@@ -26,7 +26,9 @@ func (g *Generator) Mutations(kind schema.GroupVersionKind) []v1.Mutation {
 func (g *Generator) mutations(policy *v1.MutatingAdmissionPolicySpec, kind schema.GroupVersionKind) (all []v1.Mutation) {
 	for range pick(g, 1, 1, 1, 2, 3) {
 		f := &filler{Generator: g, kindSchema: kindSchemas()[kind], mutation: true, policy: policy}
-		switch g.random.IntN(5) {
+		switch g.random.IntN(6) {
+		case 5:
+			all = append(all, NewMutation(f.copying()))
 		case 0:
 			all = append(all, NewMutation(f.known(mutationPool...)))
 		case 1, 2:
@@ -123,6 +125,9 @@ func (f *filler) patch() string {
 		operations = append(operations, f.operation())
 	}
 	text := "[" + strings.Join(operations, ", ") + "]"
+	if f.oneIn(6) {
+		return f.passingOn(text)
+	}
 	if f.oneIn(8) {
 		return fmt.Sprintf("%s ? %s : []",
 			f.known("object.metadata.name == 'web'", "has(object.metadata.labels)", "variables.v0 == null", "oldObject == null"), text)

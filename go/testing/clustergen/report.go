@@ -5,10 +5,12 @@ import (
 	"io"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"sync"
 	"time"
 
+	"github.com/celgate/celgate/go/internal/trace"
 	"github.com/celgate/celgate/go/testing/harness"
 )
 
@@ -20,8 +22,9 @@ type Report struct {
 	// kinds are the outcomes that a run classifies, and shares counts them.
 	kinds  []share
 	shares map[share]int
-	// assisted counts requests for which upstream's evaluator made changes for celgate's plugin.
-	assisted    int
+	// mutations counts the mutations that succeed, and fallbacks those of them that fall back, by reason.
+	mutations   int
+	fallbacks   map[trace.Fallback]int
 	differences []*Found
 }
 
@@ -34,7 +37,7 @@ type Found struct {
 }
 
 func newReport(kinds ...share) *Report {
-	return &Report{start: time.Now(), kinds: kinds, shares: map[share]int{}}
+	return &Report{start: time.Now(), kinds: kinds, shares: map[share]int{}, fallbacks: map[trace.Fallback]int{}}
 }
 
 // save saves the script of a difference as a case.
@@ -129,8 +132,15 @@ func (r *Report) addMutated(seen *harness.Mutated) {
 	r.lock.Lock()
 	defer r.lock.Unlock()
 	r.requests++
-	if seen.Assisted {
-		r.assisted++
+	for _, evaluation := range seen.Trace.Evaluations {
+		for i, mutation := range evaluation.Mutations {
+			if slices.ContainsFunc(evaluation.Failures, func(failure trace.Failure) bool { return failure.Index == i }) {
+				continue
+			}
+			if r.mutations++; mutation.Fallback != "" {
+				r.fallbacks[mutation.Fallback]++
+			}
+		}
 	}
 	switch {
 	case seen.Outcome.Status != "":
@@ -165,11 +175,23 @@ func (r *Report) summary() string {
 	for _, s := range r.kinds {
 		fmt.Fprintf(&text, " %s %.1f %%,", s, 100*float64(r.shares[s])/float64(max(r.requests, 1)))
 	}
-	if r.assisted > 0 {
-		fmt.Fprintf(&text, " upstream's evaluator used for %.1f %%,", 100*float64(r.assisted)/float64(r.requests))
+	if r.mutations > 0 {
+		fmt.Fprintf(&text, " %.1f %% of %d successful mutations fall back %v,", 100*r.fallbackShare(), r.mutations, r.fallbacks)
 	}
 	fmt.Fprintf(&text, " %d differences", len(r.differences))
 	return text.String()
+}
+
+// maxFallbackShare is the share of successful mutations that may fall back, in a run with at least minMutations. Comparing a
+// fallback with upstream tests little.
+const maxFallbackShare, minMutations = 0.05, 10_000
+
+func (r *Report) fallbackShare() float64 {
+	total := 0
+	for _, count := range r.fallbacks {
+		total += count
+	}
+	return float64(total) / float64(max(r.mutations, 1))
 }
 
 // Print writes the report.
@@ -187,6 +209,9 @@ func (r *Report) Print(out io.Writer) {
 func (r *Report) Err() error {
 	if n := len(r.differences); n > 0 {
 		return fmt.Errorf("%d clusters differ", n)
+	}
+	if r.mutations >= minMutations && r.fallbackShare() >= maxFallbackShare {
+		return fmt.Errorf("%.1f %% of the successful mutations fall back, want less than %.0f %%", 100*r.fallbackShare(), 100*maxFallbackShare)
 	}
 	total := 0
 	for _, count := range r.shares {

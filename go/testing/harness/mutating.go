@@ -5,7 +5,6 @@ import (
 	"errors"
 	"slices"
 	"strings"
-	"sync/atomic"
 	"time"
 
 	v1 "k8s.io/api/admissionregistration/v1"
@@ -138,7 +137,6 @@ func (typeConverters) Run(context.Context) {}
 // MutatingCelgate is celgate's plugin for MutatingAdmissionPolicies in a State.
 type MutatingCelgate struct {
 	*mutating.Plugin
-	evaluations atomic.Int64
 }
 
 // NewMutatingCelgateOf returns celgate's plugin in a state. It ends with ctx.
@@ -165,27 +163,6 @@ func NewMutatingCelgateOf(ctx context.Context, state *State) (*MutatingCelgate, 
 func (c *MutatingCelgate) Refresh(ctx context.Context) error {
 	c.Plugin.Refresh(ctx)
 	return nil
-}
-
-// Admit implements Mutator.
-func (c *MutatingCelgate) Admit(ctx context.Context, a admission.Attributes, o admission.ObjectInterfaces) error {
-	return c.Plugin.Admit(evaluationCounter{ctx, &c.evaluations}, a, o)
-}
-
-// UpstreamEvaluations returns how many expressions upstream's evaluator has evaluated for celgate's plugin, because the
-// core or its patches do not support them.
-func (c *MutatingCelgate) UpstreamEvaluations() int64 { return c.evaluations.Load() }
-
-// evaluationCounter counts evaluations by cel-go. Each asks once when the request ends.
-type evaluationCounter struct {
-	context.Context
-	count *atomic.Int64
-}
-
-// Done implements context.Context.
-func (c evaluationCounter) Done() <-chan struct{} {
-	c.count.Add(1)
-	return c.Context.Done()
 }
 
 // readSchemas waits until the plugin knows the schemas, which it reads in the background. Until then it denies all requests

@@ -7,6 +7,8 @@ import (
 
 	"k8s.io/apimachinery/pkg/api/equality"
 	"k8s.io/apiserver/pkg/admission"
+
+	"github.com/celgate/celgate/go/internal/trace"
 )
 
 // MutatingPair is upstream's dispatcher and celgate's plugin for MutatingAdmissionPolicies over the same objects. It has one
@@ -37,8 +39,8 @@ type Mutated struct {
 	Outcome Outcome
 	// Changed says that upstream has changed the object.
 	Changed bool
-	// Assisted says that celgate's plugin had upstream's evaluator make a change.
-	Assisted bool
+	// Trace is celgate's.
+	Trace *trace.Trace
 }
 
 // Compare plays a script with both, and returns the first difference, nil if there is none. The names of all policies must
@@ -90,21 +92,18 @@ func (p *MutatingPair) compare(ctx context.Context, steps []Step, prefix string,
 		requests[i] = steps[i].Request
 	}
 	upstream := func(request *Request) Outcome { return Mutate(ctx, p.Upstream, request.Copy(), p.State.Objects()) }
-	var assisted []bool
-	theirs, ours, metrics, err := InTurn(prefix, requests, upstream, func(request *Request) Outcome {
-		before := p.Celgate.UpstreamEvaluations()
-		outcome := Mutate(ctx, p.Celgate, request.Copy(), p.State.Objects())
-		assisted = append(assisted, p.Celgate.UpstreamEvaluations() > before)
-		return outcome
-	})
+	celgate := func(request *Request) Outcome { return Mutate(ctx, p.Celgate, request.Copy(), p.State.Objects()) }
+	theirs, ours, metrics, err := InTurn(prefix, requests, upstream, celgate)
 	if err != nil {
 		return nil, err
 	}
 	for i, request := range requests {
 		if seen != nil {
 			same := Mutate(ctx, nobody{}, request.Copy(), p.State.Objects())
+			traced := tracing{p.Celgate, &trace.Trace{}}
+			Mutate(ctx, traced, request.Copy(), p.State.Objects())
 			seen(&Mutated{
-				Outcome: theirs[i], Changed: theirs[i].Status == "" && !equality.Semantic.DeepEqual(theirs[i].Object, same.Object), Assisted: assisted[i],
+				Outcome: theirs[i], Changed: theirs[i].Status == "" && !equality.Semantic.DeepEqual(theirs[i].Object, same.Object), Trace: traced.trace,
 			})
 		}
 		if theirs[i].Status != ours[i].Status && theirs[i].Status != "" && ours[i].Status != "" &&
@@ -117,6 +116,25 @@ func (p *MutatingPair) compare(ctx context.Context, steps []Step, prefix string,
 	}
 	return metrics, nil
 }
+
+// tracing is a Mutator that has another one record a trace.
+type tracing struct {
+	Mutator
+	trace *trace.Trace
+}
+
+// Admit implements Mutator.
+func (t tracing) Admit(ctx context.Context, a admission.Attributes, o admission.ObjectInterfaces) error {
+	return t.Mutator.Admit(ctx, tracedAttributes{a, t.trace}, o)
+}
+
+type tracedAttributes struct {
+	admission.Attributes
+	trace *trace.Trace
+}
+
+// Trace implements trace.Recorder.
+func (a tracedAttributes) Trace() *trace.Trace { return a.trace }
 
 // nobody is a Mutator that changes nothing.
 type nobody struct{}

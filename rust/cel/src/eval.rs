@@ -154,6 +154,7 @@ impl<'a, 'e, R: Rules> Machine<'a, 'e, R> {
         let program = self.program;
         match program.nodes.get(index as usize).copied() {
             Some(Node::Attribute(attribute)) if !R::TRACKED => self.attribute(attribute),
+            Some(Node::Invariant(node, place)) if !R::TRACKED => self.invariant(node, place),
             _ => self.node(index),
         }
     }
@@ -200,6 +201,8 @@ impl<'a, 'e, R: Rules> Machine<'a, 'e, R> {
             Node::Map(aggregate) => self.map(aggregate),
             Node::Message(aggregate, name) => self.message(aggregate, name),
             Node::Fold(fold) => self.fold(fold),
+            Node::Invariant(node, _) if R::TRACKED => return self.node(node),
+            Node::Invariant(node, place) => self.invariant(node, place),
         };
         if R::TRACKED {
             self.observe(self.id(index), value);

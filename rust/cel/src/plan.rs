@@ -7,6 +7,7 @@ mod attributes;
 mod calls;
 mod constant;
 mod fold;
+mod invariants;
 mod names;
 mod optimize;
 pub(crate) mod path_id;
@@ -314,6 +315,9 @@ impl<'e, 'o> Planner<'e, 'o> {
             release: self.options.functions.release,
         };
         program.tracked = program.release == Release::V29 && tracking::needed(&program);
+        if !program.tracked && !program.folds.is_empty() {
+            invariants::mark(&mut program);
+        }
         program
     }
 }

@@ -31,7 +31,7 @@ pub fn release(server: Version) -> Release {
 /// The functions of a version's libraries and those of mutations, for the planner.
 pub fn function_table(version: Version) -> FunctionTable {
     let table = FunctionTable::new(libraries(version).chain([&mutation::LIBRARY]));
-    table.in_release(release(version)).constructing(mutation::is_constructed)
+    table.in_release(release(version)).constructing(mutation::is_constructed).checking_fields(mutation::accepts)
 }
 
 /// The syntax and macros that a version's parser accepts.

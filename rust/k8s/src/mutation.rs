@@ -40,6 +40,11 @@ pub fn is_constructed(type_name: &str) -> bool {
         || type_name.strip_prefix(OBJECT).is_some_and(|rest| rest.is_empty() || rest.starts_with('.'))
 }
 
+/// Whether a field of a struct can have a value. The texts of a JSON patch's operation must be strings.
+pub fn accepts(type_name: &str, field: &str, value: Value<'_>) -> bool {
+    type_name != JSON_PATCH || field == "value" || matches!(value, Value::String(_))
+}
+
 /// The library.
 pub static LIBRARY: Library = Library {
     name: "kubernetes.jsonpatch",

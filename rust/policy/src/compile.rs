@@ -8,6 +8,7 @@ pub(crate) mod inputs;
 mod mutation;
 pub(crate) mod projection;
 pub(crate) mod reads;
+mod structs;
 
 use std::sync::OnceLock;
 

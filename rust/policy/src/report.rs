@@ -43,17 +43,28 @@ pub(crate) enum Conditions {
 /// What a mutation has evaluated to. `T` is a text.
 #[derive(Debug, Clone)]
 pub(crate) enum Patch<T> {
-    /// Upstream's evaluator must make the change, or the error.
-    Unknown,
     Json(T),
-    /// The error of a mutation that has reached a limit.
+    /// An apply configuration with placeholders for Go values that upstream rejects.
+    Invalid(T),
+    /// The error of the expression.
     Failed(T),
+    /// Upstream's evaluator must make the change, or the error.
+    Fallback(Fallback),
+}
+
+/// Why a mutation falls back to upstream's evaluator.
+#[derive(Debug, Clone, Copy)]
+pub(crate) enum Fallback {
+    Compilation,
+    Struct,
+    Value,
 }
 
 impl<T> Patch<T> {
     pub(crate) fn map<'p, U>(&'p self, convert: impl FnOnce(&'p T) -> U) -> Patch<U> {
         match self {
-            Patch::Unknown => Patch::Unknown,
+            Patch::Fallback(reason) => Patch::Fallback(*reason),
+            Patch::Invalid(text) => Patch::Invalid(convert(text)),
             Patch::Json(text) => Patch::Json(convert(text)),
             Patch::Failed(text) => Patch::Failed(convert(text)),
         }
@@ -165,7 +176,10 @@ impl Report<'_> {
         patch: &Patch<&str>,
     ) {
         let (result, text) = match *patch {
-            Patch::Unknown => (0, ""),
+            Patch::Fallback(Fallback::Compilation) => (0, "compilation"),
+            Patch::Fallback(Fallback::Struct) => (0, "struct"),
+            Patch::Fallback(Fallback::Value) => (0, "value"),
+            Patch::Invalid(json) => (0, json),
             Patch::Json(json) => (1, json),
             Patch::Failed(error) => (2, error),
         };

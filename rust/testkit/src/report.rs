@@ -29,7 +29,7 @@ pub fn lines(report: &[u8]) -> Vec<String> {
             9 => {
                 let [_match, mutation, result, _plain] = std::array::from_fn(|_| reader.number());
                 let (namespace, name, text) = (reader.text(), reader.text(), reader.text());
-                let patch = ["none", "", "failed: "][result as usize].to_owned() + text;
+                let patch = ["fallback: ", "", "failed: "][result as usize].to_owned() + text;
                 format!("mutation {at} number {mutation} param {namespace}/{name}: {patch}")
             }
             10 => {

@@ -78,9 +78,6 @@ func (d *dispatcher) admit(ctx context.Context, a admission.Attributes, o admiss
 	p.evaluator.Namespaces.Seen = &p.namespace
 	p.record = p.encode()
 	defer func() { p.record.Put() }()
-	if p.parsed = p.loadCached(); p.parsed != nil {
-		return p.run()
-	}
 	if err := p.evaluate(); err != nil {
 		return d.applyFailurePolicy(a, o, plan.View, err)
 	}
@@ -91,6 +88,5 @@ func (d *dispatcher) admit(ctx context.Context, a admission.Attributes, o admiss
 	if err := p.parsed.read(p.report, plan); err != nil {
 		return d.applyFailurePolicy(a, o, plan.View, err)
 	}
-	p.storeCached()
 	return p.run()
 }

@@ -4,7 +4,6 @@
 // A request goes through these steps:
 //
 //   - The core evaluates all policies in one call (dispatcher.go) and reports the mutations that apply (report.go).
-//   - If the policies read only labels and the namespace, a cached report may be used instead (cache.go).
 //   - Each patch is applied to the object in the version that its policy matches (pass.go, object.go, patches.go).
 //   - If policies can read a changed field, the core re-evaluates the rest, one mutation at a time (steps.go).
 //
@@ -13,17 +12,16 @@
 //
 // The package exports the same names as upstream, except NewDispatcher: the dispatcher needs the plugin's snapshots and params.
 //
-// # Fallback
+// # Applying a patch
 //
-// A mutation that the core or the patch packages do not support falls back to upstream's evaluator. pass.mutate in mutate.go
-// decides this for each mutation, and fallback.go compiles the evaluator on first use. The fallback is used when:
+// pass.mutate in mutate.go takes the first of these ways that gives upstream's result:
 //
-//   - The core reports the mutation with neither a patch nor an error.
-//   - Upstream cannot convert the patched object back to its Go type (isConvertible in object.go).
-//   - The patch does not parse, or applyconfiguration.Compile or jsonpatch.Compile does not support it (patches.go).
-//   - An apply configuration contains U+FFFD or an empty list (patches.go).
-//   - A JSON patch targets the whole object, /metadata or /metadata/managedFields (patches.go).
-//   - Package roundtrip does not support the object, or an apply configuration's target may violate its schema (normalize in
-//     object.go).
-//   - Applying the patch to this object would fail, or might not give upstream's result (apply in object.go).
+//  1. Packages applyconfiguration and jsonpatch change the Go value in place.
+//  2. Upstream's libraries patch only the fields that the patch names (generalpatch.go, package partial). This handles move and
+//     copy, for example, and produces the errors of patches that upstream rejects.
+//  3. The fallback with the reason "object": upstream's libraries patch the whole object. This is needed if package roundtrip
+//     does not support the object, if it may violate its schema or cannot be converted back to its Go type (object.go), and if
+//     a JSON patch targets the whole object or its kind.
+//  4. The fallback to upstream's evaluator (fallback.go), if the core reports neither a patch nor an error, or if the patch
+//     contains U+FFFD. trace.Fallback lists the reasons.
 package mutating

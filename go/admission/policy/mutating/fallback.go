@@ -3,14 +3,17 @@ package mutating
 import (
 	"context"
 	"sync"
+	"sync/atomic"
 
 	v1 "k8s.io/api/admissionregistration/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 	upstream "k8s.io/apiserver/pkg/admission/plugin/policy/mutating"
 	"k8s.io/apiserver/pkg/admission/plugin/policy/mutating/patch"
 	celconfig "k8s.io/apiserver/pkg/apis/cel"
+	"k8s.io/klog/v2"
 
 	"github.com/celgate/celgate/go/internal/ordered"
+	"github.com/celgate/celgate/go/internal/trace"
 	"github.com/celgate/celgate/go/internal/wire"
 )
 
@@ -20,9 +23,10 @@ type evaluator struct {
 	name      string
 	reinvoked bool
 	// patches has an element for each mutation.
-	patches   []patchCache
-	fallback  func() upstream.PolicyEvaluator
-	successes successMetrics
+	patches  []patchCache
+	fallback func() upstream.PolicyEvaluator
+	// hasLoggedFallback limits the log to one line for each version of the policy.
+	hasLoggedFallback atomic.Bool
 	// canFailOnReinvocation is true if the policy can fail in a second pass even when it is not reinvoked.
 	canFailOnReinvocation bool
 }
@@ -42,6 +46,15 @@ func newEvaluator(policy *Policy) any {
 }
 
 func evaluatorOf(plan *plan, step *wire.Entry) *evaluator { return plan.States[step.Hook].(*evaluator) }
+
+// noteFallback counts a fallback, and logs the policy's first one.
+func (e *evaluator) noteFallback(ctx context.Context, mutation int, reason trace.Fallback) {
+	fallbacks.WithLabelValues(e.name, string(reason)).Inc()
+	if !e.hasLoggedFallback.Swap(true) {
+		klog.FromContext(ctx).Info("A mutation falls back to upstream's implementation, which is slower; further fallbacks of this policy are only counted",
+			"policy", e.name, "mutation", mutation, "reason", string(reason), "cause", reason.Cause())
+	}
+}
 
 // fallbackPatch evaluates a mutation with upstream's evaluator and returns the patched object.
 func (e *evaluator) fallbackPatch(ctx context.Context, mutation int, request patch.Request) (runtime.Object, error) {

@@ -3,15 +3,14 @@ package mutating
 import (
 	"context"
 	"sync"
-	"sync/atomic"
 	"time"
 
-	"go.opentelemetry.io/otel/trace"
 	celmetrics "k8s.io/apiserver/pkg/admission/plugin/policy/mutating/metrics"
 	"k8s.io/component-base/metrics"
 	"k8s.io/component-base/metrics/legacyregistry"
 
-	"github.com/celgate/celgate/go/internal/dispatch"
+	"github.com/celgate/celgate/go/internal/sharded"
+	"github.com/celgate/celgate/go/internal/wire"
 )
 
 // activePolicies is the number of active policies. The core counts evaluations across all policy kinds.
@@ -21,89 +20,62 @@ var activePolicies = metrics.NewGauge(&metrics.GaugeOpts{
 	StabilityLevel: metrics.ALPHA,
 })
 
+var fallbacks = metrics.NewCounterVec(&metrics.CounterOpts{
+	Name:           "celgate_mutation_fallbacks_total",
+	Help:           "Mutations that fell back to upstream's implementation, by policy and reason.",
+	StabilityLevel: metrics.ALPHA,
+}, []string{"policy", "reason"})
+
 // registerMetrics registers the process's metrics, once.
-var registerMetrics = sync.OnceFunc(func() { legacyregistry.MustRegister(activePolicies) })
+var registerMetrics = sync.OnceFunc(func() {
+	legacyregistry.MustRegister(activePolicies, fallbacks)
+	checkVectors()
+})
 
 func observeSnapshot(published *snapshot) { activePolicies.Set(float64(len(published.Hooks))) }
 
-// upstreamVectors returns upstream's unexported mutation metrics, or nil if they are not in the registry. Upstream looks them
-// up by label for every mutation, which takes longer than most mutations do.
-var upstreamVectors = sync.OnceValue(func() *vectors {
+// checkVectors returns upstream's metrics of mutations. They are nil if the registry does not have them.
+var checkVectors = sync.OnceValues(func() (total, seconds *sharded.Vector) {
 	const subsystem = "mutating_admission_policy"
 	labels := []string{"policy", "policy_binding", "error_type"}
-	checks := dispatch.Registered(metrics.NewCounterVec(&metrics.CounterOpts{
+	total = sharded.AdoptCounter(&metrics.CounterOpts{
 		Namespace: "apiserver", Subsystem: subsystem, Name: "check_total", StabilityLevel: metrics.ALPHA,
 		Help: "Mutation admission policy check total, labeled by policy and further identified by binding.",
-	}, labels))
-	seconds := dispatch.Registered(metrics.NewHistogramVec(&metrics.HistogramOpts{
+	}, labels...)
+	seconds = sharded.AdoptHistogram(&metrics.HistogramOpts{
 		Namespace: "apiserver", Subsystem: subsystem, Name: "check_duration_seconds", StabilityLevel: metrics.ALPHA,
-		Help:    "Mutation admission latency for individual mutation expressions in seconds, labeled by policy and binding.",
-		Buckets: []float64{0.0000005, 0.001, 0.01, 0.1, 1.0},
-	}, labels))
-	if checks == nil || seconds == nil {
-		return nil
-	}
-	return &vectors{checks: checks, seconds: seconds}
+		Help: "Mutation admission latency for individual mutation expressions in seconds, labeled by policy and binding.",
+	}, labels...)
+	return total, seconds
 })
 
-type vectors struct {
-	checks  *metrics.CounterVec
-	seconds *metrics.HistogramVec
+// successSeries are upstream's metrics of a binding's successful mutations.
+type successSeries struct{ total, seconds *sharded.Series }
+
+// canShard reports whether a request's mutations can be counted without upstream's functions.
+func canShard(ctx context.Context) bool {
+	total, seconds := checkVectors()
+	return total != nil && seconds != nil && !sharded.IsSampled(ctx)
 }
 
-// successMetrics caches upstream's metrics for a policy's successful mutations. They are looked up once per binding.
-type successMetrics struct {
-	atomic.Pointer[metricsByBinding]
-}
-
-type metricsByBinding struct {
-	// resets is the value of dispatch.Resets when the metrics were looked up.
-	resets uint64
-	// first is for the first binding seen, since most policies have only one. others maps the names of the remaining bindings
-	// to *bindingMetrics.
-	first  bindingMetrics
-	others sync.Map
-}
-
-type bindingMetrics struct {
-	binding string
-	checks  metrics.CounterMetric
-	seconds metrics.ObserverMetric
-}
-
-// needsUpstreamMetrics reports whether a request's mutations must be recorded through upstream's package, which attaches the
-// trace of a sampled request to them.
-func needsUpstreamMetrics(ctx context.Context) bool {
-	return upstreamVectors() == nil || trace.SpanContextFromContext(ctx).IsSampled()
-}
-
-// observe records a successful mutation. It must not be used if needsUpstreamMetrics is true.
-func (m *successMetrics) observe(elapsed time.Duration, policy, binding string) {
-	found := m.of(policy, binding)
-	found.checks.Inc()
-	found.seconds.Observe(elapsed.Seconds())
-}
-
-func (m *successMetrics) of(policy, binding string) *bindingMetrics {
-	resets, known := dispatch.Resets(), m.Load()
-	if known == nil || known.resets != resets {
-		known = &metricsByBinding{resets: resets, first: lookUpBindingMetrics(policy, binding)}
-		m.Store(known)
+// observe updates upstream's metrics of a mutation.
+func (p *pass) observe(step *wire.Entry, elapsed time.Duration, err error) {
+	policy, binding := evaluatorOf(p.plan, step).name, p.plan.BindingNames[step.Binding]
+	if err != nil {
+		celmetrics.Metrics.ObserveRejection(p.ctx, elapsed, policy, binding, ErrorType(err))
+		return
 	}
-	if known.first.binding == binding {
-		return &known.first
+	if !p.canShard {
+		celmetrics.Metrics.ObserveAdmission(p.ctx, elapsed, policy, binding, celmetrics.MutationNoError)
+		return
 	}
-	found, ok := known.others.Load(binding)
+	series, ok := p.plan.BindingStates[step.Binding].Load().(*successSeries)
 	if !ok {
-		found, _ = known.others.LoadOrStore(binding, new(lookUpBindingMetrics(policy, binding)))
+		total, seconds := checkVectors()
+		labels := []string{policy, binding, string(celmetrics.MutationNoError)}
+		series = &successSeries{total: total.Series(labels...), seconds: seconds.Series(labels...)}
+		p.plan.BindingStates[step.Binding].Store(series)
 	}
-	return found.(*bindingMetrics)
-}
-
-func lookUpBindingMetrics(policy, binding string) bindingMetrics {
-	vectors, kind := upstreamVectors(), string(celmetrics.MutationNoError)
-	return bindingMetrics{
-		binding: binding, checks: vectors.checks.WithLabelValues(policy, binding, kind),
-		seconds: vectors.seconds.WithLabelValues(policy, binding, kind),
-	}
+	series.total.Inc(p.work.Shard)
+	series.seconds.Observe(p.work.Shard, elapsed)
 }

@@ -3,6 +3,7 @@ package mutating
 import (
 	"errors"
 	"fmt"
+	"strings"
 
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
@@ -11,6 +12,7 @@ import (
 	plugincel "k8s.io/apiserver/pkg/admission/plugin/cel"
 	"k8s.io/apiserver/pkg/admission/plugin/policy/mutating/patch"
 
+	"github.com/celgate/celgate/go/internal/trace"
 	"github.com/celgate/celgate/go/internal/wire"
 )
 
@@ -34,18 +36,42 @@ func (p *pass) mutate(m *wire.Entry, object *object) (changed bool, err error) {
 	if m.Failed {
 		return false, errors.New(m.Text)
 	}
-	if m.Patched && object.convertible {
-		if change := evaluatorOf(p.plan, m).patches[m.Mutation].prepare(m.Text, object); change != nil {
-			if changed, supported := object.apply(change); supported {
-				return changed, nil
+	if !m.Patched {
+		reason := trace.Fallback(m.Text)
+		if strings.HasPrefix(m.Text, "{") {
+			if err := rejection(m.Text, object); err != nil {
+				return false, err
 			}
+			reason = trace.FallbackValue
+		}
+		return true, p.mutateWithFallback(m, object, reason)
+	}
+	prepared := evaluatorOf(p.plan, m).patches[m.Mutation].prepare(m.Text, object)
+	if prepared.general == nil {
+		return true, p.mutateWithFallback(m, object, trace.FallbackValue)
+	}
+	if object.convertible {
+		if changed, supported, err := object.apply(prepared); supported {
+			return changed, err
 		}
 	}
-	return true, p.mutateWithFallback(m, object)
+	p.noteFallback(m, trace.FallbackObject)
+	result, err := prepared.general.patch(object, object.VersionedObject.Object())
+	if err != nil {
+		return false, err
+	}
+	return true, object.replace(result)
 }
 
-// mutateWithFallback applies a mutation that the core or the patch packages do not support, using upstream's evaluator.
-func (p *pass) mutateWithFallback(m *wire.Entry, object *object) error {
+// noteFallback makes a fallback visible in the metrics, the log and the trace.
+func (p *pass) noteFallback(m *wire.Entry, reason trace.Fallback) {
+	p.fallback = reason
+	evaluatorOf(p.plan, m).noteFallback(p.ctx, int(m.Mutation), reason)
+}
+
+// mutateWithFallback evaluates and applies a mutation with upstream's evaluator.
+func (p *pass) mutateWithFallback(m *wire.Entry, object *object, reason trace.Fallback) error {
+	p.noteFallback(m, reason)
 	var err error
 	request := patch.Request{
 		MatchedResource:     p.plan.Matches[m.Match].Resource,

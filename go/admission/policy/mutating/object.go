@@ -2,6 +2,7 @@ package mutating
 
 import (
 	"fmt"
+	"maps"
 	"reflect"
 	"slices"
 
@@ -93,7 +94,15 @@ func (o *objects) finish() (bool, error) {
 	if o.last == nil || o.last.VersionedObject.Object() == nil || !o.last.Dirty {
 		return false, nil
 	}
-	if err := o.interfaces.GetObjectConvertor().Convert(o.last.VersionedObject.Object(), o.attributes.GetObject(), nil); err != nil {
+	result, target := o.last.VersionedObject.Object(), o.attributes.GetObject()
+	// Converting a custom resource to its own version only copies it.
+	if from, ok := result.(*unstructured.Unstructured); ok {
+		if to, ok := target.(*unstructured.Unstructured); ok && from.GroupVersionKind() == to.GroupVersionKind() {
+			to.Object = from.Object
+			return true, nil
+		}
+	}
+	if err := o.interfaces.GetObjectConvertor().Convert(result, target, nil); err != nil {
 		return true, apierrors.NewInternalError(fmt.Errorf("failed to convert object: %w", err))
 	}
 	return true, nil
@@ -111,34 +120,62 @@ func (o *object) isConvertible() bool {
 	return err == nil && reflect.TypeOf(empty) == reflect.TypeOf(current) && o.VersionedKind.GroupVersion() == o.GetKind().GroupVersion()
 }
 
-// apply applies a change and reports whether the object may have changed. supported is false if the fallback is needed.
+// apply applies a patch and reports whether the object may have changed. supported is false if the patch must be applied to the
+// whole object.
 //
 // For each mutation, upstream round-trips the whole object, patches it and applies defaults. apply skips the steps that are
 // known to have no effect.
-func (o *object) apply(c change) (changed, supported bool) {
-	trip := c.trip()
+func (o *object) apply(p *preparedPatch) (changed, supported bool, err error) {
+	trip := p.general.trip()
 	prepared, supported := o.normalize(trip)
 	if !supported {
-		return false, false
+		return false, false, nil
 	}
 	isCopy := prepared != o.VersionedObject.Object()
-	result, outcome := c.apply(prepared)
+	result, outcome := prepared, jsonpatch.Fallback
+	if p.change != nil {
+		result, outcome = p.change.apply(prepared)
+	}
 	switch {
 	case outcome == jsonpatch.Fallback:
-		return false, false
+		supported, err = o.applyToPart(p.general, prepared)
+		return true, supported, err
 	case outcome == jsonpatch.TestFailed && isCopy:
 		result = o.copy() // upstream skips the round trip but still applies defaults
 	default:
 		o.trips[trip] = stable
 	}
-	if isCopy || outcome == jsonpatch.Changed && !c.keepsNormalized() {
+	if isCopy || outcome == jsonpatch.Changed && !p.change.keepsNormalized() {
 		o.interfaces.GetObjectDefaulter().Default(result)
 		for i := range o.trips {
 			o.trips[i] = min(o.trips[i], applied)
 		}
 	}
 	o.UpdateObject(result)
-	return isCopy || outcome == jsonpatch.Changed, true
+	return isCopy || outcome == jsonpatch.Changed, true, nil
+}
+
+// applyToPart applies a patch to the fields of the normalized object that it names.
+func (o *object) applyToPart(p generalPatch, normalized runtime.Object) (supported bool, err error) {
+	selection := p.selection()
+	if selection == nil {
+		return false, nil
+	}
+	part := selection.Extract(normalized)
+	patched, err := p.patch(o, part)
+	if err != nil {
+		return true, err
+	}
+	if patched == part {
+		o.set(o.copy()) // a test failed
+		return true, nil
+	}
+	if patched, err = o.toGoType(patched); err != nil {
+		return true, err
+	}
+	selection.Copy(normalized, patched)
+	o.set(normalized)
+	return true, nil
 }
 
 // normalize returns the object as it would be after a round trip. The result is a copy unless the round trip is known to have
@@ -160,6 +197,9 @@ func (o *object) normalize(trip roundtrip.Trip) (result runtime.Object, supporte
 // largest part, because those are only ever replaced.
 func (o *object) copy() runtime.Object {
 	source := o.VersionedObject.Object()
+	if custom, ok := source.(*unstructured.Unstructured); ok {
+		return copyCustom(custom)
+	}
 	typed, ok := source.(metav1.ObjectMetaAccessor)
 	// The entries are removed temporarily, which must not happen to the request's own object.
 	if !ok || source == o.Attributes.GetObject() {
@@ -179,16 +219,42 @@ func (o *object) copy() runtime.Object {
 	return copied
 }
 
-// replace sets the object to the result of the fallback.
-func (o *object) replace(result runtime.Object) error {
-	if _, custom := o.VersionedObject.Object().(*unstructured.Unstructured); !custom {
-		var err error
-		if result, err = o.interfaces.GetObjectConvertor().ConvertToVersion(result, o.GetKind().GroupVersion()); err != nil {
-			return err
-		}
+// copyCustom shares all of managedFields. Patches of custom resources copy what they change, and a CRD cannot have defaults for
+// metadata.
+func copyCustom(source *unstructured.Unstructured) *unstructured.Unstructured {
+	metadata, _ := source.Object["metadata"].(map[string]any)
+	entries, ok := metadata["managedFields"]
+	if !ok {
+		return source.DeepCopy()
 	}
-	o.interfaces.GetObjectDefaulter().Default(result)
+	rest := maps.Clone(source.Object)
+	rest["metadata"] = maps.Clone(metadata)
+	delete(rest["metadata"].(map[string]any), "managedFields")
+	copied := runtime.DeepCopyJSON(rest)
+	copied["metadata"].(map[string]any)["managedFields"] = entries
+	return &unstructured.Unstructured{Object: copied}
+}
+
+// replace sets the object to the result of patching all of it.
+func (o *object) replace(patched runtime.Object) error {
+	patched, err := o.toGoType(patched)
+	if err == nil {
+		o.set(patched)
+	}
+	return err
+}
+
+// toGoType converts the result of a patch as upstream's dispatchOne does.
+func (o *object) toGoType(patched runtime.Object) (runtime.Object, error) {
+	if _, custom := o.VersionedObject.Object().(*unstructured.Unstructured); custom {
+		return patched, nil
+	}
+	return o.interfaces.GetObjectConvertor().ConvertToVersion(patched, o.GetKind().GroupVersion())
+}
+
+// set applies defaults to content that may need another round trip, and makes it the object's.
+func (o *object) set(content runtime.Object) {
+	o.interfaces.GetObjectDefaulter().Default(content)
 	clear(o.trips[:])
-	o.UpdateObject(result)
-	return nil
+	o.UpdateObject(content)
 }

@@ -10,7 +10,6 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
-	celmetrics "k8s.io/apiserver/pkg/admission/plugin/policy/mutating/metrics"
 
 	"github.com/celgate/celgate/go/internal/dispatch"
 	"github.com/celgate/celgate/go/internal/policies"
@@ -29,12 +28,14 @@ type pass struct {
 	evaluator dispatch.Evaluator
 	namespace dispatch.SeenNamespace
 	evaluation
-	// needsUpstreamMetrics and hasLateConditions are set before the first mutation.
-	needsUpstreamMetrics, hasLateConditions bool
-	policyErrors                            policyErrors
+	// canShard and hasLateConditions are set before the first mutation.
+	canShard, hasLateConditions bool
+	policyErrors                policyErrors
 	// trace is nil unless the request records one. traced is the evaluation that the current step belongs to.
 	trace  *trace.Trace
 	traced *trace.Evaluation
+	// fallback is why the current mutation has fallen back, if it has.
+	fallback trace.Fallback
 }
 
 // isExcluded reports whether match conditions exclude the request from all policies without an error, and if so updates their
@@ -44,7 +45,7 @@ func (p *pass) isExcluded() bool {
 	if !report.ExclusionsOnly() {
 		return false
 	}
-	observer := p.plan.Conditions.Observer(p.ctx, p.objects.attributes.GetOperation(), p.elapsed)
+	observer := p.plan.Conditions.Observer(p.ctx, &p.work.Work, p.objects.attributes.GetOperation(), p.elapsed)
 	for hook, ok := report.Exclusion(); ok; hook, ok = report.Exclusion() {
 		if uint64(hook) >= uint64(len(p.plan.Policies)) {
 			return false // parsing the full report returns the error
@@ -72,7 +73,7 @@ func (p *pass) run() error {
 		return missingNamespace(p.work.NamespaceError, a.GetNamespace())
 	}
 	if len(p.parsed.steps) > 0 {
-		p.needsUpstreamMetrics = needsUpstreamMetrics(p.ctx)
+		p.canShard = canShard(p.ctx)
 		p.hasLateConditions = hasLateConditions(p.parsed.steps)
 		reinvocations := reinvocationsOf(a)
 		reinvocations.begin(a)
@@ -118,7 +119,7 @@ func (p *pass) invokeAll(reinvocations *reinvocations) error {
 
 // exclude handles match conditions that are false or have failed.
 func (p *pass) exclude(step *wire.Entry) {
-	observer := p.plan.Conditions.Observer(p.ctx, p.objects.attributes.GetOperation(), p.elapsed)
+	observer := p.plan.Conditions.Observer(p.ctx, &p.work.Work, p.objects.attributes.GetOperation(), p.elapsed)
 	observer.Observe(step)
 	if step.Text != "" {
 		p.policyErrors.add(p.plan, step.Hook, step.Binding, metav1.StatusReasonInvalid, errors.New(step.Text))
@@ -177,6 +178,7 @@ func (p *pass) mutateAll(step *wire.Entry, object *object) (err error) {
 			continue
 		}
 		start := time.Now()
+		p.fallback = ""
 		changed, err := p.mutate(step, object)
 		p.observe(step, time.Since(start)+p.elapsed, err)
 		if p.trace != nil {
@@ -196,17 +198,4 @@ func (p *pass) mutateAll(step *wire.Entry, object *object) (err error) {
 		}
 	}
 	return nil
-}
-
-// observe updates upstream's metrics of a mutation.
-func (p *pass) observe(step *wire.Entry, elapsed time.Duration, err error) {
-	policy, binding := evaluatorOf(p.plan, step), p.plan.BindingNames[step.Binding]
-	switch {
-	case err != nil:
-		celmetrics.Metrics.ObserveRejection(p.ctx, elapsed, policy.name, binding, ErrorType(err))
-	case p.needsUpstreamMetrics:
-		celmetrics.Metrics.ObserveAdmission(p.ctx, elapsed, policy.name, binding, celmetrics.MutationNoError)
-	default:
-		policy.successes.observe(elapsed, policy.name, binding)
-	}
 }

@@ -15,13 +15,10 @@ import (
 
 	"github.com/celgate/celgate/go/internal/mutation/applyconfiguration"
 	"github.com/celgate/celgate/go/internal/mutation/jsonpatch"
-	"github.com/celgate/celgate/go/internal/mutation/roundtrip"
 )
 
-// change is a patch that is ready to be applied.
+// change is a patch that is compiled for the Go values of one kind.
 type change interface {
-	// trip returns the round trip that upstream performs to apply the patch.
-	trip() roundtrip.Trip
 	// apply returns the patched object. The caller must own the given object and all memory reachable from it, because it may
 	// be modified in place. It is left untouched unless the outcome is Changed.
 	apply(object runtime.Object) (runtime.Object, jsonpatch.Outcome)
@@ -34,8 +31,6 @@ type configurationChange struct {
 	*applyconfiguration.Change
 	onlyPodLabels bool
 }
-
-func (configurationChange) trip() roundtrip.Trip { return roundtrip.Structured }
 
 func (c configurationChange) keepsNormalized() bool { return c.onlyPodLabels }
 
@@ -54,8 +49,6 @@ type jsonChange struct {
 	onlyPodLabels bool
 }
 
-func (jsonChange) trip() roundtrip.Trip { return roundtrip.JSON }
-
 func (c jsonChange) keepsNormalized() bool { return c.onlyPodLabels }
 
 func (c jsonChange) apply(object runtime.Object) (runtime.Object, jsonpatch.Outcome) {
@@ -73,38 +66,66 @@ type preparedPatch struct {
 	text      string
 	kind      schema.GroupVersionKind
 	converter managedfields.TypeConverter
-	// change is nil if the patch needs the fallback.
-	change change
+	// general is nil if the mutation needs upstream's evaluator. change is nil if only general can apply the patch.
+	general generalPatch
+	change  change
 }
 
-// prepare compiles a patch for objects of o's kind. It returns nil if the patch needs the fallback.
-func (l *patchCache) prepare(text string, o *object) change {
-	last := l.Load()
-	if last == nil || last.text != text || last.kind != o.VersionedKind || last.converter != o.converter {
-		last = &preparedPatch{text: text, kind: o.VersionedKind, converter: o.converter}
-		if l.patchType == v1.PatchTypeApplyConfiguration {
-			last.change = newConfigurationChange(text, o.VersionedObject.Object(), o.converter)
-		} else {
-			last.change = newJSONChange(text, o.VersionedObject.Object())
+// prepare parses and compiles a patch for objects of o's kind.
+func (c *patchCache) prepare(text string, o *object) *preparedPatch {
+	last := c.Load()
+	if last != nil && last.text == text && last.kind == o.VersionedKind && last.converter == o.converter {
+		return last
+	}
+	last = &preparedPatch{text: strings.Clone(text), kind: o.VersionedKind, converter: o.converter}
+	if c.patchType == v1.PatchTypeApplyConfiguration {
+		if parsed, ok := parseConfiguration(text); ok {
+			last.general, last.change = parsed, newConfigurationChange(parsed, o.VersionedObject.Object(), o.converter)
 		}
-		l.Store(last)
+	} else if parsed, ok := parseOperations(text); ok {
+		last.general, last.change = parsed, newJSONChange(parsed, o.VersionedObject.Object())
 	}
-	return last.change
+	c.Store(last)
+	return last
 }
 
-func newConfigurationChange(text string, object runtime.Object, converter managedfields.TypeConverter) change {
-	if strings.ContainsRune(text, utf8.RuneError) {
-		return nil // U+FFFD may stand for invalid UTF-8 in the object, which upstream copies verbatim
+// parse reads a patch. It rejects U+FFFD, which may stand for invalid UTF-8 in the object that upstream would keep.
+func parse(text string, into any) bool {
+	return !strings.ContainsRune(text, utf8.RuneError) && json.UnmarshalCaseSensitivePreserveInts([]byte(text), into) == nil
+}
+
+func parseConfiguration(text string) (configuration, bool) {
+	var parsed map[string]any
+	if !parse(text, &parsed) {
+		return nil, false
 	}
-	var configuration map[string]any
-	if json.UnmarshalCaseSensitivePreserveInts([]byte(text), &configuration) != nil || hasEmptyList(configuration) {
+	if strings.Contains(text, "[]") || strings.Contains(text, placeholderKey) {
+		parsed = mapLeaves(parsed, goValue).(map[string]any)
+	}
+	return parsed, true
+}
+
+func parseOperations(text string) (operations, bool) {
+	var parsed []map[string]any
+	if !parse(text, &parsed) {
+		return nil, false
+	}
+	ops := make(operations, len(parsed))
+	for i, op := range parsed {
+		text := func(name string) string { text, _ := op[name].(string); return text }
+		ops[i] = jsonpatch.Operation{Op: text("op"), Path: text("path"), From: text("from")}
+		ops[i].Value, ops[i].HasValue = op["value"]
+	}
+	return ops, true
+}
+
+func newConfigurationChange(parsed configuration, object runtime.Object, converter managedfields.TypeConverter) change {
+	compiled := applyconfiguration.Compile(converter, object, parsed)
+	if compiled == nil {
 		return nil
 	}
-	if compiled := applyconfiguration.Compile(converter, object, configuration); compiled != nil {
-		_, isPod := object.(*corev1.Pod)
-		return configurationChange{Change: compiled, onlyPodLabels: isPod && setsOnlyLabels(configuration)}
-	}
-	return nil
+	_, isPod := object.(*corev1.Pod)
+	return configurationChange{Change: compiled, onlyPodLabels: isPod && setsOnlyLabels(parsed)}
 }
 
 // setsOnlyLabels reports whether a configuration only sets labels or annotations.
@@ -118,42 +139,21 @@ func setsOnlyLabels(configuration map[string]any) bool {
 	return metadata != nil && len(configuration) == 1
 }
 
-// hasEmptyList reports whether a configuration contains an empty list. Upstream converts it to a nil list, and so may write
-// null in place of an empty list.
-func hasEmptyList(value any) bool {
-	switch value := value.(type) {
-	case []any:
-		return len(value) == 0 || slices.ContainsFunc(value, hasEmptyList)
-	case map[string]any:
-		for _, value := range value {
-			if hasEmptyList(value) {
-				return true
-			}
-		}
-	}
-	return false
-}
-
-func newJSONChange(text string, object runtime.Object) change {
-	var operations []map[string]any
-	if json.UnmarshalCaseSensitivePreserveInts([]byte(text), &operations) != nil {
+func newJSONChange(ops operations, object runtime.Object) change {
+	if slices.ContainsFunc(ops, changesManagedFields) {
 		return nil
 	}
-	patch := make([]jsonpatch.Operation, len(operations))
-	for i, operation := range operations {
-		text := func(name string) string { text, _ := operation[name].(string); return text }
-		patch[i] = jsonpatch.Operation{Op: text("op"), Path: text("path"), From: text("from")}
-		patch[i].Value, patch[i].HasValue = operation["value"]
-		// Later round trips do not read managedFields again.
-		if patch[i].Path == "" || patch[i].Path == "/metadata" || strings.HasPrefix(patch[i].Path, "/metadata/managedFields") {
-			return nil
-		}
+	compiled := jsonpatch.Compile(object, ops)
+	if compiled == nil {
+		return nil
 	}
-	if compiled := jsonpatch.Compile(object, patch); compiled != nil {
-		_, isPod := object.(*corev1.Pod)
-		return jsonChange{Patch: compiled, onlyPodLabels: isPod && !slices.ContainsFunc(patch, changesMoreThanLabel)}
-	}
-	return nil
+	_, isPod := object.(*corev1.Pod)
+	return jsonChange{Patch: compiled, onlyPodLabels: isPod && !slices.ContainsFunc(ops, changesMoreThanLabel)}
+}
+
+// changesManagedFields reports whether an operation may change managedFields, which round trips after a change do not read again.
+func changesManagedFields(o jsonpatch.Operation) bool {
+	return o.Path == "" || o.Path == "/metadata" || strings.HasPrefix(o.Path, "/metadata/managedFields")
 }
 
 // changesMoreThanLabel reports whether an operation changes anything other than the value of one label or annotation.

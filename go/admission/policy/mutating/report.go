@@ -26,10 +26,6 @@ func (r *parsedReport) reset() {
 	*r = parsedReport{steps: r.steps[:0], misconfigured: r.misconfigured[:0]}
 }
 
-func (r *parsedReport) clone() parsedReport {
-	return parsedReport{steps: slices.Clone(r.steps), misconfigured: slices.Clone(r.misconfigured), namespaceMissing: r.namespaceMissing}
-}
-
 // read parses the first report of a pass.
 func (r *parsedReport) read(report []byte, plan *plan) error {
 	reader := wire.NewReport(report)

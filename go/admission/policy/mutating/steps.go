@@ -15,7 +15,6 @@ type evaluation struct {
 	// record is the core's most recent input, and report its output.
 	record *wire.Encoder
 	report []byte
-	// parsed is the parsed report, which may come from the cache.
 	parsed *parsedReport
 	// elapsed is the core's evaluation time per policy.
 	elapsed time.Duration
@@ -33,9 +32,6 @@ type coreError struct{ error }
 // encode encodes a record with the current state of the object.
 func (p *pass) encode() *wire.Encoder {
 	record := p.plan.Encoder()
-	if isCacheable(p.plan) {
-		record.SortLabels()
-	}
 	p.plan.EncodeChanged(record, &p.evaluator.Namespaces, p.objects.attributes, p.objects.interfaces, p.objects.current)
 	return record
 }

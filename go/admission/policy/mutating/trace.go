@@ -35,5 +35,6 @@ func (p *pass) traceMutation(step *wire.Entry, object *object, err error) {
 	if err == nil {
 		object.snapshot = object.VersionedObject.Object().DeepCopyObject()
 	}
-	p.traced.AddMutation(trace.Mutation{Before: before, After: object.snapshot, Plain: step.Plain}, err, p.plan.Policies[step.Hook].Spec.FailurePolicy)
+	mutation := trace.Mutation{Before: before, After: object.snapshot, Plain: step.Plain, Fallback: p.fallback}
+	p.traced.AddMutation(mutation, err, p.plan.Policies[step.Hook].Spec.FailurePolicy)
 }

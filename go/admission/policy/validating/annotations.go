@@ -5,9 +5,10 @@ import (
 	"strings"
 
 	v1 "k8s.io/api/admissionregistration/v1"
-	utiljson "k8s.io/apimachinery/pkg/util/json"
 	"k8s.io/apiserver/pkg/admission"
 	"k8s.io/klog/v2"
+
+	"github.com/celgate/celgate/go/internal/wire"
 )
 
 // maxAnnotationValue is the size in bytes at which an audit annotation's value is truncated.
@@ -62,31 +63,35 @@ type ValidationFailureValue struct {
 	ValidationActions []v1.ValidationAction `json:"validationActions"`
 }
 
-// publishFailures adds the annotation about failures to the audit event.
-func publishFailures(attributes admission.Attributes, failures []ValidationFailureValue) {
-	if len(failures) == 0 {
-		return
-	}
-	if len(failures) > MaxFailures {
-		klog.Warningf(
-			"Validation failures count %d for resource %s exceeds limit of %d; truncating audit annotation", len(failures),
-			attributes.GetResource().String(), MaxFailures,
-		)
-		failures = failures[:MaxFailures]
-	}
-	value, err := utiljson.Marshal(failures)
-	if err == nil {
-		err = attributes.AddAnnotation(FailuresKey, string(value))
-	}
-	if err != nil {
-		klog.Warningf("Failed to set admission audit annotation %s for %s: %v", FailuresKey, policiesOf(failures), err)
+// failureList collects the value of the annotation FailuresKey.
+type failureList struct {
+	// json is the list so far, without its closing bracket.
+	json  []byte
+	count int
+}
+
+func (f *failureList) add(binding *bindingState, entry *wire.Entry) {
+	switch f.count++; {
+	case f.count == 1:
+		f.json = binding.appendFailure(append(f.json, '['), entry)
+	case f.count <= MaxFailures:
+		f.json = binding.appendFailure(append(f.json, ','), entry)
 	}
 }
 
-func policiesOf(failures []ValidationFailureValue) string {
-	var names []string
-	for _, failure := range failures {
-		names = append(names, failure.Policy+"/"+failure.Binding)
+// publish adds the annotation to the audit event, if there are failures.
+func (f *failureList) publish(attributes admission.Attributes) {
+	if f.count == 0 {
+		return
 	}
-	return strings.Join(names, ", ")
+	if f.count > MaxFailures {
+		klog.Warningf(
+			"Validation failures count %d for resource %s exceeds limit of %d; truncating audit annotation", f.count,
+			attributes.GetResource().String(), MaxFailures,
+		)
+	}
+	f.json = append(f.json, ']')
+	if err := attributes.AddAnnotation(FailuresKey, string(f.json)); err != nil {
+		klog.Warningf("Failed to set admission audit annotation %s: %v", FailuresKey, err)
+	}
 }

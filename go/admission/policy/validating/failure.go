@@ -18,6 +18,5 @@ func (d *dispatcher) applyFailurePolicy(a admission.Attributes, o admission.Obje
 	if !found {
 		return nil
 	}
-	refusal := denial{policy: policy, binding: binding, message: cause.Error()}
-	return refusal.error(a)
+	return denial(a, "", denialPrefix(policy, binding)+cause.Error())
 }

@@ -50,7 +50,10 @@ func describe(name, help string) *metrics.Desc {
 }
 
 // registerMetrics registers the process's metrics, once.
-var registerMetrics = sync.OnceFunc(func() { legacyregistry.CustomMustRegister(counters) })
+var registerMetrics = sync.OnceFunc(func() {
+	legacyregistry.CustomMustRegister(counters)
+	checkVectors()
+})
 
 // observeSnapshot records a published snapshot.
 func observeSnapshot(published *snapshot) {

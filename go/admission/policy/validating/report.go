@@ -1,19 +1,17 @@
 package validating
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"net/http"
-	"strings"
 	"time"
 
 	v1 "k8s.io/api/admissionregistration/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apiserver/pkg/admission"
-	admissionmetrics "k8s.io/apiserver/pkg/admission/metrics"
-	celmetrics "k8s.io/apiserver/pkg/admission/plugin/policy/validating/metrics"
 	"k8s.io/apiserver/pkg/warning"
 
 	"github.com/celgate/celgate/go/internal/policies"
@@ -30,14 +28,17 @@ type reportReplayer struct {
 	witness Witness
 	// uncounted says that upstream's metrics leave the request out: it has a witness or a trace.
 	uncounted bool
+	canShard  bool
 	plan      *plan
+	work      *policies.Work
 	// elapsed is the time taken per evaluated policy.
 	elapsed time.Duration
 
 	hook        uint32
 	annotations annotations
-	failures    []ValidationFailureValue
-	denied      *denial
+	failures    failureList
+	// denied is the first reason to deny the request. Others are only counted.
+	denied error
 }
 
 // Witness is implemented by the attributes of a request that is only observed. Upstream's metrics do not count it. It
@@ -48,21 +49,13 @@ type Witness interface {
 	Denied(err error)
 }
 
-// denial is the first reason to deny the request. Others are only counted.
-type denial struct {
-	policy *Policy
-	// binding is nil if the policy itself is invalid.
-	binding *PolicyBinding
-	reason  metav1.StatusReason
-	message string
-}
-
 // replay turns a report into the request's outcome.
 func (d *dispatcher) replay(
 	ctx context.Context, a admission.Attributes, o admission.ObjectInterfaces, p *plan, w *policies.Work, report []byte,
 	elapsed time.Duration,
 ) error {
-	r := reportReplayer{ctx: ctx, attributes: a, plan: p, elapsed: elapsed}
+	r := reportReplayer{ctx: ctx, attributes: a, plan: p, work: w, elapsed: elapsed, canShard: canShard(ctx), failures: failureList{json: w.Buffer}}
+	defer func() { w.Buffer = r.failures.json }()
 	r.witness, _ = a.(Witness)
 	traced := trace.Of(a)
 	r.uncounted = r.witness != nil || traced != nil
@@ -97,32 +90,27 @@ func (r *reportReplayer) add(entry *wire.Entry) error {
 		return fmt.Errorf("celgate: internal error: report about policy %d, binding %d", entry.Hook, entry.Binding)
 	}
 	r.leave(entry.Hook)
-	policy := r.plan.Policies[entry.Hook]
-	var binding *PolicyBinding
-	if entry.Binding != wire.NoBinding {
-		binding = r.plan.Bindings[entry.Binding]
-	}
-	switch entry.Kind {
-	case wire.EntryConfigurationError:
-		r.deny(policy, binding, "", entry.Text)
-		return nil
-	case wire.EntryMatchConditions:
-		r.matchConditions(policy, entry)
-		return nil
-	case wire.EntrySkipped:
-		return nil
-	}
-	if binding == nil {
+	switch {
+	case entry.Kind == wire.EntryMatchConditions:
+		if !r.uncounted {
+			observer := r.plan.Conditions.Observer(r.ctx, &r.work.Work, r.attributes.GetOperation(), r.elapsed)
+			observer.Observe(entry)
+		}
+	case entry.Kind == wire.EntrySkipped:
+	case entry.Kind == wire.EntryConfigurationError && entry.Binding == wire.NoBinding:
+		r.deny(denialPrefix(r.plan.Policies[entry.Hook], nil), entry)
+	case entry.Binding == wire.NoBinding:
 		return fmt.Errorf("celgate: internal error: report entry of kind %d without a binding", entry.Kind)
-	}
-	switch entry.Kind {
-	case wire.EntryDecision:
-		r.decision(policy, binding, entry)
-	case wire.EntryAnnotation:
+	case entry.Kind == wire.EntryConfigurationError:
+		r.deny(stateOf(r.plan, entry).denial, entry)
+	case entry.Kind == wire.EntryDecision:
+		r.decision(stateOf(r.plan, entry), entry)
+	case entry.Kind == wire.EntryAnnotation:
 		r.annotations.add(entry.Key, entry.Text)
-	case wire.EntryAnnotationError:
-		r.deny(policy, binding, "", entry.Text)
-		r.count(rejected, policy, binding, errorType(entry.Text))
+	case entry.Kind == wire.EntryAnnotationError:
+		binding := stateOf(r.plan, entry)
+		r.deny(binding.denial, entry)
+		r.count(rejected, binding, entry)
 	}
 	return nil
 }
@@ -141,103 +129,57 @@ func (r *reportReplayer) publishAnnotations() {
 	}
 }
 
-func (r *reportReplayer) decision(policy *Policy, binding *PolicyBinding, entry *wire.Entry) {
-	kind := errorType(entry.Text)
+func (r *reportReplayer) decision(binding *bindingState, entry *wire.Entry) {
 	if !entry.Deny {
-		r.count(admitted, policy, binding, kind)
+		r.count(admitted, binding, entry)
 		return
 	}
-	for _, action := range binding.Spec.ValidationActions {
+	for _, action := range binding.actions {
 		switch action {
 		case v1.Deny:
-			r.deny(policy, binding, metav1.StatusReason(entry.Reason), entry.Text)
-			r.count(rejected, policy, binding, kind)
+			r.deny(binding.denial, entry)
+			r.count(rejected, binding, entry)
 		case v1.Audit:
-			r.failures = append(r.failures, ValidationFailureValue{
-				ExpressionIndex:   int(entry.Expression),
-				Message:           entry.Text,
-				ValidationActions: binding.Spec.ValidationActions,
-				Binding:           binding.Name,
-				Policy:            binding.Spec.PolicyName,
-			})
-			r.count(audited, policy, binding, kind)
+			r.failures.add(binding, entry)
+			r.count(audited, binding, entry)
 		case v1.Warn:
-			warning.AddWarning(
-				r.ctx, "",
-				fmt.Sprintf("Validation failed for ValidatingAdmissionPolicy '%s' with binding '%s': %s", policy.Name, binding.Name, entry.Text),
-			)
-			r.count(warned, policy, binding, kind)
+			warning.AddWarning(r.ctx, "", binding.warning+entry.Text)
+			r.count(warned, binding, entry)
 		}
 	}
 }
 
-// What upstream's metrics count of decisions.
-var (
-	admitted = (*celmetrics.ValidatingAdmissionPolicyMetrics).ObserveAdmission
-	rejected = (*celmetrics.ValidatingAdmissionPolicyMetrics).ObserveRejection
-	audited  = (*celmetrics.ValidatingAdmissionPolicyMetrics).ObserveAudit
-	warned   = (*celmetrics.ValidatingAdmissionPolicyMetrics).ObserveWarn
-)
-
-func (r *reportReplayer) count(
-	observe func(*celmetrics.ValidatingAdmissionPolicyMetrics, context.Context, time.Duration, string, string, celmetrics.ValidationErrorType),
-	policy *Policy, binding *PolicyBinding, kind celmetrics.ValidationErrorType) {
-	if !r.uncounted {
-		observe(celmetrics.Metrics, r.ctx, r.elapsed, policy.Name, binding.Name, kind)
-	}
-}
-
-func (r *reportReplayer) matchConditions(policy *Policy, entry *wire.Entry) {
-	if r.uncounted {
-		return
-	}
-	const kind, step = "policy", "validate"
-	operation := string(r.attributes.GetOperation())
-	for range entry.EvaluationErrors {
-		admissionmetrics.Metrics.ObserveMatchConditionEvalError(r.ctx, policy.Name, kind, step, operation)
-	}
-	if entry.Observed {
-		admissionmetrics.Metrics.ObserveMatchConditionEvaluationTime(r.ctx, r.elapsed, policy.Name, kind, step, operation)
-	}
-}
-
-func (r *reportReplayer) deny(policy *Policy, binding *PolicyBinding, reason metav1.StatusReason, message string) {
-	if r.denied != nil && r.witness == nil {
-		return
-	}
-	denied := &denial{policy: policy, binding: binding, reason: reason, message: message}
+func (r *reportReplayer) deny(prefix string, entry *wire.Entry) {
 	if r.denied == nil {
-		r.denied = denied
+		r.denied = denial(r.attributes, metav1.StatusReason(entry.Reason), prefix+entry.Text)
 	}
 	if r.witness != nil {
-		r.witness.Denied(denied.error(r.attributes))
+		r.witness.Denied(denial(r.attributes, metav1.StatusReason(entry.Reason), prefix+entry.Text))
 	}
 }
 
 func (r *reportReplayer) finish() error {
 	r.publishAnnotations()
-	publishFailures(r.attributes, r.failures)
-	if r.denied == nil {
-		return nil
-	}
-	return r.denied.error(r.attributes)
+	r.failures.publish(r.attributes)
+	return r.denied
 }
 
-// error is the status that the client gets.
-func (d *denial) error(a admission.Attributes) error {
-	message := fmt.Sprintf("ValidatingAdmissionPolicy '%s' denied request: %s", d.policy.Name, d.message)
-	if d.binding != nil {
-		message = fmt.Sprintf("ValidatingAdmissionPolicy '%s' with binding '%s' denied request: %s", d.policy.Name, d.binding.Name, d.message)
+// denialPrefix begins the message of a denial. binding is nil if the policy itself is invalid.
+func denialPrefix(policy *Policy, binding *PolicyBinding) string {
+	if binding == nil {
+		return "ValidatingAdmissionPolicy '" + policy.Name + "' denied request: "
 	}
+	return "ValidatingAdmissionPolicy '" + policy.Name + "' with binding '" + binding.Name + "' denied request: "
+}
+
+// denial returns the status that the client gets.
+func denial(a admission.Attributes, reason metav1.StatusReason, message string) error {
 	forbidden := admission.NewForbidden(a, errors.New(message))
-	var status *apierrors.StatusError
-	if !errors.As(forbidden, &status) {
+	status, ok := errors.AsType[*apierrors.StatusError](forbidden)
+	if !ok {
 		return forbidden
 	}
-	status.ErrStatus.Reason = d.reason
-	if d.reason == "" {
-		status.ErrStatus.Reason = metav1.StatusReasonInvalid
-	}
+	status.ErrStatus.Reason = cmp.Or(reason, metav1.StatusReasonInvalid)
 	status.ErrStatus.Code = codeOf(status.ErrStatus.Reason)
 	if status.ErrStatus.Details == nil {
 		status.ErrStatus.Details = &metav1.StatusDetails{}
@@ -256,17 +198,5 @@ func codeOf(reason metav1.StatusReason) int32 {
 		return http.StatusRequestEntityTooLarge
 	default:
 		return http.StatusUnprocessableEntity
-	}
-}
-
-// errorType returns the error type for upstream's metrics. Upstream derives it from the start of the message, too.
-func errorType(message string) celmetrics.ValidationErrorType {
-	switch {
-	case strings.HasPrefix(message, "compilation"):
-		return celmetrics.ValidationCompileError
-	case strings.HasPrefix(message, "validation failed due to running out of cost budget"):
-		return celmetrics.ValidatingOutOfBudget
-	default:
-		return celmetrics.ValidatingInvalidError
 	}
 }

@@ -8,6 +8,7 @@ import (
 	"maps"
 	"slices"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -19,6 +20,7 @@ import (
 	celmetrics "k8s.io/apiserver/pkg/admission/plugin/policy/validating/metrics"
 	"k8s.io/apiserver/pkg/authentication/user"
 	"k8s.io/apiserver/pkg/warning"
+	"k8s.io/component-base/metrics/legacyregistry"
 
 	"github.com/celgate/celgate/go/internal/dispatch"
 	"github.com/celgate/celgate/go/internal/policies"
@@ -86,12 +88,16 @@ func testPlan() *plan {
 	p := &plan{}
 	p.Policies = []*Policy{{ObjectMeta: metav1.ObjectMeta{Name: "p0"}}, {ObjectMeta: metav1.ObjectMeta{Name: "p1"}}}
 	p.Bindings = []*PolicyBinding{testBinding("p0", "deny", v1.Deny), testBinding("p0", "audit-warn", v1.Audit, v1.Warn), testBinding("p1", "warn", v1.Warn)}
+	p.BindingStates = make([]atomic.Value, len(p.Bindings))
+	p.Conditions = &dispatch.ConditionMetrics{Labels: []dispatch.ConditionLabels{
+		{Name: "p0", Kind: "policy", Type: "validate"}, {Name: "p1", Kind: "policy", Type: "validate"},
+	}}
 	return p
 }
 
 func replayed(t *testing.T, report reportBuilder, namespaceError error) ([]string, map[string]string, error) {
 	t.Helper()
-	celmetrics.Metrics.Reset()
+	legacyregistry.Reset()
 	var warnings recordedWarnings
 	ctx := warning.WithWarningRecorder(context.Background(), &warnings)
 	attributes := podAttributes()
@@ -195,7 +201,7 @@ func TestErrorType(t *testing.T) {
 		"failed messageExpression: validation failed due to running out of cost budget":                celmetrics.ValidatingInvalidError,
 		"validation failed due to running out of cost budget, no further validation rules will be run": celmetrics.ValidatingOutOfBudget,
 	} {
-		if got := errorType(message); got != want {
+		if got := errorTypes[errorType(message)]; got != want {
 			t.Errorf("%s: %s", message, got)
 		}
 	}

@@ -109,7 +109,7 @@ func (p *Plugin) match(m *matching, plan *dispatch.Plan) error {
 // webhook.
 func (m *matching) replay(report []byte, plan *dispatch.Plan, w *dispatch.Work, elapsed time.Duration) error {
 	a := m.versions.attributes
-	observer := m.metrics.Observer(m.ctx, a.GetOperation(), elapsed)
+	observer := m.metrics.Observer(m.ctx, w, a.GetOperation(), elapsed)
 	defer func() {
 		if observer.Excluded > 0 {
 			skipped.Add(float64(observer.Excluded))

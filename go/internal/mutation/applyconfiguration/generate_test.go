@@ -145,7 +145,7 @@ func (g *generator) isAtomic(ref schema.TypeRef) bool {
 
 // elements gives most elements their keys.
 func (g *generator) elements(l *schema.List, object, other []any) []any {
-	result := []any{}
+	result := pick(g, [][]any{nil, {}}) // an expression's empty list is nil
 	if l == nil {
 		return result
 	}

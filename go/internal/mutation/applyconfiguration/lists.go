@@ -43,6 +43,22 @@ func (f *field) defaultKey() keyValue {
 	return keyOf(v)
 }
 
+// nilList is what upstream makes of an expression's empty list. It replaces an empty list, and leaves others as they are.
+type nilList struct{}
+
+func (nilList) effect(v reflect.Value) effect {
+	if v.Len() == 0 && !v.IsNil() {
+		return hasChange
+	}
+	return noChange
+}
+
+func (nilList) apply(v reflect.Value) {
+	if v.Len() == 0 {
+		v.SetZero()
+	}
+}
+
 // listChange merges elements into an associative list.
 type listChange struct {
 	keys  []*field
@@ -56,6 +72,9 @@ type listItem struct {
 }
 
 func (n *node) compileList(configuration []any) (change, bool) {
+	if configuration == nil {
+		return nilList{}, true
+	}
 	if len(configuration) == 0 {
 		return emptyChange{}, true
 	}

@@ -145,7 +145,7 @@ func sameJSON(a, b any) bool {
 		return true
 	case []any:
 		b, ok := b.([]any)
-		if !ok || len(a) != len(b) {
+		if !ok || len(a) != len(b) || (a == nil) != (b == nil) {
 			return false
 		}
 		for i := range a {

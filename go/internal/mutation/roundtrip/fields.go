@@ -1,8 +1,11 @@
 package roundtrip
 
 import (
+	"bytes"
+	"cmp"
 	"encoding/json"
 	"reflect"
+	"slices"
 	"strings"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -24,6 +27,9 @@ func (t Trip) fieldsStep(w *walk, v reflect.Value) {
 func (t Trip) marshalFields(fields *metav1.FieldsV1) ([]byte, error) {
 	if t == JSON {
 		return json.Marshal(fields)
+	}
+	if text, ok := sortKeys(fields.GetRawBytes()); ok {
+		return text, nil
 	}
 	content, err := value.TypeReflectEntryOf(reflect.TypeOf(fields)).ToUnstructured(reflect.ValueOf(fields))
 	if err != nil {
@@ -69,7 +75,7 @@ func isNormalized(raw []byte, sorted bool) bool {
 		if end < 0 || end+1 >= len(raw) || raw[end+1] != ':' {
 			return false
 		}
-		if last := previous[depth]; sorted && last.end > 0 && !isLess(raw[last.start:last.end], raw[start:end]) {
+		if last := previous[depth]; sorted && last.end > 0 && compareKeys(raw[last.start:last.end], raw[start:end]) >= 0 {
 			return false
 		}
 		previous[depth].start, previous[depth].end = start, end
@@ -104,23 +110,70 @@ var unescapedBytes = func() (plain [256]bool) {
 	return plain
 }()
 
-// isLess compares two keys by their unescaped values. It reports false if the order is not easy to determine.
-func isLess(a, b []byte) bool {
-	for i := range min(len(a), len(b)) {
-		if a[i] == b[i] {
-			continue
+// compareKeys compares two keys by their unescaped values. keyEnd must accept them.
+func compareKeys(a, b []byte) int {
+	for len(a) > 0 && len(b) > 0 {
+		if a[0] == '\\' {
+			a = a[1:]
 		}
-		if i > 0 && a[i-1] == '\\' {
-			return false
+		if b[0] == '\\' {
+			b = b[1:]
 		}
-		x, y := a[i], b[i]
-		if x == '\\' {
-			x = a[i+1]
+		if a[0] != b[0] {
+			return cmp.Compare(a[0], b[0])
 		}
-		if y == '\\' {
-			y = b[i+1]
-		}
-		return x < y
+		a, b = a[1:], b[1:]
 	}
-	return len(a) < len(b)
+	return cmp.Compare(len(a), len(b))
+}
+
+// sortKeys returns fields with the keys of all objects in order, without decoding them. A server sorts the keys of list elements
+// by value, so that port 80 comes before port 443. ok is false if anything but the order is not normalized.
+func sortKeys(raw []byte) (sorted []byte, ok bool) {
+	if !isNormalized(raw, false) {
+		return nil, false
+	}
+	s := sorter{text: bytes.Clone(raw), members: make([]member, 0, 64)}
+	s.object(0)
+	return s.text, !s.hasDuplicates
+}
+
+// sorter sorts in place, as that changes the length of no object.
+type sorter struct {
+	text []byte
+	// members is a stack with those of the objects that are being read.
+	members       []member
+	hasDuplicates bool
+}
+
+// member has the positions of a key's opening quote, of its closing quote, and after its value.
+type member struct{ start, keyEnd, end int }
+
+// object sorts the object that begins at start, and returns its end. isNormalized has bounded the recursion.
+func (s *sorter) object(start int) int {
+	outer, end := len(s.members), start+1
+	for s.text[end] != '}' {
+		if s.text[end] == ',' {
+			end++
+		}
+		m := member{start: end, keyEnd: keyEnd(s.text, end+1)}
+		m.end = s.object(m.keyEnd + 2)
+		s.members, end = append(s.members, m), m.end
+	}
+	members := s.members[outer:]
+	s.members = s.members[:outer]
+	compare := func(a, b member) int {
+		order := compareKeys(s.text[a.start+1:a.keyEnd], s.text[b.start+1:b.keyEnd])
+		s.hasDuplicates = s.hasDuplicates || order == 0 && a != b
+		return order
+	}
+	if !slices.IsSortedFunc(members, compare) {
+		slices.SortFunc(members, compare)
+		sorted := make([]byte, 0, end-start)
+		for _, m := range members {
+			sorted = append(append(sorted, s.text[m.start:m.end]...), ',')
+		}
+		copy(s.text[start+1:end], sorted)
+	}
+	return end + 1
 }

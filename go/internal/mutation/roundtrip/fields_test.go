@@ -28,6 +28,9 @@ func TestNormalizedFieldsAreWhatJSONWrites(t *testing.T) {
 		if compact, err := json.Marshal(json.RawMessage(text)); isNormalized([]byte(text), false) && (err != nil || string(compact) != text) {
 			t.Errorf("%s counts as compact, JSON is %s (%v)", text, compact, err)
 		}
+		if sorted, ok := sortKeys([]byte(text)); ok && (err != nil || string(written) != string(sorted)) {
+			t.Errorf("%s is sorted to %s, JSON is %s (%v)", text, sorted, written, err)
+		}
 		if got {
 			accepted++
 		}
@@ -39,14 +42,20 @@ func TestNormalizedFieldsAreWhatJSONWrites(t *testing.T) {
 
 func FuzzNormalizedFieldsAreWhatJSONWrites(f *testing.F) {
 	f.Add([]byte(`{"k:{\"port\":443}":{},"k:{\"port\":80}":{}}`))
+	f.Add([]byte(`{"c":{"b":{},"a":{"z":{},"y":{}}},"b":{},"a\"":{},"a!":{}}`))
+	f.Add([]byte(`{"b":{"a":{}},"a":{},"b":{}}`))
 	f.Fuzz(func(t *testing.T, text []byte) {
-		if !isNormalized(text, true) {
+		sorted, ok := sortKeys(text)
+		if isNormalized(text, true) != (ok && string(sorted) == string(text)) {
+			t.Errorf("isNormalized is wrong about %s, which is sorted to %s", text, sorted)
+		}
+		if !ok {
 			return
 		}
 		var value map[string]any
 		err := json.Unmarshal(text, &value)
-		if written, _ := json.Marshal(value); err != nil || string(written) != string(text) {
-			t.Errorf("%s counts as normalized, JSON is %s (%v)", text, written, err)
+		if written, _ := json.Marshal(value); err != nil || string(written) != string(sorted) {
+			t.Errorf("%s is sorted to %s, JSON is %s (%v)", text, sorted, written, err)
 		}
 	})
 }

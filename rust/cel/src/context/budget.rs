@@ -91,6 +91,16 @@ impl<'a> EvalContext<'a> {
         true
     }
 
+    /// Charges a cost only if that does not exceed the limit, and reports whether it did.
+    #[inline]
+    pub(crate) fn charge_within_limit(&self, cost: u64) -> bool {
+        let total = self.budget.cost.get().saturating_add(cost);
+        if total <= self.budget.cost_limit {
+            self.budget.cost.set(total);
+        }
+        total <= self.budget.cost_limit
+    }
+
     #[cold]
     fn past_limit(&self) -> bool {
         self.set_halt(Halt::CostLimit);
@@ -109,12 +119,8 @@ impl<'a> EvalContext<'a> {
     /// Charges steps that cost 1 each. If they exceed the limit, the cost stops at the first step that does.
     #[inline]
     pub(crate) fn charge_units(&self, steps: u64) -> bool {
-        let total = self.budget.cost.get().saturating_add(steps);
-        if total <= self.budget.cost_limit {
-            self.budget.cost.set(total);
-            return true;
-        }
-        self.charge(self.budget.cost_limit.saturating_sub(self.budget.cost.get()).saturating_add(1))
+        self.charge_within_limit(steps)
+            || self.charge(self.budget.cost_limit.saturating_sub(self.budget.cost.get()).saturating_add(1))
     }
 
     /// Refunds a cost. Below 0 the counter wraps around, as cel-go's does, and so exceeds the limit.

@@ -105,16 +105,17 @@ impl<'a, R: Rules> Machine<'a, '_, R> {
             };
             fields.push((name, *position, value));
         }
-        Ok(match literal.message {
-            Some(message) => {
+        Ok(match (literal.message, literal.open) {
+            (Some(message), _) => {
                 message::literal(self.ctx, message, fields.into_iter().map(|(_, position, value)| (position, value)))
             }
-            None if literal.is_open => message::open::literal(
+            (None, Some(accepts)) => message::open::literal(
                 self.ctx,
                 &literal.name,
+                accepts,
                 fields.into_iter().map(|(name, _, value)| (&**name, value)),
             ),
-            None => self.ctx.errorf(format_args!("unknown type '{}'", literal.name)),
+            (None, None) => self.ctx.errorf(format_args!("unknown type '{}'", literal.name)),
         })
     }
 

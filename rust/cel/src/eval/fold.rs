@@ -51,6 +51,7 @@ impl<'a, R: Rules> Machine<'a, '_, R> {
             _ => Value::Halt,
         };
         self.set_local(fold.accumulator, first);
+        fold.invariants.clone().for_each(|place| self.set_local(place, Value::Halt));
         let wanted = if fold.builds { Builder::Wanted } else { Builder::None };
         if let Some(builder) = self.builders.get_mut(fold.accumulator as usize) {
             *builder = wanted;
@@ -208,6 +209,30 @@ impl<'a, R: Rules> Machine<'a, '_, R> {
             self.set_local(fold.accumulator, Value::Bool(!all));
         }
         Next::Continue
+    }
+
+    /// Evaluates a node once for all iterations. Each later use is charged the same cost.
+    #[inline]
+    pub(super) fn invariant(&mut self, node: u32, place: u32) -> Value<'a> {
+        match self.locals.get(place as usize..) {
+            // At the limit, the cost depends on which part of the node passes it.
+            Some(&[value, Value::Uint(cost), ..]) if self.ctx.charge_within_limit(cost) => value,
+            _ => self.keep_invariant(node, place),
+        }
+    }
+
+    #[inline(never)]
+    fn keep_invariant(&mut self, node: u32, place: u32) -> Value<'a> {
+        let before = self.ctx.cost();
+        let value = self.node(node);
+        // Other values can have an identity as keys of a map.
+        if matches!(value, Value::String(_) | Value::Record(_) | Value::Int(_) | Value::Bool(_))
+            && let Some(cost) = self.ctx.cost().checked_sub(before)
+        {
+            self.set_local(place, value);
+            self.set_local(place + 1, Value::Uint(cost));
+        }
+        value
     }
 
     fn set_local(&mut self, place: u32, value: Value<'a>) {

@@ -47,6 +47,23 @@ fn reaching_the_limit_is_allowed_and_passing_it_halts() {
     }
 }
 
+/// A tracked program evaluates invariant operands in every iteration.
+#[test]
+fn invariant_operands_halt_at_the_same_cost() {
+    const NESTED: &str = "['a', 'bb'].map(a, ['c', 'bb' + x].filter(b, b == a + x + x || size(x + a) > size(b)))";
+    let (hoisting, tracked) = (program(NESTED), program(NESTED).with_tracking());
+    assert_eq!(hoisting.folds.iter().map(|fold| fold.invariants.len() / 2).collect::<Vec<_>>(), [2, 1]);
+    for limit in 0..400 {
+        let [ours, theirs] = [&hoisting, &tracked].map(|program| {
+            let arena = Bump::new();
+            let ctx = EvalContext::new(&arena, &NoHost, limit);
+            program.eval(&ctx, &[Some(Value::String("a text of more than twenty bytes"))]);
+            (ctx.halt(), ctx.cost())
+        });
+        assert_eq!(ours, theirs, "at the limit {limit}");
+    }
+}
+
 /// Evaluates an expression in a context that has ended.
 fn interrupted(expression: &str) -> String {
     let program = program(expression);

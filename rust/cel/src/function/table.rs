@@ -6,6 +6,7 @@ use std::sync::Arc;
 use super::guard::Guard;
 use super::{CostFn, EvalFn, Implementation, Library};
 use crate::context::EvalContext;
+use crate::message::open::FieldCheck;
 use crate::release::Release;
 use crate::value::{Traits, Value};
 
@@ -105,6 +106,7 @@ pub struct FunctionTable {
     pub(crate) release: Release,
     /// Whether a program can construct the caller's structs with this type name.
     structs: fn(&str) -> bool,
+    fields: FieldCheck,
 }
 
 #[derive(Default)]
@@ -140,7 +142,7 @@ impl FunctionTable {
                 }
             }
         }
-        FunctionTable { functions, release: Release::default(), structs: |_| false }
+        FunctionTable { functions, release: Release::default(), structs: |_| false, fields: |_, _, _| true }
     }
 
     /// Lets programs that call these functions behave as a release of cel-go.
@@ -156,8 +158,15 @@ impl FunctionTable {
         FunctionTable { structs, ..self }
     }
 
-    pub(crate) fn constructs(&self, type_name: &str) -> bool {
-        (self.structs)(type_name)
+    /// Halts programs that give a field of such a struct a value that `fields` rejects.
+    #[must_use]
+    pub fn checking_fields(self, fields: FieldCheck) -> FunctionTable {
+        FunctionTable { fields, ..self }
+    }
+
+    /// The check for the fields of a struct, if programs can construct it.
+    pub(crate) fn constructs(&self, type_name: &str) -> Option<FieldCheck> {
+        (self.structs)(type_name).then_some(self.fields)
     }
 
     /// Binds a call to `function`. `overload` is the overload that the checker found, or empty if there are several.

@@ -55,8 +55,8 @@ impl<'e> Planner<'e, '_> {
         let position =
             |field: &StructField| message.and_then(|message| message.position(&field.field)).unwrap_or(usize::MAX);
         let fields = fields.iter().map(|field| (Box::from(field.field.as_str()), position(field))).collect();
-        let is_open = message.is_none() && self.options.functions.constructs(name);
-        self.messages.push(super::MessageLiteral { name: Box::from(name), message, is_open, fields });
+        let open = self.options.functions.constructs(name);
+        self.messages.push(super::MessageLiteral { name: Box::from(name), message, open, fields });
         Ok(self.push(id, Node::Message(aggregate, self.messages.len() as u32 - 1)))
     }
 
@@ -91,7 +91,18 @@ impl<'e> Planner<'e, '_> {
         self.scopes.truncate(outer);
         let builds = self.build_in_place(step, accumulator);
         let quantifier = self.quantifier(accumulator, [first, condition, step, result]);
-        self.folds.push(Fold { range, accumulator, variable, variable2, condition, step, result, builds, quantifier });
+        self.folds.push(Fold {
+            range,
+            accumulator,
+            variable,
+            variable2,
+            condition,
+            step,
+            result,
+            builds,
+            quantifier,
+            invariants: 0..0,
+        });
         let fold = self.folds.len() as u32 - 1;
         Ok(self.push(id, Node::Fold(fold)))
     }

@@ -178,6 +178,9 @@ pub(crate) enum Node {
     /// An index in `aggregates`, and one in `messages`.
     Message(u32, u32),
     Fold(u32),
+    /// A node that is the same in every iteration of the innermost comprehension, and the first of two places for its
+    /// value and its cost.
+    Invariant(u32, u32),
 }
 
 /// An ordering operator.
@@ -276,8 +279,8 @@ pub(crate) struct MessageLiteral {
     pub(crate) name: Box<str>,
     /// `None` for types that only the checker knows.
     pub(crate) message: Option<&'static Message>,
-    /// Whether the type is a struct with any fields (see [`crate::message::open`]).
-    pub(crate) is_open: bool,
+    /// `Some` if the type is a struct with any fields (see [`crate::message::open`]).
+    pub(crate) open: Option<crate::message::open::FieldCheck>,
     /// The names of the fields as written, with their indexes in the message.
     pub(crate) fields: Box<[(Box<str>, usize)]>,
 }
@@ -400,4 +403,6 @@ pub(crate) struct Fold {
     pub(crate) builds: bool,
     /// The predicate if this is the expansion of `all` (true) or `exists` (false).
     pub(crate) quantifier: Option<(u32, bool)>,
+    /// The places of the step's [`Node::Invariant`]s.
+    pub(crate) invariants: std::ops::Range<u32>,
 }

@@ -38,7 +38,7 @@ impl Walk<'_> {
             | Node::Local(_) => false,
             Node::Attribute(attribute) | Node::Test(attribute) => self.attribute(attribute, waiting, false),
             Node::And(a, b) | Node::Or(a, b) => self.node(a, waiting) || self.node(b, waiting),
-            Node::Not(a) => self.node(a, waiting),
+            Node::Not(a) | Node::Invariant(a, _) => self.node(a, waiting),
             Node::Equal(a, b) | Node::NotEqual(a, b) | Node::Compare(_, _, a, b) => {
                 self.node(a, waiting) || self.node(b, true)
             }

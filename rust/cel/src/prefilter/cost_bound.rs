@@ -192,6 +192,7 @@ impl<'p> CostEstimator<'p> {
                 self.program.cold().constants.get(constant as usize).map_or(unbounded, Size::of_constant)
             }
             Node::Local(local) => self.local(local),
+            Node::Invariant(node, _) => self.size(node),
             Node::Attribute(attribute) => self.size_of_attribute(attribute),
             Node::OptionalOr(a, b) | Node::OptionalOrValue(a, b) => self.size(a).max(self.size(b)),
             Node::List(aggregate) => {
@@ -250,6 +251,7 @@ impl<'p> CostEstimator<'p> {
         match node {
             Node::Bool(_) | Node::Int(_) | Node::Text(_) | Node::Constant(_) | Node::ConstantList(_) => 0,
             Node::Local(_) => 1,
+            Node::Invariant(node, _) => self.cost(node),
             Node::Attribute(attribute) | Node::Test(attribute) => self.cost_of_attribute(attribute),
             Node::Or(a, b) | Node::And(a, b) | Node::OptionalOr(a, b) | Node::OptionalOrValue(a, b) => sum(&[a, b]),
             Node::Not(a) => sum(&[a]).saturating_add(1),

@@ -203,6 +203,7 @@ impl<'l, 'p> Lowering<'l, 'p> {
                 AbstractValue::List(elements.collect::<Option<Vec<_>>>()?)
             }
             Node::Call(call) => self.call(scope, call)?,
+            Node::Invariant(node, _) => self.value_node(scope, node)?,
             Node::OptionalOr(..) | Node::Map(_) | Node::Message(..) => return None,
             _ => AbstractValue::Bool(self.predicate(scope, node)?),
         })

@@ -1,19 +1,18 @@
 //! Mutations: the evaluation of their expressions (upstream's `ForInput` of `mutatingEvaluator`). The caller applies the
 //! patches.
-//!
-//! The error of an expression is left to upstream's evaluator, which has the exact text. That does not hold for an
-//! expression that has reached a limit: upstream lacks most limits, and may never finish.
 
 mod json;
 
 use std::sync::OnceLock;
+
+use celgate_cel::message::open::UNSUPPORTED;
 
 use super::activation::ExpressionKind;
 use super::budget::{Evaluated, OUT_OF_BUDGET, Stop};
 use super::results::Unfinished;
 use super::{BUDGET, Evaluator};
 use crate::compile::{self, Mutation};
-use crate::report::Patch;
+use crate::report::{Fallback, Patch};
 use crate::request::Unanswered;
 
 impl<'a> Evaluator<'_, 'a> {
@@ -47,9 +46,12 @@ impl<'a> Evaluator<'_, 'a> {
         let patch = match evaluation.evaluate(&mutation.expression) {
             Err(Stop::Unanswered) => return Err(Unanswered),
             Err(Stop::Budget) => Patch::Failed(OUT_OF_BUDGET.to_owned()),
+            // Upstream lacks most limits, and might never finish.
             Ok(Evaluated::Error(error)) if self.ctx.take_limit() => Patch::Failed(error.to_owned()),
-            Ok(Evaluated::Error(_)) => Patch::Unknown,
-            Ok(Evaluated::Value(value)) => json::write(value, mutation.patch_type),
+            Ok(Evaluated::Error(error)) if error.ends_with(UNSUPPORTED) => Patch::Fallback(Fallback::Struct),
+            Ok(Evaluated::Error(_)) if mutation.expression.program.is_err() => Patch::Fallback(Fallback::Compilation),
+            Ok(Evaluated::Error(error)) => Patch::Failed(error.to_owned()),
+            Ok(Evaluated::Value(value)) => json::write(self.ctx, value, mutation.patch_type),
         };
         Ok((patch, evaluation.spent()))
     }

@@ -1,6 +1,7 @@
 package explain
 
 import (
+	"fmt"
 	"slices"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -41,6 +42,10 @@ func (p *policyExplainer) evaluation(e *trace.Evaluation) (*Evaluation, error) {
 		}
 		value := w.explain(policyset.ExpressionOf(p.policy.Mutations[i]), "")
 		explained.Mutations = append(explained.Mutations, value.settle(failureOf(e, i), value.Text))
+		if mutation.Fallback != "" {
+			explained.Notes = append(explained.Notes,
+				fmt.Sprintf("in a server with celgate, mutations[%d] falls back to upstream's slower implementation: %s", i, mutation.Fallback.Cause()))
+		}
 	}
 	return explained, p.addChanges(explained, e)
 }

@@ -63,6 +63,8 @@ type Evaluation struct {
 	Mutations []*Value         `json:"mutations,omitempty"`
 	Changes   []changes.Change `json:"changes,omitempty"`
 	Pruned    []changes.Change `json:"pruned,omitempty"`
+	// Notes name the mutations that fall back to upstream's implementation in a server with celgate.
+	Notes []string `json:"notes,omitempty"`
 
 	conditionsFailed bool
 }

@@ -176,6 +176,9 @@ func (p *printer) evaluation(e *Evaluation, depth int) {
 	if len(e.Mutations) > 0 && len(e.Changes) == 0 {
 		p.add(depth, "no changes")
 	}
+	for _, note := range e.Notes {
+		p.add(depth, "note: %s", note)
+	}
 }
 
 // tree prints a top-level expression and its subexpressions.

@@ -60,17 +60,23 @@ fn apply_configurations() {
         r#"{"spec":{"priority":3,"containers":[{"name":"c1","tty":true},{"name":"c2","tty":true}]}}"#
     );
     assert_eq!(of("true ? Object{} : Object{spec: Object.spec{}}"), "{}");
-    let upstream = [
-        "Object{spec: Object.metadata{}}",
-        "Object{spec: Object.spec{priority: null}}",
-        "Object{spec: Object.spec{priority: 1.0}}",
-        "Object{spec: object.spec}",
-        "Object{spec: Object.spec{a: [[1]]}}",
-        "Object{} == Object{} ? Object{} : Object{}",
-        "Object{spec: object.missing}",
-        "object.metadata",
-    ];
-    upstream.into_iter().for_each(|expression| assert_eq!(of(expression), "none", "{expression}"));
+    for (expression, want) in [
+        ("Object{spec: object.spec}", r#"{"spec":{"containers":[{"name":"c1"},{"name":"c2"}]}}"#),
+        ("Object{a: object.spec.containers.filter(c, c.name == 'c2')}", r#"{"a":[{"name":"c2"}]}"#),
+        ("Object{a: object.spec.containers + [Object.other{}]}", r#"{"a":[{"name":"c1"},{"name":"c2"},{}]}"#),
+        ("Object{a: 1.0, b: [], c: object.?missing}", r#"{"a":1.0,"b":[],"c":null}"#),
+        ("Object{a: null}", r#"fallback: {"a":{"$go":"null"}}"#),
+        ("Object{a: {'$go': 'null'}}", "fallback: value"),
+        ("Object{spec: Object.metadata{}}", "fallback: value"),
+        ("Object{spec: Object.spec{a: [[1]]}}", "fallback: value"),
+        ("Object{} == Object{} ? Object{} : Object{}", "fallback: struct"),
+        ("Object{a: dyn(Object.a{b: 1}).b}", "fallback: struct"),
+        ("Object{a: [Object.a{}].map(a, type(a))}", "fallback: struct"),
+        ("object.metadata", "fallback: compilation"),
+        ("Object{a: object.b}", "failed: expression 'Object{a: object.b}' resulted in error: no such key: b"),
+    ] {
+        assert_eq!(of(expression), want, "{expression}");
+    }
 }
 
 #[test]
@@ -87,10 +93,17 @@ fn json_patches() {
         r#"[{"op":"add","path":"/spec","value":{"a":1,"b":{"c":{}}}},{"op":"test","path":"/x","value":[{"a":[1]}]},{"op":"add","path":"/y","value":null}]"#
     );
     assert_eq!(of("has(object.spec.tty) ? [JSONPatch{op: 'remove', path: '/spec/tty'}] : []"), "[]");
-    for expression in
-        ["[JSONPatch{op: 'add', path: '/ä'}]", "[JSONPatch{other: 1}]", "[JSONPatch{op: 'add', value: b'x'}]"]
-    {
-        assert_eq!(of(expression), "none", "{expression}");
+    for (expression, want) in [
+        ("[1, 2].map(i, i > 1 ? JSONPatch{value: i} : null).filter(p, p != null)", r#"[{"value":2}]"#),
+        ("[1, 2].map(i, [JSONPatch{value: double(i)}]).flatten()", r#"[{"value":1},{"value":2}]"#),
+        ("[JSONPatch{value: object.metadata.labels}]", r#"[{"value":{"a":"b"}}]"#),
+        ("[JSONPatch{op: 'add', path: '/ä'}]", "fallback: value"),
+        ("[JSONPatch{op: 'add', value: b'x'}]", "fallback: value"),
+        ("[JSONPatch{other: 1}]", "fallback: compilation"),
+        ("[JSONPatch{op: dyn(1)}].filter(p, p == null)", "fallback: struct"),
+        ("[JSONPatch{op: 'add'}].filter(p, p.op == 'add')", "fallback: struct"),
+    ] {
+        assert_eq!(of(expression), want, "{expression}");
     }
 }
 
