@@ -158,6 +158,11 @@ impl<'a> EvalContext<'a> {
         self.halt.get().is_some()
     }
 
+    /// The release of cel-go that the last program has followed.
+    pub fn release(&self) -> Release {
+        self.release.get()
+    }
+
     /// Stops the evaluation. The first reason is kept. Returns [`Value::Halt`] for the caller to return.
     pub fn set_halt(&self, reason: Halt) -> Value<'a> {
         if self.halt.get().is_none() {

@@ -9,6 +9,7 @@ use std::io;
 use celgate_cel::context::EvalContext;
 use celgate_cel::message::open::OpenStruct;
 use celgate_cel::record::Tag;
+use celgate_cel::release::Release;
 use celgate_cel::value::{ListView, MapView, Value};
 use celgate_k8s::mutation::OBJECT;
 use serde::ser::{Error, Serialize, SerializeMap, Serializer};
@@ -187,6 +188,10 @@ impl<'a> Part<'_, 'a> {
             }
             (Value::Record(record), Json | Element | Verbatim) if record.is_typed() => unsupported(),
             (Value::Record(_), Element | Verbatim) => self.members(serializer, Verbatim, TypeName::Unchecked),
+            // Since cel-go 0.33, `Value()` of joined lists is that of any other list.
+            (Value::Concat(_), Field) if writer.ctx.release() >= Release::V33 => {
+                self.members(serializer, Element, self.type_name)
+            }
             (Value::Record(_) | Value::Concat(_), Field | Json)
             | (Value::List(_) | Value::Constants(_) | Value::Map(_), Json) => {
                 self.members(serializer, conversion, TypeName::Unchecked)
