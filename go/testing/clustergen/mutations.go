@@ -190,15 +190,18 @@ func (f *filler) location() location {
 			if len(resolved.Required) > 0 && f.oneIn(2) {
 				names = resolved.Required
 			}
-			if depth == 0 && !f.oneIn(12) {
+			if _, hasSpec := resolved.Properties["spec"]; depth == 0 && hasSpec && !f.oneIn(12) {
 				names = []string{"metadata", "spec"}
+			}
+			if depth == 0 && len(names) > 2 && !f.oneIn(20) {
+				names = slices.DeleteFunc(slices.Clone(names), func(name string) bool { return name == "kind" || name == "apiVersion" })
 			}
 			field = pick(f.Generator, names...)
 			if depth == 1 && path == "/metadata" && !f.oneIn(4) {
 				field = pick(f.Generator, "labels", "annotations", "finalizers")
 			}
 			property, known := resolved.Properties[field]
-			if !known {
+			if !known || depth == 0 && f.oneIn(100) {
 				return location{pointerTo(f.Generator, path), object, at, field}
 			}
 			escaped, _ := apiservercel.Escape(field)
