@@ -2,6 +2,7 @@ package harness
 
 import (
 	"encoding/json"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -40,8 +41,11 @@ func wordsOf(status string) errorWords {
 	return words
 }
 
+// addresses are in errors that print a Go struct of the object.
+var addresses = regexp.MustCompile(`0x[0-9a-f]{8,}`)
+
 func sortedWords(text string) string {
-	words := strings.FieldsFunc(text, func(r rune) bool { return r == ' ' || r == ',' })
+	words := strings.FieldsFunc(addresses.ReplaceAllString(text, "0x"), func(r rune) bool { return r == ' ' || r == ',' })
 	slices.Sort(words)
 	return strings.Join(words, " ")
 }
