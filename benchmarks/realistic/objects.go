@@ -27,7 +27,10 @@ var applications = []application{
 	{name: "payments", registry: "registry.example.com", ports: []int32{8080, 9090}, settings: 24, init: true, hardened: true, limited: true},
 	{name: "report", registry: "docker.io", settings: 2},
 	{name: "postgres", registry: "docker.io", ports: []int32{5432}, settings: 9, sidecars: []string{"exporter"}, init: true, storage: true},
-	{name: "search", registry: "ghcr.io", ports: []int32{9200}, settings: 14, sidecars: []string{"proxy", "logs"}, storage: true, hardened: true, limited: true},
+	{
+		name: "search", registry: "ghcr.io", ports: []int32{9200}, settings: 14, sidecars: []string{"proxy", "logs"},
+		storage: true, hardened: true, limited: true,
+	},
 	{name: "operator", registry: "quay.io", ports: []int32{8443}, settings: 3, hardened: true, limited: true},
 }
 
