@@ -2,12 +2,12 @@ package ordered
 
 import (
 	"context"
-	"fmt"
 
 	"k8s.io/apimachinery/pkg/runtime"
 	upstream "k8s.io/apiserver/pkg/admission/plugin/policy/mutating"
 	"k8s.io/apiserver/pkg/admission/plugin/policy/mutating/patch"
 
+	"github.com/celgate/celgate/go/internal/mutation/jsonpatch"
 	"github.com/celgate/celgate/go/internal/reference"
 )
 
@@ -20,16 +20,11 @@ func Compile(policy *upstream.Policy) upstream.PolicyEvaluator {
 	return evaluator
 }
 
-// recovering makes a panic an error, about which the policy's failurePolicy decides. Upstream's library for JSON patches
-// panics if an operation tests a list with null in it.
+// recovering is a Patcher that does not panic.
 type recovering struct{ patch.Patcher }
 
 // Patch implements patch.Patcher.
-func (r recovering) Patch(ctx context.Context, request patch.Request, budget int64) (result runtime.Object, err error) {
-	defer func() {
-		if reason := recover(); reason != nil {
-			result, err = nil, fmt.Errorf("mutation panicked: %v", reason)
-		}
-	}()
+func (r recovering) Patch(ctx context.Context, request patch.Request, budget int64) (_ runtime.Object, err error) {
+	defer jsonpatch.RecoverAsError(&err)
 	return r.Patcher.Patch(ctx, request, budget)
 }

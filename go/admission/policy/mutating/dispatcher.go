@@ -74,7 +74,7 @@ func (d *dispatcher) admit(ctx context.Context, a admission.Attributes, o admiss
 	plan.LoadParams(w)
 	defer plan.RecordParams(w, a)
 	p := pass{dispatcher: d, plan: plan, work: w, ctx: ctx, objects: objects{attributes: a, interfaces: o}, evaluator: d.evaluator}
-	p.trace = trace.Of(a)
+	p.trace, p.parsed = trace.Of(a), &state.parsed
 	p.evaluator.Namespaces.Seen = &p.namespace
 	p.record = p.encode()
 	defer func() { p.record.Put() }()
@@ -84,7 +84,6 @@ func (d *dispatcher) admit(ctx context.Context, a admission.Attributes, o admiss
 	if p.isExcluded() {
 		return nil
 	}
-	p.parsed = &state.parsed
 	if err := p.parsed.read(p.report, plan); err != nil {
 		return d.applyFailurePolicy(a, o, plan.View, err)
 	}

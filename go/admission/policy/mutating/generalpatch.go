@@ -63,13 +63,9 @@ func (ops operations) selection() partial.Selection {
 	return s
 }
 
-// patch mirrors the end of upstream's jsonPatcher.Patch, and also recovers from panics as package ordered does.
-func (ops operations) patch(o *object, target runtime.Object) (result runtime.Object, err error) {
-	defer func() {
-		if reason := recover(); reason != nil {
-			result, err = nil, fmt.Errorf("mutation panicked: %v", reason)
-		}
-	}()
+// patch mirrors the end of upstream's jsonPatcher.Patch, and also recovers from panics.
+func (ops operations) patch(o *object, target runtime.Object) (_ runtime.Object, err error) {
+	defer jsonpatch.RecoverAsError(&err)
 	encoded, err := ops.encode()
 	if err != nil {
 		return nil, err
@@ -87,7 +83,7 @@ func (ops operations) patch(o *object, target runtime.Object) (result runtime.Ob
 	} else if err != nil {
 		return nil, fmt.Errorf("JSON Patch: %w", err)
 	}
-	result = &unstructured.Unstructured{}
+	var result runtime.Object = &unstructured.Unstructured{}
 	if _, custom := target.(*unstructured.Unstructured); !custom {
 		if result, err = creater.New(o.VersionedKind); err != nil {
 			return nil, apierrors.NewInternalError(err)

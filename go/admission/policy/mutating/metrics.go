@@ -1,7 +1,6 @@
 package mutating
 
 import (
-	"context"
 	"sync"
 	"time"
 
@@ -34,29 +33,20 @@ var registerMetrics = sync.OnceFunc(func() {
 
 func observeSnapshot(published *snapshot) { activePolicies.Set(float64(len(published.Hooks))) }
 
-// checkVectors returns upstream's metrics of mutations. They are nil if the registry does not have them.
-var checkVectors = sync.OnceValues(func() (total, seconds *sharded.Vector) {
+// checkVectors returns upstream's metrics of mutations.
+var checkVectors = sync.OnceValue(func() (pair sharded.Pair) {
 	const subsystem = "mutating_admission_policy"
 	labels := []string{"policy", "policy_binding", "error_type"}
-	total = sharded.AdoptCounter(&metrics.CounterOpts{
+	pair.Total = sharded.AdoptCounter(&metrics.CounterOpts{
 		Namespace: "apiserver", Subsystem: subsystem, Name: "check_total", StabilityLevel: metrics.ALPHA,
 		Help: "Mutation admission policy check total, labeled by policy and further identified by binding.",
 	}, labels...)
-	seconds = sharded.AdoptHistogram(&metrics.HistogramOpts{
+	pair.Seconds = sharded.AdoptHistogram(&metrics.HistogramOpts{
 		Namespace: "apiserver", Subsystem: subsystem, Name: "check_duration_seconds", StabilityLevel: metrics.ALPHA,
 		Help: "Mutation admission latency for individual mutation expressions in seconds, labeled by policy and binding.",
 	}, labels...)
-	return total, seconds
+	return pair
 })
-
-// successSeries are upstream's metrics of a binding's successful mutations.
-type successSeries struct{ total, seconds *sharded.Series }
-
-// canShard reports whether a request's mutations can be counted without upstream's functions.
-func canShard(ctx context.Context) bool {
-	total, seconds := checkVectors()
-	return total != nil && seconds != nil && !sharded.IsSampled(ctx)
-}
 
 // observe updates upstream's metrics of a mutation.
 func (p *pass) observe(step *wire.Entry, elapsed time.Duration, err error) {
@@ -69,13 +59,10 @@ func (p *pass) observe(step *wire.Entry, elapsed time.Duration, err error) {
 		celmetrics.Metrics.ObserveAdmission(p.ctx, elapsed, policy, binding, celmetrics.MutationNoError)
 		return
 	}
-	series, ok := p.plan.BindingStates[step.Binding].Load().(*successSeries)
+	series, ok := p.plan.BindingStates[step.Binding].Load().(*sharded.PairSeries)
 	if !ok {
-		total, seconds := checkVectors()
-		labels := []string{policy, binding, string(celmetrics.MutationNoError)}
-		series = &successSeries{total: total.Series(labels...), seconds: seconds.Series(labels...)}
+		series = checkVectors().Series(policy, binding, string(celmetrics.MutationNoError))
 		p.plan.BindingStates[step.Binding].Store(series)
 	}
-	series.total.Inc(p.work.Shard)
-	series.seconds.Observe(p.work.Shard, elapsed)
+	series.Observe(p.work.Shard, elapsed)
 }

@@ -73,7 +73,7 @@ func (p *pass) run() error {
 		return missingNamespace(p.work.NamespaceError, a.GetNamespace())
 	}
 	if len(p.parsed.steps) > 0 {
-		p.canShard = canShard(p.ctx)
+		p.canShard = checkVectors().Serves(p.ctx)
 		p.hasLateConditions = hasLateConditions(p.parsed.steps)
 		reinvocations := reinvocationsOf(a)
 		reinvocations.begin(a)

@@ -273,7 +273,7 @@ func BenchmarkAdmit(b *testing.B) {
 
 // TestMutationsAreCounted counts mutations with upstream's metrics, also after a reset.
 func TestMutationsAreCounted(t *testing.T) {
-	if !canShard(t.Context()) {
+	if !checkVectors().Serves(t.Context()) {
 		t.Fatal("upstream's metrics are not found")
 	}
 	p := start(t, append(policy("m1", fmt.Sprintf(addLabel, "a")), policy("m2", fmt.Sprintf(addLabel, "b"))...)...)

@@ -1,6 +1,7 @@
 package validating
 
 import (
+	"encoding/json"
 	"slices"
 	"strings"
 
@@ -92,6 +93,20 @@ func (f *failureList) publish(attributes admission.Attributes) {
 	}
 	f.json = append(f.json, ']')
 	if err := attributes.AddAnnotation(FailuresKey, string(f.json)); err != nil {
-		klog.Warningf("Failed to set admission audit annotation %s: %v", FailuresKey, err)
+		klog.Warningf(
+			"Failed to set admission audit annotation %s for ValidatingAdmissionPolicies and ValidatingAdmissionPolicyBindings %s: %v",
+			FailuresKey, f.bindings(), err,
+		)
 	}
+}
+
+// bindings names the policy and binding of each failure in the finished list. Messages are left out, as they can quote objects.
+func (f *failureList) bindings() string {
+	var failures []ValidationFailureValue
+	_ = json.Unmarshal(f.json, &failures) // appendFailure writes valid JSON
+	names := make([]string, len(failures))
+	for i, failure := range failures {
+		names[i] = failure.Policy + "/" + failure.Binding
+	}
+	return strings.Join(names, ", ")
 }

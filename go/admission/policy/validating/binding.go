@@ -8,6 +8,7 @@ import (
 
 	v1 "k8s.io/api/admissionregistration/v1"
 
+	"github.com/celgate/celgate/go/internal/sharded"
 	"github.com/celgate/celgate/go/internal/wire"
 )
 
@@ -19,7 +20,7 @@ type bindingState struct {
 	// beforeIndex and afterIndex are the JSON of a ValidationFailureValue between its message and its expressionIndex, and after that.
 	beforeIndex, afterIndex string
 	// checks are upstream's metrics by action and error type. Each is nil until its first use.
-	checks [len(checkActions)][len(errorTypes)]atomic.Pointer[checkSeries]
+	checks [len(checkActions)][len(errorTypes)]atomic.Pointer[sharded.PairSeries]
 }
 
 func stateOf(p *plan, entry *wire.Entry) *bindingState {

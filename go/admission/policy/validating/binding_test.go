@@ -8,7 +8,7 @@ import (
 )
 
 func TestUpstreamsMetricsAreFound(t *testing.T) {
-	if !canShard(t.Context()) {
+	if !checkVectors().Serves(t.Context()) {
 		t.Error("upstream's metrics of decisions are not found, so violations are counted more slowly")
 	}
 }

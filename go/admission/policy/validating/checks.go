@@ -13,23 +13,21 @@ import (
 	"github.com/celgate/celgate/go/internal/wire"
 )
 
-// checkVectors returns upstream's metrics of decisions. They are nil if the registry does not have them.
-var checkVectors = sync.OnceValues(func() (total, seconds *sharded.Vector) {
+// checkVectors returns upstream's metrics of decisions.
+var checkVectors = sync.OnceValue(func() (pair sharded.Pair) {
 	const subsystem = "validating_admission_policy"
 	labels := []string{"policy", "policy_binding", "error_type", "enforcement_action"}
-	total = sharded.AdoptCounter(&metrics.CounterOpts{
+	pair.Total = sharded.AdoptCounter(&metrics.CounterOpts{
 		Namespace: "apiserver", Subsystem: subsystem, Name: "check_total", StabilityLevel: metrics.BETA,
 		Help: "Validation admission policy check total, labeled by policy and further identified by binding and enforcement action taken.",
 	}, labels...)
-	seconds = sharded.AdoptHistogram(&metrics.HistogramOpts{
+	pair.Seconds = sharded.AdoptHistogram(&metrics.HistogramOpts{
 		Namespace: "apiserver", Subsystem: subsystem, Name: "check_duration_seconds", StabilityLevel: metrics.BETA,
 		Help: "Validation admission latency for individual validation expressions in seconds, " +
 			"labeled by policy and further including binding and enforcement action taken.",
 	}, labels...)
-	return total, seconds
+	return pair
 })
-
-type checkSeries struct{ total, seconds *sharded.Series }
 
 // checkAction is an index of checkActions.
 type checkAction int
@@ -66,30 +64,21 @@ func errorType(message string) int {
 	}
 }
 
-// canShard reports whether a request's decisions can be counted without upstream's functions.
-func canShard(ctx context.Context) bool {
-	total, seconds := checkVectors()
-	return total != nil && seconds != nil && !sharded.IsSampled(ctx)
-}
-
 // count updates upstream's metrics with a decision.
 func (r *reportReplayer) count(action checkAction, binding *bindingState, entry *wire.Entry) {
 	if r.uncounted {
 		return
 	}
 	kind := errorType(entry.Text)
+	policy, bound := r.plan.Policies[entry.Hook], r.plan.Bindings[entry.Binding]
+	if !r.canShard {
+		checkActions[action].observe(celmetrics.Metrics, r.ctx, r.elapsed, policy.Name, bound.Name, errorTypes[kind])
+		return
+	}
 	series := binding.checks[action][kind].Load()
-	if series == nil || !r.canShard {
-		policyName, bindingName := r.plan.Policies[entry.Hook].Name, r.plan.Bindings[entry.Binding].Name
-		if !r.canShard {
-			checkActions[action].observe(celmetrics.Metrics, r.ctx, r.elapsed, policyName, bindingName, errorTypes[kind])
-			return
-		}
-		labels := []string{policyName, bindingName, string(errorTypes[kind]), checkActions[action].label}
-		total, seconds := checkVectors()
-		series = &checkSeries{total: total.Series(labels...), seconds: seconds.Series(labels...)}
+	if series == nil {
+		series = checkVectors().Series(policy.Name, bound.Name, string(errorTypes[kind]), checkActions[action].label)
 		binding.checks[action][kind].Store(series)
 	}
-	series.total.Inc(r.work.Shard)
-	series.seconds.Observe(r.work.Shard, r.elapsed)
+	series.Observe(r.work.Shard, r.elapsed)
 }

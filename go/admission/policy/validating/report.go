@@ -14,6 +14,7 @@ import (
 	"k8s.io/apiserver/pkg/admission"
 	"k8s.io/apiserver/pkg/warning"
 
+	"github.com/celgate/celgate/go/internal/dispatch"
 	"github.com/celgate/celgate/go/internal/policies"
 	"github.com/celgate/celgate/go/internal/trace"
 	"github.com/celgate/celgate/go/internal/wire"
@@ -33,6 +34,9 @@ type reportReplayer struct {
 	work      *policies.Work
 	// elapsed is the time taken per evaluated policy.
 	elapsed time.Duration
+	// conditions is set at the first entry about match conditions.
+	conditions    dispatch.ConditionObserver
+	hasConditions bool
 
 	hook        uint32
 	annotations annotations
@@ -54,7 +58,8 @@ func (d *dispatcher) replay(
 	ctx context.Context, a admission.Attributes, o admission.ObjectInterfaces, p *plan, w *policies.Work, report []byte,
 	elapsed time.Duration,
 ) error {
-	r := reportReplayer{ctx: ctx, attributes: a, plan: p, work: w, elapsed: elapsed, canShard: canShard(ctx), failures: failureList{json: w.Buffer}}
+	r := reportReplayer{ctx: ctx, attributes: a, plan: p, work: w, elapsed: elapsed, failures: failureList{json: w.Buffer}}
+	r.canShard = checkVectors().Serves(ctx)
 	defer func() { w.Buffer = r.failures.json }()
 	r.witness, _ = a.(Witness)
 	traced := trace.Of(a)
@@ -93,8 +98,7 @@ func (r *reportReplayer) add(entry *wire.Entry) error {
 	switch {
 	case entry.Kind == wire.EntryMatchConditions:
 		if !r.uncounted {
-			observer := r.plan.Conditions.Observer(r.ctx, &r.work.Work, r.attributes.GetOperation(), r.elapsed)
-			observer.Observe(entry)
+			r.observeConditions(entry)
 		}
 	case entry.Kind == wire.EntrySkipped:
 	case entry.Kind == wire.EntryConfigurationError && entry.Binding == wire.NoBinding:
@@ -113,6 +117,13 @@ func (r *reportReplayer) add(entry *wire.Entry) error {
 		r.count(rejected, binding, entry)
 	}
 	return nil
+}
+
+func (r *reportReplayer) observeConditions(entry *wire.Entry) {
+	if !r.hasConditions {
+		r.conditions, r.hasConditions = r.plan.Conditions.Observer(r.ctx, &r.work.Work, r.attributes.GetOperation(), r.elapsed), true
+	}
+	r.conditions.Observe(entry)
 }
 
 // leave ends the current policy if the next entry belongs to another.

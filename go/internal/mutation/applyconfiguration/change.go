@@ -20,8 +20,8 @@ type Change struct {
 	configuration map[string]any
 }
 
-// Compile prepares a configuration for objects of one kind. It returns nil if the caller must fall back to upstream, which
-// includes configurations that upstream rejects.
+// Compile prepares a configuration for objects of one kind. It returns nil if the caller must use upstream's merge, which
+// includes configurations that it rejects.
 func Compile(converter managedfields.TypeConverter, object runtime.Object, configuration map[string]any) *Change {
 	k := kindOf(converter, object)
 	if k == nil {
@@ -44,7 +44,7 @@ func Compile(converter managedfields.TypeConverter, object runtime.Object, confi
 }
 
 // Apply returns the changed object, or the given object and false if nothing changes. The given object is not modified, and the
-// result shares all unchanged memory with it. supported is false if the caller must fall back to upstream for this object. The
+// result shares all unchanged memory with it. supported is false if the caller must use upstream's merge for this object. The
 // object must pass Accepts and be normalized by roundtrip.Structured.
 //
 // Defaulting the result may write to shared memory: hostNetwork sets the ports of all containers, for example.

@@ -11,6 +11,6 @@
 //   - Upstream validates the whole object and rejects list elements without keys, for example. Accepts detects such objects
 //     (check.go for Go types, valid.go for custom resources).
 //
-// Anything that is not known to give upstream's result is unsupported, and the caller must fall back to upstream. Package
+// Anything that is not known to give upstream's result is unsupported, and the caller must use upstream's merge. Package
 // roundtrip reproduces upstream's effects on the rest of the object.
 package applyconfiguration

@@ -15,7 +15,7 @@ import (
 type shape uint8
 
 const (
-	// shapeOpaque types need the fallback to upstream.
+	// shapeOpaque types need upstream's merge.
 	shapeOpaque shape = iota
 	shapeScalar
 	shapePointer

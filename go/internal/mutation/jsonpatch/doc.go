@@ -2,7 +2,7 @@
 //
 // Upstream (k8s.io/apiserver/pkg/admission/plugin/policy/mutating/patch) encodes the whole object as JSON, applies the patch
 // with json-patch.v4 and decodes the result strictly. This package copies only the paths that change, with the same result. If
-// the result for a patch or an object is not certain, the caller must fall back to upstream.
+// the result for a patch or an object is not certain, the caller must apply the patch with json-patch.
 //
 // How it works: Compile resolves each path against the object's Go type and decodes each value into the type of its target.
 // Apply first checks whether the target exists and what it holds, and copies the path to it only if it changes. A target exists

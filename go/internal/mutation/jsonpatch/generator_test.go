@@ -179,7 +179,7 @@ func (g *generator) token(doc, other any) string {
 func member(v any, token string) any {
 	switch v := v.(type) {
 	case map[string]any:
-		return v[unescaper.Replace(token)]
+		return v[Unescape(token)]
 	case []any:
 		var i int
 		if _, err := fmt.Sscan(token, &i); err != nil && len(v) > 0 {

@@ -1,6 +1,7 @@
 package jsonpatch
 
 import (
+	"fmt"
 	"math"
 	"reflect"
 	"strings"
@@ -31,8 +32,18 @@ type operation struct {
 	template reflect.Value
 }
 
-// unescaper is the same as in json-patch.
+// Unescape returns the name that a token of a JSON pointer stands for, as json-patch reads it.
+func Unescape(token string) string { return unescaper.Replace(token) }
+
 var unescaper = strings.NewReplacer("~1", "/", "~0", "~")
+
+// RecoverAsError, when deferred, makes a panic an error, about which the policy's failurePolicy decides. json-patch panics if an
+// operation tests a list with null in it.
+func RecoverAsError(err *error) {
+	if reason := recover(); reason != nil {
+		*err = fmt.Errorf("mutation panicked: %v", reason)
+	}
+}
 
 func parse(given *Operation) (operation, bool) {
 	o := operation{hasValue: given.HasValue}
@@ -64,7 +75,7 @@ func split(path string) ([]string, bool) {
 	tokens := strings.Split(path[1:], "/")
 	if strings.IndexByte(path, '~') >= 0 {
 		for i := range tokens {
-			tokens[i] = unescaper.Replace(tokens[i])
+			tokens[i] = Unescape(tokens[i])
 		}
 	}
 	return tokens, tokens[0] != "kind" && tokens[0] != "apiVersion"

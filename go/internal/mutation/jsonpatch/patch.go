@@ -20,7 +20,7 @@ type Operation struct {
 type Outcome uint8
 
 const (
-	// Fallback means that the caller must fall back to upstream for this object, which includes patches that fail there.
+	// Fallback means that the caller must use json-patch for this object, which includes patches that fail there.
 	Fallback Outcome = iota
 	// TestFailed means that a test operation failed. Upstream returns the given object, without a round trip through
 	// JSON.
@@ -42,7 +42,7 @@ var unstructuredType = reflect.TypeFor[*unstructured.Unstructured]()
 // maxOperations bounds Compile, which compares each operation with the earlier ones.
 const maxOperations = 256
 
-// Compile prepares a patch for objects of the given object's Go type. It returns nil if the caller must fall back to upstream.
+// Compile prepares a patch for objects of the given object's Go type. It returns nil if the caller must use json-patch.
 func Compile(object runtime.Object, operations []Operation) *Patch {
 	t := reflect.TypeOf(object)
 	if t == nil || t.Kind() != reflect.Pointer || t.Elem().Kind() != reflect.Struct || len(operations) > maxOperations {

@@ -10,6 +10,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 	"sigs.k8s.io/structured-merge-diff/v6/value"
 
+	"github.com/celgate/celgate/go/internal/mutation/jsonpatch"
 	"github.com/celgate/celgate/go/internal/mutation/roundtrip"
 )
 
@@ -43,7 +44,7 @@ func (s Selection) AddPointer(pointer string) bool {
 	}
 	tokens = tokens[:min(len(tokens), maxDepth)]
 	for i, token := range tokens {
-		name := strings.ReplaceAll(strings.ReplaceAll(token, "~1", "/"), "~0", "~")
+		name := jsonpatch.Unescape(token)
 		inner, known := s[name]
 		switch {
 		case i == len(tokens)-1, known && inner == nil:

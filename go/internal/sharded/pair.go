@@ -1,0 +1,28 @@
+package sharded
+
+import (
+	"context"
+	"time"
+)
+
+// Pair is a counter and a histogram that upstream updates together. Either is nil if the registry does not have it.
+type Pair struct{ Total, Seconds *Vector }
+
+// Serves reports whether a request's observations can be made without upstream's functions.
+func (p Pair) Serves(ctx context.Context) bool {
+	return p.Total != nil && p.Seconds != nil && !IsSampled(ctx)
+}
+
+// PairSeries is a series of a Pair.
+type PairSeries struct{ total, seconds *Series }
+
+// Series returns the series with the given label values.
+func (p Pair) Series(labels ...string) *PairSeries {
+	return &PairSeries{total: p.Total.Series(labels...), seconds: p.Seconds.Series(labels...)}
+}
+
+// Observe counts an event that took the given time.
+func (s *PairSeries) Observe(shard Shard, elapsed time.Duration) {
+	s.total.Inc(shard)
+	s.seconds.Observe(shard, elapsed)
+}
