@@ -10,6 +10,6 @@ pub mod number;
 mod semantic;
 pub mod size;
 
-pub(crate) use bytes::same_bytes;
+pub(crate) use bytes::{contains_bytes, same_bytes};
 pub use equality::{contains, equal, equal_values};
 pub use size::{cost_size, size};

@@ -111,7 +111,7 @@ struct Planner<'e, 'o> {
     aggregates: Vec<Aggregate>,
     messages: Vec<MessageLiteral>,
     sets: Vec<Set>,
-    regexes: Vec<Regex>,
+    regexes: Vec<std::sync::Arc<Regex>>,
     /// Bytes of the constant patterns compiled so far.
     pattern_bytes: usize,
     names: Names,

@@ -12,30 +12,33 @@
 //!
 //! | module | stage |
 //! | --- | --- |
-//! | `cost_bound` | finds the size of a record up to which the cost stays within the limit |
-//! | `lower` | lowers the program to a [predicate](predicate::Predicate) over [slots](slots::Slot) |
+//! | `cost_bound` | bounds the cost by the sizes of the values in a record |
+//! | `lower` | lowers the program to a [predicate](predicate::Predicate) over [slots](slots::Slot), some of which are [computed](computation) |
 //! | `cse` | shares the work of similar predicates |
 //! | `codegen` | generates branching code |
 //! | `exec` | runs the code for a record |
 
 mod codegen;
+mod computation;
 mod cost_bound;
 mod cse;
 mod exec;
 mod lower;
+mod macros;
 mod predicate;
 mod slots;
 mod strings;
 #[cfg(test)]
 mod tests;
 
-pub use cost_bound::{ComputedVariables, CostBound};
+pub use cost_bound::{ComputedVariables, CostBound, CostFormula};
 pub use exec::{Session, SlotCache};
 pub use lower::{Input, Inputs};
 pub use predicate::PredicateId;
 
 use crate::plan::Program;
 use codegen::{Code, Codegen, EntryPoint};
+use cost_bound::{FormulaPool, Formulas};
 use lower::Lowering;
 use predicate::{PredicatePool, Test};
 use slots::{Slot, SlotLayout, SlotTable};
@@ -46,6 +49,8 @@ use strings::StringPool;
 pub struct Prefilter {
     code: Code,
     slots: SlotLayout,
+    /// For records that the bound of a predicate does not admit.
+    formulas: Formulas,
 }
 
 const _: () = {
@@ -61,8 +66,10 @@ impl Prefilter {
     pub fn for_expression(program: &Program, cost_limit: u64) -> Option<(Prefilter, CompiledPredicate)> {
         let mut builder = Builder::default();
         let no_variables = ComputedVariables { slot: u32::MAX, programs: &[], times: 0 };
-        let bound = CostBound::new(no_variables, std::iter::once(program), cost_limit)?;
-        builder.add_expressions([(program, &RootInputs as &dyn Inputs<'_>)], bound)?;
+        let cost = CostFormula::new(no_variables, [program], &RootInputs)?;
+        let bound = CostBound::of(&cost, cost_limit)?;
+        let output = builder.add_expressions([(program, &RootInputs as &dyn Inputs<'_>)], bound)?;
+        builder.keep_formula(output, cost, cost_limit);
         let (prefilter, predicates) = builder.build(true)?;
         Some((prefilter, predicates.first().copied().flatten()?))
     }
@@ -86,7 +93,11 @@ impl<'p> Inputs<'p> for RootInputs {
 pub struct CompiledPredicate {
     entry: EntryPoint,
     cost_bound: CostBound,
+    /// In [`Prefilter::formulas`], or [`NO_FORMULA`].
+    formula: u32,
 }
+
+const NO_FORMULA: u32 = u32::MAX;
 
 /// Maximum depth of nested predicates, as the code generator recurses.
 const MAX_DEPTH: u32 = 256;
@@ -98,7 +109,15 @@ pub struct Builder {
     slots: SlotTable,
     strings: StringPool,
     /// The predicates to compile.
-    outputs: Vec<(PredicateId, CostBound)>,
+    outputs: Vec<Output>,
+    formulas: FormulaPool,
+}
+
+/// A [`CompiledPredicate`] without its code.
+struct Output {
+    predicate: PredicateId,
+    cost_bound: CostBound,
+    formula: u32,
 }
 
 impl Builder {
@@ -166,7 +185,7 @@ impl Builder {
         if self.predicates.properties(predicate).depth > MAX_DEPTH {
             return None;
         }
-        self.outputs.push((predicate, cost_bound));
+        self.outputs.push(Output { predicate, cost_bound, formula: NO_FORMULA });
         Some(self.outputs.len() - 1)
     }
 
@@ -188,22 +207,44 @@ impl Builder {
         self.add_output(conjunction, cost_bound)
     }
 
+    /// As [`Self::add_expressions`], for all records for which `cost` gives at most `limit`.
+    pub fn add_expressions_within<'i, 'p: 'i>(
+        &mut self,
+        expressions: impl IntoIterator<Item = (&'p Program, &'i dyn Inputs<'p>)>,
+        cost: CostFormula,
+        limit: u64,
+    ) -> Option<usize> {
+        let bound = CostBound::of(&cost, limit)?;
+        let output = self.add_expressions(expressions, bound)?;
+        if !bound.is_wide() {
+            self.keep_formula(output, cost, limit);
+        }
+        Some(output)
+    }
+
+    fn keep_formula(&mut self, output: usize, cost: CostFormula, limit: u64) {
+        if let Some(output) = self.outputs.get_mut(output) {
+            output.formula = self.formulas.add(cost, limit).unwrap_or(NO_FORMULA);
+        }
+    }
+
     /// Returns the prefilter and its predicates. A predicate is `None` if its code is too long. `share` runs the
     /// predicates that several expressions have in common only once, which changes no result.
     pub fn build(mut self, share: bool) -> Option<(Prefilter, Vec<Option<CompiledPredicate>>)> {
-        let roots = self.outputs.iter().map(|(predicate, _)| *predicate);
+        let roots = self.outputs.iter().map(|output| output.predicate);
         if share {
             cse::share_loop_guards(&mut self.predicates, roots.clone());
         }
         let caches = cse::cache_slots(&self.predicates, roots, share, &mut self.slots);
         let (slots, final_indexes) = self.slots.finish()?;
         let mut codegen = Codegen::new(&self.predicates, &final_indexes, &caches);
-        let compile = |(predicate, cost_bound): &(PredicateId, CostBound)| {
-            Some(CompiledPredicate { entry: codegen.compile(*predicate)?, cost_bound: *cost_bound })
+        let compile = |&Output { predicate, cost_bound, formula }| {
+            Some(CompiledPredicate { entry: codegen.compile(predicate)?, cost_bound, formula })
         };
         let compiled = self.outputs.iter().map(compile).collect();
         let (instructions, subroutines) = codegen.finish();
         let (strings, string_sets) = self.strings.finish();
-        Some((Prefilter { code: Code { instructions, subroutines, strings, string_sets }, slots }, compiled))
+        let code = Code { instructions, subroutines, strings, string_sets };
+        Some((Prefilter { code, slots, formulas: self.formulas.finish() }, compiled))
     }
 }

@@ -114,6 +114,8 @@ pub struct Record<'a> {
     roots: u32,
     /// Elements or entries of the longest list or map. Structs do not count.
     longest: u32,
+    /// The most bytes, elements or entries of any value.
+    largest: u32,
     /// See [`Record::plain`].
     plain: bool,
 }
@@ -198,10 +200,10 @@ impl<'a> Record<'a> {
         self.longest
     }
 
-    /// The size of the record in bytes, without its header.
+    /// The most bytes, elements or entries of any value.
     #[inline]
-    pub(crate) fn bytes(&self) -> usize {
-        self.cells.len() * CELL + self.heap.len()
+    pub(crate) fn largest(&self) -> u32 {
+        self.largest
     }
 
     /// The value of a root. `None` if there is no such root or if it is [`Tag::Absent`].
@@ -226,6 +228,13 @@ impl<'a> Record<'a> {
         let start = cell.payload as usize;
         // `Record::parse` has checked the range.
         self.heap.get(start..start.wrapping_add(cell.len as usize)).unwrap_or_default()
+    }
+
+    /// As [`Self::text`], but without checking for character boundaries again.
+    #[inline]
+    pub(crate) fn bytes(&self, cell: Cell) -> &'a [u8] {
+        let start = cell.payload as usize;
+        self.heap.as_bytes().get(start..start.wrapping_add(cell.len as usize)).unwrap_or_default()
     }
 
     /// The nine digits that follow the text of a time. Empty for other cells.

@@ -15,11 +15,14 @@ use std::ops::Deref;
 use std::sync::Arc;
 
 use crate::context::EvalContext;
+use crate::ops::contains_bytes;
 use engine::{CACHE_BYTES, Engine, MAX_BYTES};
 
 /// A compiled pattern.
 pub struct Regex {
     pattern: Box<str>,
+    /// Whether the pattern matches only itself. A search for a string is faster than either engine.
+    is_literal: bool,
     engine: Engine,
 }
 
@@ -61,7 +64,7 @@ impl Patterns {
         if let Some(known) = kept.iter().find(|known| *known.pattern == *pattern) {
             return Ok(known.clone());
         }
-        let compiled = Arc::new(Regex { pattern: Box::from(pattern), engine: Engine::new(pattern, Self::AUTOMATON)? });
+        let compiled = Arc::new(Regex::with_engine(pattern, Engine::new(pattern, Self::AUTOMATON)?));
         let bytes = |regex: &Arc<Regex>| regex.memory() + CACHE_BYTES / 4;
         let mut room = Self::BYTES.saturating_sub(bytes(&compiled));
         // Keeps the latest patterns that fit.
@@ -110,7 +113,13 @@ impl Regex {
     pub fn new(pattern: &str) -> Result<Regex, String> {
         let mut engine = Engine::new(pattern, MAX_BYTES)?;
         engine.prepare(pattern);
-        Ok(Regex { pattern: Box::from(pattern), engine })
+        Ok(Regex::with_engine(pattern, engine))
+    }
+
+    fn with_engine(pattern: &str, engine: Engine) -> Regex {
+        // The characters that Go's `QuoteMeta` escapes.
+        let is_literal = !pattern.bytes().any(|byte| br"\.+*?()|[]{}^$".contains(&byte));
+        Regex { pattern: Box::from(pattern), is_literal, engine }
     }
 
     /// Bytes that the compiled pattern takes now or may take later.
@@ -120,7 +129,11 @@ impl Regex {
 
     /// Whether the pattern matches anywhere in `text` (Go `MatchString`).
     pub fn is_match(&self, text: &str) -> bool {
-        self.engine.is_match(&self.pattern, text)
+        if self.is_literal {
+            contains_bytes(text.as_bytes(), self.pattern.as_bytes())
+        } else {
+            self.engine.is_match(&self.pattern, text)
+        }
     }
 
     /// Returns the leftmost match (Go `FindString`).

@@ -1,7 +1,7 @@
 //! The releases of cel-go whose behaviour expressions can have.
 
 /// A release of cel-go.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
 #[non_exhaustive]
 pub enum Release {
     /// 0.29, in Kubernetes 1.37.

@@ -167,7 +167,8 @@ impl Plan {
             undecided: &scratch.undecided,
             progress: &mut scratch.progress,
             checkpoints: &mut scratch.checkpoints,
-            webhook_session: prefilter.map(|prefilter| prefilter.session(record, &mut scratch.prefilter_cache)),
+            webhook_session: prefilter
+                .map(|prefilter| prefilter.session(record, &mut scratch.prefilter_cache, &scratch.caches.patterns)),
             results: &mut scratch.results,
             findings: &mut scratch.findings,
             ctx: validator::context(arena, &scratch.caches, self, request),

@@ -150,7 +150,8 @@ impl<'a, R: Rules> Machine<'a, '_, R> {
             }
             (Operation::Insert(place), [Value::Accumulator, rest @ ..]) => self.insert(*place, rest),
             (Operation::Direct(eval), _) => {
-                ctx.caches.prepared.set(call.regex.and_then(|regex| self.program.cold().regexes.get(regex as usize)));
+                let regex = call.regex.and_then(|regex| self.program.cold().regexes.get(regex as usize));
+                ctx.caches.prepared.set(regex.map(|regex| &**regex));
                 let value = eval(ctx, args);
                 ctx.caches.prepared.set(None);
                 ctx.checked(value)

@@ -230,7 +230,7 @@ impl<'a, R: Rules> Machine<'a, '_, R> {
         if let (Value::String(text), Value::String(part)) = (text, part) {
             let walked = if search == Search::Contains { tenth_of_text(text) } else { 1 };
             let cost = walked.saturating_mul(tenth_of_text(part));
-            return self.charged_truth(cost, Truth::of(search.finds(text, part)));
+            return self.charged_truth(cost, Truth::of(search.finds(text.as_bytes(), part.as_bytes())));
         }
         self.called(call, &[text, part])
     }

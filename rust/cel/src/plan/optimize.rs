@@ -102,7 +102,7 @@ impl Planner<'_, '_> {
         self.pattern_bytes = self.pattern_bytes.saturating_add(regex.memory());
         let mut prepared = None;
         if self.pattern_bytes <= MAX_PATTERN_BYTES {
-            self.regexes.push(regex);
+            self.regexes.push(regex.into());
             prepared = Some(self.regexes.len() as u32 - 1);
         }
         let call = Call {

@@ -1,5 +1,6 @@
 //! Programs: planned expressions as flat arrays that refer to each other by index.
 
+use std::sync::Arc;
 use std::sync::atomic::{AtomicU32, Ordering};
 
 use super::constant::Constant;
@@ -8,7 +9,7 @@ use super::path_id::PathId;
 use crate::cost::Cost;
 use crate::function::{Binding, EvalFn, Shape};
 use crate::message::Message;
-use crate::ops::same_bytes;
+use crate::ops::{contains_bytes, same_bytes};
 use crate::regex::Regex;
 use crate::release::Release;
 
@@ -64,7 +65,7 @@ pub struct Program {
 pub(crate) struct ColdData {
     pub(crate) sets: Vec<super::set::Set>,
     pub(crate) constants: Vec<Constant>,
-    pub(crate) regexes: Vec<Regex>,
+    pub(crate) regexes: Vec<Arc<Regex>>,
     pub(crate) aggregates: Vec<Aggregate>,
     pub(crate) messages: Vec<MessageLiteral>,
 }
@@ -109,7 +110,7 @@ impl Program {
     /// and compiles each pattern when it is used.
     pub fn keep_patterns(&mut self, room: &mut usize) {
         let Some(cold) = &mut self.cold else { return };
-        match room.checked_sub(cold.regexes.iter().map(Regex::memory).sum()) {
+        match room.checked_sub(cold.regexes.iter().map(|regex| regex.memory()).sum()) {
             Some(left) => *room = left,
             None => cold.regexes = Vec::new(),
         }
@@ -251,14 +252,13 @@ impl Search {
 
     /// Whether the function is true for these arguments.
     #[inline]
-    pub(crate) fn finds(self, text: &str, part: &str) -> bool {
-        let (text_bytes, part_bytes) = (text.as_bytes(), part.as_bytes());
+    pub(crate) fn finds(self, text: &[u8], part: &[u8]) -> bool {
         match self {
-            Search::Contains => text.contains(part),
-            Search::StartsWith => text_bytes.get(..part.len()).is_some_and(|start| same_bytes(start, part_bytes)),
+            Search::Contains => contains_bytes(text, part),
+            Search::StartsWith => text.get(..part.len()).is_some_and(|start| same_bytes(start, part)),
             Search::EndsWith => {
                 let start = text.len().checked_sub(part.len());
-                start.and_then(|start| text_bytes.get(start..)).is_some_and(|end| same_bytes(end, part_bytes))
+                start.and_then(|start| text.get(start..)).is_some_and(|end| same_bytes(end, part))
             }
         }
     }

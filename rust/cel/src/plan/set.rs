@@ -56,9 +56,16 @@ impl Set {
         Some(set)
     }
 
-    /// The strings in the set.
-    pub(crate) fn texts(&self) -> impl Iterator<Item = &str> {
-        self.strings.iter().chain(&self.hashed).map(|text| &**text)
+    /// The elements, if all are strings.
+    pub(crate) fn only_strings(&self) -> Option<Vec<&str>> {
+        let strings = self.strings.iter().chain(&self.hashed).map(|text| &**text);
+        (self.doubles.is_empty() && self.bools == [false; 2]).then(|| strings.collect())
+    }
+
+    /// The elements, if all are equal to an int.
+    pub(crate) fn only_ints(&self) -> Option<&[i64]> {
+        let only_numbers = self.strings.is_empty() && self.hashed.is_empty() && self.bools == [false; 2];
+        (only_numbers && self.ints.len() == self.doubles.len()).then_some(&self.ints)
     }
 
     /// Whether the set contains a value. Go panics on values that are not hashable.

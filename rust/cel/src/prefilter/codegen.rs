@@ -35,6 +35,17 @@ impl Instruction {
         Instruction { operation, slot_index: slot.index, slot_level: slot.level, if_missing: None, if_true, if_false }
     }
 
+    /// If this compares a loop's element with a value from outside the loop: the result that leads to `next` at once.
+    fn skipped_result(&self, element: Slot, next: u16) -> Option<bool> {
+        let Operation::Test(Test::EqualsSlot(other) | Test::MatchesSlot(_, other) | Test::MatchesPattern(other)) =
+            self.operation
+        else {
+            return None;
+        };
+        let one_varies = (self.slot_level == element.level) != (other.level == element.level);
+        (one_varies && (self.if_true == next || self.if_false == next)).then_some(self.if_true == next)
+    }
+
     #[inline(always)]
     pub(super) fn slot(&self) -> Slot {
         Slot { index: self.slot_index, level: self.slot_level }
@@ -48,6 +59,12 @@ pub(super) enum Operation {
     BeginLoop(Slot),
     /// Advances the loop whose element is in the instruction's slot. True if there is another element.
     NextElement,
+    /// Advances that loop as long as the test at `if_true` has this result. True if there is an element left.
+    Skip(bool),
+    /// Counts the current element of the loop whose element is in the instruction's slot. Always true.
+    Count,
+    /// Whether that loop has counted exactly one element.
+    CountedOne,
     /// Runs a subroutine, unless the instruction's slot already caches its result.
     CallCached(u32),
 }
@@ -155,21 +172,34 @@ impl<'p> Codegen<'p> {
                 }
                 Predicate::All(list, element, body) => {
                     let element = self.slots.slot(element);
-                    // The body and this instruction jump to each other. Its target is set once the body is emitted.
                     let next = push(code, Instruction::new(Operation::NextElement, element, FALSE, if_true))?;
                     let body = self.emit(code, body, next, if_false)?;
-                    if let Some(next) = code.get_mut(usize::from(next)) {
-                        next.if_true = body;
-                    }
-                    let operation = Operation::BeginLoop(element);
-                    let slot = self.slots.slot(list);
-                    return push(code, Instruction::new(operation, slot, body, if_true));
+                    return self.close_loop(code, list, next, body, if_true);
+                }
+                Predicate::ExistsOne(list, element, body) => {
+                    let element = self.slots.slot(element);
+                    let end = push(code, Instruction::new(Operation::CountedOne, element, if_true, if_false))?;
+                    let next = push(code, Instruction::new(Operation::NextElement, element, FALSE, end))?;
+                    let count = push(code, Instruction::new(Operation::Count, element, next, next))?;
+                    let body = self.emit(code, body, count, next)?;
+                    return self.close_loop(code, list, next, body, if_false);
                 }
             };
             if self.caches.contains_key(&id) {
                 return self.emit(code, id, if_true, if_false);
             }
         }
+    }
+
+    /// Emits the beginning of a loop. The body and the instruction `next`, which advances the loop, jump to each other.
+    fn close_loop(&self, code: &mut Vec<Instruction>, list: Slot, next: u16, body: u16, if_empty: u16) -> Option<u16> {
+        let (element, end) = code.get(usize::from(next)).map(|next| (next.slot(), next.if_false))?;
+        let body = match code.get(usize::from(body)).and_then(|first| first.skipped_result(element, next)) {
+            Some(skipped) => push(code, Instruction::new(Operation::Skip(skipped), element, body, end))?,
+            None => body,
+        };
+        code.get_mut(usize::from(next))?.if_true = body;
+        push(code, Instruction::new(Operation::BeginLoop(element), self.slots.slot(list), body, if_empty))
     }
 
     /// Whether `has(x)`, before code that begins with another test of `x`, needs no instruction: that test then continues

@@ -42,9 +42,9 @@ pub(super) fn cache_slots(
         let properties = predicates.properties(id);
         let is_shared = share && uses > 1 && properties.work >= MIN_CACHED_WORK;
         if (is_shared || uses > 0 && predicates.is_hoisted(id))
-            && let Some(dependency) = properties.innermost_dependency()
+            && let Some(frame) = properties.dependencies.frame()
         {
-            caches.insert(id, slots.cache_beside(dependency));
+            caches.insert(id, slots.cache(frame));
         }
     }
     caches

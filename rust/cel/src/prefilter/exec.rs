@@ -1,22 +1,39 @@
 //! Runs the code of a prefilter for one record.
 
-use std::hint::black_box;
+mod computed;
+mod skip;
 
-use super::codegen::{EntryPoint, FALSE, Operation, TRUE};
+use std::hint::black_box;
+use std::sync::{Mutex, PoisonError};
+
+use bumpalo::Bump;
+
+use super::codegen::{EntryPoint, FALSE, Instruction, Operation, TRUE};
+use super::cost_bound::Measurements;
 use super::predicate::{Number, Test};
 use super::slots::{InlineCache, LEVELS, Slot, SlotSource};
 use super::strings::StringRef;
 use super::{CompiledPredicate, Prefilter};
 use crate::ops::same_bytes;
+use crate::ops::size::code_points;
 use crate::plan::Comparison;
 use crate::record::{Cell, Place, Record, RecordRef, Tag};
+use crate::regex::Patterns;
+use crate::value::Value;
+use computed::Computed;
 
 /// The slots of a [`Session`]. Reuse it for the next record to save allocations.
 #[derive(Debug, Default)]
 pub struct SlotCache {
     /// The frames of the record and of the param record, then those of list elements in the order of their first loop.
     slots: Vec<u32>,
+    measurements: Measurements,
+    /// For computed values. The mutex is never locked: it only makes the cache `Sync`.
+    arena: Mutex<Bump>,
 }
+
+/// Bytes that the arena keeps from one session to the next.
+const KEPT_BYTES: usize = 64 << 10;
 
 // The states of a slot with a value.
 
@@ -30,6 +47,8 @@ const ERROR: u32 = 2;
 const FIRST_CELL: u32 = 3;
 /// Cells with this number and above belong to the param record.
 const PARAM_CELLS: u32 = 1 << 30;
+/// This state and those above it: the value is computed, and in no cell.
+const COMPUTED: u32 = 1 << 31;
 
 // The states of a slot that caches the result of a predicate.
 const CACHED_FALSE: u32 = 1;
@@ -48,6 +67,8 @@ struct LoopState {
     remaining: u32,
     /// Whether the loop is over the keys of a map.
     over_map: bool,
+    /// Elements that `exists_one` has counted.
+    counted: u8,
 }
 
 /// Evaluates predicates for one record, and optionally a param record beside it.
@@ -59,6 +80,10 @@ pub struct Session<'s> {
     /// By level. That of the record and of the param record never changes.
     loops: [LoopState; LEVELS],
     iterations: u64,
+    measurements: &'s mut Measurements,
+    arena: &'s Bump,
+    patterns: Option<&'s Patterns>,
+    computed: Option<Box<Computed<'s>>>,
 }
 
 impl Prefilter {
@@ -68,6 +93,13 @@ impl Prefilter {
     pub fn session<'s>(&'s self, record: &'s Record<'s>, cache: &'s mut SlotCache) -> Session<'s> {
         cache.slots.clear();
         cache.slots.resize(usize::from(self.slots.record_len) + usize::from(self.slots.param_len), UNRESOLVED);
+        cache.measurements.forget();
+        let arena = cache.arena.get_mut().unwrap_or_else(PoisonError::into_inner);
+        match arena.allocated_bytes() {
+            0 => {}
+            1..=KEPT_BYTES => arena.reset(),
+            _ => *arena = Bump::new(),
+        }
         Session {
             prefilter: self,
             record,
@@ -75,14 +107,26 @@ impl Prefilter {
             slots: &mut cache.slots,
             loops: [LoopState::default(); LEVELS],
             iterations: 0,
+            measurements: &mut cache.measurements,
+            arena,
+            patterns: None,
+            computed: None,
         }
     }
 }
 
 impl<'s> Session<'s> {
+    /// Keeps computed patterns in `patterns`, so that later sessions need not compile them again.
+    #[must_use]
+    pub fn keeping(self, patterns: &'s Patterns) -> Self {
+        Session { patterns: Some(patterns), ..self }
+    }
+
     /// Replaces the param record. What is known of the record stays known.
     pub fn set_param_record(&mut self, param_record: Record<'s>) {
         self.param_record = Some(param_record);
+        self.measurements.forget_param();
+        self.forget_patterns();
         let start = usize::from(self.prefilter.slots.record_len);
         let slots = self.slots.get_mut(start..start + usize::from(self.prefilter.slots.param_len));
         slots.unwrap_or_default().fill(UNRESOLVED);
@@ -91,9 +135,10 @@ impl<'s> Session<'s> {
     /// The result of a predicate, or `None` if it is unknown.
     #[inline]
     pub fn eval(&mut self, predicate: &CompiledPredicate) -> Option<bool> {
-        let CompiledPredicate { entry, cost_bound } = predicate;
-        if !cost_bound.admits(self.record) || self.param_record.as_ref().is_some_and(|param| !cost_bound.admits(param))
-        {
+        let CompiledPredicate { entry, cost_bound, .. } = predicate;
+        let is_small =
+            cost_bound.admits(self.record) && self.param_record.as_ref().is_none_or(|it| cost_bound.admits(it));
+        if !is_small && self.measure(predicate).is_none_or(|(cost, limit)| cost > limit) {
             return None;
         }
         match entry.start {
@@ -101,6 +146,17 @@ impl<'s> Session<'s> {
             FALSE => Some(false),
             _ => self.run(*entry),
         }
+    }
+
+    #[inline(never)]
+    fn measure(&mut self, predicate: &CompiledPredicate) -> Option<(u64, u64)> {
+        self.prefilter.formulas.measure(predicate.formula, self.record, self.param_record.as_ref(), self.measurements)
+    }
+
+    /// What evaluating a predicate's expressions costs at most for the current records. `None` if the prefilter has not
+    /// kept the formula.
+    pub fn max_cost(&mut self, predicate: &CompiledPredicate) -> Option<u64> {
+        self.measure(predicate).map(|(cost, _)| cost)
     }
 
     /// Loop iterations so far: a measure of the time spent.
@@ -117,9 +173,8 @@ impl<'s> Session<'s> {
             let slot = instruction.slot();
             let result = match instruction.operation {
                 Operation::Test(test) => self.test(slot, test),
-                Operation::BeginLoop(element) => self.begin_loop(slot, element),
                 Operation::NextElement => self.next_element(slot),
-                Operation::CallCached(subroutine) => self.call_cached(slot, subroutine),
+                _ => self.control(instruction, code),
             };
             let result = match result {
                 Some(result) => result,
@@ -130,6 +185,23 @@ impl<'s> Session<'s> {
             next = if result { instruction.if_true } else { black_box(instruction.if_false) };
         }
         Some(next == TRUE)
+    }
+
+    /// Runs the less frequent instructions. Apart from them, the loop above needs only one jump table.
+    #[inline(never)]
+    fn control(&mut self, instruction: &Instruction, code: &[Instruction]) -> Option<bool> {
+        let slot = instruction.slot();
+        match instruction.operation {
+            Operation::BeginLoop(element) => self.begin_loop(slot, element),
+            Operation::CallCached(subroutine) => self.call_cached(slot, subroutine),
+            Operation::Skip(skipped) => self.skip(slot, code.get(usize::from(instruction.if_true))?, skipped),
+            Operation::Count => self.loops.get_mut(usize::from(slot.level)).map(|state| {
+                state.counted = state.counted.saturating_add(1);
+                true
+            }),
+            Operation::CountedOne => self.loops.get(usize::from(slot.level)).map(|state| state.counted == 1),
+            Operation::Test(_) | Operation::NextElement => None,
+        }
     }
 
     /// Where a slot is in `self.slots`.
@@ -155,7 +227,7 @@ impl<'s> Session<'s> {
         if cell < PARAM_CELLS {
             Some((self.record, cell))
         } else {
-            Some((self.param_record.as_ref()?, cell - PARAM_CELLS))
+            Some((self.param_record.as_ref().filter(|_| state < COMPUTED)?, cell - PARAM_CELLS))
         }
     }
 
@@ -167,18 +239,31 @@ impl<'s> Session<'s> {
         Some((record, record.cell(index)?))
     }
 
+    /// The bytes of the string in a slot.
     #[inline(always)]
+    fn bytes(&mut self, slot: Slot) -> Option<&'s [u8]> {
+        let state = self.state(slot);
+        let Some((record, index)) = self.locate(state) else {
+            return if let Value::String(string) = self.computed_value(state)? {
+                Some(string.as_bytes())
+            } else {
+                None
+            };
+        };
+        let cell = record.cell(index)?;
+        if cell.tag == Tag::STRING { Some(record.bytes(cell)) } else { None }
+    }
+
     fn string(&mut self, slot: Slot) -> Option<&'s str> {
-        let (record, cell) = self.cell(slot)?;
-        if cell.tag == Tag::STRING { Some(record.text(cell)) } else { None }
+        if let Value::String(string) = self.value(slot)? { Some(string) } else { None }
     }
 
     /// Scalars of other types are not equal to a string. For lists, maps and structs the result is unknown.
     #[inline(always)]
-    fn equals_string(&mut self, slot: Slot, string: &str) -> Option<bool> {
-        let (record, cell) = self.cell(slot)?;
+    fn equals_string(&mut self, slot: Slot, string: &[u8]) -> Option<bool> {
+        let Some((record, cell)) = self.cell(slot) else { return Some(same_bytes(self.bytes(slot)?, string)) };
         match cell.tag {
-            Tag::STRING => Some(equal(record.text(cell), string)),
+            Tag::STRING => Some(same_bytes(record.bytes(cell), string)),
             Tag::LIST | Tag::MAP | Tag::STRUCT => None,
             _ => Some(false),
         }
@@ -192,55 +277,56 @@ impl<'s> Session<'s> {
                 UNRESOLVED | ERROR => return None,
                 state => state != MISSING,
             },
-            Test::EqualsString(string) => self.equals_string(slot, string.get(strings))?,
+            Test::EqualsString(string) => self.equals_string(slot, string.bytes(strings))?,
             Test::IsTrue => {
-                let (_, cell) = self.cell(slot)?;
-                if cell.tag != Tag::BOOL {
-                    return None;
-                }
-                cell.payload != 0
+                let state = self.state(slot);
+                let Some((record, index)) = self.locate(state) else {
+                    return if let Value::Bool(value) = self.computed_value(state)? { Some(value) } else { None };
+                };
+                record.cell(index).filter(|cell| cell.tag == Tag::BOOL)?.payload != 0
             }
-            Test::Matches(search, part) => search.finds(self.string(slot)?, part.get(strings)),
+            Test::Matches(search, part) => search.finds(self.bytes(slot)?, part.bytes(strings)),
             Test::IsInSet(set) => {
                 let set = self.prefilter.code.string_sets.get(set as usize)?;
-                let string = self.string(slot)?;
-                set.iter().any(|member| equal(string, member.get(strings)))
+                let string = self.bytes(slot)?;
+                set.iter().any(|member| same_bytes(string, member.bytes(strings)))
             }
             Test::ContainsField(field) => self.contains_field(slot, field)?,
             Test::CompareConstant(number, comparison, int) => {
                 self.compare_constant(slot, number, comparison, int.into())?
             }
             Test::IsNull => self.cell(slot)?.1.tag == Tag::NULL,
-            Test::EqualsIgnoringCase(string) => self.string(slot)?.eq_ignore_ascii_case(string.get(strings)),
             Test::CompareSlot(number, comparison, other_number, other) => {
                 let (a, b) = (self.number(slot, number)?, self.number(other, other_number)?);
                 compare(comparison, a, b)
             }
             Test::EqualsSlot(other) => self.equals_slot(slot, other)?,
-            Test::MatchesSlot(search, part) => {
-                let (string, part) = (self.string(slot)?, self.string(part)?);
-                search.finds(string, part)
+            Test::MatchesSlot(search, part) => search.finds(self.bytes(slot)?, self.bytes(part)?),
+            Test::MatchesPattern(pattern) => {
+                let text = self.string(slot)?;
+                self.matches_pattern(text, pattern)?
             }
             Test::ContainsSlot(element) => {
                 let string = self.string(element)?;
                 self.contains_string(slot, string)?
             }
-            Test::HasValue => {
-                self.cell(slot)?;
-                true
-            }
-            Test::IsList => {
-                self.number(slot, Number::Size)?;
-                true
-            }
+            Test::HasValue => (self.state(slot) >= FIRST_CELL).then_some(true)?,
+            Test::IsList => match self.cell(slot) {
+                Some((_, cell)) => (cell.tag == Tag::LIST).then_some(true)?,
+                None => self.computed_list(slot).map(|_| true)?,
+            },
         })
     }
 
     fn number(&mut self, slot: Slot, number: Number) -> Option<i64> {
-        let (record, cell) = self.cell(slot)?;
+        let state = self.state(slot);
+        let Some((record, index)) = self.locate(state) else { return self.computed_number(state, number) };
+        let cell = record.cell(index)?;
         match (number, cell.tag) {
             (Number::Int | Number::Parsed, Tag::INT) => Some(cell.payload as i64),
             (Number::Size, Tag::LIST) => Some(cell.len.into()),
+            (Number::Size, Tag::MAP) if cell.shape().is_none() => Some(cell.len.into()),
+            (Number::Size, Tag::STRING) => Some(code_points(record.text(cell)) as i64),
             (Number::Parsed, Tag::STRING) => record.text(cell).parse().ok(),
             _ => None,
         }
@@ -265,7 +351,7 @@ impl<'s> Session<'s> {
     }
 
     fn contains_field(&mut self, container: Slot, field: Slot) -> Option<bool> {
-        if self.cell(container)?.1.tag != Tag::LIST {
+        if self.cell(container).is_some_and(|(_, cell)| cell.tag != Tag::LIST) {
             return self.test(field, Test::IsPresent);
         }
         match self.prefilter.slots.sources.get(usize::from(field.index)) {
@@ -278,7 +364,7 @@ impl<'s> Session<'s> {
 
     fn contains_string(&mut self, container: Slot, string: &str) -> Option<bool> {
         let state = self.state(container);
-        let (record, index) = self.locate(state)?;
+        let Some((record, index)) = self.locate(state) else { return self.computed_contains(state, string) };
         let container = RecordRef::new(record, index);
         match record.tag(index)? {
             Tag::List => Some(container.has_element(string)),
@@ -288,23 +374,25 @@ impl<'s> Session<'s> {
     }
 
     fn equals_slot(&mut self, slot: Slot, other: Slot) -> Option<bool> {
-        if let (Some(a), Some(b)) = (self.string(slot), self.string(other)) {
-            return Some(equal(a, b));
+        if let (Some(a), Some(b)) = (self.bytes(slot), self.bytes(other)) {
+            return Some(same_bytes(a, b));
+        }
+        if let (Some(a), Some(b)) = (self.number(slot, Number::Int), self.number(other, Number::Int)) {
+            return Some(a == b);
         }
         let (a, b) = (self.cell(slot)?.1, self.cell(other)?.1);
-        (a.tag == b.tag && matches!(a.tag, Tag::INT | Tag::BOOL)).then_some(a.payload == b.payload)
+        (a.tag == Tag::BOOL && b.tag == Tag::BOOL).then_some(a.payload == b.payload)
     }
 
     /// Begins a loop over the elements of a list or the keys of a map. Returns false if there are none.
     fn begin_loop(&mut self, list: Slot, element: Slot) -> Option<bool> {
         let state = self.state(list);
-        let (_, cell) = self.cell(list)?;
-        let over_map = match cell.tag {
-            Tag::LIST => false,
-            Tag::MAP if cell.shape().is_none() => true,
-            _ => return None,
+        let (len, first_cell, over_map) = match self.cell(list) {
+            Some((_, cell)) if cell.tag == Tag::LIST => (cell.len, cell.payload as u32, false),
+            Some((_, cell)) if cell.tag == Tag::MAP && cell.shape().is_none() => (cell.len, cell.payload as u32, true),
+            _ => (u32::try_from(self.computed_list(list)?.len()).ok()?, 0, false),
         };
-        if cell.len == 0 {
+        if len == 0 {
             return Some(false);
         }
         let Some(SlotSource::Element { frames, frame_len }) =
@@ -316,18 +404,21 @@ impl<'s> Session<'s> {
         let first_frame = match *self.slots.get(frames)? {
             UNRESOLVED => {
                 let start = self.slots.len();
-                let end = start.saturating_add((cell.len as usize).saturating_mul(usize::from(*frame_len)));
+                let end = start.saturating_add((len as usize).saturating_mul(usize::from(*frame_len)));
                 if end > MAX_SLOTS {
                     return None;
                 }
                 self.slots.resize(end, UNRESOLVED);
-                let element_frames = self.slots.get_mut(start..)?.chunks_exact_mut(usize::from(*frame_len));
-                let record_offset = if state - FIRST_CELL < PARAM_CELLS { 0 } else { PARAM_CELLS };
-                let first_state = FIRST_CELL + record_offset + cell.payload as u32;
-                // The keys and values of a map take turns.
-                let states = (first_state..).step_by(if over_map { 2 } else { 1 });
-                for (state, frame) in states.zip(element_frames) {
-                    *frame.first_mut()? = state;
+                let starts = (start..end).step_by(usize::from(*frame_len));
+                if state >= COMPUTED {
+                    self.store_elements(list, starts)?;
+                } else {
+                    let record_offset = if state - FIRST_CELL < PARAM_CELLS { 0 } else { PARAM_CELLS };
+                    // The keys and values of a map take turns.
+                    let states = (FIRST_CELL + record_offset + first_cell..).step_by(if over_map { 2 } else { 1 });
+                    for (start, state) in starts.zip(states) {
+                        *self.slots.get_mut(start)? = state;
+                    }
                 }
                 *self.slots.get_mut(frames)? = start as u32;
                 start as u32
@@ -337,10 +428,11 @@ impl<'s> Session<'s> {
         *self.loops.get_mut(usize::from(element.level))? = LoopState {
             offset: first_frame.wrapping_sub(element.index.into()),
             frame_len: *frame_len,
-            remaining: cell.len,
+            remaining: len,
             over_map,
+            counted: 0,
         };
-        self.iterations += u64::from(cell.len);
+        self.iterations += u64::from(len);
         Some(true)
     }
 
@@ -374,7 +466,12 @@ impl<'s> Session<'s> {
         // Most slots are fields of a resolved value with a shape. This path alone is inlined, so that it stays short.
         let state = match self.resolve_by_shape(slot) {
             Some(state) => state,
-            None => self.resolve_slowly(slot),
+            None => match self.prefilter.slots.sources.get(usize::from(slot.index)) {
+                Some(SlotSource::Computed(computation)) if computation.volatile.is_some() => {
+                    return self.compute(computation).unwrap_or(ERROR);
+                }
+                _ => self.resolve_slowly(slot),
+            },
         };
         let index = self.index(slot);
         if let Some(stored) = self.slots.get_mut(index) {
@@ -417,6 +514,7 @@ impl<'s> Session<'s> {
                 let tag = self.locate(value).and_then(|(record, index)| record.tag(index));
                 state_of_value(tag.unwrap_or(Tag::Absent), value)
             }
+            Some(SlotSource::Computed(computation)) => self.compute(computation).unwrap_or(ERROR),
             _ => ERROR,
         }
     }
@@ -455,11 +553,6 @@ fn state_of_field(tag: u8, state: u32) -> u32 {
 /// As [`state_of_field`], for values that are an error when absent.
 fn state_of_value(tag: Tag, state: u32) -> u32 {
     if matches!(tag, Tag::Absent | Tag::Error) { ERROR } else { state }
-}
-
-#[inline(always)]
-fn equal(a: &str, b: &str) -> bool {
-    same_bytes(a.as_bytes(), b.as_bytes())
 }
 
 /// Compares two ints. `None` tests for equality.

@@ -1,13 +1,15 @@
 //! Lowers the planner's programs to predicates. Fails for an expression if any part of it is not supported.
 
+mod calls;
 mod lists;
 mod operators;
 mod value;
 
-use super::predicate::{Number, PredicateId, PredicatePool, Test};
-use super::slots::SlotTable;
+use super::computation::Function;
+use super::predicate::{Predicate, PredicateId, PredicatePool, Test};
+use super::slots::{Slot, SlotTable};
 use super::strings::StringPool;
-use crate::plan::{Base, Node, Operation, Program, QualifierKind};
+use crate::plan::{Base, Node, Program, QualifierKind};
 use value::AbstractValue;
 
 /// What a variable, or a field of one, stands for.
@@ -58,17 +60,28 @@ pub(super) struct Lowering<'l, 'p> {
     loop_level: u8,
     steps: u32,
     depth: u32,
+    /// The fields that have been selected, and `None` for each test of a field's presence.
+    selections: Vec<Option<Slot>>,
 }
 
 /// A program with the current values of its comprehension variables.
+#[derive(Clone)]
 struct Scope<'p> {
     program: &'p Program,
-    locals: Vec<Option<AbstractValue<'p>>>,
+    /// By their places in the program.
+    locals: Vec<(u32, AbstractValue<'p>)>,
 }
 
 impl<'p> Scope<'p> {
     fn new(program: &'p Program) -> Scope<'p> {
-        Scope { program, locals: vec![None; program.locals as usize] }
+        Scope { program, locals: Vec::new() }
+    }
+
+    /// The scope of a comprehension's step.
+    fn with(&self, variable: u32, value: AbstractValue<'p>) -> Scope<'p> {
+        let mut scope = self.clone();
+        scope.locals.push((variable, value));
+        scope
     }
 }
 
@@ -79,7 +92,7 @@ impl<'l, 'p> Lowering<'l, 'p> {
         strings: &'l mut StringPool,
         inputs: &'l dyn Inputs<'p>,
     ) -> Self {
-        Lowering { predicates, slots, strings, inputs, loop_level: 0, steps: 0, depth: 0 }
+        Lowering { predicates, slots, strings, inputs, loop_level: 0, steps: 0, depth: 0, selections: Vec::new() }
     }
 
     /// Lowers a program whose result is a bool.
@@ -111,11 +124,11 @@ impl<'l, 'p> Lowering<'l, 'p> {
         Some(match *scope.program.nodes.get(node as usize)? {
             Node::Bool(value) => self.predicates.constant(value),
             Node::And(a, b) => {
-                let (a, b) = (self.predicate(scope, a)?, self.predicate(scope, b)?);
+                let (a, b) = self.guard_first(scope, a, b)?;
                 self.predicates.and(a, b)
             }
             Node::Or(a, b) => {
-                let (a, b) = (self.predicate(scope, a)?, self.predicate(scope, b)?);
+                let (a, b) = self.guard_first(scope, a, b)?;
                 self.predicates.or(a, b)
             }
             Node::Not(a) => {
@@ -133,30 +146,48 @@ impl<'l, 'p> Lowering<'l, 'p> {
                 self.predicates.not(equal)
             }
             Node::Compare(comparison, _, a, b) => {
-                let (a, b) = (self.value(scope, a)?, self.value(scope, b)?);
+                let (a, b) = (self.operand(scope, a)?, self.operand(scope, b)?);
                 self.compare_numbers(Some(comparison), &a, &b)?
             }
             Node::Search(search, _, string, part) => {
-                let (string, part) = (self.value(scope, string)?, self.value(scope, part)?);
+                let (string, part) = (self.operand(scope, string)?, self.operand(scope, part)?);
                 self.matches(search, &string, &part)?
             }
             Node::In(_, _, element, container) => {
-                let (element, container) = (self.value(scope, element)?, self.value(scope, container)?);
+                let (element, container) = (self.operand(scope, element)?, self.value(scope, container)?);
                 let (evaluated, contains) =
                     (self.elements_evaluated(&container)?, self.contains(&container, &element)?);
                 self.predicates.and(evaluated, contains)
             }
             Node::InSet(element, set) => {
-                let element = self.value(scope, element)?;
-                let strings = scope.program.cold().sets.get(set as usize)?.texts();
-                self.is_one_of(&element, strings)?
+                let (element, set) = (self.operand(scope, element)?, scope.program.cold().sets.get(set as usize)?);
+                match (set.only_strings(), set.only_ints()) {
+                    (Some(strings), _) => self.is_one_of(&element, &strings)?,
+                    (_, ints) => {
+                        let ints = ints?.iter().map(|int| AbstractValue::Int(*int)).collect();
+                        self.contains(&AbstractValue::List(ints), &element)?
+                    }
+                }
             }
-            Node::Fold(fold) => self.comprehension(scope, fold)?,
             _ => {
                 let value = self.value(scope, node)?;
                 self.is_true(&value)?
             }
         })
+    }
+
+    /// Lowers the operands of `&&` or `||`. Swaps them if the second one tests the presence of a field that the first one
+    /// reads, as in `x.a == 1 || !has(x.a)`: CEL absorbs the error of the first one, but a prefilter would give up.
+    fn guard_first(&mut self, scope: &mut Scope<'p>, a: u32, b: u32) -> Option<(PredicateId, PredicateId)> {
+        let start = self.selections.len();
+        let a = self.predicate(scope, a)?;
+        let of_first = start..self.selections.len();
+        let b = self.predicate(scope, b)?;
+        let guard = if let Predicate::Not(negated) = self.predicates.get(b) { negated } else { b };
+        let Predicate::Test(field, Test::IsPresent) = self.predicates.get(guard) else { return Some((a, b)) };
+        // A test of presence in the first operand may guard the second one.
+        let of_first = self.selections.get(of_first)?;
+        Some(if of_first.contains(&Some(field)) && !of_first.contains(&None) { (b, a) } else { (a, b) })
     }
 
     fn is_true(&mut self, value: &AbstractValue<'p>) -> Option<PredicateId> {
@@ -177,6 +208,12 @@ impl<'l, 'p> Lowering<'l, 'p> {
         self.nested(|lowering| lowering.value_node(scope, node))
     }
 
+    /// Lowers a node whose value is needed as a whole.
+    fn operand(&mut self, scope: &mut Scope<'p>, node: u32) -> Option<AbstractValue<'p>> {
+        let value = self.value(scope, node)?;
+        self.whole(value)
+    }
+
     fn value_node(&mut self, scope: &mut Scope<'p>, node: u32) -> Option<AbstractValue<'p>> {
         let program = scope.program;
         Some(match *program.nodes.get(node as usize)? {
@@ -185,7 +222,7 @@ impl<'l, 'p> Lowering<'l, 'p> {
             Node::Constant(constant) | Node::ConstantList(constant) => {
                 AbstractValue::constant(program.cold().constants.get(constant as usize)?)?
             }
-            Node::Local(local) => scope.locals.get(local as usize)?.clone()?,
+            Node::Local(local) => self.local(scope, local)?,
             Node::Attribute(attribute) => self.attribute(scope, attribute)?,
             Node::OptionalOrValue(optional, default) => match self.value(scope, optional)? {
                 AbstractValue::Optional(is_present, value) => {
@@ -203,36 +240,36 @@ impl<'l, 'p> Lowering<'l, 'p> {
                 AbstractValue::List(elements.collect::<Option<Vec<_>>>()?)
             }
             Node::Call(call) => self.call(scope, call)?,
+            Node::Fold(fold) => self.comprehension(scope, fold)?,
             Node::Invariant(node, _) => self.value_node(scope, node)?,
             Node::OptionalOr(..) | Node::Map(_) | Node::Message(..) => return None,
             _ => AbstractValue::Bool(self.predicate(scope, node)?),
         })
     }
 
-    fn call(&mut self, scope: &mut Scope<'p>, call: u32) -> Option<AbstractValue<'p>> {
-        let program = scope.program;
-        let call = program.calls.get(call as usize)?;
-        let args = call.args.of(&program.operands);
-        Some(match (program.text(call.function), args, &call.operation) {
-            ("_+_", &[a, b], Operation::Add) => match (self.value(scope, a)?, self.value(scope, b)?) {
-                (AbstractValue::Int(a), AbstractValue::Int(b)) => AbstractValue::Int(a.checked_add(b)?),
-                (a, b) => AbstractValue::Concat(Box::new([a, b])),
-            },
-            ("size", &[a], _) => match self.value(scope, a)? {
-                AbstractValue::Slot(slot) => AbstractValue::Number(Number::Size, slot),
-                _ => return None,
-            },
-            ("int", &[a], _) => match self.value(scope, a)? {
-                AbstractValue::Slot(slot) => AbstractValue::Number(Number::Parsed, slot),
-                _ => return None,
-            },
-            (function @ ("lowerAscii" | "upperAscii"), &[a], _) => match self.value(scope, a)? {
-                AbstractValue::Slot(slot) if function == "lowerAscii" => AbstractValue::LowerAscii(slot),
-                AbstractValue::Slot(slot) => AbstractValue::UpperAscii(slot),
-                _ => return None,
-            },
-            _ => return None,
-        })
+    /// The value of a comprehension's variable. It can have been lowered outside of the innermost loop.
+    fn local(&mut self, scope: &Scope<'p>, variable: u32) -> Option<AbstractValue<'p>> {
+        let (_, value) = scope.locals.iter().find(|(place, _)| *place == variable)?;
+        self.hoist(value)?;
+        Some(value.clone())
+    }
+
+    /// Hoists all predicates that a value consists of: see [`PredicatePool::hoist`]. Each part counts as a step, as
+    /// copies of a value can double its size again and again.
+    fn hoist(&mut self, value: &AbstractValue<'p>) -> Option<()> {
+        let (predicate, parts) = match value {
+            AbstractValue::Bool(predicate) => (Some(predicate), &[][..]),
+            AbstractValue::Conditional(condition, branches) => (Some(condition), &branches[..]),
+            AbstractValue::Optional(is_present, value) => (Some(is_present), std::slice::from_ref(&**value)),
+            AbstractValue::Concat(parts) => (None, &parts[..]),
+            AbstractValue::List(elements) => (None, &elements[..]),
+            AbstractValue::Collected(list) | AbstractValue::SizeOfCollected(list) => {
+                (None, std::slice::from_ref(&list.range))
+            }
+            _ => return Some(()),
+        };
+        predicate.map_or(Some(()), |predicate| self.predicates.hoist(*predicate))?;
+        parts.iter().try_for_each(|part| self.nested(|lowering| lowering.hoist(part)))
     }
 
     /// The value of an input. `slot` and `name` are the variable and the field that it stands for.
@@ -257,7 +294,7 @@ impl<'l, 'p> Lowering<'l, 'p> {
                 self.loop_level = loop_level;
                 let value = value?;
                 if loop_level > 0 {
-                    value.hoist(self.predicates);
+                    self.hoist(&value)?;
                 }
                 value
             }
@@ -288,7 +325,7 @@ impl<'l, 'p> Lowering<'l, 'p> {
                 let input = self.inputs.variable(slot);
                 self.input(input, slot, "")?
             }
-            Base::Local(local) => scope.locals.get(local as usize)?.clone()?,
+            Base::Local(local) => self.local(scope, local)?,
             Base::Node(node) => self.value(scope, node)?,
             // The planner has moved the path into the branches. The cost of `has()` is not bounded here.
             Base::Conditional(condition, a, b) if !is_test => {
@@ -305,12 +342,14 @@ impl<'l, 'p> Lowering<'l, 'p> {
         for qualifier in path {
             let name = match qualifier.kind {
                 QualifierKind::String(name) => program.text(name),
-                QualifierKind::Attribute(key) if !qualifier.optional && is_present.is_none() => {
-                    let key = self.attribute(scope, key)?;
-                    value = self.index(value, key)?;
-                    continue;
-                }
-                _ => return None,
+                kind => match self.key(scope, kind)? {
+                    AbstractValue::String(name) => name,
+                    _ if qualifier.optional || is_present.is_some() => return None,
+                    key => {
+                        value = self.index(value, key)?;
+                        continue;
+                    }
+                },
             };
             if qualifier.optional || is_present.is_some() {
                 let has_field = self.has_field(&value, name)?;
@@ -325,23 +364,45 @@ impl<'l, 'p> Lowering<'l, 'p> {
         })
     }
 
-    /// `map[key]`, in a loop over the keys of that map.
-    fn index(&mut self, container: AbstractValue<'p>, key: AbstractValue<'p>) -> Option<AbstractValue<'p>> {
-        match (container, key) {
-            (AbstractValue::Slot(map), AbstractValue::Slot(key)) => {
-                Some(AbstractValue::Slot(self.slots.map_value(map, key)?))
-            }
-            _ => None,
+    fn key(&mut self, scope: &mut Scope<'p>, kind: QualifierKind) -> Option<AbstractValue<'p>> {
+        match kind {
+            QualifierKind::Constant(key) => AbstractValue::constant(scope.program.cold().constants.get(key as usize)?),
+            QualifierKind::Attribute(key) | QualifierKind::Computed(key) => self.attribute(scope, key),
+            QualifierKind::String(_) | QualifierKind::Test(_) => None,
         }
+    }
+
+    /// `container[key]`
+    fn index(&mut self, container: AbstractValue<'p>, key: AbstractValue<'p>) -> Option<AbstractValue<'p>> {
+        match (&container, &key) {
+            (AbstractValue::Slot(map), AbstractValue::Slot(key)) => {
+                if let Some(value) = self.slots.map_value(*map, *key) {
+                    return Some(AbstractValue::Slot(value));
+                }
+            }
+            (AbstractValue::EmptyMap, _) => return Some(AbstractValue::Slot(self.slots.root(NO_ROOT))),
+            (AbstractValue::Conditional(condition, branches), _) => {
+                self.step()?;
+                let [a, b] = branches.clone().map(|container| self.index(container, key.clone()));
+                return Some(AbstractValue::Conditional(*condition, Box::new([a?, b?])));
+            }
+            _ => {}
+        }
+        self.compute(&Function::Index, vec![container, key])
+    }
+
+    /// `None` for a volatile parent, as the field would stay in its frame.
+    fn field_slot(&mut self, parent: Slot, name: &str) -> Option<Slot> {
+        let name = self.strings.add(name).filter(|_| !self.predicates.is_volatile(parent))?;
+        let field = self.slots.field(parent, name);
+        self.selections.push(Some(field));
+        Some(field)
     }
 
     fn field(&mut self, parent: AbstractValue<'p>, name: &str) -> Option<AbstractValue<'p>> {
         Some(match parent {
             AbstractValue::EmptyMap => AbstractValue::Slot(self.slots.root(NO_ROOT)),
-            AbstractValue::Slot(slot) => {
-                let name = self.strings.add(name)?;
-                AbstractValue::Slot(self.slots.field(slot, name))
-            }
+            AbstractValue::Slot(slot) => AbstractValue::Slot(self.field_slot(slot, name)?),
             AbstractValue::Fields(slot) => {
                 let input = self.inputs.field(slot, name);
                 self.input(input, slot, name)?
@@ -359,6 +420,7 @@ impl<'l, 'p> Lowering<'l, 'p> {
     }
 
     fn has_field(&mut self, parent: &AbstractValue<'p>, name: &str) -> Option<PredicateId> {
+        self.selections.push(None);
         match parent {
             AbstractValue::Slot(_) => {}
             AbstractValue::EmptyMap => return Some(self.predicates.constant(false)),

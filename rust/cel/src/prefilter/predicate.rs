@@ -2,7 +2,7 @@
 
 use std::collections::{HashMap, HashSet};
 
-use super::slots::{LEVELS, Slot};
+use super::slots::{Frame, LEVELS, Slot};
 use super::strings::StringRef;
 use crate::plan::{Comparison, Search};
 
@@ -24,8 +24,6 @@ pub(super) enum Test {
     IsTrue,
     IsNull,
     EqualsString(StringRef),
-    /// Equals the string but for the case of ASCII letters.
-    EqualsIgnoringCase(StringRef),
     /// `contains`, `startsWith` or `endsWith` a constant.
     Matches(Search, StringRef),
     /// The value is a map with this field, or a list with the field's name as an element.
@@ -40,17 +38,20 @@ pub(super) enum Test {
     EqualsSlot(Slot),
     /// `contains`, `startsWith` or `endsWith` the string in another slot.
     MatchesSlot(Search, Slot),
+    /// `matches` the pattern in another slot, which is not volatile.
+    MatchesPattern(Slot),
     /// The value is a list with the string in another slot as an element, or a map with that key.
     ContainsSlot(Slot),
 }
 
 impl Test {
     /// The second slot that the test reads.
-    fn operand(self) -> Option<Slot> {
+    pub(super) fn operand(self) -> Option<Slot> {
         match self {
             Test::CompareSlot(.., slot)
             | Test::EqualsSlot(slot)
             | Test::MatchesSlot(_, slot)
+            | Test::MatchesPattern(slot)
             | Test::ContainsSlot(slot)
             | Test::ContainsField(slot) => Some(slot),
             _ => None,
@@ -62,6 +63,7 @@ impl Test {
             Test::CompareSlot(a, comparison, b, slot) => Test::CompareSlot(a, comparison, b, map(slot)),
             Test::EqualsSlot(slot) => Test::EqualsSlot(map(slot)),
             Test::MatchesSlot(search, slot) => Test::MatchesSlot(search, map(slot)),
+            Test::MatchesPattern(slot) => Test::MatchesPattern(map(slot)),
             Test::ContainsSlot(slot) => Test::ContainsSlot(map(slot)),
             Test::ContainsField(slot) => Test::ContainsField(map(slot)),
             other => other,
@@ -74,7 +76,7 @@ impl Test {
 pub(super) enum Number {
     /// The int in the slot.
     Int,
-    /// `size()` of the list in the slot.
+    /// `size()` of the list, map or string in the slot.
     Size,
     /// `int()` of the string or int in the slot.
     Parsed,
@@ -92,13 +94,15 @@ pub(super) enum Predicate {
     Conditional(PredicateId, PredicateId, PredicateId),
     /// `list.all(element, body)`
     All(Slot, Slot, PredicateId),
+    /// `list.exists_one(element, body)`
+    ExistsOne(Slot, Slot, PredicateId),
 }
 
 impl Predicate {
     pub(super) fn operands(self) -> impl Iterator<Item = PredicateId> {
         let operands = match self {
             Predicate::Constant(_) | Predicate::Test(..) => [None; 3],
-            Predicate::Not(a) | Predicate::All(_, _, a) => [Some(a), None, None],
+            Predicate::Not(a) | Predicate::All(_, _, a) | Predicate::ExistsOne(_, _, a) => [Some(a), None, None],
             Predicate::And(a, b) | Predicate::Or(a, b) => [Some(a), Some(b), None],
             Predicate::Conditional(a, b, c) => [Some(a), Some(b), Some(c)],
         };
@@ -109,7 +113,7 @@ impl Predicate {
     fn slots(self) -> impl Iterator<Item = Slot> {
         let slots = match self {
             Predicate::Test(slot, test) => [Some(slot), test.operand()],
-            Predicate::All(list, ..) => [Some(list), None],
+            Predicate::All(list, ..) | Predicate::ExistsOne(list, ..) => [Some(list), None],
             _ => [None; 2],
         };
         slots.into_iter().flatten()
@@ -119,8 +123,7 @@ impl Predicate {
 /// Derived from a predicate and its operands.
 #[derive(Debug, Clone, Copy, Default)]
 pub(super) struct Properties {
-    /// For each level, one of the slots that the result depends on.
-    dependencies: [Option<Slot>; LEVELS],
+    pub(super) dependencies: Dependencies,
     /// An estimate of the instructions that run.
     pub(super) work: u32,
     has_loop: bool,
@@ -131,21 +134,30 @@ pub(super) struct Properties {
 /// Assumed elements of a list, to estimate [`Properties::work`].
 const ASSUMED_ELEMENTS: u32 = 3;
 
-impl Properties {
-    fn depend_on(&mut self, slot: Slot) {
-        if let Some(dependency) = self.dependencies.get_mut(usize::from(slot.level)) {
-            *dependency = Some(slot);
+/// For each level, one of the slots that a result depends on.
+#[derive(Debug, Clone, Copy, Default)]
+pub(super) struct Dependencies([Option<Slot>; LEVELS]);
+
+impl Dependencies {
+    fn add(&mut self, slots: impl Iterator<Item = Slot>) {
+        for slot in slots {
+            if let Some(dependency) = self.0.get_mut(usize::from(slot.level)) {
+                *dependency = Some(slot);
+            }
         }
     }
 
-    /// A slot whose frame lives as long as the result stays valid. `None` if the result depends on several loops, or on
-    /// a loop and the param record.
-    pub(super) fn innermost_dependency(&self) -> Option<Slot> {
-        let [of_record, others @ ..] = self.dependencies;
-        let mut others = others.into_iter().flatten();
-        match (others.next(), others.next()) {
-            (None, _) => of_record,
-            (innermost, None) => innermost,
+    fn slots(self) -> impl Iterator<Item = Slot> {
+        self.0.into_iter().flatten()
+    }
+
+    /// The frame that lives as long as the result stays valid. `None` if the result depends on several loops, or on a
+    /// loop and the param record.
+    pub(super) fn frame(self) -> Option<Frame> {
+        let mut inner = self.slots().filter(|slot| slot.level > 0);
+        match (inner.next(), inner.next()) {
+            (None, _) => Some(Frame::Record),
+            (Some(innermost), None) => Some(Frame::Of(innermost)),
             _ => None,
         }
     }
@@ -159,6 +171,8 @@ pub(super) struct PredicatePool {
     /// Loop-invariant predicates that were lowered as if they stood outside of the loops around them. They must run as
     /// subroutines, since they use the levels of these loops for their own.
     hoisted: HashSet<PredicateId>,
+    /// What the [volatile](super::computation::Computation::volatile) slots are computed from.
+    volatile: HashMap<Slot, Dependencies>,
 }
 
 impl PredicatePool {
@@ -220,13 +234,40 @@ impl PredicatePool {
         self.intern(Predicate::All(list, element, body))
     }
 
-    /// Evaluates a loop-invariant predicate apart from the loops around it.
-    pub(super) fn hoist(&mut self, id: PredicateId) {
+    /// `list.exists_one(element, body)`
+    pub(super) fn exists_one(&mut self, list: Slot, element: Slot, body: PredicateId) -> PredicateId {
+        self.intern(Predicate::ExistsOne(list, element, body))
+    }
+
+    pub(super) fn add_volatile(&mut self, slot: Slot, dependencies: Dependencies) {
+        self.volatile.insert(slot, dependencies);
+    }
+
+    pub(super) fn is_volatile(&self, slot: Slot) -> bool {
+        self.volatile.contains_key(&slot)
+    }
+
+    /// The dependencies of a result that reads these slots.
+    pub(super) fn dependencies_of(&self, slots: impl Iterator<Item = Slot>) -> Dependencies {
+        let mut dependencies = Dependencies::default();
+        for slot in slots {
+            match self.volatile.get(&slot) {
+                Some(of_volatile) => dependencies.add(of_volatile.slots()),
+                None => dependencies.add(std::iter::once(slot)),
+            }
+        }
+        dependencies
+    }
+
+    /// Evaluates a loop-invariant predicate apart from the loops around it. `None` if no frame can cache its result.
+    pub(super) fn hoist(&mut self, id: PredicateId) -> Option<()> {
         // Negating `!a` gives `a` rather than `!!a`, so `a` is the one to hoist.
         let id = if let Predicate::Not(inner) = self.get(id) { inner } else { id };
         if self.properties(id).has_loop {
+            self.properties(id).dependencies.frame()?;
             self.hoisted.insert(id);
         }
+        Some(())
     }
 
     pub(super) fn is_hoisted(&self, id: PredicateId) -> bool {
@@ -256,19 +297,21 @@ impl PredicatePool {
     }
 
     fn derive_properties(&self, predicate: Predicate) -> Properties {
-        let loop_level = if let Predicate::All(_, element, _) = predicate { Some(element.level) } else { None };
+        let loop_level = match predicate {
+            Predicate::All(_, element, _) | Predicate::ExistsOne(_, element, _) => Some(element.level),
+            _ => None,
+        };
         let times = if loop_level.is_some() { ASSUMED_ELEMENTS } else { 1 };
-        let mut properties = Properties { work: 1, has_loop: loop_level.is_some(), depth: 1, ..Properties::default() };
+        let dependencies = self.dependencies_of(predicate.slots());
+        let mut properties = Properties { dependencies, work: 1, has_loop: loop_level.is_some(), depth: 1 };
         for operand in predicate.operands() {
             let inner = self.properties(operand);
             properties.work = properties.work.saturating_add(inner.work.saturating_mul(times));
             properties.has_loop |= inner.has_loop;
             let continues_chain = matches!(predicate, Predicate::And(a, _) | Predicate::Or(a, _) if a == operand);
             properties.depth = properties.depth.max(inner.depth.saturating_add(u32::from(!continues_chain)));
-            let outer = inner.dependencies.into_iter().flatten().filter(|slot| Some(slot.level) != loop_level);
-            outer.for_each(|slot| properties.depend_on(slot));
+            properties.dependencies.add(inner.dependencies.slots().filter(|slot| Some(slot.level) != loop_level));
         }
-        predicate.slots().for_each(|slot| properties.depend_on(slot));
         properties
     }
 }

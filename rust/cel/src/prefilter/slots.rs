@@ -6,6 +6,7 @@
 use std::collections::HashMap;
 use std::sync::atomic::{AtomicU32, Ordering};
 
+use super::computation::{Argument, Computation, Function, FunctionKey};
 use super::strings::StringRef;
 
 /// Levels of frames: the record, three nested loops, the param record.
@@ -20,6 +21,14 @@ pub(super) struct Slot {
     pub(super) index: u16,
     /// Selects the frame at run time: 0 is the record, 1 to 3 are the elements of the current loops.
     pub(super) level: u8,
+}
+
+/// The frame for a new slot.
+#[derive(Debug, Clone, Copy)]
+pub(super) enum Frame {
+    Record,
+    /// The frame of this slot.
+    Of(Slot),
 }
 
 /// How the value of a slot is found.
@@ -40,6 +49,7 @@ pub(super) enum SlotSource {
     Field(u16, StringRef, InlineCache),
     /// The map value whose key is in another slot.
     MapValue(u16),
+    Computed(Box<Computation>),
     /// Not a value of the record: room for the result of a predicate, or for where the frames of elements begin.
     Cache,
 }
@@ -79,13 +89,14 @@ impl InlineCache {
 }
 
 /// Identifies a slot while the table is built, so that each value has one slot.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
+#[derive(Debug, PartialEq, Eq, Hash)]
 enum SlotKey {
     Root(u32),
     ParamRoot,
     Field(u16, StringRef),
     Element(u16),
     MapValue(u16),
+    Computed(Box<(FunctionKey, Box<[Argument]>)>),
 }
 
 /// The frame of the record's slots.
@@ -101,6 +112,7 @@ pub(super) struct SlotTable {
     indexes: HashMap<SlotKey, u16>,
     /// Frames of list elements. Their numbers begin after [`PARAM_FRAME`].
     element_frames: u16,
+    volatile: u32,
 }
 
 /// All slots, ordered by frame.
@@ -111,6 +123,8 @@ pub(super) struct SlotLayout {
     pub(super) record_len: u16,
     /// Slots of the param record. They come second.
     pub(super) param_len: u16,
+    /// Slots that are [volatile](Computation::volatile).
+    pub(super) volatile: u32,
 }
 
 /// Maps indexes of a [`SlotTable`] to those of its [`SlotLayout`].
@@ -137,7 +151,7 @@ impl SlotTable {
     /// The element of a list in a loop at `level`.
     pub(super) fn element(&mut self, list: Slot, level: u8) -> Slot {
         let index = self.intern(SlotKey::Element(list.index), |table| {
-            let frames = table.cache_beside(list).index;
+            let frames = table.cache(Frame::Of(list)).index;
             table.element_frames = table.element_frames.saturating_add(1);
             let frame = table.element_frames.saturating_add(PARAM_FRAME);
             (frame, SlotSource::Element { frames, frame_len: 0 })
@@ -155,10 +169,29 @@ impl SlotTable {
         Some(Slot { index, ..key })
     }
 
-    /// A new cache slot in the frame of another slot.
-    pub(super) fn cache_beside(&mut self, slot: Slot) -> Slot {
-        let frame = self.frame(slot.index);
-        Slot { index: self.push(frame, SlotSource::Cache), ..slot }
+    /// The result of a function. Without a frame, the slot is [volatile](Computation::volatile).
+    pub(super) fn computed(&mut self, function: &Function, args: Box<[Argument]>, frame: Option<Frame>) -> Slot {
+        let (number, level) = self.locate(frame.unwrap_or(Frame::Record));
+        let index = self.intern(SlotKey::Computed(Box::new((function.key(), args.clone()))), |table| {
+            let volatile = frame.is_none().then_some(table.volatile);
+            table.volatile += u32::from(frame.is_none());
+            (number, SlotSource::Computed(Box::new(Computation { function: function.clone(), args, volatile })))
+        });
+        Slot { index, level }
+    }
+
+    /// A new cache slot.
+    pub(super) fn cache(&mut self, frame: Frame) -> Slot {
+        let (number, level) = self.locate(frame);
+        Slot { index: self.push(number, SlotSource::Cache), level }
+    }
+
+    /// The number and the level of a frame.
+    fn locate(&self, frame: Frame) -> (u16, u8) {
+        match frame {
+            Frame::Record => (RECORD_FRAME, 0),
+            Frame::Of(slot) => (self.frame(slot.index), slot.level),
+        }
     }
 
     fn intern(&mut self, key: SlotKey, make: impl FnOnce(&mut SlotTable) -> (u16, SlotSource)) -> u16 {
@@ -202,11 +235,19 @@ impl SlotTable {
                 frames: indexes.index(frames),
                 frame_len: frame_lens.get(usize::from(frame)).copied().unwrap_or_default(),
             },
+            SlotSource::Computed(mut computation) => {
+                for argument in &mut computation.args {
+                    if let Argument::Slot(slot) = argument {
+                        *slot = indexes.slot(*slot);
+                    }
+                }
+                SlotSource::Computed(computation)
+            }
             other => other,
         };
         let sources = slots.into_iter().map(|(_, slot)| with_final_indexes(slot)).collect();
         let [record_len, param_len] = *frame_lens.first_chunk()?;
-        Some((SlotLayout { sources, record_len, param_len }, indexes))
+        Some((SlotLayout { sources, record_len, param_len, volatile: self.volatile }, indexes))
     }
 }
 

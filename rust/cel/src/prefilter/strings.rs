@@ -14,6 +14,12 @@ pub(super) struct StringRef {
 
 impl StringRef {
     #[inline]
+    pub(super) fn bytes(self, buffer: &str) -> &[u8] {
+        let start = self.start as usize;
+        buffer.as_bytes().get(start..start + usize::from(self.len)).unwrap_or_default()
+    }
+
+    #[inline]
     pub(super) fn get(self, buffer: &str) -> &str {
         let start = self.start as usize;
         buffer.get(start..start + usize::from(self.len)).unwrap_or_default()

@@ -182,6 +182,36 @@ fn known_results_are_those_of_the_evaluator() {
         ("x.spec.replicas < 1 + 3 && x.spec.os.upperAscii() == 'LINUX'", true),
         ("[x.spec, {}].exists(s, !has(s.os)) && v.pod.os == 'Linux' && has(v.pod.os)", true),
         ("true", true),
+        ("x.spec.os.lowerAscii() != 'Linux' && x.spec.os.upperAscii().contains('NU')", true),
+        ("x.spec.containers[0].name == 'a' && x.spec.containers[1].image.split(':')[1] == 'latest'", true),
+        ("x.metadata.labels.all(k, x.metadata.labels[x.spec.containers[0].name + 'pp'] == 'web')", true),
+        ("['app'].all(k, x.metadata.labels[k] == 'web' && x.metadata.labels[?k].hasValue())", true),
+        ("x.spec.containers.all(c, 'q.io,r.io'.split(',').exists(r, c.image.startsWith(r + '/')))", true),
+        ("x.spec.containers.all(c, x.spec.init.all(i, c.name + i.name == 'ai'))", false),
+        ("x.spec.containers.exists(c, x.spec.init.all(i, c.name + i.name == 'bi'))", true),
+        ("x.spec.containers.all(c, c.image.matches('^r[.]io/[a-z]+:') && c.image.matches(c.name))", true),
+        ("'a:1' in x.spec.containers[0].image.split('/') && size(x.spec.os) == 5 && size(x.metadata.labels) > 1", true),
+        ("size(x.spec.containers + x.spec.init) == 3 && size(v.all) <= 3 && x.spec.replicas * 2 - 1 == 5", true),
+        ("x.spec.replicas in [2, 3] && !(x.spec.replicas in [4]) && !(x.spec.os in [1, 2])", true),
+        ("x.spec.containers.all(c, x.spec.containers.exists_one(d, d.name == c.name))", true),
+        ("x.spec.containers[0].ports.all(p, x.spec.containers[0].ports.exists_one(q, q.port == p.port))", true),
+        ("x.spec.containers.all(c, x.spec.containers.exists_one(d, c.image.contains(d.name)))", false),
+        ("x.spec.containers.all(c, x.spec.containers.exists(d, d.image.contains(c.name) && d.name == c.name))", true),
+        ("x.spec.init.exists(i, x.spec.containers.exists(c, c.name + i.name == c.image))", false),
+        (
+            "x.spec.init.all(i, x.spec.containers.exists(c, (c.name + i.name).startsWith(c.name) && c.name == 'b'))",
+            true,
+        ),
+        ("x.spec.containers.exists_one(c, has(c.image)) || x.spec.empty.exists_one(c, true)", false),
+        ("x.spec.containers.filter(c, has(c.ports)).all(c, size(c.ports) == 2)", true),
+        ("x.spec.containers.map(c, c.name).exists(n, n == 'b') && 'a' in x.spec.containers.map(c, c.name)", true),
+        ("size(v.all.filter(c, c.name == 'z')) == 0 && v.all.filter(c, c.security.privileged).size() >= 1", true),
+        ("x.spec.containers.all(c, c.?security.?privileged == optional.of(false) && c.?a == c.?b)", true),
+        ("x.spec.?os == x.spec.?missing || x.spec.?missing == x.spec.?os", false),
+        ("x.spec.containers.all(c, c.ports.all(p, p.port > 1) || !has(c.ports))", true),
+        ("x.spec.missing == 1 && has(x.spec.missing)", false),
+        ("[x.spec.init.all(i, has(i.name))].all(b, x.spec.containers.all(c, b && c.name == 'a'))", false),
+        ("x.spec.init.all(i, has(i.name)) in x.spec.containers.map(c, c.name == 'b')", true),
     ];
     let bytes = encode(&[Root::Typed(pod()), Root::Plain(Json::Null)]);
     let record = Record::parse(&bytes).unwrap();
@@ -195,6 +225,9 @@ fn known_results_are_those_of_the_evaluator() {
         let ctx = EvalContext::new(&arena, &NoHost, LIMIT);
         let value = program.eval(&ctx, &[record.root(0), record.root(1)]);
         assert!(matches!(value, Value::Bool(value) if value == *expected), "{text}");
+        let (prefilter, predicate) = Prefilter::for_expression(&program, LIMIT).unwrap();
+        let most = prefilter.session(&record, &mut SlotCache::default()).max_cost(&predicate);
+        assert!(most.is_some_and(|most| most >= ctx.cost()), "{text} costs {}, not {most:?}", ctx.cost());
     }
 }
 
@@ -219,8 +252,14 @@ fn failing_and_unsupported_expressions_are_unknown() {
         "'a' in ['a', x.spec.missing]",
         "x.spec.containers.all(c, c.ports.size() > 0)",
         "x.spec.containers.map(c, c.name).size() == 2",
-        "x.spec.containers[0].name == 'a'",
-        "x.spec.os.lowerAscii() != 'Linux'",
+        "x.spec.containers[2].name == 'a'",
+        "x.spec.replicas.lowerAscii() != 'a'",
+        "x.spec.os.matches(x.spec.os + '(')",
+        "x.spec.replicas in [dyn('a'), dyn(3)]",
+        "x.spec.containers.exists_one(c, c.name == 'a' ? true : c.ports[0] == 1)",
+        "x.spec.containers.filter(c, c.ports[0].port == 80).exists(c, true)",
+        "x.spec.containers.map(c, c.ports).exists(p, true)",
+        "x.spec.missing in x.spec.empty.map(c, c)",
         "v.missing == 1",
         "v.nosuch == 1",
         "v == v",
@@ -244,6 +283,38 @@ fn results_for_large_records_are_unknown() {
         let record = Record::parse(&bytes).unwrap();
         assert_eq!(results(&[], &[text], &record)[0].is_some(), is_known, "{text} with {elements}");
     }
+}
+
+/// With a formula, only the sizes of what an expression reads count.
+#[test]
+fn large_values_that_nothing_reads_do_not_count() {
+    let program = program("x.l.all(a, x.l.exists_one(b, a.name == b.name))");
+    let (prefilter, predicate) = Prefilter::for_expression(&program, LIMIT).unwrap();
+    for (elements, name_bytes, is_known) in [(100, 10, true), (100, 2_000, false), (500, 10, false)] {
+        let element = |i| json!({"name": format!("{i:0name_bytes$}"), "value": "v".repeat(50_000 / elements)});
+        let x = json!({"l": (0..elements).map(element).collect::<Vec<_>>(), "other": vec![0; 5_000]});
+        let bytes = encode(&[Root::Plain(x)]);
+        let (record, arena) = (Record::parse(&bytes).unwrap(), Bump::new());
+        let ctx = EvalContext::new(&arena, &NoHost, u64::MAX);
+        program.eval(&ctx, &[record.root(0)]);
+        assert_eq!(ctx.cost() <= LIMIT, is_known);
+        let mut cache = SlotCache::default();
+        let mut session = prefilter.session(&record, &mut cache);
+        assert_eq!(session.eval(&predicate), is_known.then_some(true), "{elements} names of {name_bytes} bytes");
+        assert!((ctx.cost()..2 * ctx.cost()).contains(&session.max_cost(&predicate).unwrap()));
+    }
+}
+
+/// Copies of a value must not double its size without a limit.
+#[test]
+fn values_that_double_are_refused() {
+    let doubled = (0..25).rev().fold("true".to_owned(), |body, i| format!("[a{i} + a{i}].all(a{}, {body})", i + 1));
+    let program = program(&format!("[x].all(a0, {doubled})"));
+    assert!(
+        Builder::default()
+            .add_expressions([(&program, &RootInputs as &dyn Inputs<'_>)], CostBound::UNLIMITED)
+            .is_none()
+    );
 }
 
 /// The elements of different lists have slots of their own.
@@ -285,6 +356,14 @@ fn the_param_record_can_be_replaced() {
             [Some(true), Some(false), Some(true), None],
         ),
         ("x.spec.replicas == 3", [Some(true); 4]),
+        ("p.data.most.upperAscii() + x.spec.os == '1Linux'", [Some(false), Some(true), Some(false), None]),
+        ("x.spec.containers.exists(c, c.name + p.data.most == 'b2')", [Some(true), Some(false), Some(false), None]),
+        (
+            "p.data.names.exists(n, 'b'.matches(n) && x.spec.containers[1].name.matches(n))",
+            [Some(true), Some(false), Some(true), None],
+        ),
+        ("x.spec.containers[0].name.matches(p.data.names[0])", [Some(true), Some(true), Some(false), None]),
+        ("p.data.names.exists(n, n.upperAscii() == 'B')", [Some(true), Some(false), Some(true), None]),
     ];
     // Twice, so that there is something to share.
     let expressions = [expressions, expressions].concat();

@@ -31,6 +31,7 @@ impl<'a> RecordRef<'a> {
             roots: 1,
             // Prefilters do not read copies.
             longest: u32::MAX,
+            largest: u32::MAX,
             plain: self.record.plain,
         });
         record.root(0).unwrap_or(Value::Null)

@@ -10,6 +10,7 @@ pub struct OwnedRecord {
     heap: Box<str>,
     roots: u32,
     longest: u32,
+    largest: u32,
 }
 
 impl OwnedRecord {
@@ -21,6 +22,7 @@ impl OwnedRecord {
             heap: record.heap.into(),
             roots: record.roots,
             longest: record.longest,
+            largest: record.largest,
         })
     }
 
@@ -33,6 +35,7 @@ impl OwnedRecord {
             shapes: &NONE,
             roots: self.roots,
             longest: self.longest,
+            largest: self.largest,
             plain: false,
         }
     }

@@ -21,8 +21,8 @@ impl Plan {
             && scratch.uses_prefilter()
             && self.has_no_errors(record)
         {
-            let Scratch { prefilter_cache, findings, undecided, .. } = scratch;
-            let run = || prefilter.run(record, params, prefilter_cache, findings, undecided);
+            let Scratch { prefilter_cache, caches, findings, undecided, .. } = scratch;
+            let run = || prefilter.run(record, params, prefilter_cache, &caches.patterns, findings, undecided);
             match catch_unwind(AssertUnwindSafe(run)) {
                 Ok(steps) => return steps,
                 Err(payload) => discard(payload),

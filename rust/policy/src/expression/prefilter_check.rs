@@ -20,11 +20,16 @@ impl PrefilterCheck {
 
     /// How the prefilter's result contradicts the evaluation, if it does.
     pub(super) fn contradiction(&self, record: &Record<'_>, value: Value<'_>, cost: u64) -> Option<&'static str> {
-        let known = self.0.session(record, &mut SlotCache::default()).eval(&self.1)?;
+        let mut cache = SlotCache::default();
+        let mut session = self.0.session(record, &mut cache);
+        let known = session.eval(&self.1)?;
         match value {
             Value::Bool(value) if value != known => Some("the prefilter has the opposite result"),
             Value::Bool(_) if cost > COST_LIMIT => {
                 Some("the prefilter has a result although the cost exceeds the limit")
+            }
+            Value::Bool(_) if session.max_cost(&self.1).is_some_and(|most| cost > most) => {
+                Some("the cost exceeds the prefilter's bound")
             }
             Value::Bool(_) => None,
             _ => Some("the prefilter has a bool as the result"),

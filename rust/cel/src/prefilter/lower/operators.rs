@@ -2,20 +2,28 @@
 
 use super::super::exec::compare;
 use super::super::predicate::{Number, Predicate, PredicateId, Test};
-use super::super::slots::Slot;
 use super::{AbstractValue, Lowering};
 use crate::plan::{Comparison, Constant, Search};
 
 impl<'p> Lowering<'_, 'p> {
     /// `a == b`
     pub(super) fn equals(&mut self, a: &AbstractValue<'p>, b: &AbstractValue<'p>) -> Option<PredicateId> {
-        use AbstractValue::{Bool, Conditional, LowerAscii, Null, Slot, String, UpperAscii};
+        use AbstractValue::{Bool, Concat, Conditional, Null, Optional, Slot, String};
         self.step()?;
         Some(match (a, b) {
             (Conditional(condition, branches), other) | (other, Conditional(condition, branches)) => {
                 let [a, b] = &**branches;
                 let (a, b) = (self.equals(a, other)?, self.equals(b, other)?);
                 self.predicates.conditional(*condition, a, b)
+            }
+            (sum @ Concat(_), other) | (other, sum @ Concat(_)) => {
+                let sum = self.whole(sum.clone())?;
+                self.equals(&sum, other)?
+            }
+            (Optional(has_a, a), Optional(has_b, b)) => {
+                let (equal, lacks_b) = (self.equals(a, b)?, self.predicates.not(*has_b));
+                let has_equal_b = self.predicates.and(*has_b, equal);
+                self.predicates.conditional(*has_a, has_equal_b, lacks_b)
             }
             (Slot(slot), String(string)) | (String(string), Slot(slot)) => {
                 let string = self.strings.add(string)?;
@@ -34,24 +42,9 @@ impl<'p> Lowering<'_, 'p> {
                     }
                 }
             }
-            (LowerAscii(slot), String(string)) | (String(string), LowerAscii(slot)) => {
-                self.equals_ignoring_case(*slot, string, |byte| byte.is_ascii_uppercase())?
-            }
-            (UpperAscii(slot), String(string)) | (String(string), UpperAscii(slot)) => {
-                self.equals_ignoring_case(*slot, string, |byte| byte.is_ascii_lowercase())?
-            }
             (String(a), String(b)) => self.predicates.constant(a == b),
             _ => self.compare_numbers(None, a, b)?,
         })
-    }
-
-    /// Compares a string whose case has been converted. `None` if `string` has a byte that the conversion removes.
-    fn equals_ignoring_case(&mut self, slot: Slot, string: &str, is_removed: fn(&u8) -> bool) -> Option<PredicateId> {
-        if string.as_bytes().iter().any(is_removed) {
-            return None;
-        }
-        let string = self.strings.add(string)?;
-        Some(self.predicates.test(slot, Test::EqualsIgnoringCase(string)))
     }
 
     /// Compares two numbers. `None` as the comparison tests for equality.
@@ -67,12 +60,26 @@ impl<'p> Lowering<'_, 'p> {
             _ => None,
         };
         let constant = |int: &i64| i32::try_from(*int).ok();
+        self.step()?;
         Some(match (a, b) {
+            (AbstractValue::Conditional(condition, branches), _) => {
+                let [first, second] = branches.each_ref().map(|a| self.compare_numbers(comparison, a, b));
+                self.predicates.conditional(*condition, first?, second?)
+            }
+            (AbstractValue::SizeOfCollected(list), AbstractValue::Int(int)) => {
+                // Only whether the list is empty is known.
+                let [if_empty, otherwise] = [0, 1].map(|size| compare(comparison, size, *int));
+                (*int <= 0 || *int == 1 && compare(comparison, 2, 1) == otherwise).then_some(())?;
+                let list = AbstractValue::Collected(list.clone());
+                let evaluated = self.evaluated(&list)?;
+                let is_empty = self.quantify(&list, true, &|lowering, _| Some(lowering.predicates.constant(false)))?;
+                let (if_empty, otherwise) = (self.predicates.constant(if_empty), self.predicates.constant(otherwise));
+                let result = self.predicates.conditional(is_empty, if_empty, otherwise);
+                self.predicates.and(evaluated, result)
+            }
             (AbstractValue::Int(a), AbstractValue::Int(b)) => self.predicates.constant(compare(comparison, *a, *b)),
-            (AbstractValue::Int(a), b) => {
-                let (number, slot) = number(b)?;
-                let test = Test::CompareConstant(number, comparison.map(Comparison::flipped), constant(a)?);
-                self.predicates.test(slot, test)
+            (AbstractValue::Int(_), _) | (_, AbstractValue::Conditional(..)) => {
+                self.compare_numbers(comparison.map(Comparison::flipped), b, a)?
             }
             (a, AbstractValue::Int(b)) => {
                 let (number, slot) = number(a)?;
@@ -92,13 +99,14 @@ impl<'p> Lowering<'_, 'p> {
         string: &AbstractValue<'p>,
         part: &AbstractValue<'p>,
     ) -> Option<PredicateId> {
+        self.step()?;
         Some(match (string, part) {
             (AbstractValue::Slot(slot), AbstractValue::String(part)) => {
                 let part = self.strings.add(part)?;
                 self.predicates.test(*slot, Test::Matches(search, part))
             }
             (AbstractValue::String(string), AbstractValue::String(part)) => {
-                self.predicates.constant(search.finds(string, part))
+                self.predicates.constant(search.finds(string.as_bytes(), part.as_bytes()))
             }
             (AbstractValue::Slot(slot), AbstractValue::Slot(part)) => {
                 self.predicates.test(*slot, Test::MatchesSlot(search, *part))
@@ -106,6 +114,11 @@ impl<'p> Lowering<'_, 'p> {
             (AbstractValue::Conditional(condition, branches), part) => {
                 let [a, b] = &**branches;
                 let (a, b) = (self.matches(search, a, part)?, self.matches(search, b, part)?);
+                self.predicates.conditional(*condition, a, b)
+            }
+            (_, AbstractValue::Conditional(condition, branches)) => {
+                let [a, b] = &**branches;
+                let (a, b) = (self.matches(search, string, a)?, self.matches(search, string, b)?);
                 self.predicates.conditional(*condition, a, b)
             }
             _ => return None,
@@ -118,10 +131,20 @@ impl<'p> Lowering<'_, 'p> {
         container: &AbstractValue<'p>,
         element: &AbstractValue<'p>,
     ) -> Option<PredicateId> {
+        self.step()?;
         Some(match (element, container) {
+            (AbstractValue::Conditional(condition, branches), _) => {
+                let [a, b] = branches.each_ref().map(|element| self.contains(container, element));
+                self.predicates.conditional(*condition, a?, b?)
+            }
+            (_, AbstractValue::Collected(_)) => {
+                self.hoist(element)?;
+                let evaluated = self.evaluated(element)?;
+                let found = self.quantify(container, false, &|lowering, other| lowering.equals(element, &other))?;
+                self.predicates.and(evaluated, found)
+            }
             (AbstractValue::String(string), AbstractValue::Slot(container)) => {
-                let name = self.strings.add(string)?;
-                let field = self.slots.field(*container, name);
+                let field = self.field_slot(*container, string)?;
                 self.predicates.test(*container, Test::ContainsField(field))
             }
             (AbstractValue::Slot(element), AbstractValue::Slot(container)) => {
@@ -132,7 +155,7 @@ impl<'p> Lowering<'_, 'p> {
                     Constant::String(string) => Some(&**string),
                     _ => None,
                 });
-                self.is_one_of(element, strings.collect::<Option<Vec<_>>>()?)?
+                self.is_one_of(element, &strings.collect::<Option<Vec<_>>>()?)?
             }
             (_, AbstractValue::List(elements)) => {
                 let mut result = self.predicates.constant(false);
@@ -158,24 +181,24 @@ impl<'p> Lowering<'_, 'p> {
     }
 
     /// `element in ['a', 'b']`
-    pub(super) fn is_one_of<'t>(
-        &mut self,
-        element: &AbstractValue<'p>,
-        strings: impl IntoIterator<Item = &'t str>,
-    ) -> Option<PredicateId> {
-        let strings: Vec<&str> = strings.into_iter().collect();
+    pub(super) fn is_one_of(&mut self, element: &AbstractValue<'p>, strings: &[&str]) -> Option<PredicateId> {
+        self.step()?;
         Some(match element {
-            AbstractValue::Slot(slot) => match strings.as_slice() {
+            AbstractValue::Slot(slot) => match strings {
                 [string] => {
                     let string = self.strings.add(string)?;
                     self.predicates.test(*slot, Test::EqualsString(string))
                 }
                 _ => {
-                    let set = self.strings.add_set(strings)?;
+                    let set = self.strings.add_set(strings.iter().copied())?;
                     self.predicates.test(*slot, Test::IsInSet(set))
                 }
             },
             AbstractValue::String(string) => self.predicates.constant(strings.contains(string)),
+            AbstractValue::Conditional(condition, branches) => {
+                let [a, b] = branches.each_ref().map(|element| self.is_one_of(element, strings));
+                self.predicates.conditional(*condition, a?, b?)
+            }
             _ => return None,
         })
     }

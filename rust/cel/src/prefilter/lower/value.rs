@@ -1,7 +1,10 @@
 //! Values as far as they are known when a prefilter is compiled.
 
-use super::super::predicate::{Number, PredicateId, PredicatePool};
+use std::rc::Rc;
+
+use super::super::predicate::{Number, PredicateId};
 use super::super::slots::Slot;
+use super::Scope;
 use crate::plan::Constant;
 
 #[derive(Clone)]
@@ -17,19 +20,29 @@ pub(super) enum AbstractValue<'p> {
     Bool(PredicateId),
     ConstantList(&'p [Constant]),
     List(Vec<AbstractValue<'p>>),
-    /// `a + b` for two lists.
+    /// `a + b`. Loops take it for two lists. Everything else [computes](super::Lowering::whole) it.
     Concat(Box<[AbstractValue<'p>; 2]>),
     /// `condition ? a : b`
     Conditional(PredicateId, Box<[AbstractValue<'p>; 2]>),
     /// An optional that has a value if the predicate is true.
     Optional(PredicateId, Box<AbstractValue<'p>>),
     EmptyMap,
-    /// `lowerAscii()` of the string in a slot.
-    LowerAscii(Slot),
-    /// `upperAscii()` of the string in a slot.
-    UpperAscii(Slot),
+    /// The result of `filter` or `map`. The list is never built.
+    Collected(Rc<Collected<'p>>),
+    /// `size()` of such a list.
+    SizeOfCollected(Rc<Collected<'p>>),
     /// A number read from a slot.
     Number(Number, Slot),
+}
+
+/// `range.map(variable, filter, element)`
+pub(super) struct Collected<'p> {
+    pub(super) range: AbstractValue<'p>,
+    /// Where the comprehension stands.
+    pub(super) scope: Scope<'p>,
+    pub(super) variable: u32,
+    pub(super) filter: Option<u32>,
+    pub(super) element: u32,
 }
 
 impl<'p> AbstractValue<'p> {
@@ -43,23 +56,5 @@ impl<'p> AbstractValue<'p> {
             Constant::Map(entries) if entries.is_empty() => AbstractValue::EmptyMap,
             _ => return None,
         })
-    }
-
-    /// Hoists all predicates that the value consists of: see [`PredicatePool::hoist`].
-    pub(super) fn hoist(&self, predicates: &mut PredicatePool) {
-        match self {
-            AbstractValue::Bool(predicate) => predicates.hoist(*predicate),
-            AbstractValue::Conditional(condition, branches) => {
-                predicates.hoist(*condition);
-                branches.iter().for_each(|branch| branch.hoist(predicates));
-            }
-            AbstractValue::Concat(lists) => lists.iter().for_each(|list| list.hoist(predicates)),
-            AbstractValue::List(elements) => elements.iter().for_each(|element| element.hoist(predicates)),
-            AbstractValue::Optional(is_present, value) => {
-                predicates.hoist(*is_present);
-                value.hoist(predicates);
-            }
-            _ => {}
-        }
     }
 }

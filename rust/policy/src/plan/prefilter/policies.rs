@@ -2,6 +2,7 @@
 
 use celgate_cel::prefilter::{Builder, CompiledPredicate, Prefilter, Session, SlotCache};
 use celgate_cel::record::Record;
+use celgate_cel::regex::Patterns;
 
 use super::Undecided;
 use super::predicates::conditions;
@@ -56,8 +57,8 @@ pub(super) struct NamedParams<P> {
 
 #[derive(Debug)]
 pub(super) struct NamedParam<P> {
-    /// Empty for the request's namespace.
-    pub(super) namespace: Box<str>,
+    /// `None` for the request's namespace. Empty if the param is cluster-scoped.
+    pub(super) namespace: Option<Box<str>>,
     pub(super) name: Box<str>,
     /// Whether one of the bindings with this param matches.
     pub(super) matches: P,
@@ -100,10 +101,11 @@ impl PolicyPrefilter {
         record: &Record<'_>,
         params: &[Option<&ParamSet>],
         cache: &mut SlotCache,
+        patterns: &Patterns,
         findings: &mut Findings,
         undecided: &mut Vec<Undecided>,
     ) -> u64 {
-        let mut session = self.prefilter.session(record, cache);
+        let mut session = self.prefilter.session(record, cache).keeping(patterns);
         // Without an end, the range would check for an overflow at each policy.
         for (position, predicates) in (0..self.policies.len() as u32).zip(&self.policies) {
             let exclusion = match predicates {
@@ -221,7 +223,7 @@ impl NamedParams<CompiledPredicate> {
         let mut evaluations = 0;
         for NamedParam { namespace, name, matches } in &self.params {
             if session.eval(matches)? {
-                let namespace = if namespace.is_empty() { request_namespace } else { namespace };
+                let namespace = namespace.as_deref().unwrap_or(request_namespace);
                 // A missing param must perhaps be fetched, so the policy is left undecided.
                 session.set_param_record(set.get(namespace, name)?.record());
                 session.eval(allows)?.then_some(())?;

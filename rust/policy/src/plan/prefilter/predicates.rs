@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use celgate_cel::plan;
-use celgate_cel::prefilter::{self, Builder, ComputedVariables, CostBound, PredicateId};
+use celgate_cel::prefilter::{self, Builder, ComputedVariables, CostFormula, PredicateId};
 
 use super::inputs::{ExpressionInputs, VARIABLES, program_of};
 use super::policies::{NamedParam, NamedParams, Predicates};
@@ -68,8 +68,9 @@ fn binding_matches(builder: &mut Builder, binding: &PlannedBinding) -> Option<Pr
 fn named_params(builder: &mut Builder, planned: &PlannedPolicy) -> Option<Box<[NamedParam<usize>]>> {
     let mut matches_by_name: BTreeMap<(&str, &str), PredicateId> = BTreeMap::new();
     for binding in &planned.bindings {
-        let reference = binding.binding.param_ref().filter(|_| planned.namespaced_params)?;
-        if reference.name.is_empty() || reference.selector.is_some() {
+        let reference = binding.binding.param_ref()?;
+        let has_wrong_scope = !planned.namespaced_params && !reference.namespace.is_empty();
+        if reference.name.is_empty() || reference.selector.is_some() || has_wrong_scope {
             return None;
         }
         let matches = binding_matches(builder, binding)?;
@@ -79,7 +80,8 @@ fn named_params(builder: &mut Builder, planned: &PlannedPolicy) -> Option<Box<[N
     }
     let params = matches_by_name.into_iter().map(|((namespace, name), matches)| {
         let matches = builder.add_predicate(matches)?;
-        Some(NamedParam { namespace: namespace.into(), name: name.into(), matches })
+        let namespace = (!planned.namespaced_params || !namespace.is_empty()).then(|| namespace.into());
+        Some(NamedParam { namespace, name: name.into(), matches })
     });
     params.collect()
 }
@@ -117,9 +119,10 @@ fn allows<'p>(
     let variables = variables(program);
     let variables = ComputedVariables { slot: VARIABLES, programs: &variables, times: VARIABLE_EVALUATIONS };
     let all = expressions.iter().map(|(program, _)| *program).chain(messages);
+    // Match conditions see nothing in the record that validations do not see.
+    let cost = CostFormula::new(variables, all, &validations)?;
     // This is less than any of the budgets that several expressions share.
-    let bound = CostBound::new(variables, all, COST_LIMIT)?;
-    builder.add_expressions(expressions, bound)
+    builder.add_expressions_within(expressions, cost, COST_LIMIT)
 }
 
 /// Adds a predicate that is true if all match conditions of a policy or webhook are. False means that one is false and none
@@ -135,9 +138,9 @@ pub(super) fn conditions(
     let conditions = program.conditions.iter().map(program_of).collect::<Option<Vec<_>>>()?;
     let variables = variables(program);
     let variables = ComputedVariables { slot: VARIABLES, programs: &variables, times: VARIABLE_EVALUATIONS };
-    let bound = CostBound::new(variables, conditions.iter().copied(), COST_LIMIT)?;
+    let cost = CostFormula::new(variables, conditions.iter().copied(), &inputs)?;
     let inputs: &dyn prefilter::Inputs<'_> = &inputs;
-    builder.add_expressions(conditions.into_iter().map(|condition| (condition, inputs)), bound)
+    builder.add_expressions_within(conditions.into_iter().map(|condition| (condition, inputs)), cost, COST_LIMIT)
 }
 
 /// The variables of a policy that compile.

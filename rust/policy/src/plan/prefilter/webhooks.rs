@@ -2,6 +2,7 @@
 
 use celgate_cel::prefilter::{Builder, CompiledPredicate, Prefilter, Session, SlotCache};
 use celgate_cel::record::Record;
+use celgate_cel::regex::Patterns;
 
 use super::predicates::conditions;
 use crate::plan::request_kind::RequestKind;
@@ -29,8 +30,13 @@ impl WebhookPrefilter {
     }
 
     /// Begins a session for one request.
-    pub(crate) fn session<'l>(&'l self, record: &'l Record<'l>, cache: &'l mut SlotCache) -> WebhookSession<'l> {
-        WebhookSession { session: self.prefilter.session(record, cache), webhooks: &self.webhooks }
+    pub(crate) fn session<'l>(
+        &'l self,
+        record: &'l Record<'l>,
+        cache: &'l mut SlotCache,
+        patterns: &'l Patterns,
+    ) -> WebhookSession<'l> {
+        WebhookSession { session: self.prefilter.session(record, cache).keeping(patterns), webhooks: &self.webhooks }
     }
 }
 

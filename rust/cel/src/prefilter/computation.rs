@@ -1,0 +1,151 @@
+//! Values that a prefilter computes with the evaluator's functions, such as `image.split('/')`.
+
+use std::sync::Arc;
+
+use super::slots::Slot;
+use crate::context::EvalContext;
+use crate::function::{Binding, EvalFn};
+use crate::ops::arithmetic;
+use crate::plan::{Call, Operation, Program};
+use crate::regex::Regex;
+use crate::release::Release;
+use crate::value::{ListView, MapView, Traits, Value};
+
+/// The functions that a prefilter calls. Their results depend on nothing but their arguments, and their costs have a
+/// [bound](super::cost_bound). No result makes Go panic in another operation, so that the operands of `&&` and `||` can
+/// be tested in any order.
+const FUNCTIONS: [&str; 21] = [
+    "_-_",
+    "_*_",
+    "_/_",
+    "_%_",
+    "int",
+    "string",
+    "lowerAscii",
+    "upperAscii",
+    "trim",
+    "substring",
+    "split",
+    "matches",
+    "find",
+    "findAll",
+    "quantity",
+    "isQuantity",
+    "compareTo",
+    "isLessThan",
+    "isGreaterThan",
+    "isInteger",
+    "asInteger",
+];
+
+/// Maximum arguments of a function.
+pub(super) const MAX_ARGUMENTS: usize = 3;
+
+/// A function whose arguments are values.
+#[derive(Clone)]
+pub(super) enum Function {
+    /// `a + b`
+    Add,
+    /// `a[b]`
+    Index,
+    /// A function of a library, in a release of cel-go.
+    Library(&'static str, Implementation, Release),
+}
+
+#[derive(Clone)]
+pub(super) enum Implementation {
+    Bound(Binding),
+    /// A function whose second argument is a constant pattern.
+    WithPattern(EvalFn, Option<Arc<Regex>>),
+}
+
+impl Function {
+    /// `None` if a prefilter does not call this function.
+    pub(super) fn of(program: &Program, call: &Call) -> Option<Function> {
+        let name = FUNCTIONS.into_iter().find(|name| *name == program.text(call.function))?;
+        let implementation = match &call.operation {
+            Operation::Bound(binding) => Implementation::Bound(binding.clone()),
+            Operation::Direct(eval) => {
+                let regex = call.regex.and_then(|regex| program.cold().regexes.get(regex as usize));
+                Implementation::WithPattern(*eval, regex.cloned())
+            }
+            _ => return None,
+        };
+        Some(Function::Library(name, implementation, program.release))
+    }
+
+    /// Equal for functions that have the same results.
+    pub(super) fn key(&self) -> FunctionKey {
+        match self {
+            Function::Add => ("_+_", "", None),
+            Function::Index => ("_[_]", "", None),
+            Function::Library(name, implementation, release) => {
+                let overload = match implementation {
+                    Implementation::Bound(Binding::Overload(overload)) => overload.id,
+                    Implementation::Bound(_) => "",
+                    Implementation::WithPattern(..) => "with a pattern",
+                };
+                (name, overload, Some(*release))
+            }
+        }
+    }
+
+    /// `None` if the call fails.
+    pub(super) fn call<'a>(&'a self, ctx: &EvalContext<'a>, args: &[Value<'a>]) -> Option<Value<'a>> {
+        let result = match (self, args) {
+            (Function::Add, &[a, b]) if a.traits() & Traits::ADDER != 0 => arithmetic::add(ctx, a, b),
+            (Function::Index, &[list, Value::Int(index)]) => ListView::of(list)?.get(index.try_into().ok()?)?,
+            (Function::Index, &[map, key @ Value::String(_)]) => MapView::of(map)?.find(ctx, key)?,
+            (Function::Library(name, implementation, release), _) => {
+                ctx.release.set(*release);
+                match implementation {
+                    Implementation::Bound(binding) => binding.call(ctx, name, 0, args),
+                    Implementation::WithPattern(eval, regex) => {
+                        ctx.caches.prepared.set(regex.as_deref());
+                        eval(ctx, args)
+                    }
+                }
+            }
+            _ => return None,
+        };
+        Some(ctx.checked(result)).filter(|result| !result.is_error_or_halt())
+    }
+}
+
+/// See [`Function::key`].
+pub(super) type FunctionKey = (&'static str, &'static str, Option<Release>);
+
+#[derive(Debug, Clone, PartialEq, Eq, Hash)]
+pub(super) enum Argument {
+    Slot(Slot),
+    Int(i64),
+    String(Box<str>),
+    EmptyList,
+}
+
+impl Argument {
+    /// The value, unless it is in a slot.
+    pub(super) fn constant(&self) -> Result<Value<'_>, Slot> {
+        match self {
+            Argument::Slot(slot) => Err(*slot),
+            Argument::Int(int) => Ok(Value::Int(*int)),
+            Argument::String(string) => Ok(Value::String(string)),
+            Argument::EmptyList => Ok(Value::List(&[])),
+        }
+    }
+}
+
+/// A call whose result is the value of a slot.
+pub(super) struct Computation {
+    pub(super) function: Function,
+    pub(super) args: Box<[Argument]>,
+    /// Set if the arguments are in several frames, so that no frame lives exactly as long as the result. The slot is
+    /// then *volatile*: it is computed whenever it is read. This numbers such slots.
+    pub(super) volatile: Option<u32>,
+}
+
+impl std::fmt::Debug for Computation {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        write!(f, "{}{:?}", self.function.key().0, self.args)
+    }
+}

@@ -1,0 +1,205 @@
+//! Arithmetic on numbers that depend on the sizes of values in a record.
+
+use std::collections::HashMap;
+use std::hash::Hash;
+
+/// The index of a [`Term`].
+pub(super) type TermId = u32;
+
+/// The index of a [`Path`].
+pub(super) type PathId = u32;
+
+/// A step of a formula. Its operands come before it. Results saturate.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
+pub(super) enum Term {
+    Constant(u64),
+    /// The most elements or entries of a value at a path.
+    Len(PathId),
+    /// As `Len`, but also the most bytes of a string.
+    Size(PathId),
+    Binary(Operator, TermId, TermId),
+    /// `⌊size / 10⌋`
+    Tenth(TermId),
+}
+
+impl Term {
+    /// The term with other indexes, which are listed by the present ones.
+    pub(super) fn renumbered(self, terms: &[TermId], paths: &[PathId]) -> Term {
+        match self {
+            Term::Constant(_) => self,
+            Term::Len(path) => Term::Len(renumber(path, paths)),
+            Term::Size(path) => Term::Size(renumber(path, paths)),
+            Term::Binary(operator, a, b) => Term::Binary(operator, renumber(a, terms), renumber(b, terms)),
+            Term::Tenth(a) => Term::Tenth(renumber(a, terms)),
+        }
+    }
+}
+
+fn renumber(index: u32, indexes: &[u32]) -> u32 {
+    indexes.get(index as usize).copied().unwrap_or(u32::MAX)
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
+pub(super) enum Operator {
+    Sum,
+    Product,
+    Min,
+    Max,
+}
+
+impl Operator {
+    pub(super) fn apply(self, a: u64, b: u64) -> u64 {
+        match self {
+            Operator::Sum => a.saturating_add(b),
+            Operator::Product => a.saturating_mul(b),
+            Operator::Min => a.min(b),
+            Operator::Max => a.max(b),
+        }
+    }
+}
+
+/// A set of values in the records. Its parent comes before it.
+#[derive(Debug, Clone, PartialEq, Eq, Hash)]
+pub(super) enum Path {
+    /// Any value in them, or a short one that the caller has beside them.
+    Any,
+    Root(u32),
+    ParamRoot,
+    Field(PathId, Box<str>),
+    /// The elements of lists, and the keys and values of maps.
+    Element(PathId),
+}
+
+impl Path {
+    /// As [`Term::renumbered`].
+    pub(super) fn renumbered(self, paths: &[PathId]) -> Path {
+        match self {
+            Path::Field(parent, name) => Path::Field(renumber(parent, paths), name),
+            Path::Element(parent) => Path::Element(renumber(parent, paths)),
+            other => other,
+        }
+    }
+}
+
+/// An upper bound: a constant plus a term.
+#[derive(Debug, Clone, Copy, Default)]
+pub(super) struct Amount {
+    constant: u64,
+    term: Option<TermId>,
+}
+
+impl Amount {
+    pub(super) const UNBOUNDED: Amount = Amount::of(u64::MAX);
+
+    pub(super) const fn of(constant: u64) -> Amount {
+        Amount { constant, term: None }
+    }
+
+    pub(super) fn is_unbounded(self) -> bool {
+        self.constant == u64::MAX
+    }
+
+    pub(super) fn plus(self, constant: u64) -> Amount {
+        Amount { constant: self.constant.saturating_add(constant), ..self }
+    }
+}
+
+/// A list in which equal items are stored once.
+pub(super) struct Interned<T> {
+    pub(super) items: Vec<T>,
+    indexes: HashMap<T, u32>,
+}
+
+impl<T> Default for Interned<T> {
+    fn default() -> Self {
+        Interned { items: Vec::new(), indexes: HashMap::new() }
+    }
+}
+
+impl<T: Clone + Eq + Hash> Interned<T> {
+    pub(super) fn add(&mut self, item: T) -> u32 {
+        *self.indexes.entry(item).or_insert_with_key(|item| {
+            self.items.push(item.clone());
+            self.items.len() as u32 - 1
+        })
+    }
+}
+
+/// The terms and paths of amounts. No result is less than the exact one.
+#[derive(Default)]
+pub(super) struct Amounts {
+    pub(super) terms: Interned<Term>,
+    pub(super) paths: Interned<Path>,
+}
+
+impl Amounts {
+    pub(super) fn of_term(&mut self, term: Term) -> Amount {
+        Amount { constant: 0, term: Some(self.terms.add(term)) }
+    }
+
+    /// The whole amount as one term.
+    pub(super) fn term(&mut self, amount: Amount) -> TermId {
+        let constant = self.terms.add(Term::Constant(amount.constant));
+        match amount.term {
+            None => constant,
+            Some(term) if amount.constant == 0 => term,
+            Some(term) => self.terms.add(Term::Binary(Operator::Sum, term, constant)),
+        }
+    }
+
+    pub(super) fn sum(&mut self, a: Amount, b: Amount) -> Amount {
+        self.by_parts(Operator::Sum, a, b)
+    }
+
+    pub(super) fn max(&mut self, a: Amount, b: Amount) -> Amount {
+        self.by_parts(Operator::Max, a, b)
+    }
+
+    /// Combines the constants and the terms separately, which keeps constants out of the formula.
+    fn by_parts(&mut self, operator: Operator, a: Amount, b: Amount) -> Amount {
+        let term = match (a.term, b.term) {
+            (Some(a), Some(b)) if a != b || operator == Operator::Sum => {
+                Some(self.terms.add(Term::Binary(operator, a, b)))
+            }
+            (a, b) => a.or(b),
+        };
+        Amount { constant: operator.apply(a.constant, b.constant), term }
+    }
+
+    pub(super) fn product(&mut self, a: Amount, b: Amount) -> Amount {
+        match (a.term, b.term) {
+            _ if a.is_unbounded() || b.is_unbounded() => Amount::UNBOUNDED,
+            (None, None) => Amount::of(a.constant.saturating_mul(b.constant)),
+            _ => self.whole(Operator::Product, a, b),
+        }
+    }
+
+    pub(super) fn min(&mut self, a: Amount, b: Amount) -> Amount {
+        match (a.term, b.term) {
+            _ if a.is_unbounded() => b,
+            _ if b.is_unbounded() => a,
+            (None, None) => Amount::of(a.constant.min(b.constant)),
+            // Constants are short, and need no measuring.
+            (None, Some(_)) => a,
+            (Some(_), None) => b,
+            (Some(_), Some(_)) => self.whole(Operator::Min, a, b),
+        }
+    }
+
+    fn whole(&mut self, operator: Operator, a: Amount, b: Amount) -> Amount {
+        let term = Term::Binary(operator, self.term(a), self.term(b));
+        self.of_term(term)
+    }
+
+    /// `⌈0.1 · size⌉` as Go computes it: in floating point, where `0.1 · 30` is more than 3.
+    pub(super) fn tenth(&mut self, size: Amount) -> Amount {
+        match size.term {
+            _ if size.is_unbounded() => size,
+            None => Amount::of(size.constant / 10 + 1),
+            Some(_) => {
+                let term = Term::Tenth(self.term(size));
+                self.of_term(term).plus(1)
+            }
+        }
+    }
+}
