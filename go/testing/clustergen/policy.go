@@ -13,9 +13,9 @@ func (g *Generator) policy(name string) *v1.ValidatingAdmissionPolicy {
 	policy.Spec.MatchConstraints = g.match()
 	policy.Spec.FailurePolicy = pointer(pick(g, v1.Fail, v1.Fail, v1.Ignore))
 	policy.Spec.ParamKind = g.paramKind()
-	themes := 19
+	themes := 22
 	if g.themed {
-		themes = 11
+		themes = 14
 	}
 	switch g.random.IntN(themes) {
 	case 0, 1:
@@ -34,6 +34,8 @@ func (g *Generator) policy(name string) *v1.ValidatingAdmissionPolicy {
 		g.selectorsOnly(policy)
 	case 8:
 		g.similarLoops(policy)
+	case 9, 10, 11:
+		g.typicalChecks(policy)
 	default:
 		g.expressions(policy)
 	}

@@ -126,13 +126,17 @@ func (g *Generator) manyConditions(policy *v1.ValidatingAdmissionPolicy) {
 	}
 }
 
-// similarLoops makes a policy with several similar validations about the containers of Pods. The core evaluates their
-// common parts once.
-func (g *Generator) similarLoops(policy *v1.ValidatingAdmissionPolicy) {
+func matchPods(policy *v1.ValidatingAdmissionPolicy) {
 	policy.Spec.MatchConstraints.ResourceRules = []v1.NamedRuleWithOperations{{RuleWithOperations: v1.RuleWithOperations{
 		Operations: []v1.OperationType{v1.Create, v1.Update},
 		Rule:       v1.Rule{APIGroups: []string{""}, APIVersions: []string{"v1"}, Resources: []string{"pods"}},
 	}}}
+}
+
+// similarLoops makes a policy with several similar validations about the containers of Pods. The core evaluates their
+// common parts once.
+func (g *Generator) similarLoops(policy *v1.ValidatingAdmissionPolicy) {
+	matchPods(policy)
 	about := []string{"has(c.securityContext)", "!has(c.securityContext)", "c.image.contains(':')", "has(c.resources.limits)", "!has(c.resources.limits)",
 		"c.securityContext.privileged", "!c.securityContext.privileged", "'memory' in c.resources.limits", "c.name != 'a'", "variables.other"}
 	other := fmt.Sprintf("object.spec.containers.all(c, %s || c.name != '%s')", pick(g, about[:5]...), pick(g, "a", "b"))

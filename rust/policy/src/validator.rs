@@ -23,6 +23,7 @@ use crate::compile::{COST_LIMIT, Expression, Program, Validation};
 use crate::matching::rules::Key;
 use crate::params::Param;
 use crate::plan::Plan;
+use crate::plan::prefilter::Violations;
 use crate::report::{Action, Conditions, Evaluation};
 use crate::request::{RequestView, Unanswered};
 use activation::{ExpressionKind, MatchedRequest};
@@ -120,6 +121,32 @@ pub(crate) fn evaluate_policy<'a>(
     results: &mut Unfinished<'_>,
 ) -> Result<u64, Unanswered> {
     Evaluator::new(ctx, invocation).policy(results)
+}
+
+/// As [`evaluate_policy`], for a policy whose results the prefilter knows. It has also proved that no budget runs out, so
+/// only the messages of the violations are evaluated.
+pub(crate) fn report_violations<'a>(
+    ctx: &EvalContext<'a>,
+    invocation: &Invocation<'a>,
+    violations: Violations,
+    results: &mut Unfinished<'_>,
+) -> Result<u64, Unanswered> {
+    let evaluator = Evaluator::new(ctx, invocation);
+    let mut messages = None;
+    let validations = invocation.program.validations.iter().take(u64::BITS as usize).enumerate();
+    for (index, validation) in validations.filter(|(index, _)| violations.get() >> index & 1 == 1) {
+        let mut message = "";
+        if let Some(expression) = validation.message_expression.as_deref() {
+            let messages = messages.get_or_insert_with(|| evaluator.begin(ExpressionKind::MessageExpressions, BUDGET));
+            match messages.evaluate(expression) {
+                Err(Stop::Unanswered) => return Err(Unanswered),
+                Ok(Evaluated::Value(Value::String(text))) => message = text,
+                Ok(_) | Err(Stop::Budget) => {}
+            }
+        }
+        evaluator.deny(results, index, validation, message);
+    }
+    Ok(messages.map_or(0, |messages| messages.spent()))
 }
 
 /// Evaluates only the match conditions. Returns their outcome and their cost.
@@ -288,19 +315,21 @@ impl<'p, 'a> Evaluator<'p, 'a> {
                 results.decision(number, self.invocation.on_error, Evaluation::Error, "", &message);
             }
             Evaluated::Value(Value::Bool(true)) => {}
-            Evaluated::Value(_) => {
-                let reason = validation.reason.as_deref().unwrap_or(DEFAULT_REASON);
-                let message = usable(messages.get(index));
-                let message = if message.is_empty() { validation.message.trim() } else { message };
-                if message.is_empty() {
-                    let message =
-                        bumpalo::format!(in arena, "failed expression: {}", validation.expression.text.trim());
-                    results.decision(number, Action::Deny, Evaluation::Deny, reason, &message);
-                } else {
-                    results.decision(number, Action::Deny, Evaluation::Deny, reason, message);
-                }
-            }
+            Evaluated::Value(_) => self.deny(results, index, validation, messages.get(index)),
         }
+    }
+
+    /// Reports a validation that does not hold. `message` is the result of its messageExpression, or empty.
+    fn deny(&self, results: &mut Unfinished<'_>, index: usize, validation: &Validation, message: &str) {
+        let reason = validation.reason.as_deref().unwrap_or(DEFAULT_REASON);
+        let message = match (usable(message), validation.message.trim()) {
+            ("", "") => {
+                let expression = validation.expression.text.trim();
+                bumpalo::format!(in self.ctx.arena, "failed expression: {}", expression).into_bump_str()
+            }
+            ("", message) | (message, _) => message,
+        };
+        results.decision(index as u32, Action::Deny, Evaluation::Deny, reason, message);
     }
 
     /// Evaluates auditAnnotations. They have a budget of their own. Returns their cost.

@@ -205,9 +205,12 @@ impl<'a> Dispatcher<'_, 'a> {
         let matched = self.matched(matched)?;
         let only_mutation = self.checkpoints.is_rewound().then_some(self.progress.mutation);
         let invocation = Invocation { program: policy.program(), on_error, matched, param, reads_plain, only_mutation };
+        let violations = self.undecided.get(self.progress.candidate).and_then(|undecided| undecided.violations);
         let mut unfinished = self.results.begin();
-        let evaluated =
-            catch_unwind(AssertUnwindSafe(|| validator::evaluate_policy(&self.ctx, &invocation, &mut unfinished)));
+        let evaluated = catch_unwind(AssertUnwindSafe(|| match violations {
+            Some(violations) => validator::report_violations(&self.ctx, &invocation, violations, &mut unfinished),
+            None => validator::evaluate_policy(&self.ctx, &invocation, &mut unfinished),
+        }));
         match evaluated {
             Ok(Ok(cost)) => {
                 // Evaluations without any cost count, too, so that a long plan yields.

@@ -31,7 +31,7 @@ impl Plan {
             scratch.undecided.clear();
         }
         let all = 0..self.candidates.len() as u32;
-        scratch.undecided.extend(all.map(|position| Undecided { position, exclusion: None }));
+        scratch.undecided.extend(all.map(|position| Undecided { position, exclusion: None, violations: None }));
         0
     }
 

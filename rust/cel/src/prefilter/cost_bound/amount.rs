@@ -12,25 +12,23 @@ pub(super) type PathId = u32;
 /// A step of a formula. Its operands come before it. Results saturate.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
 pub(super) enum Term {
-    Constant(u64),
     /// The most elements or entries of a value at a path.
     Len(PathId),
     /// As `Len`, but also the most bytes of a string.
     Size(PathId),
-    Binary(Operator, TermId, TermId),
+    Binary(Operator, Amount, Amount),
     /// `⌊size / 10⌋`
-    Tenth(TermId),
+    Tenth(Amount),
 }
 
 impl Term {
     /// The term with other indexes, which are listed by the present ones.
     pub(super) fn renumbered(self, terms: &[TermId], paths: &[PathId]) -> Term {
         match self {
-            Term::Constant(_) => self,
             Term::Len(path) => Term::Len(renumber(path, paths)),
             Term::Size(path) => Term::Size(renumber(path, paths)),
-            Term::Binary(operator, a, b) => Term::Binary(operator, renumber(a, terms), renumber(b, terms)),
-            Term::Tenth(a) => Term::Tenth(renumber(a, terms)),
+            Term::Binary(operator, a, b) => Term::Binary(operator, a.renumbered(terms), b.renumbered(terms)),
+            Term::Tenth(a) => Term::Tenth(a.renumbered(terms)),
         }
     }
 }
@@ -82,10 +80,10 @@ impl Path {
 }
 
 /// An upper bound: a constant plus a term.
-#[derive(Debug, Clone, Copy, Default)]
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Hash)]
 pub(super) struct Amount {
     constant: u64,
-    term: Option<TermId>,
+    pub(super) term: Option<TermId>,
 }
 
 impl Amount {
@@ -97,6 +95,16 @@ impl Amount {
 
     pub(super) fn is_unbounded(self) -> bool {
         self.constant == u64::MAX
+    }
+
+    /// As [`Term::renumbered`].
+    pub(super) fn renumbered(self, terms: &[TermId]) -> Amount {
+        Amount { term: self.term.map(|term| renumber(term, terms)), ..self }
+    }
+
+    #[inline]
+    pub(super) fn compute(self, term: impl FnOnce(TermId) -> Option<u64>) -> Option<u64> {
+        Some(self.constant.saturating_add(self.term.map_or(Some(0), term)?))
     }
 
     pub(super) fn plus(self, constant: u64) -> Amount {
@@ -137,16 +145,6 @@ impl Amounts {
         Amount { constant: 0, term: Some(self.terms.add(term)) }
     }
 
-    /// The whole amount as one term.
-    pub(super) fn term(&mut self, amount: Amount) -> TermId {
-        let constant = self.terms.add(Term::Constant(amount.constant));
-        match amount.term {
-            None => constant,
-            Some(term) if amount.constant == 0 => term,
-            Some(term) => self.terms.add(Term::Binary(Operator::Sum, term, constant)),
-        }
-    }
-
     pub(super) fn sum(&mut self, a: Amount, b: Amount) -> Amount {
         self.by_parts(Operator::Sum, a, b)
     }
@@ -158,8 +156,8 @@ impl Amounts {
     /// Combines the constants and the terms separately, which keeps constants out of the formula.
     fn by_parts(&mut self, operator: Operator, a: Amount, b: Amount) -> Amount {
         let term = match (a.term, b.term) {
-            (Some(a), Some(b)) if a != b || operator == Operator::Sum => {
-                Some(self.terms.add(Term::Binary(operator, a, b)))
+            (Some(_), Some(_)) if a.term != b.term || operator == Operator::Sum => {
+                Some(self.terms.add(Term::Binary(operator, Amount { constant: 0, ..a }, Amount { constant: 0, ..b })))
             }
             (a, b) => a.or(b),
         };
@@ -170,7 +168,8 @@ impl Amounts {
         match (a.term, b.term) {
             _ if a.is_unbounded() || b.is_unbounded() => Amount::UNBOUNDED,
             (None, None) => Amount::of(a.constant.saturating_mul(b.constant)),
-            _ => self.whole(Operator::Product, a, b),
+            _ if b == Amount::of(1) => a,
+            _ => self.of_term(Term::Binary(Operator::Product, a, b)),
         }
     }
 
@@ -182,13 +181,8 @@ impl Amounts {
             // Constants are short, and need no measuring.
             (None, Some(_)) => a,
             (Some(_), None) => b,
-            (Some(_), Some(_)) => self.whole(Operator::Min, a, b),
+            (Some(_), Some(_)) => self.of_term(Term::Binary(Operator::Min, a, b)),
         }
-    }
-
-    fn whole(&mut self, operator: Operator, a: Amount, b: Amount) -> Amount {
-        let term = Term::Binary(operator, self.term(a), self.term(b));
-        self.of_term(term)
     }
 
     /// `⌈0.1 · size⌉` as Go computes it: in floating point, where `0.1 · 30` is more than 3.
@@ -196,10 +190,7 @@ impl Amounts {
         match size.term {
             _ if size.is_unbounded() => size,
             None => Amount::of(size.constant / 10 + 1),
-            Some(_) => {
-                let term = Term::Tenth(self.term(size));
-                self.of_term(term).plus(1)
-            }
+            Some(_) => self.of_term(Term::Tenth(size)).plus(1),
         }
     }
 }

@@ -1,6 +1,6 @@
 //! Estimates the maximum cost of programs, by the rules of [`crate::cost`].
 
-use super::amount::{Amount, Amounts, Path, TermId};
+use super::amount::{Amount, Amounts, Path};
 use super::size::Size;
 use crate::cost::{Cost, LIST_CREATE};
 use crate::plan::{Base, Call, Node, Program, Qualifier, QualifierKind};
@@ -60,9 +60,8 @@ impl<'e, 'p> Estimator<'e, 'p> {
     }
 
     /// Returns the total cost. `None` if it has no bound.
-    pub(super) fn finish(mut self) -> Option<(Amounts, TermId)> {
-        let total = self.amounts.term(self.total);
-        (!self.total.is_unbounded()).then_some((self.amounts, total))
+    pub(super) fn finish(self) -> Option<(Amounts, Amount)> {
+        (!self.total.is_unbounded()).then_some((self.amounts, self.total))
     }
 
     fn program(&mut self, program: &Program) -> Estimate {

@@ -1,15 +1,15 @@
 //! The maximum cost of expressions as a function of the sizes of the values that they read.
 
-use super::amount::{Amounts, Path, Term, TermId};
+use super::amount::{Amount, Amounts, Path, Term};
 use super::estimator::Estimator;
 use super::{ComputedVariables, CostBound};
 use crate::plan::Program;
 use crate::prefilter::Inputs;
 
 /// The maximum cost of some expressions, for any record.
-#[derive(Debug)]
+#[derive(Debug, Clone)]
 pub struct CostFormula {
-    /// The last one is the cost.
+    pub(super) cost: Amount,
     pub(super) terms: Box<[Term]>,
     pub(super) paths: Box<[Path]>,
 }
@@ -27,24 +27,26 @@ impl CostFormula {
         }
         expressions.into_iter().for_each(|program| estimator.add_expression(program));
         let (amounts, cost) = estimator.finish()?;
-        CostFormula::of_term(amounts, cost)
+        CostFormula::of_amount(amounts, cost)
     }
 
     /// Keeps only the terms and paths that `cost` depends on.
-    fn of_term(Amounts { terms, paths }: Amounts, cost: TermId) -> Option<CostFormula> {
+    fn of_amount(Amounts { terms, paths }: Amounts, cost: Amount) -> Option<CostFormula> {
         let (terms, paths) = (terms.items, paths.items);
         let (mut used_terms, mut used_paths) = (vec![false; terms.len()], vec![false; paths.len()]);
-        *used_terms.get_mut(cost as usize)? = true;
+        let mark = |used: &mut [bool], amounts: &[Amount]| {
+            amounts.iter().filter_map(|amount| amount.term).try_for_each(|term| {
+                *used.get_mut(term as usize)? = true;
+                Some(())
+            })
+        };
+        mark(&mut used_terms, &[cost])?;
         for (index, term) in terms.iter().enumerate().rev() {
             match *term {
                 _ if !*used_terms.get(index)? => {}
-                Term::Constant(_) => {}
                 Term::Len(path) | Term::Size(path) => *used_paths.get_mut(path as usize)? = true,
-                Term::Tenth(a) => *used_terms.get_mut(a as usize)? = true,
-                Term::Binary(_, a, b) => {
-                    *used_terms.get_mut(a as usize)? = true;
-                    *used_terms.get_mut(b as usize)? = true;
-                }
+                Term::Tenth(a) => mark(&mut used_terms, &[a])?,
+                Term::Binary(_, a, b) => mark(&mut used_terms, &[a, b])?,
             }
         }
         for (index, path) in paths.iter().enumerate().rev() {
@@ -56,6 +58,7 @@ impl CostFormula {
         let terms = terms.into_iter().zip(used_terms).filter(|(_, used)| *used);
         let paths = paths.into_iter().zip(used_paths).filter(|(_, used)| *used);
         Some(CostFormula {
+            cost: cost.renumbered(&term_ids),
             terms: terms.map(|(term, _)| term.renumbered(&term_ids, &path_ids)).collect(),
             paths: paths.map(|(path, _)| path.renumbered(&path_ids)).collect(),
         })
@@ -64,16 +67,17 @@ impl CostFormula {
     /// The maximum cost for the records that a bound admits.
     pub(super) fn within(&self, bound: CostBound) -> u64 {
         let mut results = Vec::with_capacity(self.terms.len());
+        let of = |amount: Amount, results: &[u64]| {
+            amount.compute(|term| results.get(term as usize).copied()).unwrap_or(u64::MAX)
+        };
         for term in &self.terms {
-            let operand = |term: TermId| results.get(term as usize).copied().unwrap_or(u64::MAX);
             results.push(match *term {
-                Term::Constant(constant) => constant,
                 Term::Len(_) | Term::Size(_) => bound.most(*term),
-                Term::Binary(operator, a, b) => operator.apply(operand(a), operand(b)),
-                Term::Tenth(a) => operand(a) / 10,
+                Term::Binary(operator, a, b) => operator.apply(of(a, &results), of(b, &results)),
+                Term::Tenth(a) => of(a, &results) / 10,
             });
         }
-        results.last().copied().unwrap_or(u64::MAX)
+        of(self.cost, &results)
     }
 }
 

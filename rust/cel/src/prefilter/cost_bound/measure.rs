@@ -2,7 +2,7 @@
 
 use std::ops::Range;
 
-use super::amount::{Amounts, Path, PathId, Term, TermId};
+use super::amount::{Amount, Amounts, Path, PathId, Term, TermId};
 use super::{CostBound, CostFormula};
 use crate::record::{Place, Record, RecordRef, Tag};
 
@@ -16,7 +16,7 @@ const MAX_CELLS: usize = 1 << 16;
 #[derive(Default)]
 pub(in crate::prefilter) struct FormulaPool {
     amounts: Amounts,
-    formulas: Vec<(TermId, u64)>,
+    formulas: Vec<(Amount, u64)>,
 }
 
 impl FormulaPool {
@@ -32,7 +32,7 @@ impl FormulaPool {
         for term in formula.terms {
             terms.push(self.amounts.terms.add(term.renumbered(&terms, &paths)));
         }
-        self.formulas.push((*terms.last()?, limit));
+        self.formulas.push((formula.cost.renumbered(&terms), limit));
         Some(self.formulas.len() as u32 - 1)
     }
 
@@ -47,8 +47,8 @@ impl FormulaPool {
 pub(in crate::prefilter) struct Formulas {
     terms: Box<[Term]>,
     paths: Box<[Path]>,
-    /// The term with the cost, and its limit.
-    formulas: Box<[(TermId, u64)]>,
+    /// Each cost with its limit.
+    formulas: Box<[(Amount, u64)]>,
 }
 
 /// What is known of the current records. An entry is valid if it has the current generation.
@@ -96,7 +96,7 @@ impl Formulas {
         let (cost, limit) = *self.formulas.get(formula as usize)?;
         known.terms.resize(known.terms.len().max(self.terms.len()), (0, 0));
         known.paths.resize_with(known.paths.len().max(self.paths.len()), Default::default);
-        Some((Measuring { formulas: self, record, param, known }.term(cost)?, limit))
+        Some((Measuring { formulas: self, record, param, known }.amount(cost)?, limit))
     }
 }
 
@@ -108,23 +108,22 @@ struct Measuring<'m> {
 }
 
 impl Measuring<'_> {
-    #[inline]
-    fn term(&mut self, id: TermId) -> Option<u64> {
-        match *self.known.terms.get(id as usize)? {
+    #[inline(always)]
+    fn amount(&mut self, amount: Amount) -> Option<u64> {
+        amount.compute(|id| match *self.known.terms.get(id as usize)? {
             (generation, result) if generation == self.known.generation => Some(result),
             _ => self.compute(id),
-        }
+        })
     }
 
     fn compute(&mut self, id: TermId) -> Option<u64> {
         let result = match *self.formulas.terms.get(id as usize)? {
-            Term::Constant(constant) => constant,
             term @ (Term::Len(path) | Term::Size(path)) => match self.formulas.paths.get(path as usize)? {
                 Path::Any => self.bound_of_any().most(term),
                 _ => self.path(path)?.largest.into(),
             },
-            Term::Binary(operator, a, b) => operator.apply(self.term(a)?, self.term(b)?),
-            Term::Tenth(a) => self.term(a)? / 10,
+            Term::Binary(operator, a, b) => operator.apply(self.amount(a)?, self.amount(b)?),
+            Term::Tenth(a) => self.amount(a)? / 10,
         };
         *self.known.terms.get_mut(id as usize)? = (self.known.generation, result);
         Some(result)
@@ -156,6 +155,10 @@ impl Measuring<'_> {
             _ => Measured { in_param: *path == Path::ParamRoot, ..Measured::default() },
         };
         self.known.depends_on_param |= in_param;
+        // Policies for several kinds name many paths that an object does not have.
+        if parents.is_empty() && matches!(path, Path::Field(..) | Path::Element(_)) {
+            return Some(Measured { in_param, ..Measured::default() });
+        }
         let (record, cells) = (if in_param { self.param? } else { self.record }, &mut self.known.cells);
         let first = cells.len();
         match path {

@@ -4,8 +4,8 @@ use celgate_cel::prefilter::{Builder, CompiledPredicate, Prefilter, Session, Slo
 use celgate_cel::record::Record;
 use celgate_cel::regex::Patterns;
 
-use super::Undecided;
 use super::predicates::conditions;
+use super::{Undecided, Violations};
 use crate::findings::{Exclusion, Findings};
 use crate::metrics::PolicyNumber;
 use crate::params::ParamSet;
@@ -37,8 +37,11 @@ struct Conditions<P = CompiledPredicate> {
 pub(super) struct Predicates<P = CompiledPredicate> {
     /// Whether the policy matches. If it is evaluated without params, one of its bindings must match, too.
     pub(super) matches: P,
-    /// Whether an evaluation would report nothing.
-    pub(super) allows: P,
+    /// Whether the match conditions and the first validation are true.
+    pub(super) first: P,
+    /// The other validations.
+    pub(super) others: Box<[P]>,
+    pub(super) has_conditions: bool,
     /// The params of the bindings; `None` if the policy is evaluated without params.
     pub(super) params: Option<Box<NamedParams<P>>>,
     /// Whether the policy has mutations. Then an evaluation reports something, and only match conditions can exclude the
@@ -108,26 +111,25 @@ impl PolicyPrefilter {
         let mut session = self.prefilter.session(record, cache).keeping(patterns);
         // Without an end, the range would check for an overflow at each policy.
         for (position, predicates) in (0..self.policies.len() as u32).zip(&self.policies) {
-            let exclusion = match predicates {
+            let (exclusion, violations) = match predicates {
                 Some(predicates) if predicates.mutates => match session.eval(&predicates.matches) {
                     Some(false) => continue,
-                    Some(true) => self.exclusion(position, &mut session),
-                    None => None,
+                    Some(true) => (self.exclusion(position, &mut session), None),
+                    None => (None, None),
                 },
-                _ => match predicates
-                    .as_ref()
-                    .and_then(|predicates| predicates.evaluations(&mut session, record, params))
-                {
-                    Some((evaluations, number)) => {
-                        findings.count(number, evaluations);
+                Some(predicates) => match predicates.verdict(&mut session, record, params) {
+                    Some(Verdict::Allows(evaluations)) => {
+                        findings.count(predicates.counter, evaluations);
                         continue;
                     }
-                    None => self.excludes(position, &mut session),
+                    Some(Verdict::Violates(violations)) => (None, Some(violations)),
+                    None => (self.excludes(position, &mut session), None),
                 },
+                None => (None, None),
             };
             match exclusion {
                 Some(exclusion) if undecided.is_empty() => findings.exclude(exclusion),
-                exclusion => undecided.push(Undecided { position, exclusion: exclusion.copied() }),
+                exclusion => undecided.push(Undecided { position, exclusion: exclusion.copied(), violations }),
             }
         }
         session.iterations()
@@ -179,7 +181,9 @@ impl Predicates<usize> {
         };
         Some(Predicates {
             matches: predicate(self.matches)?,
-            allows: predicate(self.allows)?,
+            first: predicate(self.first)?,
+            others: self.others.into_iter().map(&predicate).collect::<Option<_>>()?,
+            has_conditions: self.has_conditions,
             params,
             mutates: self.mutates,
             counter: self.counter,
@@ -187,50 +191,57 @@ impl Predicates<usize> {
     }
 }
 
+/// What the prefilter knows of a policy.
+enum Verdict {
+    /// It reports nothing. Upstream would evaluate it this often.
+    Allows(u64),
+    /// It has one evaluation, with these violations.
+    Violates(Violations),
+}
+
 impl Predicates {
-    /// How often upstream would evaluate the policy for a request, and the policy's number. `None` if an evaluation
-    /// could report something.
     #[inline]
-    fn evaluations<'l>(
+    fn verdict<'l>(
         &'l self,
         session: &mut Session<'l>,
         record: &'l Record<'l>,
         sets: &[Option<&'l ParamSet>],
-    ) -> Option<(u64, PolicyNumber)> {
+    ) -> Option<Verdict> {
         if !session.eval(&self.matches)? {
-            return Some((0, self.counter));
+            return Some(Verdict::Allows(0));
         }
-        let evaluations = match &self.params {
-            Some(params) => {
-                params.evaluations(&self.allows, session, record, sets.get(params.set as usize).copied()??)?
-            }
-            None => u64::from(session.eval(&self.allows)?.then_some(true)?),
-        };
-        Some((evaluations, self.counter))
-    }
-}
-
-impl NamedParams<CompiledPredicate> {
-    /// As [`Predicates::evaluations`], for all params.
-    fn evaluations<'l>(
-        &'l self,
-        allows: &CompiledPredicate,
-        session: &mut Session<'l>,
-        record: &'l Record<'l>,
-        set: &'l ParamSet,
-    ) -> Option<u64> {
+        let Some(NamedParams { set, params }) = self.params.as_deref() else { return self.evaluation(session) };
+        let set = sets.get(*set as usize).copied()??;
         let request_namespace = text(record.root(ATTRIBUTES), "namespace").ok()?;
         let mut evaluations = 0;
-        for NamedParam { namespace, name, matches } in &self.params {
+        for NamedParam { namespace, name, matches } in params {
             if session.eval(matches)? {
                 let namespace = namespace.as_deref().unwrap_or(request_namespace);
                 // A missing param must perhaps be fetched, so the policy is left undecided.
                 session.set_param_record(set.get(namespace, name)?.record());
-                session.eval(allows)?.then_some(())?;
+                if let violates @ Verdict::Violates(_) = self.evaluation(session)? {
+                    return (params.len() == 1).then_some(violates);
+                }
                 evaluations += 1;
             }
         }
-        Some(evaluations)
+        Some(Verdict::Allows(evaluations))
+    }
+
+    /// The verdict of one evaluation, with the session's param.
+    #[inline]
+    fn evaluation(&self, session: &mut Session<'_>) -> Option<Verdict> {
+        let mut violations = match session.eval(&self.first)? {
+            true => 0,
+            false if self.has_conditions => return None,
+            false => 1,
+        };
+        for (index, validation) in (1..).zip(&self.others) {
+            if !session.eval(validation)? {
+                violations |= 1u64.checked_shl(index)?;
+            }
+        }
+        Some(Violations::new(violations).map_or(Verdict::Allows(1), Verdict::Violates))
     }
 }
 

@@ -30,10 +30,12 @@ impl Predicates<usize> {
         } else {
             Some(Box::new(NamedParams { set: planned.params?, params: named_params(builder, planned)? }))
         };
-        let allows = allows(builder, kind, planned, params.is_some())?;
+        let mut validations = validations(builder, kind, planned, params.is_some())?.into_iter();
         Some(Predicates {
             matches: builder.add_predicate(matches)?,
-            allows,
+            first: validations.next()?,
+            others: validations.collect(),
+            has_conditions: !planned.policy.program().conditions.is_empty(),
             params,
             mutates: !planned.policy.program().mutations.is_empty(),
             counter: planned.policy.counter().number(),
@@ -86,15 +88,15 @@ fn named_params(builder: &mut Builder, planned: &PlannedPolicy) -> Option<Box<[N
     params.collect()
 }
 
-/// Adds a predicate that is true only if an evaluation of the matching policy would report nothing. `None` if the
-/// policy can report something although all its conditions and validations are true, or if the prefilter does not
-/// support them.
-fn allows<'p>(
+/// Adds a predicate for each validation; the first one includes the match conditions. If all are true, an evaluation of the
+/// matching policy would report nothing. `None` if the policy can report something even then, or if the prefilter does
+/// not support it.
+fn validations<'p>(
     builder: &mut Builder,
     kind: &'p RequestKind,
     planned: &'p PlannedPolicy,
     has_param: bool,
-) -> Option<usize> {
+) -> Option<Vec<usize>> {
     let program = planned.policy.program();
     let matched = kind.matches.get(planned.constraints.as_ref()?.only_match()? as usize)?;
     if !program.annotations.is_empty() || program.has_repeated_variables {
@@ -104,7 +106,7 @@ fn allows<'p>(
     let validations = ExpressionInputs { conditions: false, ..conditions };
     if !program.mutations.is_empty() {
         let never = builder.constant(false);
-        return builder.add_predicate(never);
+        return Some(vec![builder.add_predicate(never)?]);
     }
     let mut expressions: Vec<(&plan::Program, &dyn prefilter::Inputs<'_>)> = Vec::new();
     for condition in &program.conditions {
@@ -121,8 +123,10 @@ fn allows<'p>(
     let all = expressions.iter().map(|(program, _)| *program).chain(messages);
     // Match conditions see nothing in the record that validations do not see.
     let cost = CostFormula::new(variables, all, &validations)?;
-    // This is less than any of the budgets that several expressions share.
-    builder.add_expressions_within(expressions, cost, COST_LIMIT)
+    let (first, others) = expressions.split_at(expressions.len().min(program.conditions.len() + 1));
+    // The limit is less than any of the budgets that several expressions share.
+    let add = |expressions: &[_]| builder.add_expressions_within(expressions.to_vec(), cost.clone(), COST_LIMIT);
+    std::iter::once(first).chain(others.chunks(1)).map(add).collect()
 }
 
 /// Adds a predicate that is true if all match conditions of a policy or webhook are. False means that one is false and none
