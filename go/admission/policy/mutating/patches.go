@@ -1,6 +1,7 @@
 package mutating
 
 import (
+	"hash/maphash"
 	"slices"
 	"strings"
 	"sync/atomic"
@@ -55,11 +56,17 @@ func (c jsonChange) apply(object runtime.Object) (runtime.Object, jsonpatch.Outc
 	return c.Apply(object)
 }
 
-// patchCache holds the patch that a mutation last evaluated to. Most expressions always produce the same one.
+// patchCache holds patches that a mutation has evaluated to, by their hashes. Most expressions produce few different ones: they
+// differ in the number of containers, for instance.
 type patchCache struct {
-	atomic.Pointer[preparedPatch]
+	patches   [32]atomic.Pointer[preparedPatch]
 	patchType v1.PatchType
 }
+
+// largePatch is the size in bytes from which patches share one place in the cache, which bounds its memory.
+const largePatch = 1 << 10
+
+var patchSeed = maphash.MakeSeed()
 
 // preparedPatch is a patch prepared for objects of one kind.
 type preparedPatch struct {
@@ -73,20 +80,24 @@ type preparedPatch struct {
 
 // prepare parses and compiles a patch for objects of o's kind.
 func (c *patchCache) prepare(text string, o *object) *preparedPatch {
-	last := c.Load()
-	if last != nil && last.text == text && last.kind == o.VersionedKind && last.converter == o.converter {
-		return last
+	place := &c.patches[0]
+	if len(text) < largePatch {
+		place = &c.patches[maphash.String(patchSeed, text)%uint64(len(c.patches))]
 	}
-	last = &preparedPatch{text: strings.Clone(text), kind: o.VersionedKind, converter: o.converter}
+	prepared := place.Load()
+	if prepared != nil && prepared.text == text && prepared.kind == o.VersionedKind && prepared.converter == o.converter {
+		return prepared
+	}
+	prepared = &preparedPatch{text: strings.Clone(text), kind: o.VersionedKind, converter: o.converter}
 	if c.patchType == v1.PatchTypeApplyConfiguration {
 		if parsed, ok := parseConfiguration(text); ok {
-			last.general, last.change = parsed, newConfigurationChange(parsed, o.VersionedObject.Object(), o.converter)
+			prepared.general, prepared.change = parsed, newConfigurationChange(parsed, o.VersionedObject.Object(), o.converter)
 		}
 	} else if parsed, ok := parseOperations(text); ok {
-		last.general, last.change = parsed, newJSONChange(parsed, o.VersionedObject.Object())
+		prepared.general, prepared.change = parsed, newJSONChange(parsed, o.VersionedObject.Object())
 	}
-	c.Store(last)
-	return last
+	place.Store(prepared)
+	return prepared
 }
 
 // parse reads a patch. It rejects U+FFFD, which may stand for invalid UTF-8 in the object that upstream would keep.
