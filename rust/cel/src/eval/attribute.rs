@@ -324,10 +324,10 @@ impl<'a, R: Rules> Machine<'a, '_, R> {
 /// Moves to a field. Tries the position in the hint first, and updates it.
 #[inline(always)]
 fn enter(place: &mut Place<'_>, name: &str, hint: &Hint) -> bool {
-    let known = hint.get();
+    let (known, parent) = (hint.get(), *place);
     let mut position = known;
     let found = place.enter(name, &mut position);
-    if position != known {
+    if position != known && parent.deserves_hint() {
         hint.set(position);
     }
     found

@@ -527,12 +527,12 @@ impl<'s> Session<'s> {
         if !place.is_map() {
             return ERROR;
         }
-        let expected = cache.position();
+        let (expected, deserves_hint) = (cache.position(), place.deserves_hint());
         let mut position = expected;
         if !place.enter(name.get(&self.prefilter.code.strings), &mut position) {
             return MISSING;
         }
-        if shape.is_some() || position != expected {
+        if shape.is_some() || deserves_hint && position != expected {
             cache.set(shape, position);
         }
         record.cell(place.index()).map_or(ERROR, |cell| state_of_field(cell.tag, parent - index + place.index()))

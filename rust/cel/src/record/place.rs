@@ -4,6 +4,9 @@ use super::{CELL, Cell, Record, RecordRef, Tag, flags};
 use crate::ops;
 use crate::value::Value;
 
+/// Entries up to which a map is searched one by one.
+const FEW_ENTRIES: u32 = 16;
+
 /// A cursor that follows a path of fields without making a [`Value`] at each step.
 #[derive(Clone, Copy)]
 pub(crate) struct Place<'a> {
@@ -22,6 +25,15 @@ impl<'a> Place<'a> {
     #[inline]
     pub(crate) fn is_map(&self) -> bool {
         self.cell.tag == Tag::Map as u8 || self.cell.tag == Tag::Struct as u8
+    }
+
+    /// Whether to keep the position of a field as a hint. Go iterates over maps in random order, and a hint that changes
+    /// with each request makes threads contend for it, which takes longer than searching a small map.
+    #[inline]
+    pub(crate) fn deserves_hint(&self) -> bool {
+        self.cell.tag != Tag::MAP
+            || self.cell.flags & (flags::SORTED | flags::SHAPED) != 0
+            || self.cell.len > FEW_ENTRIES
     }
 
     /// The tag of the cell.
@@ -118,7 +130,7 @@ impl<'a> Place<'a> {
 
 /// The position of a field. Searches all of them.
 fn position(record: &Record<'_>, cell: Cell, pairs: &[[[u8; CELL]; 2]], name: &str) -> Option<u32> {
-    let found = if cell.flags & flags::SORTED != 0 && pairs.len() > 16 {
+    let found = if cell.flags & flags::SORTED != 0 && pairs.len() > FEW_ENTRIES as usize {
         pairs.binary_search_by(|[key, _]| record.text(Cell::decode(key)).cmp(name)).ok()
     } else {
         pairs.iter().position(|[key, _]| record.text_is(key, name))
