@@ -305,6 +305,18 @@ fn large_values_that_nothing_reads_do_not_count() {
     }
 }
 
+/// A session cannot pause, so it gives up after some work, although each expression is within its limit.
+#[test]
+fn long_sessions_give_up() {
+    let bytes = encode(&[Root::Plain(json!((0..250).collect::<Vec<_>>()))]);
+    let record = Record::parse(&bytes).unwrap();
+    let (prefilter, predicate) = Prefilter::for_expression(&program("x.all(a, x.exists(b, a == b))"), LIMIT).unwrap();
+    let mut cache = SlotCache::default();
+    let mut session = prefilter.session(&record, &mut cache);
+    let known = (0..100).take_while(|_| session.eval(&predicate) == Some(true)).count();
+    assert_eq!(known, (1 << 22) / (250 * 251));
+}
+
 /// Copies of a value must not double its size without a limit.
 #[test]
 fn values_that_double_are_refused() {

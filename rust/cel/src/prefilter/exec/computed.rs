@@ -38,6 +38,7 @@ impl<'s> Session<'s> {
     /// `text.matches(pattern)`
     #[inline]
     pub(super) fn matches_pattern(&mut self, text: &str, pattern: Slot) -> Option<bool> {
+        self.spend(text.len() as u64)?;
         let state = self.state(pattern);
         match self.computed().patterns.iter().find(|(known, _)| *known == state) {
             Some((_, regex)) => Some(regex.is_match(text)),
@@ -124,6 +125,7 @@ impl<'s> Session<'s> {
         let mut args = [Value::Null; MAX_ARGUMENTS];
         for (value, argument) in args.iter_mut().zip(&computation.args) {
             *value = argument.constant().map_or_else(|slot| self.value(slot), Some)?;
+            self.spend(if let Value::String(string) = value { string.len() as u64 } else { 1 })?;
         }
         let value = computation.function.call(&self.computed().ctx, args.get(..computation.args.len())?)?;
         Some(self.store(value, computation.volatile))

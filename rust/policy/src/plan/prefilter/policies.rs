@@ -229,7 +229,7 @@ impl Predicates {
     }
 
     /// The verdict of one evaluation, with the session's param.
-    #[inline]
+    #[inline(always)]
     fn evaluation(&self, session: &mut Session<'_>) -> Option<Verdict> {
         let mut violations = match session.eval(&self.first)? {
             true => 0,

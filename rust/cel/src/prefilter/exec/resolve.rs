@@ -1,0 +1,102 @@
+//! Finds the value of a slot when it is first read.
+
+use super::{ERROR, FIRST_CELL, MISSING, PARAM_CELLS, Session, UNRESOLVED};
+use crate::prefilter::slots::{InlineCache, Slot, SlotSource};
+use crate::prefilter::strings::StringRef;
+use crate::record::{Cell, Place, RecordRef, Tag};
+
+impl Session<'_> {
+    /// Finds the value of a slot and stores its state.
+    #[inline(never)]
+    pub(super) fn resolve(&mut self, slot: Slot) -> u32 {
+        // Most slots are fields of a resolved value with a shape. This path alone is inlined, so that it stays short.
+        let state = match self.resolve_by_shape(slot) {
+            Some(state) => state,
+            None => match self.prefilter.slots.sources.get(usize::from(slot.index)) {
+                Some(SlotSource::Computed(computation)) if computation.volatile.is_some() => {
+                    return self.compute(computation).unwrap_or(ERROR);
+                }
+                _ => self.resolve_slowly(slot),
+            },
+        };
+        let index = self.index(slot);
+        if let Some(stored) = self.slots.get_mut(index) {
+            *stored = state;
+        }
+        state
+    }
+
+    /// Finds a field by its position in the shape of its parent. `None` if the parent is unresolved or has no shape, or
+    /// if the position is not cached.
+    #[inline(always)]
+    fn resolve_by_shape(&self, slot: Slot) -> Option<u32> {
+        let SlotSource::Field(parent, _, cache) = self.prefilter.slots.sources.get(usize::from(slot.index))? else {
+            return None;
+        };
+        let parent = *self.slots.get(self.index(Slot { index: *parent, ..slot }))?;
+        // Cells of the param record have no shape, and their numbers are beyond the cells of the record.
+        let parent = self.record.cell(parent.checked_sub(FIRST_CELL)?)?;
+        let field = parent.value_index(cache.position_in_shape(parent.shape()?)?);
+        Some(state_of_field(self.record.cell(field)?.tag, FIRST_CELL + field))
+    }
+
+    #[inline(never)]
+    fn resolve_slowly(&mut self, slot: Slot) -> u32 {
+        match self.prefilter.slots.sources.get(usize::from(slot.index)) {
+            Some(SlotSource::Root(root)) => state_of_value(self.record.root_tag(*root), FIRST_CELL.wrapping_add(*root)),
+            Some(SlotSource::ParamRoot) => {
+                let tag = self.param_record.as_ref().map_or(Tag::Absent, |param| param.root_tag(0));
+                state_of_value(tag, FIRST_CELL + PARAM_CELLS)
+            }
+            Some(SlotSource::Field(parent, name, cache)) => match self.state(Slot { index: *parent, ..slot }) {
+                UNRESOLVED | MISSING | ERROR => ERROR,
+                parent => self.resolve_by_shape(slot).unwrap_or_else(|| self.find_field(parent, *name, cache)),
+            },
+            Some(SlotSource::MapValue(key))
+                if self.loops.get(usize::from(slot.level)).is_some_and(|state| state.over_map) =>
+            {
+                // A value follows its key.
+                let value = self.state(Slot { index: *key, ..slot }) + 1;
+                let tag = self.locate(value).and_then(|(record, index)| record.tag(index));
+                state_of_value(tag.unwrap_or(Tag::Absent), value)
+            }
+            Some(SlotSource::Computed(computation)) => self.compute(computation).unwrap_or(ERROR),
+            _ => ERROR,
+        }
+    }
+
+    /// Finds a field by its name, and caches its position.
+    fn find_field(&self, parent: u32, name: StringRef, cache: &InlineCache) -> u32 {
+        let Some((record, index)) = self.locate(parent) else { return ERROR };
+        let shape = record.cell(index).and_then(Cell::shape);
+        let mut place = Place::of(RecordRef::new(record, index));
+        if !place.is_map() {
+            return ERROR;
+        }
+        let (expected, deserves_hint) = (cache.position(), place.deserves_hint());
+        let mut position = expected;
+        if !place.enter(name.get(&self.prefilter.code.strings), &mut position) {
+            return MISSING;
+        }
+        if shape.is_some() || deserves_hint && position != expected {
+            cache.set(shape, position);
+        }
+        record.cell(place.index()).map_or(ERROR, |cell| state_of_field(cell.tag, parent - index + place.index()))
+    }
+}
+
+/// The state of a field's slot. `state` is that of a slot with the field's cell.
+#[inline(always)]
+fn state_of_field(tag: u8, state: u32) -> u32 {
+    match tag {
+        // A field that the struct declares, but that is not set.
+        Tag::ABSENT => MISSING,
+        Tag::ERROR => ERROR,
+        _ => state,
+    }
+}
+
+/// As [`state_of_field`], for values that are an error when absent.
+fn state_of_value(tag: Tag, state: u32) -> u32 {
+    if matches!(tag, Tag::Absent | Tag::Error) { ERROR } else { state }
+}
