@@ -44,28 +44,27 @@ impl<'a> Record<'a> {
             return Err(RecordError::Cell);
         }
         let mut record = Record { cells, heap, shapes, roots, longest: 0, largest: 0, plain: false };
-        // Only lists, maps and structs take a branch, as the processor cannot predict tags.
-        let (mut last_end, mut last_tag) = (0, 0);
+        // In ASCII, every range is on character boundaries.
+        let ascii = heap.is_ascii();
         for (index, cell) in cells.iter().enumerate() {
             let cell = Cell::decode(cell);
-            let if_text = u64::from((cell.tag == Tag::STRING) | (cell.tag == Tag::ERROR)).wrapping_neg();
-            last_end = last_end.max(cell.payload.saturating_add(cell.len.into()) & if_text);
-            last_tag = last_tag.max(cell.tag);
             record.largest = record.largest.max(cell.len);
-            if matches!(cell.tag, Tag::LIST | Tag::MAP | Tag::STRUCT) {
-                record.check_children(index, cell).ok_or(RecordError::Cell)?;
-                record.longest = record.longest.max(if cell.tag == Tag::STRUCT { 0 } else { cell.len });
+            match cell.tag {
+                Tag::STRING | Tag::ERROR => {
+                    let end = cell.payload.checked_add(cell.len.into()).filter(|&end| end <= heap.len() as u64);
+                    if end.is_none_or(|end| !ascii && heap.get(cell.payload as usize..end as usize).is_none()) {
+                        return Err(RecordError::Cell);
+                    }
+                }
+                Tag::LIST | Tag::MAP | Tag::STRUCT => {
+                    record.check_children(index, cell).ok_or(RecordError::Cell)?;
+                    if cell.tag != Tag::STRUCT {
+                        record.longest = record.longest.max(cell.len);
+                    }
+                }
+                tag if tag > Tag::ERROR => return Err(RecordError::Cell),
+                _ => {}
             }
-        }
-        if last_end > heap.len() as u64 || last_tag > Tag::ERROR {
-            return Err(RecordError::Cell);
-        }
-        let splits_character = |cell: Cell| {
-            let start = cell.payload as usize;
-            matches!(cell.tag, Tag::STRING | Tag::ERROR) && heap.get(start..start + cell.len as usize).is_none()
-        };
-        if !heap.is_ascii() && cells.iter().map(Cell::decode).any(splits_character) {
-            return Err(RecordError::Cell);
         }
         Ok(record)
     }
