@@ -40,6 +40,7 @@ Search for differences from upstream (SEED=1)
 
 Maintain
   make bench                    measure upstream's plugins and celgate's; results go to benchmarks/results
+  make bench-realistic          only realistic policies in one process, with those of CELGATE_CORPUS
   make bench-expressions        measure the evaluator alone
   make record                   record examples/*/expected.json from upstream's engine
   make go-mod                   write the versions of versions.mk into all go.mod files

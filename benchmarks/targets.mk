@@ -8,13 +8,21 @@ bench_results := benchmarks/results$(if $(filter-out 1.37,$(KUBERNETES)),/kubern
 # SERVER_FLAGS and EXPRESSIONS_FLAGS add flags; --help lists them. Go does not notice a changed core library, so
 # programs that are linked with it are removed first.
 .PHONY: bench
-bench: server bench-expressions
+bench: server bench-expressions bench-program
 	$(CARGO) bench --locked -p celgate-cel -p celgate-policy
-	rm -f $(BIN)/bench
-	cd benchmarks && $(GO) build -modfile=../build/benchmarks.mod $(shared_build_flags) -o ../$(BIN)/bench ./admission
 	cd benchmarks/upstream-1.36 && $(GO) build -trimpath -o ../../$(BIN)/bench-upstream-1.36 .
 	$(BIN)/bench --out=$(bench_results) $(BENCH_FLAGS)
 	$(MAKE) bench-server
+
+.PHONY: bench-program
+bench-program: lib patched-apiserver
+	rm -f $(BIN)/bench
+	cd benchmarks && $(GO) build -modfile=../build/benchmarks.mod $(shared_build_flags) -o ../$(BIN)/bench ./admission
+
+# Only the realistic workloads in one process, which takes minutes.
+.PHONY: bench-realistic
+bench-realistic: bench-program
+	$(BIN)/bench --filter='^realistic' --older= --out=$(bench_results)/realistic $(BENCH_FLAGS)
 
 # EXPRESSIONS_FLAGS=-cpp adds the C++ runtime, which needs the Python package cel-expr-python.
 .PHONY: bench-expressions

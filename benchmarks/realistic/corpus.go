@@ -6,13 +6,14 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"slices"
 
 	"k8s.io/apimachinery/pkg/util/json"
 	"k8s.io/apimachinery/pkg/util/yaml"
 )
 
-// kubescapeCRD defines the params of Kubescape's policies.
-const kubescapeCRD = `
+// paramCRDs define the params of libraries. Only a whole server needs them.
+var paramCRDs = map[string]string{"kubescape": `
 apiVersion: apiextensions.k8s.io/v1
 kind: CustomResourceDefinition
 metadata: {name: controlconfigurations.kubescape.io}
@@ -22,7 +23,7 @@ spec:
   names: {kind: ControlConfiguration, plural: controlconfigurations}
   versions:
   - {name: v1, served: true, storage: true, schema: {openAPIV3Schema: {type: object, x-kubernetes-preserve-unknown-fields: true}}}
-`
+`}
 
 // inCorpus returns the paths in the corpus that match a pattern, none if there is no corpus.
 func inCorpus(directory, pattern string) ([]string, error) {
@@ -33,27 +34,28 @@ func inCorpus(directory, pattern string) ([]string, error) {
 	return filepath.Glob(filepath.Join(corpus, directory, pattern))
 }
 
-// publicLibraries returns the corpus's validating policies for Pods, without bindings and requests.
+// publicLibraries returns the validating policies for Pods in each directory of the corpus, without bindings and requests.
 func publicLibraries() (all []*Workload, err error) {
-	for _, library := range [][2]string{{"kubescape", kubescapeCRD}, {"pod-security-standards", ""}} {
-		w, err := parse(library[0], "rollout", []byte(library[1]))
-		if err != nil {
-			return nil, err
-		}
-		paths, err := inCorpus(w.Source, "*.json")
-		if err != nil {
-			return nil, err
-		}
-		for _, path := range paths {
-			if err := w.addValidating(path); err != nil {
-				return nil, fmt.Errorf("%s: %w", path, err)
+	paths, err := inCorpus("*", "*.json")
+	if err != nil {
+		return nil, err
+	}
+	if len(paths) == 0 {
+		fmt.Fprintf(os.Stderr, "public policies are not measured: CELGATE_CORPUS=%q has no files */*.json\n", os.Getenv("CELGATE_CORPUS"))
+	}
+	for _, path := range paths {
+		if source := filepath.Base(filepath.Dir(path)); len(all) == 0 || all[len(all)-1].Source != source {
+			w, err := parse(source, "rollout", []byte(paramCRDs[source]))
+			if err != nil {
+				return nil, err
 			}
-		}
-		if len(w.Policies) > 0 {
 			all = append(all, w)
 		}
+		if err := all[len(all)-1].addValidating(path); err != nil {
+			return nil, fmt.Errorf("%s: %w", path, err)
+		}
 	}
-	return all, nil
+	return slices.DeleteFunc(all, func(w *Workload) bool { return len(w.Policies) == 0 }), nil
 }
 
 // addValidating adds the policy of a file, with the params of its first case.
