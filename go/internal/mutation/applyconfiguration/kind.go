@@ -22,6 +22,7 @@ type kind struct {
 	apiVersion string
 	schema     *schema.Schema
 	typeRef    schema.TypeRef
+	nodes      *nodeBuilder
 	// root and check are nil for custom resources.
 	root  *node
 	check *check
@@ -72,17 +73,17 @@ func newKind(converter managedfields.TypeConverter, key kindKey) *kind {
 		return nil
 	}
 	k := &kind{converter: converter, gvk: key.gvk, apiVersion: key.gvk.GroupVersion().String(), typeRef: toV6[schema.TypeRef](value.TypeRef())}
-	if k.schema = cachedSchema(converter); k.schema == nil {
-		k.schema = toV6[*schema.Schema](value.Schema())
+	if k.nodes = cachedNodes(converter); k.nodes == nil {
+		k.nodes = &nodeBuilder{schema: toV6[*schema.Schema](value.Schema()), known: map[nodeKey]*node{}}
 	}
+	k.schema = k.nodes.schema
 	if key.typ == reflect.TypeFor[*unstructured.Unstructured]() {
 		return k
 	}
 	if key.typ.Kind() != reflect.Pointer || key.typ.Elem().Kind() != reflect.Struct {
 		return nil
 	}
-	b := nodeBuilder{schema: k.schema, known: map[nodeKey]*node{}}
-	k.root = b.build(key.typ.Elem(), k.typeRef)
+	k.root = k.nodes.root(key.typ.Elem(), k.typeRef)
 	if k.root.shape != shapeStruct || k.root.atomic {
 		return nil
 	}
@@ -90,14 +91,14 @@ func newKind(converter managedfields.TypeConverter, key kindKey) *kind {
 	return k
 }
 
-// cachedSchema returns the schema of another cached kind with the same converter, so that all kinds of an API group share one
-// copy.
-func cachedSchema(converter managedfields.TypeConverter) *schema.Schema {
+// cachedNodes returns the builder of another cached kind with the same converter, so that all kinds of an API group share one
+// copy of the schema, and the nodes of types such as PodSpec.
+func cachedNodes(converter managedfields.TypeConverter) *nodeBuilder {
 	kindsLock.RLock()
 	defer kindsLock.RUnlock()
 	for _, cached := range kinds {
 		if cached.converter == converter {
-			return cached.schema
+			return cached.nodes
 		}
 	}
 	return nil

@@ -3,6 +3,7 @@ package applyconfiguration
 import (
 	"reflect"
 	"strings"
+	"sync"
 
 	"k8s.io/apimachinery/pkg/api/resource"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -78,7 +79,16 @@ type nodeKey struct {
 
 type nodeBuilder struct {
 	schema *schema.Schema
-	known  map[nodeKey]*node
+	// lock guards known, whose nodes do not change once root has returned.
+	lock  sync.Mutex
+	known map[nodeKey]*node
+}
+
+// root returns the node of a kind.
+func (b *nodeBuilder) root(t reflect.Type, ref schema.TypeRef) *node {
+	b.lock.Lock()
+	defer b.lock.Unlock()
+	return b.build(t, ref)
 }
 
 func (b *nodeBuilder) build(t reflect.Type, ref schema.TypeRef) *node {
