@@ -81,7 +81,9 @@ fn a_request_sees_one_version_of_the_params() {
 fn long_work_yields() {
     let mut request = pod();
     request.versions = vec![(Root::Plain(json!({"big": "a".repeat(9000)})), Root::Plain(Value::Null))];
-    let heavy = json!({"validations": [{"expression": "!object.big.contains(object.big)", "message": "heavy"}]});
+    // The prefilter does not call `replace`.
+    let expression = "!object.big.replace('b', 'c').contains(object.big)";
+    let heavy = json!({"validations": [{"expression": expression, "message": "heavy"}]});
     let mut snapshot = Snapshot::default();
     for i in 0..10 {
         snapshot = snapshot.policy(&format!("p{i}"), heavy.clone(), vec![json!({}), json!({})]);
