@@ -45,11 +45,12 @@ func convertedMatches(t reflect.Type, s schema.Scalar) bool {
 func scalarOf(t reflect.Type, from any) (reflect.Value, bool) {
 	to := reflect.New(t).Elem()
 	if scalarConverters[t] {
-		if from == nil {
-			return to, false
+		// The conversion goes through JSON, which also accepts values that the schema rejects: a nil list becomes null.
+		switch from.(type) {
+		case string, int64, float64:
+			return to, value.TypeReflectEntryOf(t).FromUnstructured(reflect.ValueOf(from), to) == nil
 		}
-		err := value.TypeReflectEntryOf(t).FromUnstructured(reflect.ValueOf(from), to)
-		return to, err == nil
+		return to, false
 	}
 	switch from := from.(type) {
 	case nil:
