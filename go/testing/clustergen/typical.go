@@ -19,7 +19,11 @@ func (g *Generator) typicalChecks(policy *v1.ValidatingAdmissionPolicy) {
 	if policy.Spec.ParamKind != nil {
 		s.strings = append(s.strings, "params.metadata.name")
 	}
-	policy.Spec.Variables = []v1.Variable{{Name: "containers", Expression: s.containerList(2)}, {Name: "holds", Expression: s.bool(2)}}
+	policy.Spec.Variables = []v1.Variable{
+		{Name: "spec", Expression: "has(object.metadata.labels) ? object.spec : null"},
+		{Name: "containers", Expression: s.containerList(2)},
+		{Name: "holds", Expression: s.bool(2)},
+	}
 	s.hasVariables = true
 	if g.oneIn(6) {
 		addCondition(policy, s.bool(1))
@@ -70,13 +74,17 @@ func (s scope) bool(depth int) string {
 		"$c.?securityContext.?privileged == optional.of(true)", "object.metadata.?labels[?'app'].hasValue()",
 		"quantity($c.resources.?limits.?memory.orValue('1Mi')).isLessThan(quantity('1Gi'))", "isQuantity($s)",
 		"(object.metadata.labels.app == $s || !has(object.metadata.labels.app))",
+		"request.operation == 'UPDATE'", "has(request.operation)", "variables.spec == null", "has(variables.spec.nodeName)",
+		"size($C.filter($p).map(c, [c.name, $s])) == 0", "size($C.filter($p).map(c, {c.name: $s})) > 0",
+		"$S == $S", // the prefilter does not compare lists
 	)
 }
 
 func (s scope) string(depth int) string {
 	leaf := pick(s.g, pick(s.g, s.strings...), s.strings[len(s.strings)-1], pick(s.g, "$c.name", "$c.image"), pick(s.g, "'a'", "'web'", "':'", "''", "'('"))
 	return s.expand(depth, leaf, leaf, leaf, "($s + $s)", "$s.upperAscii()", "$s.lowerAscii()", "$s.trim()", "$s.substring(1)", "string($i)",
-		"$S[0]", "$s.find('[a-z]+')", "($b ? $s : $s)", "object.metadata.labels[$s]", "object.metadata.?labels.?app.orValue($s)")
+		"$S[0]", "$s.find('[a-z]+')", "($b ? $s : $s)", "object.metadata.labels[$s]", "object.metadata.?labels.?app.orValue($s)",
+		"$s.replace($s, $s)", "[$s, $s][1]")
 }
 
 func (s scope) int(depth int) string {

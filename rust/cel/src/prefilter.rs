@@ -5,8 +5,8 @@
 //! shares the work: a field that several expressions read is resolved once, and so is a predicate that they have in
 //! common.
 //!
-//! The result is unknown (`None`) where evaluation fails, where it may exceed the cost limit, and where an expression
-//! has a part that the prefilter does not support. Then [`Program::eval`] decides. A known result is that of `eval`.
+//! The result is unknown (`None`) where evaluation fails, where it may exceed the cost limit, and where it reaches
+//! a part of an expression that the prefilter does not support. Then [`Program::eval`] decides. A known result is that of `eval`.
 //!
 //! An expression passes through these stages:
 //!

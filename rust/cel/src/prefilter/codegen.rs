@@ -67,6 +67,8 @@ pub(super) enum Operation {
     CountedOne,
     /// Runs a subroutine, unless the instruction's slot already caches its result.
     CallCached(u32),
+    /// Ends the code with an unknown result.
+    GiveUp,
 }
 
 /// Where code begins.
@@ -144,6 +146,12 @@ impl<'p> Codegen<'p> {
         loop {
             (id, if_true, if_false) = match self.predicates.get(id) {
                 Predicate::Constant(value) => return Some(if value { if_true } else { if_false }),
+                Predicate::Unknown => {
+                    return push(
+                        code,
+                        Instruction::new(Operation::GiveUp, Slot { index: 0, level: 0 }, if_true, if_false),
+                    );
+                }
                 Predicate::Test(slot, test) => {
                     let operation = Operation::Test(test.map_operand(|slot| self.slots.slot(slot)));
                     return push(code, Instruction::new(operation, self.slots.slot(slot), if_true, if_false));

@@ -14,7 +14,7 @@ use crate::value::{ListView, MapView, Traits, Value};
 /// The functions that a prefilter calls. Their results depend on nothing but their arguments, and their costs have a
 /// [bound](super::cost_bound). No result makes Go panic in another operation, so that the operands of `&&` and `||` can
 /// be tested in any order.
-const FUNCTIONS: [&str; 21] = [
+const FUNCTIONS: [&str; 22] = [
     "_-_",
     "_*_",
     "_/_",
@@ -26,6 +26,7 @@ const FUNCTIONS: [&str; 21] = [
     "trim",
     "substring",
     "split",
+    "replace",
     "matches",
     "find",
     "findAll",

@@ -96,7 +96,7 @@ impl LoopGuards<'_> {
     /// element of the outer list, which takes too much room.
     fn conjuncts(&mut self, id: PredicateId) -> Option<Vec<Conjunct>> {
         let Predicate::All(list, element, mut rest) = self.predicates.get(id) else { return None };
-        if element.level > 1 || self.predicates.is_hoisted(id) {
+        if element.level > 1 || self.predicates.is_hoisted(id) || self.predicates.properties(id).has_unknown {
             return None;
         }
         let mut bodies = Vec::new();

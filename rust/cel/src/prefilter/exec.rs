@@ -200,7 +200,7 @@ impl<'s> Session<'s> {
                 true
             }),
             Operation::CountedOne => self.loops.get(usize::from(slot.level)).map(|state| state.counted == 1),
-            Operation::Test(_) | Operation::NextElement | Operation::CallCached(_) => None,
+            Operation::GiveUp | Operation::Test(_) | Operation::NextElement | Operation::CallCached(_) => None,
         }
     }
 

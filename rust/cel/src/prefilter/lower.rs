@@ -1,9 +1,13 @@
-//! Lowers the planner's programs to predicates. Fails for an expression if any part of it is not supported.
+//! Lowers the planner's programs to predicates. A part that is not supported has an unknown result, which matters only
+//! for records that reach it. Inside this module, `None` stands for such a part.
 
 mod calls;
+mod conditionals;
 mod lists;
 mod operators;
 mod value;
+
+use std::collections::HashMap;
 
 use super::computation::Function;
 use super::predicate::{Predicate, PredicateId, PredicatePool, Test};
@@ -39,13 +43,14 @@ pub trait Inputs<'p> {
     fn variable(&self, slot: u32) -> Input<'p>;
     /// A field of a variable that is [`Input::Fields`].
     fn field(&self, slot: u32, name: &str) -> Input<'p>;
+    /// The value of such a field, if it is the same string in all records.
+    fn constant_field(&self, _slot: u32, _name: &str) -> Option<&'p str> {
+        None
+    }
 }
 
-/// A root that no record has. Reading it has an unknown result.
-const NO_ROOT: u32 = u32::MAX;
-
 /// Maximum work to lower one expression. Nested conditionals can multiply it.
-const MAX_STEPS: u32 = 2_000;
+const MAX_STEPS: u32 = 4_000;
 
 /// Maximum depth of an expression, including the variables that it reads.
 const MAX_DEPTH: u32 = 300;
@@ -62,6 +67,8 @@ pub(super) struct Lowering<'l, 'p> {
     depth: u32,
     /// The fields that have been selected, and `None` for each test of a field's presence.
     selections: Vec<Option<Slot>>,
+    /// The filters of comprehensions, by program, node, element and loop level. Each use of a list needs its filter.
+    filters: HashMap<(*const Program, u32, Slot, u8), PredicateId>,
 }
 
 /// A program with the current values of its comprehension variables.
@@ -92,17 +99,29 @@ impl<'l, 'p> Lowering<'l, 'p> {
         strings: &'l mut StringPool,
         inputs: &'l dyn Inputs<'p>,
     ) -> Self {
-        Lowering { predicates, slots, strings, inputs, loop_level: 0, steps: 0, depth: 0, selections: Vec::new() }
+        let (selections, filters) = Default::default();
+        Lowering { predicates, slots, strings, inputs, loop_level: 0, steps: 0, depth: 0, selections, filters }
     }
 
-    /// Lowers a program whose result is a bool.
+    /// Lowers a program whose result is a bool. `None` if the result would never be known.
     pub(super) fn lower(&mut self, program: &'p Program) -> Option<PredicateId> {
-        self.predicate(&mut Scope::new(program), program.root)
+        let predicate = self.predicate(&mut Scope::new(program), program.root)?;
+        (self.predicates.get(predicate) != Predicate::Unknown).then_some(predicate)
+    }
+
+    /// Stands in for a predicate that is not supported. `None` after too many steps, which ends the lowering.
+    fn unknown_predicate(&mut self) -> Option<PredicateId> {
+        self.step().map(|()| self.predicates.unknown())
+    }
+
+    /// As [`Self::unknown_predicate`], for a value.
+    fn unknown_value(&mut self) -> Option<AbstractValue<'p>> {
+        self.step().map(|()| AbstractValue::Unknown)
     }
 
     /// Counts a step. `None` when there are too many.
     fn step(&mut self) -> Option<()> {
-        self.steps += 1;
+        self.steps = self.steps.saturating_add(1);
         (self.steps <= MAX_STEPS).then_some(())
     }
 
@@ -117,18 +136,18 @@ impl<'l, 'p> Lowering<'l, 'p> {
 
     /// Lowers a node whose value is a bool.
     fn predicate(&mut self, scope: &mut Scope<'p>, node: u32) -> Option<PredicateId> {
-        self.nested(|lowering| lowering.predicate_node(scope, node))
+        self.nested(|lowering| lowering.predicate_node(scope, node)).or_else(|| self.unknown_predicate())
     }
 
     fn predicate_node(&mut self, scope: &mut Scope<'p>, node: u32) -> Option<PredicateId> {
         Some(match *scope.program.nodes.get(node as usize)? {
             Node::Bool(value) => self.predicates.constant(value),
             Node::And(a, b) => {
-                let (a, b) = self.guard_first(scope, a, b)?;
+                let (a, b) = self.guard_first(scope, a, b, false)?;
                 self.predicates.and(a, b)
             }
             Node::Or(a, b) => {
-                let (a, b) = self.guard_first(scope, a, b)?;
+                let (a, b) = self.guard_first(scope, a, b, true)?;
                 self.predicates.or(a, b)
             }
             Node::Not(a) => {
@@ -178,16 +197,28 @@ impl<'l, 'p> Lowering<'l, 'p> {
 
     /// Lowers the operands of `&&` or `||`. Swaps them if the second one tests the presence of a field that the first one
     /// reads, as in `x.a == 1 || !has(x.a)`: CEL absorbs the error of the first one, but a prefilter would give up.
-    fn guard_first(&mut self, scope: &mut Scope<'p>, a: u32, b: u32) -> Option<(PredicateId, PredicateId)> {
+    ///
+    /// If the first operand is the constant `decisive`, the second one is not lowered.
+    fn guard_first(
+        &mut self,
+        scope: &mut Scope<'p>,
+        a: u32,
+        b: u32,
+        decisive: bool,
+    ) -> Option<(PredicateId, PredicateId)> {
         let start = self.selections.len();
         let a = self.predicate(scope, a)?;
+        if self.predicates.get(a) == Predicate::Constant(decisive) {
+            return Some((a, a));
+        }
         let of_first = start..self.selections.len();
         let b = self.predicate(scope, b)?;
         let guard = if let Predicate::Not(negated) = self.predicates.get(b) { negated } else { b };
         let Predicate::Test(field, Test::IsPresent) = self.predicates.get(guard) else { return Some((a, b)) };
         // A test of presence in the first operand may guard the second one.
         let of_first = self.selections.get(of_first)?;
-        Some(if of_first.contains(&Some(field)) && !of_first.contains(&None) { (b, a) } else { (a, b) })
+        let needs_guard = of_first.contains(&Some(field)) && !of_first.contains(&None);
+        Some(if needs_guard && !self.predicates.properties(a).has_unknown { (b, a) } else { (a, b) })
     }
 
     fn is_true(&mut self, value: &AbstractValue<'p>) -> Option<PredicateId> {
@@ -195,9 +226,7 @@ impl<'l, 'p> Lowering<'l, 'p> {
             AbstractValue::Bool(predicate) => *predicate,
             AbstractValue::Slot(slot) => self.predicates.test(*slot, Test::IsTrue),
             AbstractValue::Conditional(condition, branches) => {
-                let [a, b] = &**branches;
-                let (a, b) = (self.is_true(a)?, self.is_true(b)?);
-                self.predicates.conditional(*condition, a, b)
+                self.test_branches(*condition, branches, Self::is_true)?
             }
             _ => return None,
         })
@@ -205,7 +234,7 @@ impl<'l, 'p> Lowering<'l, 'p> {
 
     /// Lowers a node with a value of any type.
     fn value(&mut self, scope: &mut Scope<'p>, node: u32) -> Option<AbstractValue<'p>> {
-        self.nested(|lowering| lowering.value_node(scope, node))
+        self.nested(|lowering| lowering.value_node(scope, node)).or_else(|| self.unknown_value())
     }
 
     /// Lowers a node whose value is needed as a whole.
@@ -330,8 +359,7 @@ impl<'l, 'p> Lowering<'l, 'p> {
             // The planner has moved the path into the branches. The cost of `has()` is not bounded here.
             Base::Conditional(condition, a, b) if !is_test => {
                 let condition = self.predicate(scope, condition)?;
-                let branches = [self.attribute(scope, a)?, self.attribute(scope, b)?];
-                AbstractValue::Conditional(condition, Box::new(branches))
+                self.map_branches(condition, [a, b], |lowering, branch| lowering.attribute(&mut scope.clone(), branch))?
             }
             Base::Conditional(..) | Base::Missing(_) | Base::Accumulator(..) => return None,
         };
@@ -380,11 +408,14 @@ impl<'l, 'p> Lowering<'l, 'p> {
                     return Some(AbstractValue::Slot(value));
                 }
             }
-            (AbstractValue::EmptyMap, _) => return Some(AbstractValue::Slot(self.slots.root(NO_ROOT))),
+            (AbstractValue::List(elements), AbstractValue::Int(index)) => {
+                let element = elements.get(usize::try_from(*index).ok()?)?.clone();
+                let evaluated = self.evaluated(&container)?;
+                return self.map_branches(evaluated, [Some(element), None], |_, element| element);
+            }
             (AbstractValue::Conditional(condition, branches), _) => {
                 self.step()?;
-                let [a, b] = branches.clone().map(|container| self.index(container, key.clone()));
-                return Some(AbstractValue::Conditional(*condition, Box::new([a?, b?])));
+                return self.map_branches(*condition, *branches.clone(), |it, branch| it.index(branch, key.clone()));
             }
             _ => {}
         }
@@ -401,19 +432,17 @@ impl<'l, 'p> Lowering<'l, 'p> {
 
     fn field(&mut self, parent: AbstractValue<'p>, name: &str) -> Option<AbstractValue<'p>> {
         Some(match parent {
-            AbstractValue::EmptyMap => AbstractValue::Slot(self.slots.root(NO_ROOT)),
+            AbstractValue::EmptyMap | AbstractValue::Null => AbstractValue::Unknown,
             AbstractValue::Slot(slot) => AbstractValue::Slot(self.field_slot(slot, name)?),
-            AbstractValue::Fields(slot) => {
-                let input = self.inputs.field(slot, name);
-                self.input(input, slot, name)?
-            }
+            AbstractValue::Fields(slot) => match self.inputs.constant_field(slot, name) {
+                Some(string) => AbstractValue::String(string),
+                None => self.input(self.inputs.field(slot, name), slot, name)?,
+            },
             AbstractValue::StringMap(strings) => {
                 AbstractValue::String(strings.iter().find(|(field, _)| *field == name)?.1)
             }
             AbstractValue::Conditional(condition, branches) => {
-                let [a, b] = *branches;
-                let branches = [self.field(a, name)?, self.field(b, name)?];
-                AbstractValue::Conditional(condition, Box::new(branches))
+                self.map_branches(condition, *branches, |lowering, branch| lowering.field(branch, name))?
             }
             _ => return None,
         })
@@ -423,7 +452,10 @@ impl<'l, 'p> Lowering<'l, 'p> {
         self.selections.push(None);
         match parent {
             AbstractValue::Slot(_) => {}
-            AbstractValue::EmptyMap => return Some(self.predicates.constant(false)),
+            AbstractValue::EmptyMap | AbstractValue::Null => return Some(self.predicates.constant(false)),
+            AbstractValue::Fields(slot) if self.inputs.constant_field(*slot, name).is_some() => {
+                return Some(self.predicates.constant(true));
+            }
             AbstractValue::Fields(slot) => match self.inputs.field(*slot, name) {
                 Input::Field(_) => {}
                 // A computed variable is always present, but its evaluation can fail.
@@ -434,9 +466,7 @@ impl<'l, 'p> Lowering<'l, 'p> {
                 _ => return None,
             },
             AbstractValue::Conditional(condition, branches) => {
-                let [a, b] = &**branches;
-                let (a, b) = (self.has_field(a, name)?, self.has_field(b, name)?);
-                return Some(self.predicates.conditional(*condition, a, b));
+                return self.test_branches(*condition, branches, |lowering, branch| lowering.has_field(branch, name));
             }
             _ => return None,
         }

@@ -86,6 +86,8 @@ pub(super) enum Number {
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
 pub(super) enum Predicate {
     Constant(bool),
+    /// A part of an expression that fails or is not supported. It does no harm as long as nothing reaches it.
+    Unknown,
     Test(Slot, Test),
     Not(PredicateId),
     And(PredicateId, PredicateId),
@@ -101,7 +103,7 @@ pub(super) enum Predicate {
 impl Predicate {
     pub(super) fn operands(self) -> impl Iterator<Item = PredicateId> {
         let operands = match self {
-            Predicate::Constant(_) | Predicate::Test(..) => [None; 3],
+            Predicate::Constant(_) | Predicate::Unknown | Predicate::Test(..) => [None; 3],
             Predicate::Not(a) | Predicate::All(_, _, a) | Predicate::ExistsOne(_, _, a) => [Some(a), None, None],
             Predicate::And(a, b) | Predicate::Or(a, b) => [Some(a), Some(b), None],
             Predicate::Conditional(a, b, c) => [Some(a), Some(b), Some(c)],
@@ -127,6 +129,9 @@ pub(super) struct Properties {
     /// An estimate of the instructions that run.
     pub(super) work: u32,
     has_loop: bool,
+    /// Whether it contains [`Predicate::Unknown`]. That may make Go panic, which no other operand of `&&` or `||` absorbs. So
+    /// the order of such operands must not change.
+    pub(super) has_unknown: bool,
     /// Nested predicates, including this one. A chain of `&&` or `||` counts once.
     pub(super) depth: u32,
 }
@@ -192,6 +197,10 @@ impl PredicatePool {
         self.intern(Predicate::Constant(value))
     }
 
+    pub(super) fn unknown(&mut self) -> PredicateId {
+        self.intern(Predicate::Unknown)
+    }
+
     pub(super) fn test(&mut self, slot: Slot, test: Test) -> PredicateId {
         self.intern(Predicate::Test(slot, test))
     }
@@ -199,6 +208,7 @@ impl PredicatePool {
     pub(super) fn not(&mut self, a: PredicateId) -> PredicateId {
         match self.get(a) {
             Predicate::Constant(value) => self.constant(!value),
+            Predicate::Unknown => a,
             Predicate::Not(inner) => inner,
             _ => self.intern(Predicate::Not(a)),
         }
@@ -206,7 +216,7 @@ impl PredicatePool {
 
     pub(super) fn and(&mut self, a: PredicateId, b: PredicateId) -> PredicateId {
         match (self.get(a), self.get(b)) {
-            (Predicate::Constant(false), _) | (_, Predicate::Constant(true)) => a,
+            (Predicate::Constant(false) | Predicate::Unknown, _) | (_, Predicate::Constant(true)) => a,
             (Predicate::Constant(true), _) => b,
             _ => self.intern(Predicate::And(a, b)),
         }
@@ -214,7 +224,7 @@ impl PredicatePool {
 
     pub(super) fn or(&mut self, a: PredicateId, b: PredicateId) -> PredicateId {
         match (self.get(a), self.get(b)) {
-            (Predicate::Constant(true), _) | (_, Predicate::Constant(false)) => a,
+            (Predicate::Constant(true) | Predicate::Unknown, _) | (_, Predicate::Constant(false)) => a,
             (Predicate::Constant(false), _) => b,
             _ => self.intern(Predicate::Or(a, b)),
         }
@@ -225,6 +235,8 @@ impl PredicatePool {
         match self.get(condition) {
             Predicate::Constant(true) => a,
             Predicate::Constant(false) => b,
+            Predicate::Unknown => condition,
+            _ if a == b && self.get(a) == Predicate::Unknown => a,
             _ => self.intern(Predicate::Conditional(condition, a, b)),
         }
     }
@@ -303,11 +315,13 @@ impl PredicatePool {
         };
         let times = if loop_level.is_some() { ASSUMED_ELEMENTS } else { 1 };
         let dependencies = self.dependencies_of(predicate.slots());
-        let mut properties = Properties { dependencies, work: 1, has_loop: loop_level.is_some(), depth: 1 };
+        let (has_loop, has_unknown) = (loop_level.is_some(), predicate == Predicate::Unknown);
+        let mut properties = Properties { dependencies, work: 1, has_loop, has_unknown, depth: 1 };
         for operand in predicate.operands() {
             let inner = self.properties(operand);
             properties.work = properties.work.saturating_add(inner.work.saturating_mul(times));
             properties.has_loop |= inner.has_loop;
+            properties.has_unknown |= inner.has_unknown;
             let continues_chain = matches!(predicate, Predicate::And(a, _) | Predicate::Or(a, _) if a == operand);
             properties.depth = properties.depth.max(inner.depth.saturating_add(u32::from(!continues_chain)));
             properties.dependencies.add(inner.dependencies.slots().filter(|slot| Some(slot.level) != loop_level));

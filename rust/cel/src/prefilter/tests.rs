@@ -130,7 +130,8 @@ fn tests_of_missing_fields_follow_has() {
     }
 }
 
-const VARIABLE_TEXTS: [(&str, &str); 7] = [
+const VARIABLE_TEXTS: [(&str, &str); 8] = [
+    ("nothing", "x.spec.paused ? x.spec : dyn(null)"),
     ("unnamed", "!x.spec.containers.all(c, has(c.image))"),
     ("pod", "x.metadata.name == 'web' ? x.spec : {}"),
     ("all", "x.spec.containers + (has(x.spec.init) ? x.spec.init : [])"),
@@ -212,6 +213,13 @@ fn known_results_are_those_of_the_evaluator() {
         ("x.spec.missing == 1 && has(x.spec.missing)", false),
         ("[x.spec.init.all(i, has(i.name))].all(b, x.spec.containers.all(c, b && c.name == 'a'))", false),
         ("x.spec.init.all(i, has(i.name)) in x.spec.containers.map(c, c.name == 'b')", true),
+        ("has(v.nothing.os) || v.nothing != null || [x.spec.os, x.metadata.name][1] != 'web'", false),
+        ("x.spec.containers.exists(c, c.image.replace('r.io', '').replace('', '-') == '-/-a-:-1-')", true),
+        // Parts that are not supported, but that nothing reaches.
+        ("!x.spec.paused || x.spec.containers == x.spec.init", true),
+        ("(x.spec.paused ? {'a': x.spec.os} : x.metadata.labels).app == 'web'", true),
+        ("x.spec.containers.filter(c, c.security.privileged).map(c, {c.name: c.image}).size() == 0", true),
+        ("x.spec.containers.all(c, has(c.image) || c.ports.map(p, string(p.port)).join(',') == '')", true),
     ];
     let bytes = encode(&[Root::Typed(pod()), Root::Plain(Json::Null)]);
     let record = Record::parse(&bytes).unwrap();
@@ -260,6 +268,12 @@ fn failing_and_unsupported_expressions_are_unknown() {
         "x.spec.containers.filter(c, c.ports[0].port == 80).exists(c, true)",
         "x.spec.containers.map(c, c.ports).exists(p, true)",
         "x.spec.missing in x.spec.empty.map(c, c)",
+        "x.spec.paused || x.spec.containers == x.spec.init",
+        "x.spec.init.filter(c, c.security.privileged).map(c, {c.name: c.image}).size() == 0",
+        "x.spec.containers.filter(c, c.ports[0].port == 80).size() == 0",
+        "[x.spec.missing, x.spec.os][1] == 'Linux'",
+        "[x.spec.missing].join() == '' || !has(x.spec.missing)",
+        "v.nothing.os == 'Linux'",
         "v.missing == 1",
         "v.nosuch == 1",
         "v == v",

@@ -168,6 +168,7 @@ impl Amounts {
         match (a.term, b.term) {
             _ if a.is_unbounded() || b.is_unbounded() => Amount::UNBOUNDED,
             (None, None) => Amount::of(a.constant.saturating_mul(b.constant)),
+            _ if b == Amount::of(0) => b,
             _ if b == Amount::of(1) => a,
             _ => self.of_term(Term::Binary(Operator::Product, a, b)),
         }

@@ -2,7 +2,7 @@
 
 use super::amount::{Amount, Amounts, Path};
 use super::size::Size;
-use crate::cost::{Cost, LIST_CREATE};
+use crate::cost::{Cost, LIST_CREATE, MAP_CREATE};
 use crate::plan::{Base, Call, Node, Program, Qualifier, QualifierKind};
 use crate::prefilter::macros::Macro;
 use crate::prefilter::{Input, Inputs};
@@ -64,11 +64,9 @@ impl<'e, 'p> Estimator<'e, 'p> {
         (!self.total.is_unbounded()).then_some((self.amounts, self.total))
     }
 
+    /// The estimate holds for [tracked](Program::is_tracked) programs, too. The tracker can miss a call or charge it for the
+    /// arguments of an earlier iteration, and sizes are bounded for all iterations at once.
     fn program(&mut self, program: &Program) -> Estimate {
-        // The cost of a tracked program depends on the order of evaluation, which the estimate does not model.
-        if program.is_tracked() {
-            return Estimate::UNBOUNDED;
-        }
         self.visits = 0;
         self.locals = vec![Size::UNBOUNDED; program.locals as usize];
         self.node(program, program.root)
@@ -98,7 +96,8 @@ impl<'e, 'p> Estimator<'e, 'p> {
     fn bounded_node(&mut self, program: &Program, node: u32) -> Option<Estimate> {
         self.visit()?;
         let free = |size| Estimate { cost: Amount::default(), size };
-        Some(match *program.nodes.get(node as usize)? {
+        let node = *program.nodes.get(node as usize)?;
+        Some(match node {
             Node::Bool(_) | Node::Int(_) => Estimate::default(),
             Node::Text(name) => free(Size::of_string(Amount::of(program.text(name).len() as u64))),
             Node::Constant(constant) | Node::ConstantList(constant) => {
@@ -123,14 +122,14 @@ impl<'e, 'p> Estimator<'e, 'p> {
                 Estimate::of_scalar(self.call(program, program.calls.get(call as usize)?).cost)
             }
             Node::Call(call) => self.call(program, program.calls.get(call as usize)?),
-            Node::List(aggregate) => {
+            Node::List(aggregate) | Node::Map(aggregate) => {
                 let parts = program.cold().aggregates.get(aggregate as usize)?.parts;
                 let (cost, sizes) = self.nodes(program, parts.of(&program.operands));
                 let size = Size::of_list(Amount::of(sizes.len() as u64), self.any_of(&sizes));
-                Estimate { cost: cost.plus(LIST_CREATE), size }
+                Estimate { cost: cost.plus(if let Node::Map(_) = node { MAP_CREATE } else { LIST_CREATE }), size }
             }
             Node::Fold(fold) => self.comprehension(program, fold)?,
-            Node::Map(_) | Node::Message(..) => return None,
+            Node::Message(..) => return None,
         })
     }
 
@@ -179,6 +178,12 @@ impl<'e, 'p> Estimator<'e, 'p> {
                 let size = amounts.size(text);
                 Size::of_list(size.plus(1), Size::of_string(size))
             }
+            // The empty string is found before each character, and at the end.
+            ("replace", [text, _, new, ..]) => {
+                let (text, new) = (amounts.size(text), amounts.size(new));
+                let inserted = amounts.product(text.plus(1), new);
+                Size::of_string(amounts.sum(text, inserted))
+            }
             ("join", [list, separator @ ..]) => {
                 let element = amounts.part(list, None);
                 let each = separator.iter().fold(element, |element, separator| amounts.concat(&element, separator));
@@ -204,7 +209,7 @@ impl<'e, 'p> Estimator<'e, 'p> {
             (Cost::Custom(_), "lowerAscii" | "upperAscii" | "trim" | "substring" | "quantity" | "isQuantity") => {
                 (size(args.first()), Amount::of(1))
             }
-            (Cost::Custom(_), "split") => (size(args.first()), Amount::of(2)),
+            (Cost::Custom(_), "split" | "replace") => (size(args.first()), Amount::of(2)),
             (Cost::Custom(_), "join") => (size(Some(result)), Amount::of(2)),
             _ => {
                 let (first, second) = (size(args.first()), size(args.get(1)));

@@ -3,6 +3,7 @@
 use super::super::computation::{Argument, Function, MAX_ARGUMENTS};
 use super::super::predicate::{Number, Test};
 use super::{AbstractValue, Lowering, Scope};
+use crate::ops::size::code_points;
 use crate::plan::Operation;
 
 impl<'p> Lowering<'_, 'p> {
@@ -33,12 +34,9 @@ impl<'p> Lowering<'_, 'p> {
             AbstractValue::Slot(slot) => AbstractValue::Number(Number::Size, slot),
             AbstractValue::Collected(list) => AbstractValue::SizeOfCollected(list),
             AbstractValue::ConstantList(elements) => AbstractValue::Int(elements.len() as i64),
-            AbstractValue::String(string) => AbstractValue::Int(string.chars().count() as i64),
+            AbstractValue::String(string) => AbstractValue::Int(code_points(string) as i64),
             AbstractValue::EmptyMap => AbstractValue::Int(0),
-            AbstractValue::Conditional(condition, branches) => {
-                let [a, b] = *branches;
-                AbstractValue::Conditional(condition, Box::new([self.size(a)?, self.size(b)?]))
-            }
+            AbstractValue::Conditional(condition, branches) => self.map_branches(condition, *branches, Self::size)?,
             _ => return None,
         })
     }
@@ -47,10 +45,7 @@ impl<'p> Lowering<'_, 'p> {
     pub(super) fn whole(&mut self, value: AbstractValue<'p>) -> Option<AbstractValue<'p>> {
         match value {
             AbstractValue::Concat(operands) => self.compute(&Function::Add, operands.to_vec()),
-            AbstractValue::Conditional(condition, branches) => {
-                let [a, b] = *branches;
-                Some(AbstractValue::Conditional(condition, Box::new([self.whole(a)?, self.whole(b)?])))
-            }
+            AbstractValue::Conditional(condition, branches) => self.map_branches(condition, *branches, Self::whole),
             other => Some(other),
         }
     }
@@ -73,12 +68,11 @@ impl<'p> Lowering<'_, 'p> {
                 AbstractValue::String(string) => Argument::String((*string).into()),
                 AbstractValue::ConstantList([]) => Argument::EmptyList,
                 AbstractValue::Conditional(condition, branches) => {
-                    let [a, b] = branches.clone().map(|branch| {
+                    return self.map_branches(*condition, *branches.clone(), |lowering, branch| {
                         let mut args = args.to_vec();
                         *args.get_mut(index)? = branch;
-                        self.compute(function, args)
+                        lowering.compute(function, args)
                     });
-                    return Some(AbstractValue::Conditional(*condition, Box::new([a?, b?])));
                 }
                 _ => return None,
             });

@@ -62,9 +62,8 @@ impl<'l, 'p> Lowering<'l, 'p> {
                 return Some(if is_all { all } else { self.predicates.not(all) });
             }
             AbstractValue::Conditional(condition, branches) => {
-                let [a, b] = &**branches;
-                let (a, b) = (self.quantify(a, is_all, body)?, self.quantify(b, is_all, body)?);
-                return Some(self.predicates.conditional(*condition, a, b));
+                return self
+                    .test_branches(*condition, branches, |lowering, list| lowering.quantify(list, is_all, body));
             }
             AbstractValue::Concat(lists) => {
                 let [a, b] = &**lists;
@@ -98,14 +97,43 @@ impl<'l, 'p> Lowering<'l, 'p> {
         let fused = |lowering: &mut Self, element| {
             let mut scope = list.scope.with(list.variable, element);
             let is_kept = match list.filter {
-                Some(filter) => lowering.predicate(&mut scope, filter)?,
+                Some(filter) => lowering.filter(&mut scope, filter)?,
                 None => lowering.predicates.constant(true),
             };
             let element = lowering.value(&mut scope, list.element)?;
-            let (kept, dropped) = (body(lowering, element)?, lowering.predicates.constant(is_all));
+            let kept = body(lowering, element).or_else(|| lowering.unknown_predicate())?;
+            let dropped = lowering.predicates.constant(is_all);
             Some(lowering.predicates.conditional(is_kept, kept, dropped))
         };
         self.nested(|lowering| lowering.quantify(&list.range, is_all, &fused))
+    }
+
+    /// Lowers the filter of a comprehension, only once if it reads no variable but an element in a slot.
+    fn filter(&mut self, scope: &mut Scope<'p>, node: u32) -> Option<PredicateId> {
+        let [(_, AbstractValue::Slot(element))] = scope.locals[..] else { return self.predicate(scope, node) };
+        let key = (std::ptr::from_ref(scope.program), node, element, self.loop_level);
+        if let Some(filter) = self.filters.get(&key) {
+            return Some(*filter);
+        }
+        let filter = self.predicate(scope, node)?;
+        self.filters.insert(key, filter);
+        Some(filter)
+    }
+
+    /// Whether a list has no elements. Unknown if its evaluation fails.
+    pub(super) fn is_empty(&mut self, list: &Rc<Collected<'p>>) -> Option<PredicateId> {
+        // A mapped list is as long as its range, and nothing is mapped if that is empty.
+        let mut filtered = &**list;
+        while let (None, AbstractValue::Collected(range)) = (filtered.filter, &filtered.range) {
+            filtered = range;
+        }
+        let range = self.elements_evaluated(&filtered.range)?;
+        let keeps_none = self.quantify_collected(filtered, true, &|it, _| Some(it.predicates.constant(false)))?;
+        // The loop ends at the first element that is kept. Only then is anything left to evaluate.
+        let rest = self.evaluated(&AbstractValue::Collected(list.clone())).or_else(|| self.unknown_predicate())?;
+        let fails = self.predicates.not(rest);
+        let is_empty = self.predicates.or(keeps_none, fails);
+        Some(self.predicates.and(range, is_empty))
     }
 
     fn exists_one(&mut self, list: &AbstractValue<'p>, body: Body<'_, 'l, 'p>) -> Option<PredicateId> {
@@ -115,9 +143,7 @@ impl<'l, 'p> Lowering<'l, 'p> {
                 self.predicates.exists_one(*list, element, body)
             }
             AbstractValue::Conditional(condition, branches) => {
-                let [a, b] = &**branches;
-                let (a, b) = (self.exists_one(a, body)?, self.exists_one(b, body)?);
-                self.predicates.conditional(*condition, a, b)
+                self.test_branches(*condition, branches, |lowering, list| lowering.exists_one(list, body))?
             }
             AbstractValue::EmptyMap | AbstractValue::ConstantList([]) => self.predicates.constant(false),
             _ => return None,
@@ -140,9 +166,7 @@ impl<'l, 'p> Lowering<'l, 'p> {
             AbstractValue::List(elements) => self.conjunction(elements, Self::evaluated)?,
             AbstractValue::Concat(lists) => self.conjunction(&**lists, Self::evaluated_to_list)?,
             AbstractValue::Conditional(condition, branches) => {
-                let [a, b] = &**branches;
-                let (a, b) = (self.evaluated(a)?, self.evaluated(b)?);
-                self.predicates.conditional(*condition, a, b)
+                self.test_branches(*condition, branches, Self::evaluated)?
             }
             AbstractValue::Collected(list) => {
                 let (range, elements) = (
@@ -151,7 +175,8 @@ impl<'l, 'p> Lowering<'l, 'p> {
                 );
                 self.predicates.and(range, elements)
             }
-            AbstractValue::Fields(_)
+            AbstractValue::Unknown
+            | AbstractValue::Fields(_)
             | AbstractValue::StringMap(_)
             | AbstractValue::Optional(..)
             | AbstractValue::SizeOfCollected(_)
@@ -168,9 +193,7 @@ impl<'l, 'p> Lowering<'l, 'p> {
             | AbstractValue::Concat(_)
             | AbstractValue::Collected(_) => self.evaluated(value),
             AbstractValue::Conditional(condition, branches) => {
-                let [a, b] = &**branches;
-                let (a, b) = (self.evaluated_to_list(a)?, self.evaluated_to_list(b)?);
-                Some(self.predicates.conditional(*condition, a, b))
+                self.test_branches(*condition, branches, Self::evaluated_to_list)
             }
             _ => None,
         }
@@ -195,12 +218,12 @@ impl<'l, 'p> Lowering<'l, 'p> {
         match list {
             AbstractValue::List(_) | AbstractValue::Concat(_) | AbstractValue::Collected(_) => self.evaluated(list),
             AbstractValue::Conditional(condition, branches) => {
-                let [a, b] = &**branches;
-                let (a, b) = (self.elements_evaluated(a)?, self.elements_evaluated(b)?);
-                match (self.predicates.get(a), self.predicates.get(b)) {
-                    (Predicate::Constant(true), Predicate::Constant(true)) => Some(a),
-                    _ => Some(self.predicates.conditional(*condition, a, b)),
-                }
+                let (evaluated, always) = (
+                    self.test_branches(*condition, branches, Self::elements_evaluated)?,
+                    self.predicates.constant(true),
+                );
+                let has_elements = self.predicates.get(evaluated) != Predicate::Conditional(*condition, always, always);
+                Some(if has_elements { evaluated } else { always })
             }
             _ => Some(self.predicates.constant(true)),
         }

@@ -12,9 +12,7 @@ impl<'p> Lowering<'_, 'p> {
         self.step()?;
         Some(match (a, b) {
             (Conditional(condition, branches), other) | (other, Conditional(condition, branches)) => {
-                let [a, b] = &**branches;
-                let (a, b) = (self.equals(a, other)?, self.equals(b, other)?);
-                self.predicates.conditional(*condition, a, b)
+                self.test_branches(*condition, branches, |lowering, branch| lowering.equals(branch, other))?
             }
             (sum @ Concat(_), other) | (other, sum @ Concat(_)) => {
                 let sum = self.whole(sum.clone())?;
@@ -43,6 +41,7 @@ impl<'p> Lowering<'_, 'p> {
                 }
             }
             (String(a), String(b)) => self.predicates.constant(a == b),
+            (Null, Null) => self.predicates.constant(true),
             _ => self.compare_numbers(None, a, b)?,
         })
     }
@@ -63,19 +62,15 @@ impl<'p> Lowering<'_, 'p> {
         self.step()?;
         Some(match (a, b) {
             (AbstractValue::Conditional(condition, branches), _) => {
-                let [first, second] = branches.each_ref().map(|a| self.compare_numbers(comparison, a, b));
-                self.predicates.conditional(*condition, first?, second?)
+                self.test_branches(*condition, branches, |lowering, a| lowering.compare_numbers(comparison, a, b))?
             }
             (AbstractValue::SizeOfCollected(list), AbstractValue::Int(int)) => {
                 // Only whether the list is empty is known.
                 let [if_empty, otherwise] = [0, 1].map(|size| compare(comparison, size, *int));
                 (*int <= 0 || *int == 1 && compare(comparison, 2, 1) == otherwise).then_some(())?;
-                let list = AbstractValue::Collected(list.clone());
-                let evaluated = self.evaluated(&list)?;
-                let is_empty = self.quantify(&list, true, &|lowering, _| Some(lowering.predicates.constant(false)))?;
+                let is_empty = self.is_empty(list)?;
                 let (if_empty, otherwise) = (self.predicates.constant(if_empty), self.predicates.constant(otherwise));
-                let result = self.predicates.conditional(is_empty, if_empty, otherwise);
-                self.predicates.and(evaluated, result)
+                self.predicates.conditional(is_empty, if_empty, otherwise)
             }
             (AbstractValue::Int(a), AbstractValue::Int(b)) => self.predicates.constant(compare(comparison, *a, *b)),
             (AbstractValue::Int(_), _) | (_, AbstractValue::Conditional(..)) => {
@@ -112,14 +107,10 @@ impl<'p> Lowering<'_, 'p> {
                 self.predicates.test(*slot, Test::MatchesSlot(search, *part))
             }
             (AbstractValue::Conditional(condition, branches), part) => {
-                let [a, b] = &**branches;
-                let (a, b) = (self.matches(search, a, part)?, self.matches(search, b, part)?);
-                self.predicates.conditional(*condition, a, b)
+                self.test_branches(*condition, branches, |lowering, string| lowering.matches(search, string, part))?
             }
             (_, AbstractValue::Conditional(condition, branches)) => {
-                let [a, b] = &**branches;
-                let (a, b) = (self.matches(search, string, a)?, self.matches(search, string, b)?);
-                self.predicates.conditional(*condition, a, b)
+                self.test_branches(*condition, branches, |lowering, part| lowering.matches(search, string, part))?
             }
             _ => return None,
         })
@@ -134,8 +125,7 @@ impl<'p> Lowering<'_, 'p> {
         self.step()?;
         Some(match (element, container) {
             (AbstractValue::Conditional(condition, branches), _) => {
-                let [a, b] = branches.each_ref().map(|element| self.contains(container, element));
-                self.predicates.conditional(*condition, a?, b?)
+                self.test_branches(*condition, branches, |lowering, element| lowering.contains(container, element))?
             }
             (_, AbstractValue::Collected(_)) => {
                 self.hoist(element)?;
@@ -172,9 +162,7 @@ impl<'p> Lowering<'_, 'p> {
                 self.predicates.or(a, b)
             }
             (_, AbstractValue::Conditional(condition, branches)) => {
-                let [a, b] = &**branches;
-                let (a, b) = (self.contains(a, element)?, self.contains(b, element)?);
-                self.predicates.conditional(*condition, a, b)
+                self.test_branches(*condition, branches, |lowering, container| lowering.contains(container, element))?
             }
             _ => return None,
         })
@@ -196,8 +184,7 @@ impl<'p> Lowering<'_, 'p> {
             },
             AbstractValue::String(string) => self.predicates.constant(strings.contains(string)),
             AbstractValue::Conditional(condition, branches) => {
-                let [a, b] = branches.each_ref().map(|element| self.is_one_of(element, strings));
-                self.predicates.conditional(*condition, a?, b?)
+                self.test_branches(*condition, branches, |lowering, element| lowering.is_one_of(element, strings))?
             }
             _ => return None,
         })

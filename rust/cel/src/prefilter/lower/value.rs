@@ -9,6 +9,8 @@ use crate::plan::Constant;
 
 #[derive(Clone)]
 pub(super) enum AbstractValue<'p> {
+    /// A value whose evaluation fails or is not supported. Whatever needs it is unknown, too.
+    Unknown,
     /// The value in a slot.
     Slot(Slot),
     /// The variable in this slot of the program, which is [`Input::Fields`](super::Input::Fields).

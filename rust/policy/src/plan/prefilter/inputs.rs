@@ -75,4 +75,8 @@ impl<'p> prefilter::Inputs<'p> for ExpressionInputs<'p> {
             _ => prefilter::Input::Unknown,
         }
     }
+
+    fn constant_field(&self, slot: u32, name: &str) -> Option<&'p str> {
+        (slot == REQUEST && name == "operation").then_some(&self.kind.key.operation)
+    }
 }
