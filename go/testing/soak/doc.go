@@ -41,7 +41,8 @@
 //     is allocated in Go's heap after a collection and in the C heap (the core), the process's resident memory, and the
 //     handles of the C ABI. It resets metrics first, as they keep the name of every policy that ever existed. The
 //     verdict is the slope over the last two thirds of the run. It is computed from the minimum of each of four
-//     windows. Runs that judge less than 15 minutes find only large leaks.
+//     windows. Runs that judge less than 15 minutes find only large leaks. Long runs first send objects of every
+//     built-in kind, as the schemas of kinds are cached.
 //   - After the plugin has ended, there are as many handles and goroutines as before it began.
 //   - In plain builds, p99.9 with changes is at most twice that without. For this some episodes are measured: upstream
 //     pauses, one processor is left to the changes, and the same workers are timed with and without changes. They send

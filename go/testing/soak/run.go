@@ -40,6 +40,11 @@ func run(ctx context.Context, options *Options, report *Report) error {
 		return err
 	}
 	go watch(ctx, options, report)
+	if options.Duration >= warmTime {
+		if err := warmUp(ctx, recorder, replayer); err != nil {
+			return err
+		}
+	}
 	end := report.start.Add(options.Duration)
 	for rounds := 0; (rounds < options.Rounds || time.Now().Before(end)) && ctx.Err() == nil; rounds++ {
 		roundEnd := time.Now().Add(options.Interval)
@@ -58,6 +63,27 @@ func run(ctx context.Context, options *Options, report *Report) error {
 		report.add(s)
 	}
 	return ctx.Err()
+}
+
+// warmUp sends objects of all kinds to the mutating plugins. Both keep the schema of each kind that they have seen, and random
+// clusters would need hours to show them the last one.
+func warmUp(ctx context.Context, recorder *recorder, replayer *replayer) error {
+	cluster, requests := recorder.mutating.EveryKind(recorder.base)
+	e, err := recorder.episode(ctx, recorder.changesTo(cluster))
+	if err != nil {
+		return err
+	}
+	if err := replay(ctx, recorder, replayer, e); err != nil {
+		return err
+	}
+	for _, r := range requests {
+		asked := &request{Request: r, mutating: true}
+		want, got := recorder.oracles.ask(ctx, asked, recorder.state.Objects()), replayer.engines.ask(ctx, asked, replayer.state.Objects())
+		if !got.Equal(&want) {
+			return fmt.Errorf("warm-up with %s: celgate answers %s, but upstream %s", r.Kind, got, want)
+		}
+	}
+	return nil
 }
 
 // round records and replays at the same time: the recorder is one episode ahead.
