@@ -32,6 +32,9 @@ type throughput struct {
 // loses it when GOMAXPROCS changes.
 const warmUp = 64
 
+// batchesPerRound is about how often a thread looks at the clock in a round.
+const batchesPerRound = 100
+
 // threadCounts returns the powers of two below the number of cores, and the number of cores.
 func threadCounts() []int {
 	var counts []int
@@ -56,8 +59,9 @@ func measureCores(w *workloads.Workload, p pace) ([]throughput, error) {
 	}
 	var all []throughput
 	for _, plugin := range s.plugins {
-		n := w.Calibrate(plugin, s.requests, p.roundTime)
-		all = append(all, measureThreads(w.Name, plugin.Engine, p.rounds, n, func(thread, n int) { w.Send(plugin, perThread[thread], n) })...)
+		// A batch has each request equally often.
+		batch := (w.Calibrate(plugin, s.requests, p.roundTime/batchesPerRound)/len(s.requests) + 1) * len(s.requests)
+		all = append(all, measureThreads(w.Name, plugin.Engine, p, batch, func(thread, n int) { w.Send(plugin, perThread[thread], n) })...)
 	}
 	return all, nil
 }
@@ -66,7 +70,7 @@ func measureCores(w *workloads.Workload, p pace) ([]throughput, error) {
 func measureMachine(p pace) []throughput {
 	const sumTime = 100 * time.Nanosecond // about
 	sums := make([][sha256.Size]byte, runtime.NumCPU())
-	return measureThreads("sums of 64 bytes, nothing shared", "", p.rounds, max(int(p.roundTime/sumTime), 1), func(thread, n int) {
+	return measureThreads("sums of 64 bytes, nothing shared", "", p, max(int(p.roundTime/batchesPerRound/sumTime), 1), func(thread, n int) {
 		var block [64]byte
 		for range n {
 			sum := sha256.Sum256(block[:])
@@ -76,12 +80,12 @@ func measureMachine(p pace) []throughput {
 	})
 }
 
-// measureThreads measures do with each number of threads, in interleaved rounds. Each thread repeats its work n times.
-func measureThreads(workload, engine string, rounds, n int, do func(thread, n int)) []throughput {
+// measureThreads measures do with each number of threads, in interleaved rounds. Each call repeats the work batch times.
+func measureThreads(workload, engine string, p pace, batch int, do func(thread, n int)) []throughput {
 	rates, factors := map[int][]float64{}, map[int][]float64{}
-	for range rounds {
+	for range p.rounds {
 		for _, threads := range threadCounts() {
-			rate := runThreads(threads, n, do)
+			rate := runThreads(threads, batch, p.roundTime, do)
 			rates[threads] = append(rates[threads], rate)
 			factors[threads] = append(factors[threads], rate/rates[1][len(rates[1])-1])
 		}
@@ -97,26 +101,34 @@ func measureThreads(workload, engine string, rounds, n int, do func(thread, n in
 }
 
 // runThreads runs do in several threads at the same time, each on its own core. It returns how often all of them
-// together did the work in a second.
-func runThreads(threads, n int, do func(thread, n int)) float64 {
+// together did the work in a second. All run for the same time, as a virtual machine's cores are not equally fast.
+func runThreads(threads, batch int, duration time.Duration, do func(thread, n int)) float64 {
 	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(threads))
 	runtime.GC()
 	var warm, done sync.WaitGroup
-	started := make(chan struct{})
+	started, rates := make(chan struct{}), make([]float64, threads)
 	for thread := range threads {
 		warm.Add(1)
 		done.Go(func() {
-			do(thread, min(n, warmUp))
+			do(thread, min(batch, warmUp))
 			warm.Done()
 			<-started
-			do(thread, n)
+			start, n := time.Now(), 0
+			for n == 0 || time.Since(start) < duration {
+				do(thread, batch)
+				n += batch
+			}
+			rates[thread] = float64(n) / time.Since(start).Seconds()
 		})
 	}
 	warm.Wait()
-	start := time.Now()
 	close(started)
 	done.Wait()
-	return float64(n*threads) / time.Since(start).Seconds()
+	var sum float64
+	for _, rate := range rates {
+		sum += rate
+	}
+	return sum
 }
 
 // coresTable returns a table of both engines' throughput by number of threads.
