@@ -16,21 +16,21 @@ import (
 )
 
 // conditionVectors returns upstream's metrics of match conditions. They are nil if the registry does not have them.
-var conditionVectors = sync.OnceValues(func() (exclusions, seconds *sharded.Vector) {
+var conditionVectors = sync.OnceValue(func() sharded.Pair {
 	const subsystem = "admission"
 	const common = "count, identified by name of resource containing the match condition and broken out for each kind " +
 		"containing matchConditions (webhook or policy), operation and admission type (validate or admit)."
 	labels := []string{"name", "kind", "type", "operation"}
-	exclusions = sharded.AdoptCounter(&metrics.CounterOpts{
+	exclusions := sharded.AdoptCounter(&metrics.CounterOpts{
 		Namespace: "apiserver", Subsystem: subsystem, Name: "match_condition_exclusions_total", StabilityLevel: metrics.ALPHA,
 		Help: "Admission match condition evaluation exclusions " + common,
 	}, labels...)
-	seconds = sharded.AdoptHistogram(&metrics.HistogramOpts{
+	seconds := sharded.AdoptHistogram(&metrics.HistogramOpts{
 		Namespace: "apiserver", Subsystem: subsystem, Name: "match_condition_evaluation_seconds", StabilityLevel: metrics.ALPHA,
 		Help: "Admission match condition evaluation time in seconds, identified by name and broken out for each kind " +
 			"containing matchConditions (webhook or policy), operation and type (validate or admit).",
 	}, labels...)
-	return exclusions, seconds
+	return sharded.Pair{Total: exclusions, Seconds: seconds}
 })
 
 // ConditionLabels are the labels that upstream's metrics have for the match conditions of a policy or webhook.
@@ -73,7 +73,7 @@ type ConditionObserver struct {
 func (m *ConditionMetrics) Observer(ctx context.Context, w *Work, operation admission.Operation, elapsed time.Duration) ConditionObserver {
 	o := ConditionObserver{ctx: ctx, shard: w.Shard, operation: operation, elapsed: elapsed, labels: m.Labels}
 	index := slices.Index(operations[:], operation)
-	if exclusions, seconds := conditionVectors(); exclusions == nil || seconds == nil || index < 0 || sharded.IsSampled(ctx) {
+	if index < 0 || !conditionVectors().Serves(ctx) {
 		return o
 	}
 	if m.series[index].Load() == nil {
@@ -123,10 +123,10 @@ func (o *ConditionObserver) observe(number uint32, timed, excluded bool) {
 
 func (o *ConditionObserver) newSeries(number uint32) *conditionSeries {
 	labels, operation := &o.labels[number], string(o.operation)
-	exclusions, seconds := conditionVectors()
-	series := &conditionSeries{seconds: seconds.Series(labels.Name, labels.Kind, labels.Type, operation)}
+	vectors := conditionVectors()
+	series := &conditionSeries{seconds: vectors.Seconds.Series(labels.Name, labels.Kind, labels.Type, operation)}
 	if labels.ExclusionType != "" {
-		series.exclusions = exclusions.Series(labels.Name, labels.Kind, labels.ExclusionType, operation)
+		series.exclusions = vectors.Total.Series(labels.Name, labels.Kind, labels.ExclusionType, operation)
 	}
 	o.series[number].Store(series)
 	return series

@@ -10,7 +10,7 @@ type Pair struct{ Total, Seconds *Vector }
 
 // Serves reports whether a request's observations can be made without upstream's functions.
 func (p Pair) Serves(ctx context.Context) bool {
-	return p.Total != nil && p.Seconds != nil && !IsSampled(ctx)
+	return p.Total != nil && p.Seconds != nil && !isSampled(ctx)
 }
 
 // PairSeries is a series of a Pair.

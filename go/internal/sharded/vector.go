@@ -60,9 +60,9 @@ func adopt(upstream prometheus.Collector, child func(...string) any) *Vector {
 	return v
 }
 
-// IsSampled reports whether a request is traced. Its observations must go through upstream's functions, which attach the trace
+// isSampled reports whether a request is traced. Its observations must go through upstream's functions, which attach the trace
 // to them.
-func IsSampled(ctx context.Context) bool { return trace.SpanContextFromContext(ctx).IsSampled() }
+func isSampled(ctx context.Context) bool { return trace.SpanContextFromContext(ctx).IsSampled() }
 
 // cellsOf returns the cells of the series with the given labels.
 func (v *Vector) cellsOf(labels []string) *cells {

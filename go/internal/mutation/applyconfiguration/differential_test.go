@@ -73,8 +73,8 @@ func (c *tally) report(t testing.TB) {
 func (g *generator) compareInARow(t testing.TB, object, other runtime.Object, count *tally) {
 	t.Helper()
 	k := kindOf(converterFor(object), object)
-	g.schema = k.schema
-	atom, _ := k.schema.Resolve(k.typeRef)
+	g.schema = k.nodes.schema
+	atom, _ := k.nodes.schema.Resolve(k.typeRef)
 	for range 3 {
 		from, err := runtime.DefaultUnstructuredConverter.ToUnstructured(object)
 		if err != nil {

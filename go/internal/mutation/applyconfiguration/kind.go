@@ -20,7 +20,6 @@ type kind struct {
 	gvk       runtimeschema.GroupVersionKind
 	// apiVersion is the group and version, formatted as in an object.
 	apiVersion string
-	schema     *schema.Schema
 	typeRef    schema.TypeRef
 	nodes      *nodeBuilder
 	// root and check are nil for custom resources.
@@ -76,7 +75,6 @@ func newKind(converter managedfields.TypeConverter, key kindKey) *kind {
 	if k.nodes = cachedNodes(converter); k.nodes == nil {
 		k.nodes = &nodeBuilder{schema: toV6[*schema.Schema](value.Schema()), known: map[nodeKey]*node{}}
 	}
-	k.schema = k.nodes.schema
 	if key.typ == reflect.TypeFor[*unstructured.Unstructured]() {
 		return k
 	}

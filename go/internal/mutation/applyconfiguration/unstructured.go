@@ -28,7 +28,7 @@ func (k *kind) unstructuredConfiguration(configuration map[string]any) map[strin
 
 // hasAtomic mirrors upstream's findAtomics, which does not look at fields that the schema does not name.
 func (k *kind) hasAtomic(ref schema.TypeRef, value any) bool {
-	atom, ok := k.schema.Resolve(ref)
+	atom, ok := k.nodes.schema.Resolve(ref)
 	if !ok {
 		return false
 	}
@@ -71,7 +71,7 @@ func (c *Change) applyUnstructured(object *unstructured.Unstructured) (result ru
 
 // merge merges a part of a configuration into a value, as the merge of structured-merge-diff does. Both are valid.
 func (k *kind) merge(ref schema.TypeRef, value, configuration any) (any, effect) {
-	atom, ok := k.schema.Resolve(ref)
+	atom, ok := k.nodes.schema.Resolve(ref)
 	if !ok {
 		return nil, needsFallback
 	}
@@ -243,7 +243,7 @@ func (k *kind) sameKey(l *schema.List, a, b any) (same, ok bool) {
 	}
 	elementA, okA := a.(map[string]any)
 	elementB, okB := b.(map[string]any)
-	atom, resolved := k.schema.Resolve(l.ElementType)
+	atom, resolved := k.nodes.schema.Resolve(l.ElementType)
 	if !okA || !okB || !resolved || atom.Map == nil {
 		return false, false
 	}

@@ -4,7 +4,7 @@ import "sigs.k8s.io/structured-merge-diff/v6/schema"
 
 // isValid reports whether a value is certain to pass upstream's schema validation, with duplicates allowed.
 func (k *kind) isValid(ref schema.TypeRef, value any) bool {
-	atom, ok := k.schema.Resolve(ref)
+	atom, ok := k.nodes.schema.Resolve(ref)
 	if !ok {
 		return false
 	}
