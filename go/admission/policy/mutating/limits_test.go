@@ -34,6 +34,9 @@ func chain(first, step string, last int) []string {
 
 // Upstream's evaluator does not survive most of these mutations, so it must not be asked for their errors.
 func TestLimitsAreErrorsUnderTheFailurePolicy(t *testing.T) {
+	if testing.Short() {
+		t.Skip("takes minutes with a sanitizer, and shares nothing between threads")
+	}
 	shared := chain("dyn(object.metadata.name)", "dyn([$, $])", 60)
 	nested := chain("dyn(1)", "dyn("+strings.Repeat("[", 20)+"$"+strings.Repeat("]", 20)+")", 60)
 	long := chain("'aaaaaaaaaa'", "'aaaaaaaaaa'.replace('a', $)", 12)
