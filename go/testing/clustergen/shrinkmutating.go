@@ -20,7 +20,9 @@ func mutatingEdits(policy *v1.MutatingAdmissionPolicy, get func(*harness.Script)
 	spec := func(s *harness.Script) *v1.MutatingAdmissionPolicySpec {
 		return &get(s).(*v1.MutatingAdmissionPolicy).Spec
 	}
-	removing(&all, len(policy.Spec.Mutations), func(s *harness.Script, i int) { spec(s).Mutations = slices.Delete(spec(s).Mutations, i, i+1) })
+	if len(policy.Spec.Mutations) > 1 { // the API server refuses a policy without one
+		removing(&all, len(policy.Spec.Mutations), func(s *harness.Script, i int) { spec(s).Mutations = slices.Delete(spec(s).Mutations, i, i+1) })
+	}
 	removing(&all, len(policy.Spec.MatchConditions), func(s *harness.Script, i int) {
 		spec(s).MatchConditions = slices.Delete(spec(s).MatchConditions, i, i+1)
 	})

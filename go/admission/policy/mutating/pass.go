@@ -193,7 +193,7 @@ func (p *pass) mutateAll(step *wire.Entry, object *object) (err error) {
 			p.stale = true
 		}
 		if p.hasLateConditions {
-			object.cacheViews(step, err != nil)
+			object.cacheViews(step, err != nil, p.fallback)
 			p.stale = true
 		}
 	}

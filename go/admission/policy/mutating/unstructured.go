@@ -7,6 +7,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apiserver/pkg/admission"
 
+	"github.com/celgate/celgate/go/internal/trace"
 	"github.com/celgate/celgate/go/internal/wire"
 )
 
@@ -24,19 +25,27 @@ func hasLateConditions(steps []wire.Entry) bool {
 }
 
 // cacheViews records what upstream has cached after a mutation. A failed mutation does not replace the object.
-func (o *object) cacheViews(step *wire.Entry, failed bool) {
+func (o *object) cacheViews(step *wire.Entry, failed bool, fallback trace.Fallback) {
+	// Upstream converts nothing for an expression that does not compile. Only the fallback knows whether it does.
+	converts := fallback != trace.FallbackCompilation
 	if step.Plain {
-		o.views.oldObject = unstructuredView(&o.VersionedOldObject)
+		o.views.oldObject = unstructuredView(&o.VersionedOldObject, converts)
 	}
 	if !failed {
 		o.views.object = nil
 	} else if step.Plain {
-		o.views.object = unstructuredView(&o.VersionedObject)
+		o.views.object = unstructuredView(&o.VersionedObject, converts)
 	}
 }
 
-// unstructuredView converts an object to unstructured content. The LazyObject caches it, so the fallback sees it too.
-func unstructuredView(object *admission.LazyObject) runtime.Object {
+// unstructuredView returns the unstructured content that a LazyObject has cached, or nil. With converts, it has the LazyObject
+// convert and cache the content first, so that the fallback sees it too.
+func unstructuredView(object *admission.LazyObject, converts bool) runtime.Object {
+	if !converts {
+		object = new(*object)
+		//lint:ignore SA1019 it keeps the copy from converting
+		object.UseSchemalessTypeRef = true
+	}
 	if value, err := object.CELValue(); err == nil && value != nil {
 		if content, ok := value.Value().(map[string]any); ok {
 			return &unstructured.Unstructured{Object: content}
