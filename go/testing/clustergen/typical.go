@@ -76,6 +76,7 @@ func (s scope) bool(depth int) string {
 		"(object.metadata.labels.app == $s || !has(object.metadata.labels.app))",
 		"request.operation == 'UPDATE'", "has(request.operation)", "variables.spec == null", "has(variables.spec.nodeName)",
 		"size($C.filter($p).map(c, [c.name, $s])) == 0", "size($C.filter($p).map(c, {c.name: $s})) > 0",
+		"$C.all(x, $C.all(y, (x.name + y.name).endsWith(y.name)))",
 		"$S == $S", // the prefilter does not compare lists
 	)
 }

@@ -95,6 +95,11 @@ func (g *generator) boolMacro(half int) *tree {
 	if g.oneIn(4) {
 		return g.use("has:1", leaf("has("+g.hasPath()+")"))
 	}
+	if g.oneIn(20) {
+		// An operand that changes only with the outer loop. Random loops rarely have one.
+		const nested = "[$, $].exists_one(outer, [0, 1].exists(inner, size(outer) > inner + 1))"
+		return g.use("exists_one:2", form(nested, g.make(cel.StringType, half), g.make(cel.StringType, half)))
+	}
 	r := g.iterate(half)
 	if g.oneIn(2) {
 		name := pick(g.random, "all", "exists", "exists_one")
