@@ -81,8 +81,8 @@ fn a_request_sees_one_version_of_the_params() {
 fn long_work_yields() {
     let mut request = pod();
     request.versions = vec![(Root::Plain(json!({"big": "a".repeat(9000)})), Root::Plain(Value::Null))];
-    // The prefilter does not call `replace`.
-    let expression = "!object.big.replace('b', 'c').contains(object.big)";
+    // The prefilter does not call `join`.
+    let expression = "![object.big].join().contains(object.big)";
     let heavy = json!({"validations": [{"expression": expression, "message": "heavy"}]});
     let mut snapshot = Snapshot::default();
     for i in 0..10 {
