@@ -22,7 +22,7 @@ Test
   make test                     unit tests, comparisons with upstream, end-to-end tests
   make go-test DIR=go/...       the tests of one Go package; ARGS='-run NAME -v'
   make lint                     formatting and linters
-  make test-all                 make test, long comparisons, sanitizers, installation, and the next Kubernetes version
+  make test-all                 make test, long comparisons, sanitizers, installation, and the other Kubernetes versions
 
 Search for differences from upstream (SEED=1)
   make differential             generated expressions: CASES=100000
@@ -46,7 +46,7 @@ Maintain
   make go-mod                   write the versions of versions.mk into all go.mod files
   make release                  make all files of a release: VERSION=0.2.0 RELEASE_REPOSITORY=<a bare git repository>
 
-KUBERNETES=1.38 selects the version of upstream to build and compare with. The default is 1.37.
+KUBERNETES=$(firstword $(other_kubernetes)) selects the version of upstream to build and compare with, one of $(all_kubernetes). The default is $(default_kubernetes).
 endef
 
 .PHONY: help

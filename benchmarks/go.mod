@@ -6,7 +6,6 @@ go 1.26.0
 godebug default=go1.26
 
 require (
-	github.com/celgate/celgate/benchmarks/workloads v0.0.0
 	github.com/celgate/celgate/go v0.0.0
 	github.com/celgate/celgate/go/testing v0.0.0
 	github.com/google/cel-go v0.29.2
@@ -112,7 +111,6 @@ require (
 )
 
 replace (
-	github.com/celgate/celgate/benchmarks/workloads => ./workloads
 	github.com/celgate/celgate/go => ../go
 	github.com/celgate/celgate/go/testing => ../go/testing
 	k8s.io/api => k8s.io/api v0.37.4

@@ -7,7 +7,6 @@ godebug default=go1.27
 
 require (
 	cel.dev/cel-go v0.33.4
-	github.com/celgate/celgate/benchmarks/workloads v0.0.0
 	github.com/celgate/celgate/go v0.0.0
 	github.com/celgate/celgate/go/testing v0.0.0
 	golang.org/x/sys v0.50.0
@@ -107,7 +106,6 @@ require (
 )
 
 replace (
-	github.com/celgate/celgate/benchmarks/workloads => ./workloads
 	github.com/celgate/celgate/go => ../go
 	github.com/celgate/celgate/go/testing => ../go/testing
 	k8s.io/api => k8s.io/api v0.38.0

@@ -1,16 +1,15 @@
 # Included by the Makefile at the root.
 
-# The directory for the results. Each version but 1.37 has its own.
-bench_results := benchmarks/results$(if $(filter-out 1.37,$(KUBERNETES)),/kubernetes-$(KUBERNETES))
+# The directory for the results. Each version but the default has its own.
+bench_results := benchmarks/results$(if $(filter-out $(default_kubernetes),$(KUBERNETES)),/kubernetes-$(KUBERNETES))
 
-# Measures the evaluator alone beside others and in criterion, then both plugins in one binary with upstream 1.36
-# beside them in another, then whole servers with each engine. Takes about half an hour once built. BENCH_FLAGS,
+# Measures the evaluator alone beside others and in criterion, then both plugins in one binary, then whole servers with
+# each engine. Takes about half an hour once built. BENCH_FLAGS,
 # SERVER_FLAGS and EXPRESSIONS_FLAGS add flags; --help lists them. Go does not notice a changed core library, so
 # programs that are linked with it are removed first.
 .PHONY: bench
 bench: server bench-expressions bench-program
 	$(CARGO) bench --locked -p celgate-cel -p celgate-policy
-	cd benchmarks/upstream-1.36 && $(GO) build -trimpath -o ../../$(BIN)/bench-upstream-1.36 .
 	$(BIN)/bench --out=$(bench_results) $(BENCH_FLAGS)
 	$(MAKE) bench-server
 
@@ -22,7 +21,7 @@ bench-program: lib patched-apiserver
 # Only the realistic workloads in one process, which takes minutes.
 .PHONY: bench-realistic
 bench-realistic: bench-program
-	$(BIN)/bench --filter='^realistic' --older= --out=$(bench_results)/realistic $(BENCH_FLAGS)
+	$(BIN)/bench --filter='^realistic' --out=$(bench_results)/realistic $(BENCH_FLAGS)
 
 # EXPRESSIONS_FLAGS=-cpp adds the C++ runtime, which needs the Python package cel-expr-python.
 .PHONY: bench-expressions

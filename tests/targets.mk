@@ -22,7 +22,7 @@ test: server demo-program celgate-module
 
 .PHONY: test-all
 test-all: test test-go test-server test-celgate test-rust test-c conformance test-differential test-examples test-restarts test-two-servers \
-	test-verify-mode test-server-nocgo test-install check-memory test-next
+	test-verify-mode test-server-nocgo test-install check-memory test-versions
 
 # Whole packages with the flags of their full targets, which then find the results in Go's cache.
 .PHONY: test-quick
@@ -44,7 +44,7 @@ lint-core:
 	$(CARGO) clippy --workspace --all-targets --locked -- -D warnings
 	@unformatted=$$(gofmt -l go tests benchmarks 2>/dev/null); if [ -n "$$unformatted" ]; then echo "gofmt: $$unformatted" >&2; exit 1; fi
 	tests/house-rules
-	for minor in $(next_kubernetes); do tests/install/overlay $$minor || exit; done
+	for minor in $(other_kubernetes); do tests/install/overlay $$minor || exit; done
 
 # One workspace has all modules, so that the linters analyse Kubernetes once. lint-celgate is an older name.
 go_modules := go go/testing $(server_dir) $(celgate_dir) benchmarks
@@ -97,14 +97,16 @@ go-test: lib celgate-module
 	@[ -d "$(DIR)" ] || { echo "usage: make go-test DIR=go/admission/policy/mutating [ARGS='-run NAME -v']" >&2; exit 2; }
 	@cd $(DIR) && cd "$$(dirname "$$($(GO) env GOMOD)")" && $(GO) test -vet=off -count=1 $(go_test_flags) "$(abspath $(DIR))" $(ARGS)
 
-# Tests the plugins with each newer minor version of Kubernetes, and compares them and the core with upstream's. It compares
-# few cases and builds no kube-apiserver, so that CI has time for it.
-.PHONY: test-next
-test-next:
-	for minor in $(next_kubernetes); do \
-		$(MAKE) KUBERNETES=$$minor CASES=20000 CLUSTERS=200 differential-cases differential differential-admission differential-webhooks test-plugins && \
-		$(MAKE) KUBERNETES=$$minor differential-mutating test-outside-module || exit; \
-	done
+# Tests the plugins with each other minor version of Kubernetes, and compares them and the core with upstream's. It compares
+# few cases and builds no kube-apiserver, so that CI has time for it. test-next is an older name.
+.PHONY: test-versions test-version test-next
+test-next: test-versions
+test-versions:
+	for minor in $(other_kubernetes); do $(MAKE) KUBERNETES=$$minor test-version || exit; done
+
+test-version:
+	$(MAKE) CASES=20000 CLUSTERS=200 differential-cases differential differential-admission differential-webhooks test-plugins
+	$(MAKE) differential-mutating test-outside-module
 
 # Builds the core with the bugs of tests/mutants, which programs can plant one at a time, from a changed copy of the
 # sources. Warnings are off, as the changes leave needless parentheses.

@@ -10,7 +10,7 @@ import (
 
 	"k8s.io/apiserver/pkg/admission"
 
-	"github.com/celgate/celgate/benchmarks/workloads"
+	"github.com/celgate/celgate/go/benchmarks/workloads"
 	"github.com/celgate/celgate/go/testing/measurement"
 )
 

@@ -9,7 +9,7 @@ import (
 	"k8s.io/kubernetes/pkg/apis/core"
 	_ "k8s.io/kubernetes/pkg/apis/core/install"
 
-	"github.com/celgate/celgate/benchmarks/workloads"
+	"github.com/celgate/celgate/go/benchmarks/workloads"
 )
 
 // internalObjects is for requests with internal objects, as kube-apiserver passes them to admission plugins.

@@ -18,7 +18,7 @@ import (
 
 	"k8s.io/klog/v2"
 
-	"github.com/celgate/celgate/benchmarks/workloads"
+	"github.com/celgate/celgate/go/benchmarks/workloads"
 	"github.com/celgate/celgate/go/testing/measurement"
 )
 
@@ -27,7 +27,6 @@ func main() {
 	rounds := flag.Int("rounds", 5, "number of interleaved rounds for each workload; slow workloads have fewer")
 	roundTime := flag.Duration("round-time", 300*time.Millisecond, "approximate duration of a round")
 	filter := flag.String("filter", "", "measure only workloads whose names match this regular expression")
-	older := flag.String("older", "bin/bench-upstream-1.36", "program that measures the previous version of upstream; with an empty name, it is not measured")
 	cores := flag.Bool("cores", true, "also measure throughput with one and with several threads")
 	policies := flag.Int("memory-policies", 1000, "number of policies for the measurement of memory; with 0, memory is not measured")
 	redraw := flag.Bool("redraw", false, "do not measure, but write the table and plots again from admission.json")
@@ -42,7 +41,7 @@ func main() {
 	case *redraw:
 		err = redrawReport(*out)
 	default:
-		err = run(*out, *filter, pace{rounds: *rounds, roundTime: *roundTime}, &olderUpstream{program: *older}, *cores, *policies)
+		err = run(*out, *filter, pace{rounds: *rounds, roundTime: *roundTime}, *cores, *policies)
 	}
 	if err != nil {
 		fmt.Fprintln(os.Stderr, "bench:", err)
@@ -50,7 +49,7 @@ func main() {
 	}
 }
 
-func run(out, filter string, p pace, older *olderUpstream, cores bool, policies int) error {
+func run(out, filter string, p pace, cores bool, policies int) error {
 	only, err := regexp.Compile(filter)
 	if err != nil {
 		return err
@@ -66,7 +65,7 @@ func run(out, filter string, p pace, older *olderUpstream, cores bool, policies 
 		}
 	}
 	r := &report{Origin: measurement.NewOrigin()}
-	if err := r.measureWorkloads(chosen, p, older); err != nil {
+	if err := r.measureWorkloads(chosen, p); err != nil {
 		return err
 	}
 	if cores {
@@ -90,10 +89,10 @@ func run(out, filter string, p pace, older *olderUpstream, cores bool, policies 
 }
 
 // measureWorkloads measures each workload with all engines, and prints the results.
-func (r *report) measureWorkloads(chosen []*workloads.Workload, p pace, older *olderUpstream) error {
-	fmt.Printf("%-40s %14s %12s %12s %10s %10s %10s\n", "workload", olderEngine, "upstream", "celgate", "ratio", "allocs", "allocs")
+func (r *report) measureWorkloads(chosen []*workloads.Workload, p pace) error {
+	fmt.Printf("%-40s %12s %12s %10s %10s %10s\n", "workload", "upstream", "celgate", "ratio", "allocs", "allocs")
 	for _, w := range chosen {
-		results, err := measure(w, p, older)
+		results, err := measure(w, p)
 		if err != nil {
 			return fmt.Errorf("%s: %w", w.Name, err)
 		}
@@ -102,11 +101,10 @@ func (r *report) measureWorkloads(chosen []*workloads.Workload, p pace, older *o
 			continue
 		}
 		r.add(results)
-		fmt.Printf("%-40s %14s %12s %12s %10.1f %10.0f %10.1f\n",
-			w.Name, r.olderTime(w.Name), measurement.FormatTime(results[0].NsPerOp.Median), measurement.FormatTime(results[1].NsPerOp.Median),
+		fmt.Printf("%-40s %12s %12s %10.1f %10.0f %10.1f\n",
+			w.Name, measurement.FormatTime(results[0].NsPerOp.Median), measurement.FormatTime(results[1].NsPerOp.Median),
 			results[1].Ratio.Median, results[0].AllocsPerOp.Median, results[1].AllocsPerOp.Median)
 	}
-	r.OlderVersions = older.versions
 	if len(r.Verified) == 0 {
 		return nil
 	}

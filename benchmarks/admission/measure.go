@@ -10,7 +10,7 @@ import (
 
 	"k8s.io/apiserver/pkg/admission"
 
-	"github.com/celgate/celgate/benchmarks/workloads"
+	"github.com/celgate/celgate/go/benchmarks/workloads"
 	"github.com/celgate/celgate/go/testing/measurement"
 )
 
@@ -99,8 +99,8 @@ type measured struct {
 	samples []workloads.Sample
 }
 
-// measure measures all engines in this process in interleaved rounds, and then the previous version of upstream.
-func measure(w *workloads.Workload, p pace, older *olderUpstream) ([]result, error) {
+// measure measures all engines in this process in interleaved rounds.
+func measure(w *workloads.Workload, p pace) ([]result, error) {
 	s, err := newSession(w, enginesOf(w))
 	if err != nil || s == nil {
 		return nil, err
@@ -124,16 +124,6 @@ func measure(w *workloads.Workload, p pace, older *olderUpstream) ([]result, err
 	}
 	if err := s.checkOriginals(); err != nil {
 		return nil, err
-	}
-	if older.measures(w) {
-		result, err := older.measure(w, p)
-		if err != nil {
-			return nil, err
-		}
-		if err := s.checkDecisions(olderEngine, result.Decisions); err != nil {
-			return nil, err
-		}
-		all = append(all, measured{engine: olderEngine, startMs: result.StartMs, samples: result.Samples})
 	}
 	return summarise(w, all), nil
 }

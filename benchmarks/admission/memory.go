@@ -14,7 +14,7 @@ import (
 	"k8s.io/client-go/informers"
 	"k8s.io/client-go/kubernetes/fake"
 
-	"github.com/celgate/celgate/benchmarks/workloads"
+	"github.com/celgate/celgate/go/benchmarks/workloads"
 )
 
 // memory is the memory that an engine needs for one small policy with its binding, and the time that it needs to load

@@ -16,7 +16,7 @@ import (
 	"k8s.io/kubernetes/pkg/api/legacyscheme"
 	"k8s.io/kubernetes/pkg/apis/core"
 
-	"github.com/celgate/celgate/benchmarks/workloads"
+	"github.com/celgate/celgate/go/benchmarks/workloads"
 )
 
 // mutatingWorkloads returns the workloads with MutatingAdmissionPolicies. Requests have internal objects, as

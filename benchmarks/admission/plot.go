@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"image/color"
 	"path/filepath"
-	"slices"
 	"strings"
 
 	"gonum.org/v1/plot"
@@ -13,9 +12,8 @@ import (
 )
 
 var colours = map[string]color.Color{
-	olderEngine: color.RGBA{R: 0xcc, G: 0xcc, B: 0xcc, A: 0xff},
-	"upstream":  color.RGBA{R: 0x99, G: 0x99, B: 0x99, A: 0xff},
-	"celgate":   color.RGBA{R: 0x1f, G: 0x77, B: 0xb4, A: 0xff},
+	"upstream": color.RGBA{R: 0x99, G: 0x99, B: 0x99, A: 0xff},
+	"celgate":  color.RGBA{R: 0x1f, G: 0x77, B: 0xb4, A: 0xff},
 }
 
 // plotRatios draws ratio.svg and policies.svg. ratio.svg has for each workload the CPU time of upstream, divided by
@@ -48,9 +46,9 @@ func plotRatios(r *report, dir string) error {
 	lines.X.Scale, lines.Y.Scale = plot.LogScale{}, plot.LogScale{}
 	lines.X.Tick.Marker, lines.Y.Tick.Marker = plot.LogTicks{Prec: -1}, plot.LogTicks{Prec: -1}
 	drawn := false
-	for _, engine := range append([]string{olderEngine}, engines...) {
+	for _, engine := range engines {
 		var points plotter.XYs
-		for _, one := range slices.Concat(r.Older, r.Results) {
+		for _, one := range r.Results {
 			var n int
 			if one.Engine == engine && strings.HasSuffix(one.Workload, "/versioned") {
 				if _, err := fmt.Sscanf(one.Workload, "matching/%d/versioned", &n); err != nil {

@@ -3,40 +3,22 @@ package main
 import (
 	"fmt"
 
-	celgatemutating "github.com/celgate/celgate/go/admission/policy/mutating"
-	celgate "github.com/celgate/celgate/go/admission/policy/validating"
-	"github.com/celgate/celgate/go/admission/policy/verifying"
-	celgatewebhooks "github.com/celgate/celgate/go/admission/webhook/validating"
-	"k8s.io/apiserver/pkg/admission/initializer"
 	upstreammutating "k8s.io/apiserver/pkg/admission/plugin/policy/mutating"
 	upstream "k8s.io/apiserver/pkg/admission/plugin/policy/validating"
 	upstreamwebhooks "k8s.io/apiserver/pkg/admission/plugin/webhook/validating"
 
-	"github.com/celgate/celgate/benchmarks/workloads"
+	celgatemutating "github.com/celgate/celgate/go/admission/policy/mutating"
+	celgate "github.com/celgate/celgate/go/admission/policy/validating"
+	"github.com/celgate/celgate/go/admission/policy/verifying"
+	celgatewebhooks "github.com/celgate/celgate/go/admission/webhook/validating"
+
+	"github.com/celgate/celgate/go/benchmarks/workloads"
 )
 
 // engines are the two engines that are compared. The order is the same in the results.
 var engines = []string{"upstream", "celgate"}
 
-// policyPlugin is the interface of plugins for policies in this version of upstream.
-type policyPlugin interface {
-	workloads.PolicyPlugin
-	initializer.WantsUnconditionalAuthorizer
-}
-
-// mutatingPlugin is the interface of plugins for MutatingAdmissionPolicies in this version of upstream.
-type mutatingPlugin interface {
-	workloads.MutatingPlugin
-	initializer.WantsUnconditionalAuthorizer
-}
-
-// webhookPlugin is the interface of plugins for webhooks in this version of upstream.
-type webhookPlugin interface {
-	workloads.WebhookPlugin
-	initializer.WantsUnconditionalAuthorizer
-}
-
-func newPolicyPlugin(engine string) (policyPlugin, error) {
+func newPolicyPlugin(engine string) (workloads.PolicyPlugin, error) {
 	switch engine {
 	case "upstream":
 		return upstream.NewPlugin(nil)
@@ -49,14 +31,14 @@ func newPolicyPlugin(engine string) (policyPlugin, error) {
 	}
 }
 
-func newMutatingPlugin(engine string) (mutatingPlugin, error) {
+func newMutatingPlugin(engine string) (workloads.MutatingPlugin, error) {
 	if engine == "upstream" {
 		return upstreammutating.NewPlugin(nil)
 	}
 	return celgatemutating.NewPlugin(nil)
 }
 
-func newWebhookPlugin(engine string) (webhookPlugin, error) {
+func newWebhookPlugin(engine string) (workloads.WebhookPlugin, error) {
 	if engine == "upstream" {
 		return upstreamwebhooks.NewValidatingAdmissionWebhook(nil)
 	}
@@ -70,7 +52,6 @@ func start(engine string, cluster *workloads.Cluster) (*workloads.Running, error
 		if err != nil {
 			return nil, err
 		}
-		p.SetUnconditionalAuthorizer(workloads.AllowAll)
 		return workloads.StartWebhooks(engine, p, cluster)
 	}
 	if len(cluster.Mutating) > 0 {
@@ -78,14 +59,12 @@ func start(engine string, cluster *workloads.Cluster) (*workloads.Running, error
 		if err != nil {
 			return nil, err
 		}
-		p.SetUnconditionalAuthorizer(workloads.AllowAll)
 		return workloads.StartMutating(engine, withSchemas{p}, cluster)
 	}
 	p, err := newPolicyPlugin(engine)
 	if err != nil {
 		return nil, err
 	}
-	p.SetUnconditionalAuthorizer(workloads.AllowAll)
 	r, err := workloads.StartPolicies(engine, p, cluster)
 	if err != nil {
 		return nil, err

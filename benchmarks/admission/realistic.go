@@ -19,8 +19,8 @@ import (
 	_ "k8s.io/kubernetes/pkg/apis/admissionregistration/install"
 	"k8s.io/kubernetes/pkg/apis/core"
 
-	"github.com/celgate/celgate/benchmarks/workloads"
 	"github.com/celgate/celgate/go/benchmarks/realistic"
+	"github.com/celgate/celgate/go/benchmarks/workloads"
 )
 
 // realisticWorkloads returns the workloads of package realistic whose objects are Pods.

@@ -12,9 +12,6 @@ import (
 type report struct {
 	measurement.Origin
 	Results []result `json:"results"`
-	// Older has the results of upstream's previous version, OlderVersions the versions of its modules.
-	Older         []result          `json:"older,omitempty"`
-	OlderVersions map[string]string `json:"older_versions,omitempty"`
 	// Verified has the results of verify mode. Compared is the share of its requests that both engines decided.
 	Verified []result `json:"verified,omitempty"`
 	Compared float64  `json:"compared,omitempty"`
@@ -26,25 +23,12 @@ type report struct {
 // add adds the results for a workload.
 func (r *report) add(results []result) {
 	for _, one := range results {
-		switch one.Engine {
-		case verify:
+		if one.Engine == verify {
 			r.Verified = append(r.Verified, one)
-		case olderEngine:
-			r.Older = append(r.Older, one)
-		default:
+		} else {
 			r.Results = append(r.Results, one)
 		}
 	}
-}
-
-// olderTime returns the CPU time of upstream's previous version for a workload, as text for a table.
-func (r *report) olderTime(workload string) string {
-	for _, one := range r.Older {
-		if one.Workload == workload {
-			return measurement.FormatTime(one.NsPerOp.Median)
-		}
-	}
-	return "–"
 }
 
 // write writes admission.json and admission.md into dir.
@@ -70,21 +54,16 @@ func (r *report) markdown() string {
 	fmt.Fprintf(&b, "Upstream is k8s.io/apiserver %s with cel-go %s. Both engines ran in one process, and all their decisions were the same. "+
 		"Times are the CPU time of the process per request, as the median of interleaved rounds.\n",
 		r.Versions["k8s.io/apiserver"], r.Versions["github.com/google/cel-go"])
-	if len(r.Older) > 0 {
-		fmt.Fprintf(&b, "Upstream 1.36 is k8s.io/apiserver %s with cel-go %s, and ran in a separate process right after the others. "+
-			"Its decisions were the same. It was not measured with internal objects.\n",
-			r.OlderVersions["apiserver"], r.OlderVersions["cel-go"])
-	}
 	if slices.ContainsFunc(r.Results, func(one result) bool { return strings.HasPrefix(one.Workload, "mutating") }) {
 		b.WriteString("In the workloads that begin with `mutating`, plugins change objects, and the changed objects were the same. " +
 			"Each request starts with the original object. The cost of restoring it is measured alone, and subtracted.\n")
 	}
-	b.WriteString("\n| workload | upstream 1.36 | upstream | celgate | upstream / celgate (range) | allocations, upstream | celgate |\n" +
-		"| --- | ---: | ---: | ---: | ---: | ---: | ---: |\n")
+	b.WriteString("\n| workload | upstream | celgate | upstream / celgate (range) | allocations, upstream | celgate |\n" +
+		"| --- | ---: | ---: | ---: | ---: | ---: |\n")
 	for i := 0; i+1 < len(r.Results); i += 2 {
 		upstream, celgate := r.Results[i], r.Results[i+1]
-		fmt.Fprintf(&b, "| %s | %s | %s | %s | %.1f (%.1f to %.1f) | %.0f | %.1f |\n",
-			upstream.Workload, r.olderTime(upstream.Workload), measurement.FormatTime(upstream.NsPerOp.Median), measurement.FormatTime(celgate.NsPerOp.Median),
+		fmt.Fprintf(&b, "| %s | %s | %s | %.1f (%.1f to %.1f) | %.0f | %.1f |\n",
+			upstream.Workload, measurement.FormatTime(upstream.NsPerOp.Median), measurement.FormatTime(celgate.NsPerOp.Median),
 			celgate.Ratio.Median, celgate.Ratio.Min, celgate.Ratio.Max, upstream.AllocsPerOp.Median, celgate.AllocsPerOp.Median)
 	}
 	if len(r.Verified) > 0 {

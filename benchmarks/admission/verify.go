@@ -8,7 +8,7 @@ import (
 
 	"k8s.io/component-base/metrics/legacyregistry"
 
-	"github.com/celgate/celgate/benchmarks/workloads"
+	"github.com/celgate/celgate/go/benchmarks/workloads"
 	"github.com/celgate/celgate/go/testing/measurement"
 )
 

@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"strings"
 
-	"github.com/celgate/celgate/go/internal/wire"
 	"github.com/google/cel-go/common/types"
 	"github.com/google/cel-go/common/types/ref"
 	"github.com/google/cel-go/common/types/traits"
@@ -13,7 +12,9 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime"
-	"k8s.io/apiserver/pkg/cel/common"
+
+	"github.com/celgate/celgate/go/internal/celgo"
+	"github.com/celgate/celgate/go/internal/wire"
 )
 
 // lengths are the lengths of the lists that measure the time for one element.
@@ -39,7 +40,7 @@ func typedRoot(object runtime.Object) (root, error) {
 	if err != nil {
 		return root{}, err
 	}
-	return root{object: object, plain: plain, typed: common.SchemalessTypedToVal(object), mapped: types.DefaultTypeAdapter.NativeToValue(plain)}, nil
+	return root{object: object, plain: plain, typed: celgo.ValueOf(celgo.Object(object)), mapped: types.DefaultTypeAdapter.NativeToValue(plain)}, nil
 }
 
 // fixedVariables returns the variables that do not depend on the policy.

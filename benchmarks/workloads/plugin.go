@@ -20,13 +20,13 @@ import (
 	clientgoscheme "k8s.io/client-go/kubernetes/scheme"
 )
 
-// Plugin is the interface that all measured plugins have. It has no method for the authorizer, since the name of that
-// method depends on upstream's version. The program that makes a plugin must set it.
+// Plugin is the interface that all measured plugins have.
 type Plugin interface {
 	admission.Interface
 	admission.InitializationValidator
 	initializer.WantsExternalKubeInformerFactory
 	initializer.WantsExternalKubeClientSet
+	initializer.WantsUnconditionalAuthorizer
 }
 
 // policyPlugin is the interface of plugins for policies of both kinds.
@@ -58,8 +58,8 @@ type WebhookPlugin interface {
 	WaitForReady() bool
 }
 
-// AllowAll is an authorizer for the plugins. The workloads have no authorization checks.
-var AllowAll authorizer.AuthorizerFunc = func(context.Context, authorizer.Attributes) (authorizer.Decision, string, error) {
+// allowAll is an authorizer for the plugins. The workloads have no authorization checks.
+var allowAll authorizer.AuthorizerFunc = func(context.Context, authorizer.Attributes) (authorizer.Decision, string, error) {
 	return authorizer.DecisionAllow, "", nil
 }
 
@@ -150,6 +150,7 @@ func (r *Running) start(p Plugin, cluster *Cluster, wait func() error) error {
 	factory := informers.NewSharedInformerFactory(client, 0)
 	p.SetExternalKubeInformerFactory(factory)
 	p.SetExternalKubeClientSet(client)
+	p.SetUnconditionalAuthorizer(allowAll)
 	if err := p.ValidateInitialization(); err != nil {
 		return fmt.Errorf("%s: %w", r.Engine, err)
 	}

@@ -11,6 +11,7 @@ celgate_build_flags := -modfile=../../../build/celgate.mod $(subst -tags=,-tags=
 
 .PHONY: celgate celgate-packages celgate-program release-celgate celgate-module test-celgate
 celgate-module: patched-apiserver
+	@[ -e $(celgate_dir)/$(go_mod).mod ] || { echo "the command is not built with Kubernetes $(KUBERNETES): build it without KUBERNETES, and pass --kubernetes $(KUBERNETES)" >&2; exit 2; }
 	$(call patched_module,$(celgate_dir),celgate,../../..)
 
 celgate_build = @mkdir -p bin && cd $(celgate_dir) && $(GO) build $(VERBOSE) $(celgate_build_flags) -o "$(CURDIR)/bin/$(1)" \

@@ -18,7 +18,7 @@ import (
 func (s *paramSet) fetch(namespace, name string) (runtime.Object, error) {
 	mapping, err := s.restMapper.RESTMapping(s.kind.GroupKind(), s.kind.Version)
 	if meta.IsNoMatchError(err) {
-		return nil, apierrors.NewNotFound(schema.GroupResource{Group: s.kind.Group, Resource: s.kind.Kind}, name)
+		return nil, s.notFound(name)
 	}
 	if err != nil {
 		return nil, fmt.Errorf("failed to find REST mapping for %v: %w", s.kind, err)
@@ -35,6 +35,10 @@ func (s *paramSet) fetch(namespace, name string) (runtime.Object, error) {
 		return nil, err
 	}
 	return asInformed(s.kind, param)
+}
+
+func (s *paramSet) notFound(name string) error {
+	return apierrors.NewNotFound(schema.GroupResource{Group: s.kind.Group, Resource: s.kind.Kind}, name)
 }
 
 // asInformed converts a fetched param to what its informer returns: a typed object without apiVersion and kind if

@@ -10,6 +10,7 @@ import (
 	utilruntime "k8s.io/apimachinery/pkg/util/runtime"
 
 	"github.com/celgate/celgate/go/internal/dispatch"
+	"github.com/celgate/celgate/go/internal/serverversion"
 	"github.com/celgate/celgate/go/internal/wire"
 )
 
@@ -76,7 +77,8 @@ func (w *Work) param(set uint32, param types.NamespacedName) (runtime.Object, er
 	return fetched.object, fetched.err
 }
 
-// fetch reads a param from the API server, once for the request.
+// fetch reads a param from the API server, once for the request. Until Kubernetes 1.36, an informer that has synced has the last
+// word.
 func (w *Work) fetch(set uint32, namespace, name string) *fetchedParam {
 	for i := range w.fetched {
 		if known := &w.fetched[i]; known.set == set && known.namespace == namespace && known.name == name {
@@ -84,7 +86,9 @@ func (w *Work) fetch(set uint32, namespace, name string) *fetchedParam {
 		}
 	}
 	param := fetchedParam{set: set, namespace: namespace, name: name}
-	if param.object, param.err = w.sets[set].fetch(namespace, name); param.err == nil {
+	if w.versions[set] != nil && !serverversion.FetchesParams() {
+		param.err = w.sets[set].notFound(name)
+	} else if param.object, param.err = w.sets[set].fetch(namespace, name); param.err == nil {
 		param.record, param.err = w.sets[set].encode(nil, param.object)
 	}
 	w.fetched = append(w.fetched, param)

@@ -68,6 +68,14 @@ func head(tag, flags uint8, n int) uint64 {
 	return uint64(tag) | uint64(flags)<<8 | uint64(uint32(n))<<32
 }
 
+// tagOfStruct is the tag of a Go struct. A plain one is a map.
+func tagOfStruct(flags uint8) uint8 {
+	if flags&flagTyped == 0 {
+		return tagMap
+	}
+	return tagStruct
+}
+
 func (c cell) tag() uint8  { return uint8(c.head) }
 func (c cell) length() int { return int(c.head >> 32) }
 

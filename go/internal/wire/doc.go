@@ -4,7 +4,8 @@
 // A record holds the values that CEL expressions see upstream, computed ahead of evaluation:
 //
 //   - A typed object becomes what k8s.io/apiserver/pkg/cel/common.SchemalessTypedToVal makes of it, with its lists, maps and structs
-//     flagged as typed, because upstream treats their operands more strictly than those of plain values.
+//     flagged as typed, because upstream treats their operands more strictly than those of plain values. Until Kubernetes 1.36 it
+//     becomes what ToUnstructured makes of it: the same without that flag.
 //   - An *unstructured.Unstructured becomes what cel-go's default type adapter makes of its content.
 //   - A value that upstream answers with an error becomes an error cell with upstream's text.
 //

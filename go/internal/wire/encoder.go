@@ -4,6 +4,8 @@ import (
 	"math"
 	"sync"
 	"unsafe"
+
+	"github.com/celgate/celgate/go/internal/serverversion"
 )
 
 // Roots of a request record, in the order of docs/record-format.md.
@@ -37,6 +39,8 @@ type Encoder struct {
 	todo  []item
 	roots int
 	out   []byte
+	// typed is flagTyped if expressions read Go values by reflection, and otherwise 0.
+	typed uint8
 
 	// names has the position in this record's heap of each field name that a plan knows.
 	names      []nameSlot
@@ -100,6 +104,10 @@ func (e *Encoder) Reset(roots int) {
 	e.heap = e.heap[:0]
 	e.roots = roots
 	e.out = nil
+	e.typed = 0
+	if serverversion.HasTypedValues() {
+		e.typed = flagTyped
+	}
 	e.generation++
 	if e.generation == 0 {
 		clear(e.names)
@@ -137,7 +145,7 @@ func (e *Encoder) SetLabels(root int, labels map[string]string) {
 }
 
 // SetObject makes a root the value that upstream's admission.LazyObject has for an object: nil and nil pointers are
-// null, *unstructured.Unstructured is plain, anything else is typed.
+// null, *unstructured.Unstructured is plain, anything else is typed. Until Kubernetes 1.36, all are plain.
 func (e *Encoder) SetObject(root int, obj any) { e.SetProjected(root, obj, nil) }
 
 // SetPlain makes a root the value that cel-go's default type adapter has for v, as for the content of unstructured

@@ -2,11 +2,15 @@ package wire
 
 import (
 	"encoding/binary"
+	"maps"
 	"reflect"
+	"slices"
 	"strings"
 	"unsafe"
 
 	"sigs.k8s.io/structured-merge-diff/v6/value"
+
+	"github.com/celgate/celgate/go/internal/serverversion"
 )
 
 // field is one JSON field of a struct, those of inlined structs included. It is kept small: encoding reads all fields
@@ -35,8 +39,9 @@ type field struct {
 type unusualField struct {
 	typ      reflect.Type
 	omitZero func(reflect.Value) bool
-	// slow is set if the field has no fixed place, for instance behind an embedded pointer.
-	slow *value.FieldCacheEntry
+	// slow is set if the field has no fixed place, for instance behind an embedded pointer. It finds the field in a struct, and
+	// reports whether it is there.
+	slow func(reflect.Value) (reflect.Value, bool)
 }
 
 // place is where a JSON field lies in a struct, as far as the struct's own declaration tells.
@@ -47,33 +52,60 @@ type place struct {
 	omitZero  func(reflect.Value) bool
 	// indirect fields lie behind an embedded pointer.
 	indirect bool
+	// index is the field's path for reflect.
+	index []int
+}
+
+// find is unusualField.slow for a field at this place.
+func (p place) find(in reflect.Value) (reflect.Value, bool) {
+	v, err := in.FieldByIndexErr(p.index)
+	return v, err == nil && !(p.omitEmpty && isEmpty(v)) && (p.omitZero == nil || !p.omitZero(v))
 }
 
 func (b *builder) planStruct(n *node, t reflect.Type) {
 	places := map[string]place{}
-	findPlaces(t, 0, false, places)
+	findPlaces(t, place{}, places)
+	if !serverversion.HasTypedValues() {
+		for _, name := range slices.Sorted(maps.Keys(places)) {
+			b.planField(n, name, places[name], nil)
+		}
+		return
+	}
 	probe := reflect.New(t)
 	for _, f := range value.TypeReflectEntryOf(t).OrderedFields() {
-		p := places[f.JsonName]
-		out := field{name: nameID(f.JsonName), nameLen: uint16(len(f.JsonName)), offset: uint32(p.offset)}
-		copy(out.short[:], f.JsonName)
-		if p.omitEmpty {
-			out.omitIfEmpty(t, p)
-		}
-		if p.omitZero != nil {
-			out.unusual = &unusualField{typ: p.typ, omitZero: p.omitZero}
-		}
 		// Upstream's path decides. If it does not lead to the place found here, each encoding follows it.
-		at := f.GetFrom(probe.Elem())
-		if p.indirect || at.Type() != p.typ || !at.CanAddr() || at.UnsafeAddr() != probe.Pointer()+p.offset {
-			out.mask, out.maybeEmpty = 0, false
-			out.unusual = &unusualField{typ: at.Type(), slow: f}
+		p, at := places[f.JsonName], f.GetFrom(probe.Elem())
+		if !p.indirect && at.Type() == p.typ && at.CanAddr() && at.UnsafeAddr() == probe.Pointer()+p.offset {
+			b.planField(n, f.JsonName, p, nil)
+			continue
 		}
-		out.direct = out.unusual == nil && !out.maybeEmpty
-		out.node = b.plan(at.Type())
-		n.fields = append(n.fields, out)
-		n.names = append(n.names, f.JsonName)
+		b.planField(n, f.JsonName, place{typ: at.Type()}, func(in reflect.Value) (reflect.Value, bool) {
+			v := f.GetFrom(in)
+			return v, !f.CanOmit(v)
+		})
 	}
+}
+
+// planField adds a field to a struct's plan. slow replaces the field's place, unless it is nil.
+func (b *builder) planField(n *node, name string, p place, slow func(reflect.Value) (reflect.Value, bool)) {
+	out := field{name: nameID(name), nameLen: uint16(len(name)), offset: uint32(p.offset), node: b.plan(p.typ)}
+	copy(out.short[:], name)
+	switch {
+	case slow != nil:
+		out.unusual = &unusualField{typ: p.typ, slow: slow}
+	case p.indirect:
+		out.offset, out.unusual = 0, &unusualField{typ: p.typ, slow: p.find}
+	case p.omitZero != nil:
+		out.unusual = &unusualField{typ: p.typ, omitZero: p.omitZero}
+	}
+	if p.omitEmpty && !p.indirect {
+		out.omitIfEmpty(n.typ, p)
+	}
+	out.direct = out.unusual == nil && !out.maybeEmpty
+	if op := out.node.op; op >= opUint8 && op <= opUint64 && !serverversion.HasTypedValues() {
+		out.node = &node{op: opUnsigned, typ: p.typ, size: p.typ.Size()}
+	}
+	n.fields, n.names = append(n.fields, out), append(n.names, name)
 }
 
 // omitIfEmpty chooses how to test whether the field is empty.
@@ -110,31 +142,31 @@ func (f *field) omitIfEmpty(t reflect.Type, p place) {
 
 // findPlaces lists a struct's JSON fields by the rules of structured-merge-diff's buildStructCacheEntry: inlined
 // structs are flattened, the last field of a name wins.
-func findPlaces(t reflect.Type, offset uintptr, indirect bool, places map[string]place) {
+func findPlaces(t reflect.Type, outer place, places map[string]place) {
 	for i := range t.NumField() {
 		f := t.Field(i)
-		if !f.IsExported() && !f.Anonymous {
+		// ToUnstructured also reads unexported fields.
+		if !f.IsExported() && !f.Anonymous && (serverversion.HasTypedValues() || outer.indirect) {
 			continue
 		}
 		tag := f.Tag.Get("json")
-		if tag == "-" {
+		name, options, _ := strings.Cut(tag, ",")
+		if tag == "-" || name == "-" && !serverversion.HasTypedValues() {
 			continue
 		}
-		name, options, _ := strings.Cut(tag, ",")
+		p := place{offset: outer.offset + f.Offset, typ: f.Type, indirect: outer.indirect, index: append(slices.Clone(outer.index), i)}
 		if f.Anonymous && name == "" {
-			inner, behind := f.Type, indirect
-			if inner.Kind() == reflect.Pointer {
-				inner, behind = inner.Elem(), true
+			if p.typ.Kind() == reflect.Pointer {
+				p.typ, p.indirect = p.typ.Elem(), true
 			}
-			if inner.Kind() == reflect.Struct {
-				findPlaces(inner, offset+f.Offset, behind, places)
+			if p.typ.Kind() == reflect.Struct {
+				findPlaces(p.typ, p, places)
 			}
 			continue
 		}
 		if name == "" {
 			name = f.Name
 		}
-		p := place{offset: offset + f.Offset, typ: f.Type, indirect: indirect}
 		for option := range strings.SplitSeq(options, ",") {
 			switch option {
 			case "omitempty":

@@ -13,7 +13,8 @@ import (
 //
 //   - An object that does not know its own kind, as typed informers deliver built-in ones, is converted to unstructured and given
 //     apiVersion and kind; its value is plain.
-//   - Unstructured objects go through JSON and back, so whole doubles become ints; their values are plain too.
+//   - Unstructured objects go through JSON and back, so whole doubles become ints; their values are plain too. Until Kubernetes
+//     1.36 they stay as they are.
 //   - A typed object that has its kind is a typed value, like an admitted object.
 func EncodeParam(dst []byte, obj runtime.Object, apiVersion, kind string) ([]byte, error) {
 	e := Get(1)
@@ -51,8 +52,12 @@ func (e *Encoder) setWrappedParam(obj runtime.Object, apiVersion, kind string) {
 }
 
 func (e *Encoder) param(obj runtime.Object) cell {
-	if _, ok := obj.(runtime.Unstructured); !ok {
-		return e.dynamic(obj, 1, 1, flagTyped)
+	custom, ok := obj.(runtime.Unstructured)
+	if !ok {
+		return e.dynamic(obj, 1, 1, e.typed)
+	}
+	if e.typed == 0 {
+		return e.plain(custom.UnstructuredContent(), 1, 1)
 	}
 	v := reflect.ValueOf(obj)
 	content, err := value.TypeReflectEntryOf(v.Type()).ToUnstructured(v)

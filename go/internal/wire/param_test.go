@@ -8,7 +8,9 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime"
-	"k8s.io/apiserver/pkg/cel/common"
+
+	"github.com/celgate/celgate/go/internal/celgo"
+	"github.com/celgate/celgate/go/internal/serverversion"
 )
 
 // wrapped does what upstream's dispatcher does to params without a kind.
@@ -49,6 +51,9 @@ func TestParamsAreUpstreamsValues(t *testing.T) {
 		custom(nil),
 		&corev1.ConfigMap{TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: "ConfigMap"}, Data: map[string]string{"a": "1"}},
 	} {
+		if obj == broken && !serverversion.HasTypedValues() {
+			continue // docs/differences.md
+		}
 		record, err := EncodeParam(nil, obj, "v1", "Anything")
 		if err != nil {
 			t.Fatal(err)
@@ -57,7 +62,7 @@ func TestParamsAreUpstreamsValues(t *testing.T) {
 		if obj.GetObjectKind().GroupVersionKind().Empty() {
 			p = &wrapped{metav1.TypeMeta{APIVersion: "v1", Kind: "Anything"}, obj}
 		}
-		if d := difference("", decodeRecord(t, record)[0], fromCEL(common.SchemalessTypedToVal(p))); d != "" {
+		if d := difference("", decodeRecord(t, record)[0], fromCEL(celgo.ValueOf(celgo.Input(p)))); d != "" {
 			t.Error(d)
 		}
 	}

@@ -9,20 +9,15 @@ import (
 	"time"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
-	"k8s.io/apiserver/pkg/admission"
 
 	"github.com/celgate/celgate/go/internal/celgo"
+	"github.com/celgate/celgate/go/internal/serverversion"
 )
 
 func compareUnstructured(t testing.TB, content map[string]any) {
 	t.Helper()
 	u := &unstructured.Unstructured{Object: content}
-	lazy := admission.NewLazyObject(u)
-	want, err := lazy.CELValue()
-	if err != nil {
-		t.Fatal(err)
-	}
-	if d := difference("", encodeObject(t, u), fromCEL(want)); d != "" {
+	if d := difference("", encodeObject(t, u), fromCEL(celgo.ValueOf(celgo.Object(u)))); d != "" {
 		t.Error(d)
 	}
 }
@@ -62,12 +57,12 @@ func TestUnstructuredWithoutRecordForm(t *testing.T) {
 func TestInvalidUTF8IsReplacedByteByByte(t *testing.T) {
 	// Each half is invalid although their concatenation in the heap is not.
 	got := encodeObject(t, []string{"\xc3", "\xa9", "a\xe2\x82", "\xac"})
-	want := list{Typed: true, Items: []any{"\ufffd", "\ufffd", "a\ufffd\ufffd", "\ufffd"}}
+	want := list{Typed: serverversion.HasTypedValues(), Items: []any{"\ufffd", "\ufffd", "a\ufffd\ufffd", "\ufffd"}}
 	if d := difference("", got, want); d != "" {
 		t.Error(d)
 	}
 	got = encodeObject(t, map[string]string{"\xff": "\xffé"})
-	if d := difference("", got, mapping{Typed: true, Entries: map[string]any{"\ufffd": "\ufffdé"}}); d != "" {
+	if d := difference("", got, mapping{Typed: serverversion.HasTypedValues(), Entries: map[string]any{"\ufffd": "\ufffdé"}}); d != "" {
 		t.Error(d)
 	}
 }

@@ -27,6 +27,8 @@ const (
 	opUint16
 	opUint32
 	opUint64
+	// opUnsigned is an unsigned field of a struct that stays unsigned, as in ToUnstructured of Kubernetes 1.36.
+	opUnsigned
 	opFloat32
 	opFloat64
 	opString

@@ -41,7 +41,7 @@ func (e *Encoder) SetProjected(root int, obj any, projection *Projection) {
 	}
 	t, data := reflect.TypeOf(obj), (*emptyInterface)(unsafe.Pointer(&obj)).data
 	if projection == nil || t == nil || t.Kind() != reflect.Pointer || data == nil {
-		e.setRoot(root, e.dynamic(obj, root+1, 1, flagTyped))
+		e.setRoot(root, e.dynamic(obj, root+1, 1, e.typed))
 		return
 	}
 	e.setRoot(root, e.read(projection.reading(t.Elem()), data, root+1, 1))
@@ -135,7 +135,7 @@ func (e *Encoder) read(r *reading, p unsafe.Pointer, at int, depth uint16) cell 
 	case opMapString, opMapQuantity:
 		return e.readMap(r, *(*unsafe.Pointer)(p), at)
 	}
-	return e.value(r.node, p, at, depth, flagTyped)
+	return e.value(r.node, p, at, depth, e.typed)
 }
 
 func (e *Encoder) readStruct(r *reading, base unsafe.Pointer, depth uint16) cell {
@@ -156,7 +156,7 @@ func (e *Encoder) readStruct(r *reading, base unsafe.Pointer, depth uint16) cell
 		isSet := func(f field) bool { return !f.isUnset(base) && f.find(r.node.typ, base) != nil }
 		e.cells[first+len(r.parts)] = rest(slices.ContainsFunc(r.node.fields, isSet))
 	}
-	return r.projection.container(tagStruct, flagTyped, first)
+	return r.projection.container(tagOfStruct(e.typed), e.typed, first)
 }
 
 // rest is the cell that says whether a map or struct has entries.
@@ -172,20 +172,20 @@ func (e *Encoder) readList(r *reading, s *sliceHeader, at int, depth uint16) cel
 	case s.ptr == nil:
 		return nullCell
 	case s.len == 0:
-		return emptyContainer(tagList, flagTyped, at)
+		return emptyContainer(tagList, e.typed, at)
 	case depth >= maxDepth:
 		return e.errorCell(tooDeep)
 	}
 	first := e.extend(s.len)
 	if r.elem == nil {
-		return e.unread(first, flagTyped)
+		return e.unread(first, e.typed)
 	}
 	size := r.elem.node.size
 	for i := range s.len {
 		c := e.read(r.elem, unsafe.Add(s.ptr, uintptr(i)*size), first+i, depth+1)
 		e.cells[first+i] = c // which may have moved
 	}
-	return cell{head(tagList, flagTyped, s.len), uint64(first - 1)}
+	return cell{head(tagList, e.typed, s.len), uint64(first - 1)}
 }
 
 // unread is a list whose elements, from position first on, nobody reads.
@@ -203,9 +203,9 @@ func (e *Encoder) readMap(r *reading, m unsafe.Pointer, at int) cell {
 		return nullCell
 	}
 	if r.op == opMapString {
-		return readEntries(e, r.projection, asMap[string](&m), flagTyped, at, func(_ *Projection, v string, _ int) cell { return e.stringCell(v) })
+		return readEntries(e, r.projection, asMap[string](&m), e.typed, at, func(_ *Projection, v string, _ int) cell { return e.stringCell(v) })
 	}
-	return readEntries(e, r.projection, asMap[resource.Quantity](&m), flagTyped, at, func(_ *Projection, v resource.Quantity, _ int) cell {
+	return readEntries(e, r.projection, asMap[resource.Quantity](&m), e.typed, at, func(_ *Projection, v resource.Quantity, _ int) cell {
 		return e.quantity(&v)
 	})
 }

@@ -56,7 +56,7 @@ func (e *Encoder) SetRequest(attrs admission.Attributes, projection *Projection)
 		}
 	}
 	if projection == nil {
-		e.setRoot(RootRequest, e.value(requestNode, unsafe.Pointer(r), RootRequest+1, 1, flagTyped))
+		e.setRoot(RootRequest, e.value(requestNode, unsafe.Pointer(r), RootRequest+1, 1, e.typed))
 		return
 	}
 	e.setRoot(RootRequest, e.read(projection.reading(requestNode.typ), unsafe.Pointer(r), RootRequest+1, 1))

@@ -13,8 +13,9 @@ import (
 	"k8s.io/apiserver/pkg/admission"
 	"k8s.io/apiserver/pkg/admission/plugin/cel"
 	"k8s.io/apiserver/pkg/authentication/user"
-	"k8s.io/apiserver/pkg/cel/common"
 	"k8s.io/utils/ptr"
+
+	"github.com/celgate/celgate/go/internal/celgo"
 )
 
 func attributes(subresource, name, namespace string, options runtime.Object, dryRun bool, u user.Info) admission.Attributes {
@@ -43,7 +44,7 @@ func TestRequestIsUpstreamsValue(t *testing.T) {
 		e.SetRequest(a, nil)
 		got := decodeRecord(t, e.Bytes())[RootRequest]
 		e.Put()
-		want := fromCEL(common.SchemalessTypedToVal(cel.CreateAdmissionRequest(a, metav1.GroupVersionResource{}, metav1.GroupVersionKind{}))).(mapping)
+		want := fromCEL(celgo.ValueOf(celgo.Input(cel.CreateAdmissionRequest(a, metav1.GroupVersionResource{}, metav1.GroupVersionKind{})))).(mapping)
 		delete(want.Entries, "kind")
 		delete(want.Entries, "resource")
 		if d := difference("request", got, want); d != "" {
@@ -65,7 +66,7 @@ func TestRoots(t *testing.T) {
 	e.SetError(RootOldObject(1), "failed to convert")
 	roots := decodeRecord(t, e.Bytes())
 	want := []any{absent{}, nil, mapping{Typed: true, Entries: map[string]any{"a": "b", "c": "d"}}, mapping{Typed: true, Entries: map[string]any{}},
-		failure(`namespaces "x" not found`), fromCEL(common.SchemalessTypedToVal(pod)), nil, absent{}, failure("failed to convert")}
+		failure(`namespaces "x" not found`), fromCEL(celgo.ValueOf(celgo.Input(pod))), nil, absent{}, failure("failed to convert")}
 	for i := range want {
 		if d := difference("", roots[i], want[i]); d != "" {
 			t.Errorf("root %d%s", i, d)
@@ -120,7 +121,7 @@ func TestRecordsDoNotLeakIntoEachOther(t *testing.T) {
 		for _, obj := range all {
 			e.Reset(1)
 			e.SetObject(0, obj)
-			if d := difference("", decodeRecord(t, e.Bytes())[0], fromCEL(common.SchemalessTypedToVal(obj))); d != "" {
+			if d := difference("", decodeRecord(t, e.Bytes())[0], fromCEL(celgo.ValueOf(celgo.Input(obj)))); d != "" {
 				t.Error(d)
 			}
 		}

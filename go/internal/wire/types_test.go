@@ -13,6 +13,8 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime"
 	"sigs.k8s.io/randfill"
+
+	"github.com/celgate/celgate/go/internal/serverversion"
 )
 
 // Types with every rule that the built-in ones do not happen to use.
@@ -215,7 +217,8 @@ func TestOddTypesAtRandom(t *testing.T) {
 
 func TestUnsupportedTypesAreErrors(t *testing.T) {
 	got := encodeObject(t, &unsupported1{Uintptr: 1, Keys: map[int]string{1: "a"}})
-	want := mapping{Typed: true, Struct: true, Entries: map[string]any{
+	typed := serverversion.HasTypedValues()
+	want := mapping{Typed: typed, Struct: typed, Entries: map[string]any{
 		"array":   failure("unsupported Go type for CEL: [2]int"),
 		"complex": failure("unsupported Go type for CEL: complex64"),
 		"uintptr": failure("unsupported Go type for CEL: uintptr"),

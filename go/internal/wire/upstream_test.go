@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"math/rand"
 	"reflect"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -13,9 +14,11 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/util/intstr"
-	"k8s.io/apiserver/pkg/cel/common"
 	"k8s.io/client-go/kubernetes/scheme"
 	"sigs.k8s.io/randfill"
+
+	"github.com/celgate/celgate/go/internal/celgo"
+	"github.com/celgate/celgate/go/internal/serverversion"
 )
 
 // encodeObject is the one root of a record of one object.
@@ -30,11 +33,34 @@ func encodeObject(t testing.TB, obj any) any {
 // compareWithUpstream encodes a typed value and compares it with upstream's CEL value of it.
 func compareWithUpstream(t testing.TB, obj any) {
 	t.Helper()
-	got, want := encodeObject(t, obj), fromCEL(common.SchemalessTypedToVal(obj))
+	if !serverversion.HasTypedValues() {
+		obj = &struct{ Value any }{obj} // ToUnstructured takes only pointers to structs
+		if !isConvertible(obj) {
+			encodeObject(t, obj) // has no oracle, but must not panic, too
+			return
+		}
+	}
+	got, want := encodeObject(t, obj), fromCEL(celgo.ValueOf(celgo.Input(obj)))
+	if _, whole := want.(failure); whole && !serverversion.HasTypedValues() {
+		// Upstream fails for the whole object, and the record has the error where it is (docs/differences.md).
+		if !conversionError.MatchString(fmt.Sprint(got)) {
+			t.Errorf("no error in %v, want %v", got, want)
+		}
+		return
+	}
 	if d := difference(fmt.Sprintf("%T", obj), got, want); d != "" {
 		t.Errorf("%s", d)
 	}
 }
+
+// isConvertible reports whether upstream converts an object without a panic.
+func isConvertible(obj any) (ok bool) {
+	defer func() { ok = recover() == nil }()
+	celgo.Input(obj)
+	return
+}
+
+var conversionError = regexp.MustCompile(`failed to convert|unsupported|overflow`)
 
 var quantities = []string{"0", "1", "100m", "1.5", "64Mi", "1Ki", "1025", "1e3", "12E6", "0.0000000001", "1.5Gi", "-3Ti", "1000Ki",
 	"123456789012345678901234567890", "9223372036854775807", "-9223372036854775808", "1023Mi", "0.5Ki", "8Ei", "7Ei", "3e7", "0.1e-4"}

@@ -148,10 +148,7 @@ func (e *Encoder) structFields(it *item) {
 		k = e.structField(it, out, k, first, i)
 	}
 	e.cells = e.cells[:first+k]
-	tag := uint8(tagStruct)
-	if it.flags&flagTyped == 0 {
-		tag = tagMap
-	}
+	tag := tagOfStruct(it.flags)
 	e.close(it, tag, it.flags|flagSorted, k/2, first)
 	if tag == tagStruct {
 		e.cells[it.at].head |= uint64(n.number) << 16
@@ -231,8 +228,8 @@ func (f *field) isEmptyAt(p unsafe.Pointer) bool {
 // locate finds an unusual field of the struct at base, or nil if it is omitted.
 func (f *unusualField) locate(t reflect.Type, base, p unsafe.Pointer) unsafe.Pointer {
 	if f.slow != nil {
-		v := f.slow.GetFrom(reflect.NewAt(t, base).Elem())
-		if f.slow.CanOmit(v) {
+		v, found := f.slow(reflect.NewAt(t, base).Elem())
+		if !found {
 			return nil
 		}
 		copied := reflect.New(f.typ)
@@ -300,6 +297,8 @@ func (e *Encoder) value(n *node, p unsafe.Pointer, at int, depth uint16, flags u
 		return e.converted(n, p, at, depth)
 	case opInterface:
 		return e.dynamic(interfaceAt(n.typ, p), at, depth, flags)
+	case opUnsigned:
+		return cell{tagUint, reflect.NewAt(n.typ, p).Elem().Uint()}
 	case opUnsupported:
 		return e.errorCell(n.text)
 	}

@@ -14,8 +14,10 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime"
-	"k8s.io/apiserver/pkg/cel/common"
 	clientgoscheme "k8s.io/client-go/kubernetes/scheme"
+
+	"github.com/celgate/celgate/go/internal/celgo"
+	"github.com/celgate/celgate/go/internal/serverversion"
 )
 
 // content has the values of an input in a form that a case file can have.
@@ -151,27 +153,22 @@ func (c *content) encode() (*input, error) {
 		objects[rootNamespace] = (*corev1.Namespace)(nil)
 	}
 	for root, value := range objects {
-		in.activation[variables[root].Name] = celValue(value)
+		in.activation[variables[root].Name] = withSortedKeys(celgo.Object(value))
 	}
 	plain := make(map[int]any, len(c.plain))
 	for root, value := range c.plain {
 		value = withSortedKeys(value)
 		plain[root] = value
-		in.activation[variables[root].Name] = types.DefaultTypeAdapter.NativeToValue(value)
+		in.activation[variables[root].Name] = value
+		if serverversion.HasTypedValues() {
+			in.activation[variables[root].Name] = types.DefaultTypeAdapter.NativeToValue(value)
+		}
 	}
 	in.objects, in.plain = objects, plain
 	record, release := in.encoded(&projections{})
 	defer release()
 	in.record = bytes.Clone(record)
 	return in, nil
-}
-
-// celValue returns an object as upstream's activation has it.
-func celValue(object any) any {
-	if custom, ok := object.(*unstructured.Unstructured); ok {
-		return types.DefaultTypeAdapter.NativeToValue(custom.Object)
-	}
-	return common.SchemalessTypedToVal(object)
 }
 
 // textOf encodes a decoded JSON value.

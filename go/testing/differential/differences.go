@@ -8,6 +8,9 @@ import (
 
 // isKnown reports whether docs/differences.md lists the difference.
 func (c *Compiled) isKnown(upstream, ours string) bool {
+	if strings.HasSuffix(upstream, outOfMemory) {
+		return strings.HasSuffix(ours, "actual cost limit exceeded")
+	}
 	// Empty lists are equal as map keys.
 	if strings.Contains(c.Source, "[]: ") {
 		return true
@@ -16,11 +19,11 @@ func (c *Compiled) isKnown(upstream, ours string) bool {
 	if repeatedKey.MatchString(ours) {
 		return true
 	}
-	if findsItsKey(c.Source) && strings.HasPrefix(upstream, "value\t") && strings.HasPrefix(ours, "value\t") {
+	if (findsItsKey(c.Source) || hasTwice(c.Source, pathKey)) && strings.HasPrefix(upstream, "value\t") && strings.HasPrefix(ours, "value\t") {
 		return true
 	}
 	// So are timestamps in a zone with an offset of more than whole hours.
-	if hasPartialHourKeyTwice(c.Source) {
+	if hasTwice(c.Source, partialHourKey) {
 		return true
 	}
 	if strings.Contains(c.Source, "google.protobuf.") && knownOfMessages(upstream, ours) {
@@ -51,6 +54,9 @@ func (c *Compiled) isKnown(upstream, ours string) bool {
 		return goCollection.ReplaceAllString(upstream, "$1") == goCollection.ReplaceAllString(ours, "$1")
 	}
 	// Error texts print values of library types as the name of the type.
+	if unconverted.MatchString(ours) {
+		return unconverted.ReplaceAllString(upstream, "$1") == unconverted.ReplaceAllString(ours, "$1")
+	}
 	if at := libraryType.FindStringIndex(ours); at != nil && strings.HasPrefix(ours, "error\t") {
 		return strings.HasPrefix(upstream, ours[:at[0]])
 	}
@@ -77,9 +83,13 @@ func findsItsKey(source string) bool {
 // partialHourKey matches a timestamp as a map key, in a zone with an offset of more than whole hours.
 var partialHourKey = regexp.MustCompile(`timestamp\(r?['"]+([^'"()]*[+-]\d\d:(?:0[1-9]|[1-9]\d))['"]+\)\s*:`)
 
-func hasPartialHourKeyTwice(source string) bool {
+// pathKey matches a path as a map key.
+var pathKey = regexp.MustCompile(`[{,] ?\(*([a-z][\w.]*)\)*: `)
+
+// hasTwice reports whether two matches have the same first group.
+func hasTwice(source string, pattern *regexp.Regexp) bool {
 	seen := map[string]bool{}
-	for _, key := range partialHourKey.FindAllStringSubmatch(source, -1) {
+	for _, key := range pattern.FindAllStringSubmatch(source, -1) {
 		if seen[key[1]] {
 			return true
 		}
@@ -97,6 +107,9 @@ var (
 )
 
 var libraryType = regexp.MustCompile(`kubernetes\.[A-Z]\w+|kubernetes\.authorization\.\w+|net\.(IP|CIDR)`)
+
+// unconverted matches a library's value that cel-go 0.26 has taken out of an optional.
+var unconverted = regexp.MustCompile(`(ref\.Val: \((?:\*resource\.Quantity|\*url\.URL|netip\.Addr|netip\.Prefix|semver\.Version)\))(?:\\.|[^"])*`)
 
 // goValue matches the beginning of a Go map, pointer or struct in a text.
 var goValue = regexp.MustCompile(`map\[|&[{\[]|0x[0-9a-f]{6,}`)
@@ -129,7 +142,7 @@ var (
 	// joined matches the same error in a list joined by +.
 	joined = regexp.MustCompile(`(?s)unsupported conversion to ref\.Val: \(\*?(v1|resource|semver|url|netip)\..*$`)
 	// noField matches the conversion error of a map entry.
-	noField = regexp.MustCompile(`no such field '\w+' in type`)
+	noField = regexp.MustCompile(`no such field '[^']+' in type`)
 	// protoText matches the beginning of a protobuf message in a text.
 	protoText = regexp.MustCompile(`\[*(\w+_value|fields|values|key|value|type_url):`)
 	asText    = regexp.MustCompile(`type conversion error from '(Quantity|Semver)' to 'string'`)

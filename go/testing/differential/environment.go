@@ -111,7 +111,7 @@ func NewVersionEngines(variables []Variable, minor uint) (*Engines, error) {
 // NewPolicyEngines returns engines with the variables of a policy, declared as upstream's plugin declares them, and a
 // few others.
 func NewPolicyEngines() (*Engines, error) {
-	return newEngines(variables, environment.VersionedOptions{
+	engines, err := newEngines(variables, environment.VersionedOptions{
 		EnvOptions: []cel.EnvOption{
 			cel.Variable(authorizerName, library.AuthorizerType),
 			cel.Variable(requestResourceName, library.ResourceCheckType),
@@ -120,6 +120,10 @@ func NewPolicyEngines() (*Engines, error) {
 	}, expression.Declarations{RequestResource: &expression.Resource{
 		Group: theResource.Group, Resource: theResource.Resource, Subresource: theSubresource, Namespace: theNamespace, Name: theName,
 	}})
+	if err == nil && serverversion.Minor < 37 {
+		engines.upstream, err = withGuardedRange(engines.upstream)
+	}
+	return engines, err
 }
 
 // newEngines declares the variables in both engines.

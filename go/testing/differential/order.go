@@ -17,6 +17,9 @@ func inKeyOrder(activation map[string]any) map[string]any {
 			sorted[name] = ordered(value)
 			continue
 		}
+		if content, ok := value.(map[string]any); ok {
+			value = ordered(types.DefaultTypeAdapter.NativeToValue(content))
+		}
 		sorted[name] = value
 	}
 	return sorted

@@ -29,6 +29,9 @@ func TestVersions(t *testing.T) {
 	if serverversion.Minor >= 38 {
 		// For environments without optionals, newer errors suggest an option of cel-go. Nothing can enable it there.
 		oldest = 28
+	} else if serverversion.Minor < 37 {
+		// A feature gate gives every environment the selectors of the authorizer, which came with 1.31.
+		oldest = 31
 	}
 	compiled := map[uint]int{}
 	for minor := oldest; minor <= 40; minor++ {
@@ -43,7 +46,7 @@ func TestVersions(t *testing.T) {
 		}
 	}
 	for minor, previous := range map[uint]uint{27: 26, 28: 27, 29: 28, 30: 29, 31: 30, 32: 31, 33: 32, 34: 33, 37: 36} {
-		if previous >= oldest && compiled[minor] <= compiled[previous] {
+		if previous >= oldest && minor <= uint(serverversion.Minor) && compiled[minor] <= compiled[previous] {
 			t.Errorf("1.%d compiles %d of %d expressions, 1.%d %d; it must be more", minor, compiled[minor], len(sources), previous, compiled[previous])
 		}
 	}

@@ -95,6 +95,8 @@ type CaseRequest struct {
 	CaseAnswer
 	// Since has the answers of newer versions of Kubernetes, by the minor version that first gave them.
 	Since map[uint32]CaseAnswer `json:"since,omitempty"`
+	// Until has the answers of older versions, by the minor version that last gave them.
+	Until map[uint32]CaseAnswer `json:"until,omitempty"`
 }
 
 // CaseAnswer is the answer to a request.
@@ -109,6 +111,11 @@ func (r *CaseRequest) chooseAnswer() {
 	for _, minor := range slices.Sorted(maps.Keys(r.Since)) {
 		if minor <= serverversion.Minor {
 			r.CaseAnswer = r.Since[minor]
+		}
+	}
+	for _, minor := range slices.Backward(slices.Sorted(maps.Keys(r.Until))) {
+		if minor >= serverversion.Minor {
+			r.CaseAnswer = r.Until[minor]
 		}
 	}
 }

@@ -7,6 +7,10 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	v1 "k8s.io/api/admissionregistration/v1"
+
+	"github.com/celgate/celgate/go/internal/serverversion"
 )
 
 // Both engines give the expected answer in each case, unless the case has another answer of upstream's.
@@ -18,6 +22,34 @@ func TestCases(t *testing.T) {
 		t.Run(name(path), func(t *testing.T) {
 			t.Parallel()
 			runCases(t, path, c)
+		})
+	}
+}
+
+// Most cases show their failures in the audit annotation. Where that has only the first one, both engines must warn of the same.
+func TestCasesWithWarnings(t *testing.T) {
+	if serverversion.AuditsAllFailures() {
+		t.Skip("TestCases compares all failures in this version of Kubernetes")
+	}
+	for path, c := range cases(t) {
+		if slices.ContainsFunc(c.Requests, func(r CaseRequest) bool { return len(r.Changes) > 0 || r.Differs != nil }) {
+			continue
+		}
+		audits := false
+		for _, binding := range c.Bindings {
+			if actions := &binding.Spec.ValidationActions; slices.Equal(*actions, []v1.ValidationAction{v1.Audit}) {
+				*actions, audits = []v1.ValidationAction{v1.Warn}, true
+			}
+		}
+		if !audits {
+			continue
+		}
+		for i := range c.Requests {
+			c.Requests[i].Expect = nil
+		}
+		t.Run(name(path), func(t *testing.T) {
+			t.Parallel()
+			runCases(t, "", c)
 		})
 	}
 }
@@ -97,11 +129,11 @@ func runCases(t *testing.T, path string, c *Case) {
 // -record. Only generated cases, which are JSON, may do without an expected answer.
 func checkExpected(t *testing.T, path string, r *CaseRequest, index int, upstreams, got Outcome, answers map[int]Expect) {
 	switch {
-	case r.Expect != nil:
+	case r.Expect != nil && (*recordAs == "" || r.Expect.Compare(upstreams) == ""):
 		if wrong := r.Expect.Compare(got); wrong != "" {
 			t.Error(wrong)
 		}
-	case *record:
+	case *record && path != "" || r.Expect != nil:
 		answer, err := upstreams.Readable()
 		if err != nil {
 			t.Fatal(err)
@@ -146,7 +178,7 @@ func runDifferent(ctx context.Context, t *testing.T, pair *Pair, c *Case, path s
 		if wrong := r.Differs.Says.Compare(upstreams); wrong != "" {
 			t.Errorf("upstream: %s", wrong)
 		}
-		if upstreams.String() == got.String() {
+		if upstreams.String() == got.String() && serverversion.AuditsAllFailures() {
 			t.Error("upstream gives the same answer: remove `differs`")
 		}
 	case r.Differs.Does == "varies":

@@ -3,12 +3,15 @@ package harness
 import (
 	"context"
 	"errors"
+	"strings"
 	"testing"
 
 	v1 "k8s.io/api/admissionregistration/v1"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apiserver/pkg/authorization/authorizer"
+
+	"github.com/celgate/celgate/go/internal/serverversion"
 )
 
 // endingCluster has a policy whose authorization check ends the request's context, and policies after it that run long
@@ -62,6 +65,9 @@ func TestContextEndsDuringAnAuthorizationCheck(t *testing.T) {
 		"c-variable/c-variable 0 [Deny Audit]: expression 'variables.many.size() == 100' resulted in error: " +
 			"composited variable \"many\" fails to evaluate: operation interrupted: the client has gone",
 	}}
+	if serverversion.Minor < 37 {
+		expect.Failures[0] = strings.TrimSuffix(expect.Failures[0], ": the client has gone")
+	}
 	if wrong := expect.Compare(got); wrong != "" {
 		t.Error(wrong)
 	}
@@ -70,6 +76,9 @@ func TestContextEndsDuringAnAuthorizationCheck(t *testing.T) {
 // If a request's context ends while a param is fetched, the request still gets the param. Expressions that run long
 // enough are interrupted. Upstream: pkg/admission/plugin/policy/generic/policy_dispatcher.go, getParamDirectly.
 func TestContextEndsWhileAParamIsFetched(t *testing.T) {
+	if !serverversion.FetchesParams() {
+		t.Skip("this version of Kubernetes reads params only from informers")
+	}
 	newSpec := func() *ClusterSpec {
 		spec := podsCluster(&v1.ParamKind{APIVersion: "v1", Kind: "ConfigMap"}, &v1.ParamRef{Name: "late", Namespace: "ns"},
 			"params.data.kind == 'fetched'", "params.data.kind == 'other'", "lists.range(100).all(x, x >= 0)")

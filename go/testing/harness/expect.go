@@ -9,6 +9,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/celgate/celgate/go/admission/policy/validating"
+	"github.com/celgate/celgate/go/internal/serverversion"
 )
 
 // Expect is the right answer to a request, as a case file has it. Fields that are left out are not compared, except
@@ -118,7 +119,11 @@ func (e *Expect) Compare(o Outcome) string {
 	check("reason", e.Reason, got.Reason, e.Reason == "" || e.Reason == got.Reason)
 	check("message", e.Message, got.Message, e.Message == "" || e.Message == got.Message)
 	check("warnings", e.Warnings, got.Warnings, e.Warnings == nil || slices.Equal(e.Warnings, got.Warnings))
-	check("failures", e.Failures, got.Failures, e.Failures == nil || slices.Equal(e.Failures, got.Failures))
+	failures := e.Failures
+	if len(failures) > 1 && !serverversion.AuditsAllFailures() {
+		failures = failures[:1]
+	}
+	check("failures", failures, got.Failures, failures == nil || slices.Equal(failures, got.Failures))
 	check("annotations", e.Annotations, got.Annotations, e.Annotations == nil || fmt.Sprint(e.Annotations) == fmt.Sprint(got.Annotations))
 	return strings.Join(wrong, "\n")
 }

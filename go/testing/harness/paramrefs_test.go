@@ -13,6 +13,8 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
+
+	"github.com/celgate/celgate/go/internal/serverversion"
 )
 
 // paramRefCase is one combination of paramRef, paramKind and parameterNotFoundAction.
@@ -185,6 +187,9 @@ func TestParamRefsInAllCombinations(t *testing.T) {
 				failures, configuration := c.want(params, script.Steps[i].Request.Namespace)
 				if i < 2 && failures == nil && configuration == "" {
 					t.Errorf("request %d tests nothing: it selects no param", i)
+				}
+				if len(failures) > 1 && !serverversion.AuditsAllFailures() {
+					failures = failures[:1]
 				}
 				answer, err := got.Outcomes[i].Readable()
 				if err != nil {

@@ -9,10 +9,15 @@ import (
 	"slices"
 
 	"go.yaml.in/yaml/v3"
+
+	"github.com/celgate/celgate/go/internal/serverversion"
 )
 
 // record writes upstream's answers into cases that expect nothing yet. It never changes an expected answer.
 var record = flag.Bool("record", false, "write upstream's answer into requests of testdata/*.yaml that have no `expect`, for review")
+
+// recordAs adds the answers of another version of Kubernetes, where they differ from the expected ones.
+var recordAs = flag.String("record-as", "", "`since` or `until`: write this version's differing answers under that key, for review")
 
 // writeAnswers adds answers to the requests of a case file.
 func writeAnswers(path string, answers map[int]Expect) error {
@@ -32,7 +37,12 @@ func writeAnswers(path string, answers map[int]Expect) error {
 	for i, answer := range answers {
 		request := top.Content[requests+1].Content[i]
 		request.Style &^= yaml.FlowStyle
-		request.Content = append(request.Content, text("expect"), answerNode(answer))
+		entry := []*yaml.Node{text("expect"), answerNode(answer)}
+		if *recordAs != "" {
+			minor := &yaml.Node{Kind: yaml.ScalarNode, Tag: "!!int", Value: fmt.Sprint(serverversion.Minor)}
+			entry = []*yaml.Node{text(*recordAs), mapping(minor, mapping(entry...))}
+		}
+		request.Content = append(request.Content, entry...)
 	}
 	var out bytes.Buffer
 	encoder := yaml.NewEncoder(&out)
@@ -82,6 +92,10 @@ func answerNode(e Expect) *yaml.Node {
 		n.Style = yaml.FlowStyle
 	}
 	return n
+}
+
+func mapping(keysAndValues ...*yaml.Node) *yaml.Node {
+	return &yaml.Node{Kind: yaml.MappingNode, Content: keysAndValues}
 }
 
 func text(value string) *yaml.Node {

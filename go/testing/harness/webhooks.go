@@ -20,7 +20,6 @@ import (
 	upstream "k8s.io/apiserver/pkg/admission/plugin/webhook/validating"
 	utilfeature "k8s.io/apiserver/pkg/util/feature"
 	"k8s.io/client-go/informers"
-	"k8s.io/component-base/featuregate"
 	"sigs.k8s.io/yaml"
 
 	celgate "github.com/celgate/celgate/go/admission/webhook/validating"
@@ -33,11 +32,9 @@ type webhookPlugin interface {
 	initializer.WantsExternalKubeInformerFactory
 	initializer.WantsExternalKubeClientSet
 	initializer.WantsUnconditionalAuthorizer
-	initializer.WantsExcludedAdmissionResources
 	initializer.WantsManifestLoaders
 	initializer.WantsDrainedNotification
 	webhookinitializer.WantsServiceResolver
-	InspectFeatureGates(featuregate.FeatureGate)
 }
 
 // WebhookPair is upstream's webhook plugin and celgate's in the same cluster, with one webhook server.
@@ -129,9 +126,14 @@ func (s *State) attachWebhooks(factory informers.SharedInformerFactory, plugin w
 	plugin.SetExternalKubeInformerFactory(factory)
 	plugin.SetExternalKubeClientSet(s.client())
 	plugin.SetUnconditionalAuthorizer(specAuthorizer{s.spec})
-	plugin.SetExcludedAdmissionResources(excluded)
 	plugin.SetServiceResolver(webhooktesting.NewServiceResolver(*base))
-	plugin.InspectFeatureGates(utilfeature.DefaultFeatureGate)
+	// Upstream's plugin has neither method in Kubernetes 1.36.
+	if wants, ok := plugin.(initializer.WantsExcludedAdmissionResources); ok {
+		wants.SetExcludedAdmissionResources(excluded)
+	}
+	if wants, ok := plugin.(initializer.WantsFeatures); ok {
+		wants.InspectFeatureGates(utilfeature.DefaultFeatureGate)
+	}
 	return plugin.ValidateInitialization()
 }
 

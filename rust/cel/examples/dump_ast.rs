@@ -13,7 +13,8 @@ use celgate_cel::parser::{ParseOptions, parse};
 
 fn main() -> std::io::Result<()> {
     let populate_macro_calls = std::env::args().any(|arg| arg == "--macro-calls");
-    let options = ParseOptions { populate_macro_calls, ..ParseOptions::kubernetes() };
+    let escaped_identifiers = !std::env::args().any(|arg| arg == "--no-escaped-identifiers");
+    let options = ParseOptions { populate_macro_calls, escaped_identifiers, ..ParseOptions::kubernetes() };
     let mut out = std::io::BufWriter::new(std::io::stdout().lock());
     for line in std::io::stdin().lock().lines() {
         let text = decode(&line?).ok_or_else(|| std::io::Error::other("not a line of hexadecimal UTF-8"))?;

@@ -49,7 +49,10 @@ impl Cost {
         if let Some(custom) = functions.cost(function, overload) {
             return Cost::Custom(custom);
         }
+        let is_old = functions.release == Release::V26;
         match overload {
+            "starts_with_string" | "ends_with_string" if is_old => Cost::Traversal(0),
+            "matches" if is_old => Cost::One,
             "starts_with_string" | "ends_with_string" => Cost::Traversal(1),
             "string_to_bytes" | "bytes_to_string" | "strings_quote" | "string_format" => Cost::Traversal(0),
             "in_list" => Cost::SizeOfSecond,

@@ -174,7 +174,17 @@ impl EnvBuilder {
     }
 
     /// Returns the environment.
-    pub fn build(self) -> Env {
+    pub fn build(mut self) -> Env {
+        if let Some(library) = crate::library::standard::only_in(self.release) {
+            self = self.functions((library.functions)());
+        }
+        if self.release == Release::V26 {
+            // Its names of types have other parameters.
+            let (a, b) = (Type::param("A"), Type::param("B"));
+            for ty in [Type::opaque(OPTIONAL_TYPE), Type::list(a.clone()), Type::map(a, b)] {
+                self.types.entry(ty.type_name().into_owned()).and_modify(|known| *known = ty);
+            }
+        }
         let functions = self.functions.into_iter().map(|(name, decl)| (name, Function::new(decl)));
         Env {
             base: Arc::new(Base {
@@ -227,7 +237,8 @@ impl Env {
         &self.base.validators
     }
 
-    pub(crate) fn release(&self) -> Release {
+    /// The release of cel-go whose rules apply.
+    pub fn release(&self) -> Release {
         self.base.release
     }
 

@@ -12,6 +12,7 @@ mod logic;
 mod rules;
 #[cfg(test)]
 mod tests;
+mod unwrap;
 
 use std::marker::PhantomData;
 
@@ -21,7 +22,7 @@ use crate::plan::{Constant, Node, Program};
 use crate::release::Release;
 use crate::value::{ConstantList, Value};
 use fold::Builder;
-use rules::{Rules, V29, V29Tracked, V33};
+use rules::{Rules, V26, V29, V33};
 
 impl Program {
     /// Evaluates the expression and adds its cost to that of the context. The result is [`Value::Halt`] if and only if
@@ -35,8 +36,10 @@ impl Program {
         } else {
             ctx.release.set(self.release);
             match self.release {
-                Release::V29 if self.tracked => Machine::<V29Tracked>::new(self, ctx, variables).node(self.root),
-                Release::V29 => Machine::<V29>::new(self, ctx, variables).node(self.root),
+                Release::V26 if self.tracked => Machine::<V26<true>>::new(self, ctx, variables).node(self.root),
+                Release::V26 => Machine::<V26<false>>::new(self, ctx, variables).node(self.root),
+                Release::V29 if self.tracked => Machine::<V29<true>>::new(self, ctx, variables).node(self.root),
+                Release::V29 => Machine::<V29<false>>::new(self, ctx, variables).node(self.root),
                 Release::V33 => Machine::<V33>::new(self, ctx, variables).node(self.root),
             }
         };
@@ -234,6 +237,7 @@ impl<'a, 'e, R: Rules> Machine<'a, 'e, R> {
             Value::Optional(Some(value)) if unwrap => *value,
             Value::Optional(Some(_)) => left,
             Value::Optional(None) => self.node(b),
+            _ if R::PASSES_NON_OPTIONALS => left,
             _ => self.ctx.error("no such overload"),
         }
     }
@@ -241,7 +245,13 @@ impl<'a, 'e, R: Rules> Machine<'a, 'e, R> {
     /// Reads a comprehension variable.
     #[inline]
     fn local(&self, place: u32) -> Value<'a> {
-        self.charge_ident(self.locals.get(place as usize).copied().unwrap_or(Value::Null))
+        self.charge_ident(self.base(self.locals.get(place as usize).copied().unwrap_or(Value::Null)))
+    }
+
+    /// The value that an attribute starts from.
+    #[inline]
+    fn base(&self, value: Value<'a>) -> Value<'a> {
+        if R::UNWRAPS_OPTIONALS { unwrap::base(self.ctx, value) } else { value }
     }
 
     /// Charges the cost of reading a variable.

@@ -17,6 +17,7 @@ use crate::ast::{Ast, SourceInfo};
 use crate::issues::{Issues, Location};
 use crate::lexer::{self, LexicalError, TokenKind};
 use crate::macros::{self, Macro};
+use crate::release::Release;
 use grammar::Stop;
 
 /// The maximum number of syntax errors that are reported.
@@ -55,6 +56,12 @@ impl ParseOptions {
             max_code_points: 100_000,
             max_ids: 500_000,
         }
+    }
+
+    /// The same options with the defaults of a release of cel-go: 0.26 has no quoted field names.
+    #[must_use]
+    pub fn in_release(self, release: Release) -> ParseOptions {
+        ParseOptions { escaped_identifiers: self.escaped_identifiers && release > Release::V26, ..self }
     }
 }
 

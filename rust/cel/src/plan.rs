@@ -314,7 +314,7 @@ impl<'e, 'o> Planner<'e, 'o> {
             tracked: false,
             release: self.options.functions.release,
         };
-        program.tracked = program.release == Release::V29 && tracking::needed(&program);
+        program.tracked = program.release < Release::V33 && tracking::needed(&program);
         if !program.tracked && !program.folds.is_empty() {
             invariants::mark(&mut program);
         }

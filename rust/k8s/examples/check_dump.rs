@@ -25,7 +25,9 @@ fn main() -> std::io::Result<()> {
 
 /// The environment of stored expressions, with the types that every policy has.
 fn policy_environment() -> Env {
-    let env = environment::env_builder(Version::STORED).build().with_provider(Arc::new(AdmissionTypes));
+    let minor = std::env::args().find_map(|arg| arg.strip_prefix("--minor=")?.parse().ok());
+    let version = minor.map_or(Version::STORED, Version::minor);
+    let env = environment::env_builder(version).build().with_provider(Arc::new(AdmissionTypes));
     env.with_variables([types::variables_variable()])
 }
 
@@ -45,7 +47,7 @@ fn dump_case(out: &mut impl Write, base: &Env, line: &str) -> std::io::Result<()
 }
 
 fn dump_expression(out: &mut impl Write, env: &Env, text: &str) -> std::io::Result<Option<Type>> {
-    let Ok(ast) = parse(text, &ParseOptions::kubernetes()) else {
+    let Ok(ast) = parse(text, &ParseOptions::kubernetes().in_release(env.release())) else {
         writeln!(out, "syntax")?;
         return Ok(None);
     };

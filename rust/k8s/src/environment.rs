@@ -77,7 +77,7 @@ mod tests {
 
     #[test]
     fn stored_expressions_see_each_library_once() {
-        for version in Version::SUPPORTED {
+        for &version in Version::ALL {
             let names = names(version);
             let mut unique = names.clone();
             unique.sort_unstable();
@@ -109,7 +109,7 @@ mod tests {
 
     #[test]
     fn every_declared_overload_has_an_implementation() {
-        let all = Version::SUPPORTED.into_iter().flat_map(libraries);
+        let all = Version::ALL.iter().copied().flat_map(libraries);
         for library in all.filter(|library| library.name.starts_with("kubernetes.")) {
             for function in (library.functions)() {
                 for overload in function.overloads {

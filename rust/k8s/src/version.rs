@@ -25,19 +25,25 @@ pub struct Version {
 
 impl Version {
     /// The versions of servers that celgate knows, oldest first.
+    pub const ALL: &[Version] =
+        &[Version::minor(34), Version::minor(35), Version::minor(36), Version::minor(37), Version::minor(38)];
+
+    /// Two of [`Version::ALL`].
+    #[deprecated(note = "use `Version::ALL`")]
     pub const SUPPORTED: [Version; 2] = [Version::minor(37), Version::minor(38)];
 
     /// The version of servers that do not say theirs. Its stored expressions are the usual ones.
-    pub const STORED: Version = Version::SUPPORTED[0];
+    pub const STORED: Version = Version::minor(37);
 
     /// The version of a server that is Kubernetes 1.`minor`, or [`Version::STORED`] without a number.
     pub fn of_server(minor: Option<u32>) -> Result<Version, String> {
         let Some(minor) = minor else { return Ok(Version::STORED) };
         let unknown = || {
-            let [.., newest] = Version::SUPPORTED;
-            format!("Kubernetes 1.{minor} is not supported: use 1.{} to 1.{}", Version::STORED.minor, newest.minor)
+            let [oldest, newest] =
+                [Version::ALL.first(), Version::ALL.last()].map(|end| end.map_or(0, |end| end.minor));
+            format!("Kubernetes 1.{minor} is not supported: use 1.{oldest} to 1.{newest}")
         };
-        Version::SUPPORTED.into_iter().find(|supported| supported.minor == minor).ok_or_else(unknown)
+        Version::ALL.iter().copied().find(|supported| supported.minor == minor).ok_or_else(unknown)
     }
 
     /// Version 1.`minor`.
@@ -90,7 +96,8 @@ const fn until(introduced: u32, removed: u32, feature: Feature) -> Entry {
 
 /// The features in upstream's order. The order decides which overload of a function comes first.
 static FEATURES: &[Entry] = &[
-    until(0, 38, Feature::CelGo(Release::V29)),
+    until(0, 37, Feature::CelGo(Release::V26)),
+    until(37, 38, Feature::CelGo(Release::V29)),
     since(38, Feature::CelGo(Release::V33)),
     since(38, Feature::RulesFirst),
     since(0, Feature::Library(&standard::LIBRARY)),

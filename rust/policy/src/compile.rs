@@ -94,6 +94,9 @@ pub(crate) struct Mutation {
     pub(crate) expression: Expression,
     /// Keeps the patch if the expression is a literal, and so always gives the same. `None` for other expressions.
     pub(crate) constant: Option<OnceLock<Patch>>,
+    /// Whether the value can contain a list or map that a library has made, and that upstream does not convert. Values
+    /// do not tell them from literals.
+    pub(crate) has_go_collections: bool,
 }
 
 /// What a mutation evaluates to.
@@ -158,7 +161,7 @@ impl Program {
             expression: compiler.expression(&annotation.value_expression, &[Type::String, Type::Null], true),
         });
         let annotations = annotations.collect();
-        let mutations = mutations.iter().map(|mutation| compiler.mutation(mutation)).collect();
+        let mutations = mutations.iter().map(|mutation| compiler.mutation(mutation, &spec.variables)).collect();
         let (reads, projections) = compiler.analysis.finish();
         Program {
             has_repeated_variables: variables.len() < spec.variables.len(),
@@ -256,7 +259,7 @@ impl Compiler {
 /// The checked expression, or upstream's error.
 fn checked(text: &str, env: &Env, accepted: Option<&[Type]>) -> Result<Checked, Box<str>> {
     let failed = |issues| format!("compilation failed: {issues}").into_boxed_str();
-    let ast = parse(text, &ParseOptions::kubernetes()).map_err(failed)?;
+    let ast = parse(text, &ParseOptions::kubernetes().in_release(env.release())).map_err(failed)?;
     let checked = check(ast, env).map_err(failed)?;
     if let Some(accepted) = accepted {
         accept(accepted, &checked.output)?;

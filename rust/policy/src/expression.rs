@@ -20,7 +20,7 @@ use celgate_cel::record::{Record, Shapes};
 use celgate_cel::time::zone::Zones;
 use celgate_cel::value::Value;
 use celgate_k8s::authz::{RequestResource, authorizer_value, request_resource_value};
-use celgate_k8s::environment::parse_options;
+use celgate_k8s::environment::{parse_options, release};
 use celgate_k8s::types::{OptionalVariables, variables};
 
 use crate::compile::COST_LIMIT_EXCEEDED;
@@ -91,7 +91,7 @@ impl Environment {
         let (version, server) = (declared.version()?, declared.server()?);
         Ok(Environment {
             env: environment::bare(version, server, types, all),
-            parse_options: parse_options(version),
+            parse_options: parse_options(version).in_release(release(server)),
             functions: Environments::of(server).functions(),
             names,
             tracked: declared.tracked,

@@ -106,7 +106,7 @@ fn with_variables(env: Env, variables: &[NamedExpression]) -> Env {
 }
 
 fn compile(env: &Env, text: &str) -> Result<Type, Issues> {
-    let ast = parse(text, &parse_options(Version::STORED))?;
+    let ast = parse(text, &parse_options(Version::STORED).in_release(env.release()))?;
     Ok(check(ast, env)?.output)
 }
 

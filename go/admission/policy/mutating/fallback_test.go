@@ -21,6 +21,7 @@ import (
 	"k8s.io/klog/v2/ktesting"
 
 	"github.com/celgate/celgate/go/internal/objecttest"
+	"github.com/celgate/celgate/go/internal/serverversion"
 	"github.com/celgate/celgate/go/internal/trace"
 )
 
@@ -66,12 +67,13 @@ func fallbackCounts(t *testing.T, policy string) map[string]float64 {
 func TestWhichMutationsFallBack(t *testing.T) {
 	const volumes = "Object{spec: Object.spec{volumes: object.spec.volumes + [Object.spec.volumes{name: 'new'}]}}"
 	const env = "[JSONPatch{op: 'replace', path: '/spec/containers/0/env', value: object.spec.containers[0].env.filter(e, e.name != 'A')}]"
-	tests := []struct {
+	type mutation struct {
 		name, expression string
 		// typed adds a match condition, after which upstream reads the object as a Go value.
 		typed, fails bool
 		fallback     trace.Fallback
-	}{
+	}
+	tests := []mutation{
 		{name: "a-change", expression: "[JSONPatch{op: 'add', path: '/metadata/labels/b', value: 'c'}]"},
 		{name: "no-change", expression: "[JSONPatch{op: 'add', path: '/metadata/labels/app', value: 'a'}]"},
 		{name: "failed-test", expression: "[JSONPatch{op: 'test', path: '/metadata/labels/app', value: 'other'}]"},
@@ -101,11 +103,20 @@ func TestWhichMutationsFallBack(t *testing.T) {
 		{name: "printed-struct", expression: "Object{spec: Object.spec{hostname: [object.spec]}}", typed: true, fails: true, fallback: trace.FallbackValue},
 		{name: "whole-object", expression: "[JSONPatch{op: 'replace', path: '', value: object}]", fallback: trace.FallbackObject},
 	}
-	for _, test := range tests {
+	// Kubernetes 1.36 does not convert the lists of libraries, and makes a map of a struct in an optional.
+	split := mutation{name: "split", expression: "Object{metadata: Object.metadata{finalizers: 'a/b,c/d'.split(',')}}"}
+	optional := mutation{name: "optional-struct", expression: "Object{?spec: has(object.spec) ? optional.of(Object.spec{hostname: 'a'}) : optional.none()}"}
+	if serverversion.Minor < 37 {
+		split.fails, split.fallback, optional.fallback = true, trace.FallbackValue, trace.FallbackStruct
+	}
+	for _, test := range append(tests, split, optional) {
 		t.Run(test.name, func(t *testing.T) {
 			t.Parallel()
 			var conditions []string
 			if test.typed {
+				if !serverversion.HasTypedValues() {
+					t.Skip("this version of Kubernetes reads no object as a Go value")
+				}
 				conditions = []string{"true"}
 			}
 			p := start(t, mutating(test.name, test.expression, conditions...)...)

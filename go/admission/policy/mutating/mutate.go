@@ -89,8 +89,7 @@ func (p *pass) mutateWithFallback(m *wire.Entry, object *object, reason trace.Fa
 		}
 	}
 	if !m.Plain {
-		//lint:ignore SA1019 upstream's match conditions set it, too
-		object.VersionedObject.UseSchemalessTypeRef, object.VersionedOldObject.UseSchemalessTypeRef = true, true
+		object.readTyped()
 	}
 	result, err := evaluatorOf(p.plan, m).fallbackPatch(p.ctx, int(m.Mutation), request)
 	if err != nil {

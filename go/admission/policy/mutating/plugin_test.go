@@ -31,6 +31,8 @@ import (
 	"k8s.io/client-go/openapi/openapitest"
 	"k8s.io/component-base/metrics/legacyregistry"
 	"k8s.io/component-base/metrics/testutil"
+
+	"github.com/celgate/celgate/go/internal/serverversion"
 )
 
 const addLabel = "Object{metadata: Object.metadata{labels: {'%s': 'b'}}}"
@@ -215,7 +217,10 @@ func TestPoliciesSeeEarlierChanges(t *testing.T) {
 
 // Whole structs compare raw JSON by its bytes, and other values by its content. A mutation sorts the keys of managedFields.
 func TestRawJSONComparesAsUpstream(t *testing.T) {
-	texts := []string{"", "null", "{}", `{"a":{},"b":{}}`, `{"b":{},"a":{}}`, `{"a":{}, "b":{}}`, `{"a":{},"a":{}}`, `{"a":{},"a": {}}`, `"a"`, `"\u0061"`, "{"}
+	texts := []string{"", "null", "{}", `{"a":{},"b":{}}`, `{"b":{},"a":{}}`, `{"a":{}, "b":{}}`, `{"a":{},"a":{}}`, `{"a":{},"a": {}}`, `"a"`, `"\u0061"`}
+	if serverversion.HasTypedValues() {
+		texts = append(texts, "{") // docs/differences.md
+	}
 	with := func(text string) *corev1.Pod {
 		object := pod()
 		object.ManagedFields = []metav1.ManagedFieldsEntry{{FieldsV1: metav1.NewFieldsV1(text)}}

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/celgate/celgate/go/internal/serverversion"
 	"github.com/celgate/celgate/go/internal/wire"
 )
 
@@ -81,6 +82,7 @@ func (r *parsedReport) add(entry *wire.Entry, plan *plan) error {
 		if uint64(entry.Match) >= uint64(len(plan.Matches)) || uint64(entry.Mutation) >= uint64(len(evaluatorOf(plan, entry).patches)) {
 			return errReport
 		}
+		entry.Plain = entry.Plain || !serverversion.HasTypedValues()
 		r.steps = append(r.steps, *entry)
 	default:
 		return fmt.Errorf("%w: an entry of kind %d", errReport, entry.Kind)

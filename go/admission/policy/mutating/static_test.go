@@ -12,6 +12,9 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apiserver/pkg/admission"
 	"k8s.io/apiserver/pkg/admission/initializer"
+	"k8s.io/apiserver/pkg/features"
+	utilfeature "k8s.io/apiserver/pkg/util/feature"
+	featuregatetesting "k8s.io/component-base/featuregate/testing"
 )
 
 // useManifests gives both plugins static policies with their bindings.
@@ -59,6 +62,7 @@ func TestStaticPoliciesAsUpstream(t *testing.T) {
 		objects[0].(*Policy).Spec.FailurePolicy = new(v1.Ignore)
 		return objects
 	}
+	featuregatetesting.SetFeatureGateDuringTest(t, utilfeature.DefaultFeatureGate, features.ManifestBasedAdmissionControlConfig, true)
 	again := policy("static", fmt.Sprintf(addLabel, "static"))
 	again[0].(*Policy).Spec.ReinvocationPolicy = v1.IfNeededReinvocationPolicy
 	for first, static := range map[string][]runtime.Object{

@@ -7,6 +7,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apiserver/pkg/admission"
 
+	"github.com/celgate/celgate/go/internal/serverversion"
 	"github.com/celgate/celgate/go/internal/trace"
 	"github.com/celgate/celgate/go/internal/wire"
 )
@@ -21,7 +22,13 @@ type unstructuredViews struct{ object, oldObject runtime.Object }
 // policy, because among API policies those with conditions run first.
 func hasLateConditions(steps []wire.Entry) bool {
 	first := slices.IndexFunc(steps, func(step wire.Entry) bool { return step.Plain })
-	return first >= 0 && slices.ContainsFunc(steps[first:], func(step wire.Entry) bool { return !step.Plain })
+	return first >= 0 && serverversion.HasTypedValues() && slices.ContainsFunc(steps[first:], func(step wire.Entry) bool { return !step.Plain })
+}
+
+// readTyped makes upstream's expressions read the Go values, as they do after a match condition.
+func (o *object) readTyped() {
+	//lint:ignore SA1019 upstream's match conditions set it, too
+	o.VersionedObject.UseSchemalessTypeRef, o.VersionedOldObject.UseSchemalessTypeRef = true, true
 }
 
 // cacheViews records what upstream has cached after a mutation. A failed mutation does not replace the object.

@@ -16,6 +16,7 @@ import (
 
 	"github.com/celgate/celgate/go/internal/dispatch"
 	"github.com/celgate/celgate/go/internal/policies"
+	"github.com/celgate/celgate/go/internal/serverversion"
 	"github.com/celgate/celgate/go/internal/trace"
 	"github.com/celgate/celgate/go/internal/wire"
 )
@@ -41,6 +42,7 @@ type reportReplayer struct {
 	hook        uint32
 	annotations annotations
 	failures    failureList
+	hasAudited  bool
 	// denied is the first reason to deny the request. Others are only counted.
 	denied error
 }
@@ -151,12 +153,25 @@ func (r *reportReplayer) decision(binding *bindingState, entry *wire.Entry) {
 			r.deny(binding.denial, entry)
 			r.count(rejected, binding, entry)
 		case v1.Audit:
-			r.failures.add(binding, entry)
+			r.audit(binding, entry)
 			r.count(audited, binding, entry)
 		case v1.Warn:
 			warning.AddWarning(r.ctx, "", binding.warning+entry.Text)
 			r.count(warned, binding, entry)
 		}
+	}
+}
+
+// audit adds a failure to the annotation. Where that has only the first one, it is published at once.
+func (r *reportReplayer) audit(binding *bindingState, entry *wire.Entry) {
+	switch {
+	case serverversion.AuditsAllFailures():
+		r.failures.add(binding, entry)
+	case !r.hasAudited:
+		r.hasAudited = true
+		first := failureList{}
+		first.add(binding, entry)
+		first.publish(r.attributes)
 	}
 }
 

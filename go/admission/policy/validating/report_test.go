@@ -24,6 +24,7 @@ import (
 
 	"github.com/celgate/celgate/go/internal/dispatch"
 	"github.com/celgate/celgate/go/internal/policies"
+	"github.com/celgate/celgate/go/internal/serverversion"
 	"github.com/celgate/celgate/go/internal/wire"
 )
 
@@ -177,6 +178,11 @@ func TestReplayNamespaceError(t *testing.T) {
 	if err != missing {
 		t.Errorf("got %v, want the look-up's own error", err)
 	}
+	// An annotation that has only the first failure is published at once.
+	if _, audited := annotations[FailuresKey]; audited == serverversion.AuditsAllFailures() {
+		t.Errorf("annotations %v", annotations)
+	}
+	delete(annotations, FailuresKey)
 	if len(warnings) != 1 || !maps.Equal(annotations, map[string]string{"p0/k": "v"}) {
 		t.Errorf("warnings %q, annotations %v", warnings, annotations)
 	}
@@ -188,7 +194,11 @@ func TestReplayCutsFailures(t *testing.T) {
 		report.decision(0, 1, i, 1, 2, "", fmt.Sprintf("failure %d", i))
 	}
 	_, annotations, err := replayed(t, report, nil)
-	if got := strings.Count(annotations[FailuresKey], "expressionIndex"); err != nil || got != MaxFailures {
+	want := 1
+	if serverversion.AuditsAllFailures() {
+		want = MaxFailures
+	}
+	if got := strings.Count(annotations[FailuresKey], "expressionIndex"); err != nil || got != want {
 		t.Errorf("%d failures, error %v", got, err)
 	}
 }

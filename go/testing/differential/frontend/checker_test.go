@@ -6,6 +6,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/celgate/celgate/go/internal/serverversion"
 )
 
 // maxChecked is the maximum length of the parser's expressions that are also checked. cel-go's checker can take
@@ -29,7 +31,7 @@ func TestChecker(t *testing.T) {
 	for i, c := range cases {
 		input[i] = c.String()
 	}
-	celgate := blocks(core(t, "CELGATE_CHECK_DUMP", input))
+	celgate := blocks(core(t, "CELGATE_CHECK_DUMP", input, fmt.Sprint("--minor=", serverversion.Minor)))
 	upstream := blocks(check(t, cases))
 	if len(upstream) != len(cases) || len(celgate) != len(cases) {
 		t.Fatalf("%d cases, %d results of cel-go, %d of the core", len(cases), len(upstream), len(celgate))

@@ -7,6 +7,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/celgate/celgate/go/internal/serverversion"
 )
 
 // parseErrors has the errors of an expression that does not parse, as both dumps print them.
@@ -28,8 +30,12 @@ func TestParser(t *testing.T) {
 	for i, text := range texts {
 		input[i] = hex.EncodeToString([]byte(text))
 	}
-	compareTrees(t, texts, parse(t, texts, false), core(t, "CELGATE_DUMP_AST", input))
-	compareTrees(t, texts, parse(t, texts, true), core(t, "CELGATE_DUMP_AST", input, "--macro-calls"))
+	var flags []string
+	if serverversion.Minor < 37 {
+		flags = []string{"--no-escaped-identifiers"}
+	}
+	compareTrees(t, texts, parse(t, texts, false), core(t, "CELGATE_DUMP_AST", input, flags...))
+	compareTrees(t, texts, parse(t, texts, true), core(t, "CELGATE_DUMP_AST", input, append(flags, "--macro-calls")...))
 }
 
 func compareTrees(t *testing.T, texts, want, got []string) {

@@ -45,6 +45,12 @@ requests:
     - 'p/b 12 [Audit]: expression ''object.spec.containers == 1'' resulted in error: no such overload'
     - 'p/b 13 [Audit]: failed expression: object.spec in [1]'
     - 'p/b 14 [Audit]: failed expression: object.metadata.name == 1'
+  until:
+    36:
+      expect:
+        verdict: allowed
+        failures:
+        - 'p/b 0 [Audit]: failed expression: object.spec == 1'
 - name: custom
   object: {apiVersion: example.com/v1, kind: Widget, metadata: {name: web, namespace: ns, labels: {a: b}}, spec: {containers: [{name: c}]}, status: {}}
   expect:

@@ -83,6 +83,12 @@ requests:
     - 'p/b 40 [Audit]: expression ''string(object.spec) == '''''' resulted in error: no such overload: string(map)'
     - 'p/b 42 [Audit]: failed expression: size(object.metadata.labels) == 2'
     - 'p/b 43 [Audit]: expression ''object.metadata.uid == '''''' resulted in error: no such key: uid'
+  until:
+    36:
+      expect:
+        verdict: allowed
+        failures:
+        - 'p/b 0 [Audit]: failed expression: object.spec == 1'
 - name: delete
   operation: DELETE
   oldObject: {apiVersion: v1, kind: Pod, metadata: {name: web, namespace: ns, labels: {app: web}, creationTimestamp: "2024-01-02T03:04:05Z"}, spec: {containers: [{name: c, image: nginx, resources: {limits: {memory: 64Mi, cpu: "1.5"}}, ports: [{containerPort: 80}], livenessProbe: {httpGet: {port: http, path: /}}}], activeDeadlineSeconds: 5, nodeSelector: {disk: ssd}}}

@@ -23,6 +23,13 @@ requests:
   changes: [{apply: {apiVersion: v1, kind: ConfigMap, metadata: {name: new, namespace: ns}, data: {name: web}}, unseen: true}]
   object: {apiVersion: v1, kind: Pod, metadata: {name: web, namespace: ns}}
   expect: {verdict: allowed}
+  until:
+    36:
+      expect:
+        verdict: denied
+        code: 422
+        reason: Invalid
+        message: 'pods "web" is forbidden: ValidatingAdmissionPolicy ''p'' with binding ''b'' denied request: failed to configure binding: no params found for policy binding with `Deny` parameterNotFoundAction'
 - name: stored and not told and another name
   object: {apiVersion: v1, kind: Pod, metadata: {name: db, namespace: ns}}
   expect:
@@ -30,6 +37,13 @@ requests:
     code: 422
     reason: Invalid
     message: 'pods "db" is forbidden: ValidatingAdmissionPolicy ''p'' with binding ''b'' denied request: failed expression: object.metadata.name == params.data.name'
+  until:
+    36:
+      expect:
+        verdict: denied
+        code: 422
+        reason: Invalid
+        message: 'pods "db" is forbidden: ValidatingAdmissionPolicy ''p'' with binding ''b'' denied request: failed to configure binding: no params found for policy binding with `Deny` parameterNotFoundAction'
 - name: told
   changes: [{apply: {apiVersion: v1, kind: ConfigMap, metadata: {name: new, namespace: ns}, data: {name: db}}}]
   object: {apiVersion: v1, kind: Pod, metadata: {name: db, namespace: ns}}

@@ -35,6 +35,12 @@ requests:
     - 'p/b 1 [Audit]: failed expression: object.spec.containers[0].resources.limits == oldObject.spec.containers[0].resources.limits'
     - 'p/b 2 [Audit]: failed expression: object.spec.containers[0].resources.limits.memory == oldObject.spec.containers[0].resources.limits.memory'
     - 'p/b 7 [Audit]: failed expression: object.spec != oldObject.spec'
+  until:
+    36:
+      expect:
+        verdict: allowed
+        failures:
+        - 'p/b 0 [Audit]: failed expression: object.spec.containers[0].resources == oldObject.spec.containers[0].resources'
 - name: custom
   operation: UPDATE
   object: {apiVersion: example.com/v1, kind: Widget, metadata: {name: w, namespace: ns}, spec: {containers: [{name: c, resources: {limits: {memory: 64Mi}}}]}}

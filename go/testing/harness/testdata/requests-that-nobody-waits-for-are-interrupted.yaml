@@ -92,6 +92,12 @@ requests:
     - 'fail/b 22 [Audit]: expression ''object.metadata.labels.transformMap(k, v, lists.range(60).size() + lists.range(60).filter(x, x > 1).size()).size() == 2'' resulted in error: operation interrupted: context canceled'
     - 'fail/b 23 [Audit]: last of 98'
     - 'fail/b 24 [Audit]: the message'
+  until:
+    36:
+      expect:
+        verdict: allowed
+        failures:
+        - 'fail/b 1 [Audit]: expression ''lists.range(100).all(x, x >= 0)'' resulted in error: operation interrupted'
 - name: nobody waits, and errors are ignored
   ended: true
   object: {apiVersion: v1, kind: Service, metadata: {name: web, namespace: ns}}
@@ -110,6 +116,13 @@ requests:
     code: 422
     reason: Invalid
     message: 'secrets "web" is forbidden: ValidatingAdmissionPolicy ''conditions'' with binding ''conditions'' denied request: expression ''lists.range(100).all(x, x >= 0)'' resulted in error: operation interrupted: context canceled'
+  until:
+    36:
+      expect:
+        verdict: denied
+        code: 422
+        reason: Invalid
+        message: 'secrets "web" is forbidden: ValidatingAdmissionPolicy ''conditions'' with binding ''conditions'' denied request: expression ''lists.range(100).all(x, x >= 0)'' resulted in error: operation interrupted'
 - name: nobody waits for an annotation
   ended: true
   object: {apiVersion: v1, kind: ConfigMap, metadata: {name: web, namespace: ns}}
@@ -120,3 +133,12 @@ requests:
     message: 'configmaps "web" is forbidden: ValidatingAdmissionPolicy ''annotations'' with binding ''annotations'' denied request: expression ''string(lists.range(100).map(x, x).size())'' resulted in error: operation interrupted: context canceled'
     annotations:
       annotations/kept: kept
+  until:
+    36:
+      expect:
+        verdict: denied
+        code: 422
+        reason: Invalid
+        message: 'configmaps "web" is forbidden: ValidatingAdmissionPolicy ''annotations'' with binding ''annotations'' denied request: expression ''string(lists.range(100).map(x, x).size())'' resulted in error: operation interrupted'
+        annotations:
+          annotations/kept: kept

@@ -19,3 +19,9 @@ requests:
     verdict: allowed
     failures:
     - 'p/b 1 [Audit]: failed expression: dyn([''db'']).includes(object.metadata.name)'
+  until:
+    36:
+      expect:
+        verdict: allowed
+        failures:
+        - "p/b 0 [Audit]: compilation error: compilation failed: ERROR: <input>:1:22: undeclared reference to 'includes' (in container '')\n | dyn(['web']).includes(object.metadata.name)\n | .....................^"

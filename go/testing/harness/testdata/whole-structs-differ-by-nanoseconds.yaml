@@ -26,6 +26,9 @@ requests:
     verdict: allowed
     failures:
     - 'p/b 0 [Audit]: failed expression: object.metadata == oldObject.metadata'
+  until:
+    36:
+      expect: {verdict: allowed}
 - name: the same instant
   operation: UPDATE
   object: {apiVersion: v1, kind: ConfigMap, metadata: {name: c, namespace: ns, managedFields: [{time: "2024-01-02T03:04:05.5Z"}]}}

@@ -182,6 +182,9 @@ func TestChanges(t *testing.T) {
 
 // A panic on the way to a webhook is not the server's end.
 func TestPanickingCall(t *testing.T) {
+	if serverversion.Minor < 37 {
+		t.Skip("upstream's client resolves services in a goroutine of net/http, where a panic ends the process with either plugin")
+	}
 	for _, policy := range []v1.FailurePolicyType{v1.Fail, v1.Ignore} {
 		server := startServer(t)
 		asked := webhook("w.example.com", server.Config("allow", true))

@@ -61,8 +61,11 @@ impl Checker<'_> {
 
     pub(super) fn message(&mut self, id: ExprId, type_name: &mut String, fields: &mut [StructField]) {
         let env = self.env;
-        let resolved =
-            env.resolve(type_name, |candidate| env.type_named(candidate).map(|ty| (candidate.to_owned(), ty)));
+        let resolved = match self.variable_as_type(type_name) {
+            Some((name, Type::Type(ty))) => Some((name, (*ty).clone())),
+            Some((name, ty)) => return self.not_a_type(id, &name, &ty, fields),
+            None => env.resolve(type_name, |candidate| env.type_named(candidate).map(|ty| (candidate.to_owned(), ty))),
+        };
         let Some((name, ty)) = resolved else {
             self.undeclared(id, type_name);
             return self.set_type(id, Type::Error);
@@ -79,6 +82,17 @@ impl Checker<'_> {
         self.set_type(id, ty);
         for field in fields {
             self.message_field(&struct_name, field);
+        }
+    }
+
+    fn not_a_type(&mut self, id: ExprId, name: &str, ty: &Type, fields: &mut [StructField]) {
+        self.set_reference(id, Reference { name: name.to_owned(), ..Reference::default() });
+        if *ty != Type::Error {
+            self.report(id, format!("'{}' is not a type", ty.declared_type_name()));
+        }
+        self.set_type(id, Type::Error);
+        for field in fields {
+            self.message_field(name, field);
         }
     }
 

@@ -150,12 +150,18 @@ impl Checker<'_> {
     fn resolve_simple(&self, name: &str) -> Option<Resolved> {
         let local = self.local(name);
         match local {
-            Some((local, ty)) if !name.starts_with('.') => {
-                debug_assert_eq!(local, name);
-                Some(Resolved { name: None, ty: ty.clone(), value: None })
+            Some((local, ty)) if !name.starts_with('.') || self.env.release() == Release::V26 => {
+                Some(Resolved { name: (local != name).then(|| local.clone()), ty: ty.clone(), value: None })
             }
             _ => self.resolve_global(name, local.is_some()),
         }
+    }
+
+    /// The name and the type of a variable, which cel-go 0.26 takes for the type of a message literal.
+    pub(super) fn variable_as_type(&self, name: &str) -> Option<(String, Type)> {
+        let name = name.strip_prefix('.').unwrap_or(name);
+        let ty = self.local(name).map(|(_, ty)| ty).or_else(|| self.env.variable(name));
+        Some((name.to_owned(), ty.filter(|_| self.env.release() == Release::V26)?.clone()))
     }
 
     /// Resolves a dotted name that is a variable, type or constant as a whole.
@@ -165,7 +171,8 @@ impl Checker<'_> {
             None => (false, name),
         };
         let first = rest.split('.').next().unwrap_or(rest);
-        let local = self.local(first).is_some();
+        // In cel-go 0.26, a comprehension's variable hides only a name that is equal to it.
+        let local = self.local(first).is_some() && self.env.release() > Release::V26;
         if local && !absolute {
             return None;
         }

@@ -3,6 +3,7 @@
 use std::cell::Cell;
 
 use super::EvalContext;
+use crate::release::Release;
 use crate::value::{EvalError, Value};
 
 /// Iterations after which a program checks whether its context has ended (apiserver `pkg/apis/cel/config.go`).
@@ -30,14 +31,16 @@ impl<'a> EvalContext<'a> {
     }
 
     /// Runs a program as cel-go's `ContextEval` does. Its iterations are counted separately, and the error of an
-    /// interrupted program contains the cause.
+    /// interrupted program contains the cause, except in cel-go 0.26.
     pub fn interruptible(&self, program: impl FnOnce() -> Value<'a>) -> Value<'a> {
         let Some(cause) = self.interrupt.cause else { return program() };
         let outer = self.interrupt.progress.replace((0, false));
         let value = program();
         self.interrupt.progress.set(outer);
         match value {
-            Value::Error(EvalError { message: INTERRUPTED }) => self.errorf(format_args!("{INTERRUPTED}: {cause}")),
+            Value::Error(EvalError { message: INTERRUPTED }) if self.release() > Release::V26 => {
+                self.errorf(format_args!("{INTERRUPTED}: {cause}"))
+            }
             value => value,
         }
     }
@@ -47,19 +50,19 @@ impl<'a> EvalContext<'a> {
         self.error(INTERRUPTED)
     }
 
-    /// Completes an iteration of a comprehension. Returns whether all comprehensions of the program are interrupted.
+    /// Completes an iteration of a comprehension. Returns whether it is interrupted.
     #[inline]
     pub(crate) fn interrupted(&self) -> bool {
         self.interrupt.cause.is_some() && self.check_interrupt()
     }
 
     /// cel-go's `CheckInterrupt`. It checks the context every [`INTERRUPT_CHECK_FREQUENCY`] iterations. An interrupt is
-    /// final.
+    /// final, but in cel-go 0.26 it ends only the current comprehension.
     #[cold]
     fn check_interrupt(&self) -> bool {
         let (completed, interrupted) = self.interrupt.progress.get();
         let completed = completed.wrapping_add(1);
-        let interrupted = interrupted || completed % INTERRUPT_CHECK_FREQUENCY == 0;
+        let interrupted = interrupted && self.release() > Release::V26 || completed % INTERRUPT_CHECK_FREQUENCY == 0;
         self.interrupt.progress.set((completed, interrupted));
         interrupted
     }

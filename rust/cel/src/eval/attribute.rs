@@ -80,7 +80,7 @@ impl<'a, R: Rules> Machine<'a, '_, R> {
         };
         let path = attribute.path.of(&self.program.qualifiers);
         let Some(Value::Record(record)) = base else {
-            return self.rest(attribute, 0, base, ident);
+            return self.rest(attribute, 0, base.map(|base| self.base(base)), ident);
         };
         if let Some(paths) = &self.ctx.caches.paths
             && let Some(end) = paths.get(record, attribute.path_id.number())
@@ -189,6 +189,7 @@ impl<'a, R: Rules> Machine<'a, '_, R> {
                 return self.branch(condition, truthy, falsy);
             }
         };
+        let base = self.base(base);
         // The error of a variable, unlike that of an expression, is passed to the first selection, which is charged.
         if attribute.path.len == 0 || matches!(base, Value::Halt) {
             return base;
@@ -281,10 +282,30 @@ impl<'a, R: Rules> Machine<'a, '_, R> {
                     found => found,
                 }
             }
-            _ => Found::Fail(
-                self.ctx.errorf(format_args!("invalid qualifier type: {}", key.go_type_name_in(self.program.release))),
-            ),
+            _ => {
+                let go_type = match key {
+                    Value::Null if self.is_go_value(attribute) => "<nil>",
+                    Value::Record(list) if list.is_list() && self.is_go_value(attribute) => "[]interface {}",
+                    Value::Record(_) if self.is_go_value(attribute) => "map[string]interface {}",
+                    _ => key.go_type_name_in(self.program.release),
+                };
+                Found::Fail(self.ctx.errorf(format_args!("invalid qualifier type: {go_type}")))
+            }
         }
+    }
+
+    /// Whether upstream resolves an attribute without making a CEL value: it starts at unstructured content, and selects by
+    /// strings and ints.
+    #[cold]
+    fn is_go_value(&self, attribute: &Attribute) -> bool {
+        let is_native = |qualifier: &Qualifier| match qualifier.kind {
+            QualifierKind::Constant(index) => matches!(self.key(index), Value::Int(_)),
+            _ => true,
+        };
+        let Base::Slot(slot, _) = attribute.base else { return false };
+        R::HAS_GO_INPUTS
+            && matches!(self.variable(slot), Some(Value::Record(_) | Value::Null))
+            && attribute.path.of(&self.program.qualifiers).iter().all(is_native)
     }
 
     /// The value of a constant key.

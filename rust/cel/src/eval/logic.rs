@@ -228,8 +228,10 @@ impl<'a, R: Rules> Machine<'a, '_, R> {
             Err(truth) => return truth,
         };
         if let (Value::String(text), Value::String(part)) = (text, part) {
-            let walked = if search == Search::Contains { tenth_of_text(text) } else { 1 };
-            let cost = walked.saturating_mul(tenth_of_text(part));
+            let cost = match search {
+                Search::Contains => tenth_of_text(text).saturating_mul(tenth_of_text(part)),
+                _ => tenth_of_text(if R::CHARGES_WHOLE_TEXT { text } else { part }),
+            };
             return self.charged_truth(cost, Truth::of(search.finds(text.as_bytes(), part.as_bytes())));
         }
         self.called(call, &[text, part])

@@ -13,18 +13,32 @@ pub(super) trait Rules {
     const SKIPS_EMPTY_RANGES: bool = false;
     /// Whether a comparison with NaN is false. Otherwise it is an error.
     const ORDERS_NAN: bool = false;
+    /// Whether an optional passes through its Go value when an attribute reads it ([`super::unwrap`]).
+    const UNWRAPS_OPTIONALS: bool = false;
+    /// Whether `or` and `orValue` return a value that is not an optional. Otherwise that is an error.
+    const PASSES_NON_OPTIONALS: bool = false;
+    /// Whether `startsWith` and `endsWith` are charged for the whole text. Otherwise they are for its affix.
+    const CHARGES_WHOLE_TEXT: bool = false;
+    /// Whether Kubernetes passes inputs as Go's maps and slices, whose types errors can name. Otherwise they are CEL values.
+    const HAS_GO_INPUTS: bool = false;
 }
 
-/// cel-go 0.29.
-pub(super) struct V29;
+/// cel-go 0.26. `TRACKED` is for programs whose cost depends on the tracker's stack (`plan::tracking`).
+pub(super) struct V26<const TRACKED: bool>;
 
-impl Rules for V29 {}
+impl<const TRACKED: bool> Rules for V26<TRACKED> {
+    const TRACKED: bool = TRACKED;
+    const UNWRAPS_OPTIONALS: bool = true;
+    const PASSES_NON_OPTIONALS: bool = true;
+    const CHARGES_WHOLE_TEXT: bool = true;
+    const HAS_GO_INPUTS: bool = true;
+}
 
-/// cel-go 0.29, for programs whose cost depends on the tracker's stack (`plan::tracking`).
-pub(super) struct V29Tracked;
+/// cel-go 0.29, with the same parameter.
+pub(super) struct V29<const TRACKED: bool>;
 
-impl Rules for V29Tracked {
-    const TRACKED: bool = true;
+impl<const TRACKED: bool> Rules for V29<TRACKED> {
+    const TRACKED: bool = TRACKED;
 }
 
 /// cel-go 0.33. It has no such stack any more.

@@ -119,35 +119,45 @@ impl FunctionTable {
     /// Collects the functions of these libraries. If several libraries declare a function, its overloads are tried in
     /// the order of the libraries.
     pub fn new<'l>(libraries: impl IntoIterator<Item = &'l Library>) -> FunctionTable {
-        let mut functions: HashMap<&'static str, Function> = HashMap::new();
-        for library in libraries {
-            let bound: HashMap<&str, &Implementation> =
-                library.implementations.iter().map(|implementation| (implementation.id, implementation)).collect();
-            for decl in (library.functions)() {
-                let function = functions.entry(decl.name).or_default();
-                for declared in &decl.overloads {
-                    let Some(implementation) = bound.get(declared.id) else {
-                        continue;
-                    };
-                    let overload = Arc::new(overload(decl.name, declared, implementation));
-                    match function.overloads.iter_mut().find(|known| known.id == declared.id) {
-                        Some(known) => *known = overload,
-                        None => function.overloads.push(overload),
-                    }
-                }
-                if let Some((_, traits)) = SINGLETONS.iter().find(|(name, _)| *name == decl.name) {
-                    let eval = bound.get(decl.name).map(|implementation| implementation.eval);
-                    let eval = eval.or_else(|| function.overloads.first().map(|overload| overload.eval));
-                    function.singleton = eval.map(|eval| (eval, *traits)).or(function.singleton);
+        let mut table = FunctionTable {
+            functions: HashMap::new(),
+            release: Release::default(),
+            structs: |_| false,
+            fields: |_, _, _| true,
+        };
+        libraries.into_iter().for_each(|library| table.add(library));
+        table
+    }
+
+    fn add(&mut self, library: &Library) {
+        let bound: HashMap<&str, &Implementation> =
+            library.implementations.iter().map(|implementation| (implementation.id, implementation)).collect();
+        for decl in (library.functions)() {
+            let function = self.functions.entry(decl.name).or_default();
+            for declared in &decl.overloads {
+                let Some(implementation) = bound.get(declared.id) else {
+                    continue;
+                };
+                let overload = Arc::new(overload(decl.name, declared, implementation));
+                match function.overloads.iter_mut().find(|known| known.id == declared.id) {
+                    Some(known) => *known = overload,
+                    None => function.overloads.push(overload),
                 }
             }
+            if let Some((_, traits)) = SINGLETONS.iter().find(|(name, _)| *name == decl.name) {
+                let eval = bound.get(decl.name).map(|implementation| implementation.eval);
+                let eval = eval.or_else(|| function.overloads.first().map(|overload| overload.eval));
+                function.singleton = eval.map(|eval| (eval, *traits)).or(function.singleton);
+            }
         }
-        FunctionTable { functions, release: Release::default(), structs: |_| false, fields: |_, _, _| true }
     }
 
     /// Lets programs that call these functions behave as a release of cel-go.
     #[must_use]
-    pub fn in_release(self, release: Release) -> FunctionTable {
+    pub fn in_release(mut self, release: Release) -> FunctionTable {
+        if let Some(library) = crate::library::standard::only_in(release) {
+            self.add(library);
+        }
         FunctionTable { release, ..self }
     }
 

@@ -14,10 +14,11 @@ use crate::function::{CostFn, EvalFn, Implementation, Library};
 use crate::ops::compare::compare;
 use crate::ops::equal_values;
 use crate::ops::format::type_text;
+use crate::release::Release;
 use crate::types::Type;
 use crate::value::{ListView, Traits, Value};
 
-/// The list library of cel-go 0.29.
+/// The list library of cel-go 0.26 and 0.29.
 pub static LIBRARY: Library = Library {
     name: "cel.lib.ext.lists",
     functions,
@@ -36,7 +37,7 @@ pub static LIBRARY_33: Library = Library {
     ),
 };
 
-/// The maximum length of a list that `lists.range` returns.
+/// The maximum length of a list that `lists.range` returns. cel-go 0.26 has only the cost limit.
 const MAX_RANGE: i64 = 1_000_000;
 
 const fn implementation(id: &'static str, eval: EvalFn, cost: CostFn) -> Implementation {
@@ -190,12 +191,14 @@ fn range<'a>(ctx: &EvalContext<'a>, args: &[Value<'a>]) -> Value<'a> {
     let [Value::Int(count)] = args else {
         return no_such_overload(ctx);
     };
-    if *count < 0 {
+    let is_checked = ctx.release() > Release::V26;
+    if *count < 0 && is_checked {
         return ctx.errorf(format_args!("lists.range: size must be non-negative, got {count}"));
     }
-    if *count > MAX_RANGE {
+    if *count > MAX_RANGE && is_checked {
         return ctx.errorf(format_args!("lists.range: size {count} exceeds maximum allowed ({MAX_RANGE})"));
     }
+    let count = count.max(&0);
     let size = usize::try_from(*count).unwrap_or(usize::MAX);
     match ctx.unaffordable(cost::allocating(1.0, count.unsigned_abs())).or_else(|| no_room(ctx, size)) {
         Some(halt) => halt,
@@ -215,11 +218,12 @@ fn flatten<'a>(ctx: &EvalContext<'a>, args: &[Value<'a>]) -> Value<'a> {
         _ => (None, 0),
     };
     let Some(list) = list else {
-        let target = args.first().map_or("", |target| type_text(target.type_name()));
+        let target = args.first().map_or("", |target| type_text(target.type_name(), ctx.release()));
         return match args.get(1) {
-            Some(depth) => {
-                ctx.errorf(format_args!("no such overload: {target}.flatten({})", type_text(depth.type_name())))
-            }
+            Some(depth) => ctx.errorf(format_args!(
+                "no such overload: {target}.flatten({})",
+                type_text(depth.type_name(), ctx.release())
+            )),
             None => ctx.errorf(format_args!("no such overload: {target}.flatten()")),
         };
     };

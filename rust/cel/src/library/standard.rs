@@ -5,11 +5,27 @@ pub mod decls;
 pub(crate) mod operators;
 mod timestamps;
 
+use crate::decls::{FunctionDecl, OverloadDecl};
 use crate::function::{Implementation, Library};
+use crate::release::Release;
+use crate::types::Type;
 
 /// The standard library. Every environment has it.
 pub static LIBRARY: Library =
     Library { name: "cel.lib.std", functions: decls::functions, implementations: &IMPLEMENTATIONS };
+
+/// The overloads that a release of cel-go has besides those of [`LIBRARY`]. 0.26 declares `duration(int)`, which always fails.
+pub(crate) fn only_in(release: Release) -> Option<&'static Library> {
+    static V26: Library = Library {
+        name: "cel.lib.std",
+        functions: || {
+            let overload = OverloadDecl::global("int64_to_duration", vec![Type::Int], Type::Duration);
+            vec![FunctionDecl::new("duration", vec![overload])]
+        },
+        implementations: &[conversions::INT_TO_DURATION],
+    };
+    (release == Release::V26).then_some(&V26)
+}
 
 static IMPLEMENTATIONS: [Implementation; 77] = {
     let parts: [&[Implementation]; 4] =

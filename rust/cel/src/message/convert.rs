@@ -68,7 +68,7 @@ pub(super) fn field<'a>(
 ) -> Result<Value<'a>, Value<'a>> {
     let mut json = Json::new(ctx);
     let unsupported = || {
-        let (message, name, ty) = (message.name, field.name, type_text(value.type_name()));
+        let (message, name, ty) = (message.name, field.name, type_text(value.type_name(), ctx.release()));
         Err(ctx.errorf(format_args!("unsupported field type for {message}.{name}: {ty}")))
     };
     let converted = match field.kind {
@@ -179,7 +179,7 @@ pub(super) fn mismatch<'a>(ctx: &EvalContext<'a>, value: Value<'a>, to: Target) 
             ctx.errorf(format_args!("type conversion error from struct type object to {go}"))
         }
         Value::Record(record) if record.is_typed() => {
-            let ty = type_text(value.type_name());
+            let ty = type_text(value.type_name(), ctx.release());
             ctx.errorf(format_args!("type conversion error from '{ty}' to '{go}'"))
         }
         Value::Lazy(map) => {

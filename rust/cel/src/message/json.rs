@@ -70,7 +70,7 @@ impl<'a, 'e> Json<'a, 'e> {
     pub(super) fn list_value(&mut self, list: ListView<'a>) -> Result<Value<'a>, Value<'a>> {
         let named = |value| if let Value::Type(name) = value { Value::String(name) } else { value };
         match list {
-            ListView::Concat(_) if self.ctx.release.get() == Release::V29 => self.elements(list.iter().map(named)),
+            ListView::Concat(_) if self.ctx.release.get() < Release::V33 => self.elements(list.iter().map(named)),
             _ => self.list(list),
         }
     }

@@ -3,6 +3,7 @@
 use std::fmt::{self, Write};
 
 use crate::context::EvalContext;
+use crate::release::Release;
 use crate::time;
 use crate::time::location::{LOCAL, Location};
 use crate::time::zone::ZoneOffset;
@@ -16,7 +17,7 @@ pub struct GoValue<'a>(pub Value<'a>);
 
 impl fmt::Display for GoValue<'_> {
     fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write_value(out, &|_| None, self.0, 0)
+        write_value(out, Style { local: &|_| None, release: Release::default() }, self.0, 0)
     }
 }
 
@@ -29,14 +30,22 @@ pub(crate) struct GoValueIn<'e, 'a> {
 impl fmt::Display for GoValueIn<'_, '_> {
     fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
         // If the time zone must be asked for, the evaluation stops and this text is discarded.
-        write_value(out, &|time| self.ctx.in_zone(LOCAL, time.seconds).ok(), self.value, 0)
+        let local = |time: Timestamp| self.ctx.in_zone(LOCAL, time.seconds).ok();
+        write_value(out, Style { local: &local, release: self.ctx.release() }, self.value, 0)
     }
 }
 
 /// Looks up the offset of the machine's time zone at a time. `None` means UTC.
 type Local<'l, 'a> = &'l dyn Fn(Timestamp) -> Option<ZoneOffset<'a>>;
 
-fn write_value(out: &mut dyn Write, local: Local<'_, '_>, value: Value<'_>, depth: u32) -> fmt::Result {
+/// What texts depend on besides the value.
+#[derive(Clone, Copy)]
+struct Style<'l, 'a> {
+    local: Local<'l, 'a>,
+    release: Release,
+}
+
+fn write_value(out: &mut dyn Write, style: Style<'_, '_>, value: Value<'_>, depth: u32) -> fmt::Result {
     if depth > MAX_DEPTH {
         return out.write_str("...");
     }
@@ -56,12 +65,12 @@ fn write_value(out: &mut dyn Write, local: Local<'_, '_>, value: Value<'_>, dept
             out.write_char(']')
         }
         Value::Duration(duration) => time::duration::write_go(out, duration.nanos),
-        Value::Timestamp(timestamp) => write_time(out, local, timestamp),
-        Value::Type(name) => out.write_str(type_text(name)),
+        Value::Timestamp(timestamp) => write_time(out, style.local, timestamp),
+        Value::Type(name) => out.write_str(type_text(name, style.release)),
         Value::Optional(None) => out.write_str("optional.none()"),
         Value::Optional(Some(inner)) => {
             out.write_str("optional(")?;
-            write_value(out, local, *inner, depth + 1)?;
+            write_value(out, style, *inner, depth + 1)?;
             out.write_char(')')
         }
         Value::Error(error) => out.write_str(error.message),
@@ -70,27 +79,27 @@ fn write_value(out: &mut dyn Write, local: Local<'_, '_>, value: Value<'_>, dept
         Value::Halt => Ok(()),
         Value::Accumulator => out.write_str("[]"),
         Value::List(_) | Value::Constants(_) | Value::Concat(_) | Value::Map(_) | Value::Record(_) => {
-            write_container(out, local, value, depth)
+            write_container(out, style, value, depth)
         }
     }
 }
 
 /// The name of a run-time type as Go's `%v` prints it. Lists, maps and optionals have parameters.
-pub(crate) fn type_text(name: &str) -> &str {
+pub(crate) fn type_text(name: &str, release: Release) -> &str {
     match name {
         "list" => "list(dyn)",
         "map" => "map(dyn, dyn)",
-        "optional_type" => "optional_type(dyn)",
+        "optional_type" if release > Release::V26 => "optional_type(dyn)",
         _ => name,
     }
 }
 
-fn write_container(out: &mut dyn Write, local: Local<'_, '_>, value: Value<'_>, depth: u32) -> fmt::Result {
+fn write_container(out: &mut dyn Write, style: Style<'_, '_>, value: Value<'_>, depth: u32) -> fmt::Result {
     if let Some(list) = ListView::of(value) {
         out.write_char('[')?;
         for (i, element) in list.iter().enumerate() {
             out.write_str(if i == 0 { "" } else { ", " })?;
-            write_value(out, local, element, depth + 1)?;
+            write_value(out, style, element, depth + 1)?;
         }
         return out.write_char(']');
     }
@@ -98,9 +107,9 @@ fn write_container(out: &mut dyn Write, local: Local<'_, '_>, value: Value<'_>, 
     let mut first = true;
     let mut put = |out: &mut dyn Write, key: Value<'_>, value: Value<'_>| {
         out.write_str(if std::mem::take(&mut first) { "" } else { ", " })?;
-        write_value(out, local, key, depth + 1)?;
+        write_value(out, style, key, depth + 1)?;
         out.write_str(": ")?;
-        write_value(out, local, value, depth + 1)
+        write_value(out, style, value, depth + 1)
     };
     match MapView::of(value) {
         Some(MapView::Entries(map)) => {

@@ -91,7 +91,7 @@ impl<'e> Planner<'e, '_> {
     }
 
     fn constant_index(&mut self, constant: Constant) -> Result<QualifierKind, PlanError> {
-        let old = self.options.functions.release == Release::V29;
+        let old = self.options.functions.release < Release::V33;
         let go_type = match constant {
             Constant::String(text) => return Ok(QualifierKind::String(self.names.add(&text))),
             Constant::Int(_) | Constant::Uint(_) | Constant::Double(_) | Constant::Bool(_) => {

@@ -14,6 +14,7 @@ use super::predicate::{Predicate, PredicateId, PredicatePool, Test};
 use super::slots::{Slot, SlotTable};
 use super::strings::StringPool;
 use crate::plan::{Base, Node, Program, QualifierKind};
+use crate::release::Release;
 use value::AbstractValue;
 
 /// What a variable, or a field of one, stands for.
@@ -258,6 +259,7 @@ impl<'l, 'p> Lowering<'l, 'p> {
                     let default = self.value(scope, default)?;
                     AbstractValue::Conditional(is_present, Box::new([*value, default]))
                 }
+                value @ AbstractValue::Slot(_) if program.release == Release::V26 => value,
                 _ => return None,
             },
             Node::List(aggregate) => {
@@ -280,7 +282,23 @@ impl<'l, 'p> Lowering<'l, 'p> {
     fn local(&mut self, scope: &Scope<'p>, variable: u32) -> Option<AbstractValue<'p>> {
         let (_, value) = scope.locals.iter().find(|(place, _)| *place == variable)?;
         self.hoist(value)?;
-        Some(value.clone())
+        self.survives_as_base(scope, value).then(|| value.clone())
+    }
+
+    /// Whether a value is the same as the base of an attribute. cel-go 0.26 changes what some optionals contain.
+    fn survives_as_base(&self, scope: &Scope<'p>, value: &AbstractValue<'p>) -> bool {
+        match value {
+            _ if scope.program.release > Release::V26 => true,
+            AbstractValue::Conditional(_, branches) => {
+                branches.iter().all(|branch| self.survives_as_base(scope, branch))
+            }
+            AbstractValue::Optional(_, inner) => match **inner {
+                AbstractValue::Slot(slot) => !self.slots.is_computed(slot),
+                AbstractValue::String(_) | AbstractValue::Int(_) | AbstractValue::Bool(_) => true,
+                _ => false,
+            },
+            _ => true,
+        }
     }
 
     /// Hoists all predicates that a value consists of: see [`PredicatePool::hoist`]. Each part counts as a step, as
@@ -355,7 +373,7 @@ impl<'l, 'p> Lowering<'l, 'p> {
                 self.input(input, slot, "")?
             }
             Base::Local(local) => self.local(scope, local)?,
-            Base::Node(node) => self.value(scope, node)?,
+            Base::Node(node) => self.value(scope, node).filter(|value| self.survives_as_base(scope, value))?,
             // The planner has moved the path into the branches. The cost of `has()` is not bounded here.
             Base::Conditional(condition, a, b) if !is_test => {
                 let condition = self.predicate(scope, condition)?;

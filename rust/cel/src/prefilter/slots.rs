@@ -180,6 +180,11 @@ impl SlotTable {
         Slot { index, level }
     }
 
+    /// Whether a slot holds the result of a function.
+    pub(super) fn is_computed(&self, slot: Slot) -> bool {
+        matches!(self.slots.get(usize::from(slot.index)), Some((_, SlotSource::Computed(_))))
+    }
+
     /// A new cache slot.
     pub(super) fn cache(&mut self, frame: Frame) -> Slot {
         let (number, level) = self.locate(frame);

@@ -83,7 +83,7 @@ impl<'a> Value<'a> {
 
     /// [`Self::go_type_name`] in a release of cel-go.
     pub fn go_type_name_in(&self, release: Release) -> &'a str {
-        let old = release == Release::V29;
+        let old = release < Release::V33;
         match self {
             Value::Null => "types.Null",
             Value::Bool(_) => "types.Bool",

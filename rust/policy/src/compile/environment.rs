@@ -27,10 +27,10 @@ pub(crate) struct Environments {
 impl Environments {
     /// The environments of a supported version. Others have those of [`Version::STORED`].
     pub(crate) fn of(version: Version) -> &'static Environments {
-        static ALL: [OnceLock<Environments>; Version::SUPPORTED.len()] =
-            [const { OnceLock::new() }; Version::SUPPORTED.len()];
-        let index = Version::SUPPORTED.iter().position(|supported| *supported == version).unwrap_or_default();
-        let version = Version::SUPPORTED[index];
+        static ALL: [OnceLock<Environments>; Version::ALL.len()] = [const { OnceLock::new() }; Version::ALL.len()];
+        let Some(index) = Version::ALL.iter().position(|supported| *supported == version) else {
+            return Environments::of(Version::STORED);
+        };
         ALL[index].get_or_init(|| Environments {
             base: on_server(version, version),
             functions: function_table(version),

@@ -7,14 +7,18 @@ use std::sync::OnceLock;
 
 use celgate_cel::ast::{Expr, ExprKind};
 use celgate_cel::message::open::UNSUPPORTED;
+use celgate_cel::release::Release;
 use celgate_cel::types::Type;
 use celgate_k8s::mutation::{JSON_PATCH, OBJECT};
 
 use super::{Compiled, Compiler, Expression, Mutation, checked, structs};
 use crate::api::{self, PatchType};
 
+/// The functions that return a Go list of strings, or a map of such lists.
+const GO_COLLECTIONS: [&str; 4] = ["split", "findAll", "getQuery", "validate"];
+
 impl Compiler {
-    pub(super) fn mutation(&mut self, mutation: &api::Mutation) -> Mutation {
+    pub(super) fn mutation(&mut self, mutation: &api::Mutation, variables: &[api::NamedExpression]) -> Mutation {
         let (patch, accepted) = match mutation.patch_type {
             PatchType::ApplyConfiguration => (&mutation.apply_configuration, Type::object(OBJECT)),
             PatchType::JsonPatch => (&mutation.json_patch, Type::list(Type::object(JSON_PATCH))),
@@ -24,7 +28,11 @@ impl Compiler {
             Ok((program, is_constant)) => (Ok(program), is_constant.then(OnceLock::new)),
             Err(error) => (Err(error), None),
         };
-        Mutation { patch_type: mutation.patch_type, expression: Expression { text: text.into(), program }, constant }
+        let mut texts = variables.iter().map(|variable| &*variable.expression).chain([text]);
+        let has_go_collections = self.with_authorizer.release() == Release::V26
+            && texts.any(|text| GO_COLLECTIONS.iter().any(|function| text.contains(function)));
+        let expression = Expression { text: text.into(), program };
+        Mutation { patch_type: mutation.patch_type, expression, constant, has_go_collections }
     }
 
     /// Compiles the expression of a patch, and reports whether it always gives the same.

@@ -51,7 +51,7 @@ impl<'a> Evaluator<'_, 'a> {
             Ok(Evaluated::Error(error)) if error.ends_with(UNSUPPORTED) => Patch::Fallback(Fallback::Struct),
             Ok(Evaluated::Error(_)) if mutation.expression.program.is_err() => Patch::Fallback(Fallback::Compilation),
             Ok(Evaluated::Error(error)) => Patch::Failed(error.to_owned()),
-            Ok(Evaluated::Value(value)) => json::write(self.ctx, value, mutation.patch_type),
+            Ok(Evaluated::Value(value)) => json::write(self.ctx, value, mutation),
         };
         Ok((patch, evaluation.spent()))
     }

@@ -3,6 +3,7 @@
 
 use crate::context::{EvalContext, Halt};
 use crate::ops::size;
+use crate::release::Release;
 use crate::value::{ListView, Value};
 
 /// The base cost of a call that creates a list.
@@ -42,10 +43,23 @@ pub(super) fn of_flatten_to_depth<'a>(_: &EvalContext<'a>, args: &[Value<'a>], _
 pub(super) fn of_flatten<'a>(ctx: &EvalContext<'a>, args: &[Value<'a>], _: Value<'a>) -> u64 {
     let depth = match args.get(1) {
         None => 1.0,
+        Some(&Value::Int(depth @ ..0)) if ctx.release() == Release::V26 => {
+            return negative(ctx, depth as f64 * args.first().map_or(1, size_of) as f64);
+        }
         Some(Value::Int(depth)) => *depth as f64,
         Some(other) => return panic(ctx, not_an_int(other)),
     };
     allocating(depth, args.first().map_or(1, size_of))
+}
+
+/// The base cost plus a negative number, which cel-go 0.26 converts to an unsigned one. Go's result depends on the processor:
+/// it is 0 on arm64, and wraps around on amd64.
+fn negative(ctx: &EvalContext<'_>, number: f64) -> u64 {
+    let refund = if cfg!(target_arch = "x86_64") { (number as i64).unsigned_abs() } else { 0 };
+    if refund > BASE {
+        ctx.uncharge(refund - BASE);
+    }
+    BASE.saturating_sub(refund)
 }
 
 /// The cost of flattening a list.

@@ -47,6 +47,9 @@ pub(super) const IMPLEMENTATIONS: [Implementation; 37] = [
     conversion("to_dyn", |ctx, args| one(ctx, args, |_, value| value)),
 ];
 
+pub(super) const INT_TO_DURATION: Implementation =
+    conversion("int64_to_duration", |ctx, args| one(ctx, args, convert::to_duration));
+
 const fn conversion(id: &'static str, eval: EvalFn) -> Implementation {
     Implementation { id, eval, cost: None }
 }

@@ -3,6 +3,7 @@
 use super::no_such_overload;
 use crate::context::EvalContext;
 use crate::ops::size::code_points;
+use crate::release::Release;
 use crate::value::Value;
 
 /// The byte offset of a code point. The end of the text has an offset, too. `None` beyond it.
@@ -64,6 +65,9 @@ pub(super) fn index_of<'a>(ctx: &EvalContext<'a>, args: &[Value<'a>]) -> Value<'
         [Value::String(text), Value::String(part), Value::Int(from)] => (*text, *part, *from),
         _ => return no_such_overload(ctx),
     };
+    if part.is_empty() && ctx.release() == Release::V26 {
+        return Value::Int(from);
+    }
     if from < 0 {
         return out_of_range(ctx, from);
     }
@@ -83,6 +87,9 @@ pub(super) fn last_index_of<'a>(ctx: &EvalContext<'a>, args: &[Value<'a>]) -> Va
         [Value::String(text), Value::String(part), Value::Int(from)] => (*text, *part, *from),
         _ => return no_such_overload(ctx),
     };
+    if part.is_empty() && ctx.release() == Release::V26 {
+        return Value::Int(from);
+    }
     if from < 0 {
         return out_of_range(ctx, from);
     }

@@ -15,6 +15,7 @@ use celgate_k8s::mutation::OBJECT;
 use serde::ser::{Error, Serialize, SerializeMap, Serializer};
 
 use crate::api::PatchType;
+use crate::compile::Mutation;
 use crate::report::{Fallback, Patch};
 
 /// The greatest int that is a number in a JSON patch (cel-go's `maxIntJSON`).
@@ -34,8 +35,10 @@ const MAX_UNJOINED_LEN: usize = 1000;
 const PLACEHOLDER: &str = "$go";
 
 /// Writes a patch.
-pub(super) fn write<'a>(ctx: &EvalContext<'a>, value: Value<'a>, patch_type: PatchType) -> Patch<String> {
-    let writer = Writer { ctx, patch_type, depth: Cell::new(0), has_placeholders: Cell::new(false) };
+pub(super) fn write<'a>(ctx: &EvalContext<'a>, value: Value<'a>, mutation: &Mutation) -> Patch<String> {
+    let &Mutation { patch_type, has_go_collections, .. } = mutation;
+    let writer =
+        Writer { ctx, patch_type, has_go_collections, depth: Cell::new(0), has_placeholders: Cell::new(false) };
     let mut text = Bounded(Vec::with_capacity(128));
     let mut serializer = serde_json::Serializer::new(&mut text);
     let written = match (patch_type, ListView::of(value)) {
@@ -120,6 +123,8 @@ impl TypeName<'_> {
 struct Writer<'w, 'a> {
     ctx: &'w EvalContext<'a>,
     patch_type: PatchType,
+    /// See [`Mutation::has_go_collections`].
+    has_go_collections: bool,
     /// The number of values that are being written. An error leaves it as it is.
     depth: Cell<u32>,
     has_placeholders: Cell<bool>,
@@ -188,6 +193,16 @@ impl<'a> Part<'_, 'a> {
             }
             (Value::Record(record), Json | Element | Verbatim) if record.is_typed() => unsupported(),
             (Value::Record(_), Element | Verbatim) => self.members(serializer, Verbatim, TypeName::Unchecked),
+            // Until Kubernetes 1.36, `convertField` converts only the lists and maps of literals and comprehensions.
+            (Value::Record(_), Field) if writer.ctx.release() == Release::V26 => {
+                self.members(serializer, Verbatim, TypeName::Unchecked)
+            }
+            (Value::Concat(_), Field) if writer.ctx.release() == Release::V26 => {
+                self.members(serializer, Element, TypeName::Unchecked)
+            }
+            (Value::List(_) | Value::Map(_), Field) if writer.has_go_collections && may_be_go_collection(value) => {
+                unsupported()
+            }
             // Since cel-go 0.33, `Value()` of joined lists is that of any other list.
             (Value::Concat(_), Field) if writer.ctx.release() >= Release::V33 => {
                 self.members(serializer, Element, self.type_name)
@@ -272,6 +287,14 @@ impl<'a> Part<'_, 'a> {
 
 fn is_scalar(value: Value<'_>) -> bool {
     matches!(value, Value::Bool(_) | Value::Int(_) | Value::Double(_) | Value::String(_))
+}
+
+/// Whether a value is a list of strings or an empty map.
+fn may_be_go_collection(value: Value<'_>) -> bool {
+    match value {
+        Value::List(elements) => elements.iter().all(|element| matches!(element, Value::String(_))),
+        _ => MapView::of(value).is_some_and(|map| map.is_empty()),
+    }
 }
 
 fn is_input(value: &Value<'_>) -> bool {
