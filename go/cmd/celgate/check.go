@@ -58,7 +58,7 @@ The exit status is 0 if all objects are admitted, 1 if any is denied, and 2 if a
 				return err
 			}
 			summary, err := check(command, cluster, request, paths, all, out)
-			if err == nil && (output == "junit" || output == "sarif") { // these formats have no summary
+			if err == nil && lacksSummary(output) {
 				fmt.Fprint(command.ErrOrStderr(), summary.Notes())
 			}
 			if err == nil && output == "text" && summary.Changed > 0 {
@@ -141,6 +141,9 @@ func decide(command *cobra.Command, checker *verdict.Checker, document *manifest
 	}
 	return checker.Check(command.Context(), document, request)
 }
+
+// lacksSummary reports whether a format has no place for a summary, whose notes then go to stderr.
+func lacksSummary(output string) bool { return output == "junit" || output == "sarif" }
 
 func stderrIsTerminal() bool { return term.IsTerminal(int(os.Stderr.Fd())) }
 

@@ -8,6 +8,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/celgate/celgate/go/cmd/celgate/internal/apiserver"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/explain"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/manifests"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/report"
@@ -67,6 +68,9 @@ The exit status is 0 if every object has a verdict, even a denial, and 2 otherwi
 				}
 			}
 			summary.Finish(checker, manifests.Skipped(sources))
+			if summary.Kubernetes != apiserver.Built {
+				summary.VersionNotes = append(summary.VersionNotes, "the values of subexpressions come from the engine of "+apiserver.Built.String())
+			}
 			fmt.Fprint(command.ErrOrStderr(), summary.Notes())
 			switch {
 			case summary.Total() == 0:

@@ -6,6 +6,7 @@ import (
 
 	"github.com/spf13/pflag"
 
+	"github.com/celgate/celgate/go/cmd/celgate/internal/apiserver"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/verdict"
 )
 
@@ -59,6 +60,35 @@ func (d *dryRun) String() string {
 
 // Type implements pflag.Value.
 func (*dryRun) Type() string { return "mode" }
+
+// versionFlag is a version of Kubernetes. It is zero unless it is set.
+type versionFlag struct{ minor apiserver.Minor }
+
+// Set implements pflag.Value.
+func (v *versionFlag) Set(text string) error {
+	if text == "" {
+		return nil
+	}
+	return v.minor.UnmarshalText([]byte(text))
+}
+
+func (v *versionFlag) String() string {
+	if v.minor == 0 {
+		return ""
+	}
+	return v.minor.String()
+}
+
+// Type implements pflag.Value.
+func (*versionFlag) Type() string { return "version" }
+
+// choose makes all answers those of the version, if it is set.
+func (v *versionFlag) choose() error {
+	if v.minor == 0 {
+		return nil
+	}
+	return apiserver.Select(v.minor)
+}
 
 // files are the manifests that a command reads: its arguments, or --filename as in kubectl.
 type files struct{ flag []string }

@@ -6,6 +6,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/celgate/celgate/go/cmd/celgate/internal/apiserver"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/lint"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/report"
 )
@@ -41,7 +42,7 @@ The exit status is 0 without findings, 1 with findings, and 2 if something canno
 			if err != nil {
 				return err
 			}
-			return writeFindings(command, options, out, output == "text")
+			return writeFindings(command, options, out, output)
 		},
 	}
 	flags := command.Flags()
@@ -53,13 +54,13 @@ The exit status is 0 without findings, 1 with findings, and 2 if something canno
 }
 
 // writeFindings writes the report. Human-readable output combines identical findings.
-func writeFindings(command *cobra.Command, options *lint.Options, out report.Writer, humanReadable bool) error {
+func writeFindings(command *cobra.Command, options *lint.Options, out report.Writer, output string) error {
 	findings, checked, err := lint.Run(command.Context(), options)
 	if err != nil {
 		return err
 	}
 	written, invalid := findings, 0
-	if humanReadable {
+	if output == "text" {
 		written = lint.Combine(findings)
 	}
 	for _, finding := range written {
@@ -73,7 +74,14 @@ func writeFindings(command *cobra.Command, options *lint.Options, out report.Wri
 	if checked == 0 && invalid == 0 {
 		return fmt.Errorf("no policies or bindings in %s", strings.Join(options.Policies, ", "))
 	}
-	if err := out.Close(&lintResults{checked, len(findings)}); err != nil {
+	results := &lintResults{checked, len(findings), apiserver.DescribeVersion()}
+	if results.Kubernetes != apiserver.Built {
+		results.VersionNotes = append(results.VersionNotes, "the failing part of an expression is located by the engine of "+apiserver.Built.String())
+	}
+	if lacksSummary(output) {
+		fmt.Fprint(command.ErrOrStderr(), results.VersionText())
+	}
+	if err := out.Close(results); err != nil {
 		return err
 	}
 	switch {
@@ -89,10 +97,11 @@ func writeFindings(command *cobra.Command, options *lint.Options, out report.Wri
 type lintResults struct {
 	Checked  int `json:"checked"`
 	Findings int `json:"findings"`
+	apiserver.VersionInfo
 }
 
 func (r *lintResults) String() string {
-	return report.Count(r.Checked, "policy or binding", "policies and bindings") + ": " + report.Count(r.Findings, "finding", "findings")
+	return r.VersionText() + report.Count(r.Checked, "policy or binding", "policies and bindings") + ": " + report.Count(r.Findings, "finding", "findings")
 }
 
 func result(finding *lint.Finding) report.Result {

@@ -68,13 +68,11 @@ func newCommand() *cobra.Command {
 	if strings.HasPrefix(filepath.Base(os.Args[0]), "kubectl-") {
 		root.Annotations = map[string]string{cobra.CommandDisplayNameAnnotation: "kubectl celgate"}
 	}
-	kubernetes := root.PersistentFlags().String("kubernetes", baseversion.DefaultKubeBinaryVersion, "Kubernetes minor version to emulate")
-	root.PersistentPreRunE = func(*cobra.Command, []string) error {
-		if err := apiserver.Emulate(*kubernetes); err != nil {
-			return fmt.Errorf("--kubernetes=%s: %w", *kubernetes, err)
-		}
-		return nil
-	}
-	root.AddCommand(newCheckCommand(), newTestCommand(), newExplainCommand(), newLintCommand(), newAuditCommand())
+	kubernetes := &versionFlag{}
+	root.PersistentFlags().Var(kubernetes, "kubernetes",
+		fmt.Sprintf("Version of Kubernetes to answer as, from %s to %s. Defaults to the cluster's if one is read, or %s",
+			apiserver.Oldest, apiserver.Newest, apiserver.Built))
+	root.PersistentPreRunE = func(*cobra.Command, []string) error { return kubernetes.choose() }
+	root.AddCommand(newCheckCommand(), newTestCommand(), newExplainCommand(), newLintCommand(), newAuditCommand(), newUpgradeCommand(kubernetes), newSideCommand())
 	return root
 }

@@ -8,6 +8,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/celgate/celgate/go/cmd/celgate/internal/apiserver"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/report"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/suite"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/verdict"
@@ -74,6 +75,9 @@ The exit status is 0 if all tests pass, 1 if any fails, and 2 if they cannot run
 					return err
 				}
 			}
+			if results.VersionInfo = apiserver.DescribeVersion(); update || lacksSummary(output) {
+				fmt.Fprint(command.ErrOrStderr(), results.VersionText())
+			}
 			if !update {
 				if err := out.Close(results); err != nil {
 					return err
@@ -115,6 +119,7 @@ type testResults struct {
 	Failed int `json:"failed"`
 	// Broken counts the tests and suites that cannot run.
 	Broken int `json:"broken"`
+	apiserver.VersionInfo
 }
 
 func (r *testResults) add(outcome string) {
@@ -145,5 +150,5 @@ func (r *testResults) String() string {
 	if r.Broken > 0 {
 		text += fmt.Sprintf(", %d cannot run", r.Broken)
 	}
-	return text
+	return r.VersionText() + text
 }

@@ -110,10 +110,13 @@ func freeEngine(ptr *C.celgate_engine) { C.celgate_engine_free(ptr) }
 
 // NewPolicy compiles a ValidatingAdmissionPolicy from JSON. An expression that does not compile is no error here. It
 // becomes an evaluation error under the policy's failurePolicy.
-func NewPolicy(json []byte) (*Policy, error) {
+func NewPolicy(json []byte) (*Policy, error) { return NewPolicyFor(serverversion.Minor, json) }
+
+// NewPolicyFor is NewPolicy for a minor version of Kubernetes.
+func NewPolicyFor(minor uint32, json []byte) (*Policy, error) {
 	var ptr *C.celgate_policy
 	err := withMessage("policy", func(text *C.uint8_t, size C.size_t, length *C.size_t) C.celgate_status {
-		return C.celgate_policy_new_for(C.uint32_t(serverversion.Minor), pointer(json), C.size_t(len(json)), &ptr, text, size, length)
+		return C.celgate_policy_new_for(C.uint32_t(minor), pointer(json), C.size_t(len(json)), &ptr, text, size, length)
 	})
 	if err != nil {
 		return nil, err

@@ -368,6 +368,18 @@ celgate_status celgate_policy_new_for(uint32_t minor,
 // `policy` is NULL or live.
 uint64_t celgate_policy_evaluations(const struct celgate_policy *policy);
 
+// Writes the expressions of a policy that do not compile to `out`, as JSON (docs/abi.md, "Handles").
+//
+// Returns `CELGATE_STATUS_OK`; `CELGATE_STATUS_BUFFER_TOO_SMALL` when `out` is too small, to be called again with
+// `*out_len_out` bytes; `CELGATE_STATUS_INVALID` with a message in `out` when `policy` is NULL.
+//
+// # Safety
+// `policy` is NULL or live; `out` points to `out_cap` writable bytes or is NULL; `out_len_out` is writable.
+celgate_status celgate_policy_compile_errors(const struct celgate_policy *policy,
+                                             uint8_t *out,
+                                             size_t out_cap,
+                                             size_t *out_len_out);
+
 // Frees a policy; NULL is a no-op. Engines made from it keep what they need.
 //
 // # Safety

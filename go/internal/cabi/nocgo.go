@@ -42,6 +42,12 @@ func Trim() {}
 // NewPolicy returns an error.
 func NewPolicy([]byte) (*Policy, error) { return nil, errMissing }
 
+// NewPolicyFor returns an error.
+func NewPolicyFor(uint32, []byte) (*Policy, error) { return nil, errMissing }
+
+// CompileErrors returns an error.
+func (*Policy) CompileErrors() ([]byte, error) { return nil, errMissing }
+
 // Evaluations returns 0.
 func (*Policy) Evaluations() uint64 { return 0 }
 

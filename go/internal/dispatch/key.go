@@ -91,6 +91,7 @@ type keyRef struct {
 	Equivalents []equivalentRef `json:"equivalents"`
 	Answers     []string        `json:"answers"`
 	Trace       bool            `json:"trace,omitempty"`
+	Costs       bool            `json:"costs,omitempty"`
 }
 
 // ref returns the key as the core reads it, with the equivalent resources in the mapper's order.
@@ -104,6 +105,7 @@ func (k *Key) ref() keyRef {
 		Equivalents: []equivalentRef{},
 		Answers:     answers,
 		Trace:       k.Traced,
+		Costs:       k.Traced,
 	}
 	if k.Mapper == nil {
 		return ref

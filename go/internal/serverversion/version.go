@@ -22,3 +22,6 @@ func AuditsAllFailures() bool { return Minor >= 37 }
 
 // FetchesParams reports whether a param that its informer lacks is read from the API server.
 func FetchesParams() bool { return Minor >= 37 }
+
+// MergesDuplicateKeys reports whether an apply configuration can change an object in which a list has one key twice.
+func MergesDuplicateKeys() bool { return Minor >= 35 }

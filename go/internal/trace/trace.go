@@ -68,6 +68,16 @@ type Evaluation struct {
 	Annotations []Annotation
 	// Mutations are in the same order as in the policy.
 	Mutations []Mutation
+	// Costs are zero if upstream's engine evaluates.
+	Costs Costs
+}
+
+// Costs is what an evaluation has used of each cost limit.
+type Costs struct {
+	// Expression is the cost of the most expensive expression or variable.
+	Expression uint32
+	// Conditions is the cost of all match conditions, and Others that of all other expressions.
+	Conditions, Others uint32
 }
 
 // The indexes of failures that belong to no single validation or mutation.

@@ -3,6 +3,8 @@ package wire
 import (
 	"encoding/binary"
 	"fmt"
+
+	"github.com/celgate/celgate/go/internal/trace"
 )
 
 // EntryKind is the kind of a report entry; values are those of docs/abi.md, "The report".
@@ -32,6 +34,8 @@ const (
 	// EntrySkipped is an ignored configuration error, or without a text a binding that selects no params. Only traces
 	// have it.
 	EntrySkipped EntryKind = 11
+	// EntryCosts follows each EntryEvaluation. Entry.Costs reads it.
+	EntryCosts EntryKind = 12
 )
 
 // NoBinding is the binding of an entry that has none.
@@ -74,6 +78,11 @@ type Entry struct {
 	ParamNamespace, ParamName string
 	// Observed says that upstream observes the evaluation time of these match conditions.
 	Observed bool
+}
+
+// Costs returns the numbers of an EntryCosts.
+func (e *Entry) Costs() trace.Costs {
+	return trace.Costs{Expression: e.Expression, Conditions: e.Match, Others: e.Mutation}
 }
 
 // Report reads a report entry by entry. Its texts share one copy of the report.
@@ -132,6 +141,8 @@ func (r *Report) Next(entry *Entry) bool {
 		entry.Match, entry.Expression = r.u32(), r.u32()
 		entry.Excluded = entry.Expression != ^uint32(0)
 		entry.ParamNamespace, entry.ParamName = r.text(), r.text()
+	case EntryCosts:
+		entry.Expression, entry.Match, entry.Mutation = r.u32(), r.u32(), r.u32()
 	default:
 		r.fail("unknown kind %d", uint32(entry.Kind))
 	}

@@ -34,8 +34,8 @@ pub use plan::{
     celgate_totals,
 };
 pub use policy::{
-    celgate_binding, celgate_binding_free, celgate_binding_new, celgate_policy, celgate_policy_evaluations,
-    celgate_policy_free, celgate_policy_new, celgate_policy_new_for,
+    celgate_binding, celgate_binding_free, celgate_binding_new, celgate_policy, celgate_policy_compile_errors,
+    celgate_policy_evaluations, celgate_policy_free, celgate_policy_new, celgate_policy_new_for,
 };
 pub use scratch::{
     celgate_scratch, celgate_scratch_free, celgate_scratch_new, celgate_scratch_reset, celgate_scratch_result,

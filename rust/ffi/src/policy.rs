@@ -5,7 +5,7 @@ use std::sync::Arc;
 use ::celgate_policy::{Binding, Policy, Version};
 
 use crate::guard::{guard, guard_request};
-use crate::raw;
+use crate::raw::{self, Buffer};
 use crate::status::celgate_status;
 
 /// A compiled ValidatingAdmissionPolicy or MutatingAdmissionPolicy. Immutable; any thread.
@@ -75,6 +75,28 @@ pub unsafe extern "C" fn celgate_policy_evaluations(policy: *const celgate_polic
         celgate_status::Ok
     });
     evaluations
+}
+
+/// Writes the expressions of a policy that do not compile to `out`, as JSON (docs/abi.md, "Handles").
+///
+/// Returns `CELGATE_STATUS_OK`; `CELGATE_STATUS_BUFFER_TOO_SMALL` when `out` is too small, to be called again with
+/// `*out_len_out` bytes; `CELGATE_STATUS_INVALID` with a message in `out` when `policy` is NULL.
+///
+/// # Safety
+/// `policy` is NULL or live; `out` points to `out_cap` writable bytes or is NULL; `out_len_out` is writable.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn celgate_policy_compile_errors(
+    policy: *const celgate_policy,
+    out: *mut u8,
+    out_cap: usize,
+    out_len_out: *mut usize,
+) -> celgate_status {
+    guard(|| {
+        // SAFETY: by this function's contract.
+        let (policy, mut out) = unsafe { (raw::handle(policy), Buffer::new(out, out_cap, out_len_out)) };
+        let policy = policy.ok_or_else(|| "policy is NULL".to_owned());
+        out.finish(policy.map(|policy| policy.0.compile_errors_json().into_bytes()))
+    })
 }
 
 /// Frees a policy; NULL is a no-op. Engines made from it keep what they need.

@@ -127,6 +127,40 @@ impl Program {
         self.variables.iter().enumerate().find(found)
     }
 
+    /// The fields of a policy whose expressions do not compile, each with its error.
+    pub(crate) fn errors(&self) -> impl Iterator<Item = (String, &str)> {
+        let mut all = Vec::new();
+        let mut add = |list: &str, index: usize, field: &str, program| {
+            all.push((format!("spec.{list}[{index}].{field}"), program))
+        };
+        self.variables
+            .iter()
+            .enumerate()
+            .for_each(|(i, variable)| add("variables", i, "expression", &variable.program));
+        self.conditions
+            .iter()
+            .enumerate()
+            .for_each(|(i, condition)| add("matchConditions", i, "expression", &condition.program));
+        for (i, validation) in self.validations.iter().enumerate() {
+            add("validations", i, "expression", &validation.expression.program);
+            if let Some(message) = &validation.message_expression {
+                add("validations", i, "messageExpression", &message.program);
+            }
+        }
+        for (i, annotation) in self.annotations.iter().enumerate() {
+            add("auditAnnotations", i, "valueExpression", &annotation.expression.program);
+        }
+        for (i, mutation) in self.mutations.iter().enumerate() {
+            let field = match mutation.patch_type {
+                PatchType::ApplyConfiguration => "applyConfiguration.expression",
+                PatchType::JsonPatch => "jsonPatch.expression",
+            };
+            add("mutations", i, field, &mutation.expression.program);
+        }
+        let errors = all.into_iter().filter_map(|(field, program)| Some((field, &**program.as_ref().err()?)));
+        errors.filter(|(_, error)| *error != celgate_cel::message::open::UNSUPPORTED)
+    }
+
     /// Compiles a policy's expressions as a server of the version sees stored ones.
     pub(crate) fn compile(spec: &PolicySpec, mutations: &[api::Mutation], version: Version) -> Program {
         let environments = Environments::of(version);

@@ -32,6 +32,8 @@ pub struct Plan {
     pub(crate) asks_for_time_zones: bool,
     /// Whether reports also have the evaluations that change nothing in the answer.
     pub(crate) traces: bool,
+    /// Whether traces have the costs of evaluations.
+    pub(crate) traces_costs: bool,
     pub(crate) candidates: Candidates,
     /// The inputs that any of the expressions reads. The others are not prepared.
     pub(crate) reads: Reads,
@@ -56,6 +58,8 @@ struct Caller {
     answers: Vec<String>,
     #[serde(default)]
     trace: bool,
+    #[serde(default)]
+    costs: bool,
 }
 
 impl Plan {
@@ -85,6 +89,7 @@ impl Plan {
                 PolicyPrefilter::new(&kind, candidates.policies(), true)
             },
             traces: caller.trace,
+            traces_costs: caller.trace && caller.costs,
             webhook_prefilter: WebhookPrefilter::new(&kind, candidates.webhooks()),
             info: Info::new(&kind, &candidates, versions, reads, projections, caller.trace),
             asks_for_time_zones: answers::has_time_zones(&caller.answers),

@@ -71,6 +71,17 @@ impl<T> Patch<T> {
     }
 }
 
+/// What an evaluation has used of each cost limit.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
+pub(crate) struct Costs {
+    /// The most expensive expression or variable.
+    pub(crate) expression: u32,
+    /// All match conditions.
+    pub(crate) conditions: u32,
+    /// All other expressions.
+    pub(crate) others: u32,
+}
+
 /// The object that an entry of the report is about: indices of the engine.
 #[derive(Debug, Clone, Copy)]
 pub(crate) struct Subject {
@@ -200,6 +211,11 @@ impl Report<'_> {
         self.numbers([10, subject.hook, subject.binding(), matched, false_condition.unwrap_or(NONE)]);
         self.text(param.0);
         self.text(param.1);
+    }
+
+    /// In a trace, the costs of the evaluation that has just begun.
+    pub(crate) fn costs(&mut self, subject: Subject, Costs { expression, conditions, others }: Costs) {
+        self.numbers([12, subject.hook, subject.binding(), expression, conditions, others]);
     }
 
     /// In a trace, a policy or binding that matches but is not evaluated. The error is a configuration error under

@@ -225,6 +225,7 @@ impl<'p, 'a> Evaluator<'p, 'a> {
         if !self.invocation.program.conditions.is_empty() && matches!(self.invocation.only_mutation, None | Some(0)) {
             let (outcome, spent) = self.conditions()?;
             cost += spent;
+            results.conditions_cost = spent;
             match (outcome, self.invocation.on_error) {
                 (match_conditions::Outcome::Match, _) => {}
                 (match_conditions::Outcome::Excluded { index, errors }, _) => {

@@ -12,6 +12,7 @@ import (
 	plugincel "k8s.io/apiserver/pkg/admission/plugin/cel"
 	"k8s.io/apiserver/pkg/admission/plugin/policy/mutating/patch"
 
+	"github.com/celgate/celgate/go/internal/serverversion"
 	"github.com/celgate/celgate/go/internal/trace"
 	"github.com/celgate/celgate/go/internal/wire"
 )
@@ -49,6 +50,11 @@ func (p *pass) mutate(m *wire.Entry, object *object) (changed bool, err error) {
 	prepared := evaluatorOf(p.plan, m).patches[m.Mutation].prepare(m.Text, object)
 	if prepared.general == nil {
 		return true, p.mutateWithFallback(m, object, trace.FallbackValue)
+	}
+	if _, merges := prepared.general.(configuration); merges && !serverversion.MergesDuplicateKeys() {
+		if _, err := object.converter.ObjectToTyped(object.VersionedObject.Object()); err != nil {
+			return false, fmt.Errorf("error applying patch: failed to convert original object to typed object: %w", err)
+		}
 	}
 	if object.convertible {
 		if changed, supported, err := object.apply(prepared); supported {

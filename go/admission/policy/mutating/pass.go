@@ -106,6 +106,8 @@ func (p *pass) invokeAll(reinvocations *reinvocations) error {
 		switch step.Kind {
 		case wire.EntryEvaluation:
 			err = p.beginTrace(step)
+		case wire.EntryCosts:
+			p.traced.Costs = step.Costs()
 		case wire.EntryMatchConditions:
 			p.exclude(step)
 		default:

@@ -12,7 +12,7 @@ import (
 // parsedReport is a report from the core, with its entries grouped by kind. Its slices are reused.
 type parsedReport struct {
 	// steps are the mutations and the unsatisfied match conditions, in upstream's order. The Text of a match condition entry is
-	// its error under failurePolicy Fail. When tracing, the start of each evaluation is also a step.
+	// its error under failurePolicy Fail. When tracing, the start of each evaluation and its costs are also steps.
 	steps []wire.Entry
 	// misconfigured are the unusable policies and bindings under failurePolicy Fail. When tracing, it includes skipped ones.
 	misconfigured []wire.Entry
@@ -67,7 +67,7 @@ func (r *parsedReport) add(entry *wire.Entry, plan *plan) error {
 		r.misconfigured = append(r.misconfigured, *entry)
 	case wire.EntryNamespaceError:
 		r.namespaceMissing = true
-	case wire.EntryMatchConditions, wire.EntryEvaluation:
+	case wire.EntryMatchConditions, wire.EntryEvaluation, wire.EntryCosts:
 		r.steps = append(r.steps, *entry)
 	case wire.EntryDecision:
 		if len(r.steps) == 0 {

@@ -21,6 +21,8 @@ func record(t *trace.Trace, p *plan, w *policies.Work, entry *wire.Entry) error 
 	}
 	e := t.Evaluations[len(t.Evaluations)-1]
 	switch entry.Kind {
+	case wire.EntryCosts:
+		e.Costs = entry.Costs()
 	case wire.EntryMatchConditions:
 		if !entry.Excluded {
 			e.State = trace.ConditionsFailed

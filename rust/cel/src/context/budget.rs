@@ -19,6 +19,8 @@ pub const STEP_LIMIT: u64 = 1 << 26;
 pub(super) struct Budget {
     cost: Cell<u64>,
     cost_limit: u64,
+    /// The highest cost of an evaluation that has ended.
+    highest: Cell<u64>,
     /// Bytes of the arena in use when the context was created or renewed.
     memory_before: Cell<usize>,
     /// Steps of work without cost that are left.
@@ -32,6 +34,7 @@ impl Budget {
         Budget {
             cost: Cell::new(0),
             cost_limit,
+            highest: Cell::new(0),
             memory_before: Cell::new(used(arena)),
             steps: Cell::new(STEP_LIMIT),
             rounds: Cell::new(0),
@@ -40,6 +43,7 @@ impl Budget {
 
     pub(super) fn renew(&self, arena: &Bump) {
         self.cost.set(0);
+        self.highest.set(0);
         self.memory_before.set(used(arena));
         self.steps.set(STEP_LIMIT);
         self.rounds.set(0);
@@ -146,7 +150,14 @@ impl<'a> EvalContext<'a> {
 
     /// Ends a nested evaluation and restores the outer cost. Returns the nested cost.
     pub fn leave(&self, outer: u64) -> u64 {
-        self.budget.cost.replace(outer)
+        let cost = self.budget.cost.replace(outer);
+        self.budget.highest.set(self.budget.highest.get().max(cost));
+        cost
+    }
+
+    /// The highest cost that [`Self::leave`] has returned since the context was renewed.
+    pub fn highest_cost(&self) -> u64 {
+        self.budget.highest.get()
     }
 }
 

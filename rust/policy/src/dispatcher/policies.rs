@@ -184,6 +184,9 @@ impl<'a> Dispatcher<'_, 'a> {
             let (namespace, name) = param.map(Param::identity).unwrap_or_default();
             let false_condition = self.results.false_condition(entry);
             Report(&mut self.findings.report).evaluation(subject, matched.number, false_condition, (&namespace, &name));
+            if self.plan.traces_costs {
+                Report(&mut self.findings.report).costs(subject, self.results.costs(entry));
+            }
         }
     }
 
@@ -213,6 +216,9 @@ impl<'a> Dispatcher<'_, 'a> {
         }));
         match evaluated {
             Ok(Ok(cost)) => {
+                if self.plan.traces_costs {
+                    unfinished.costs(self.ctx.highest_cost(), cost);
+                }
                 // Evaluations without any cost count, too, so that a long plan yields.
                 *self.cost = self.cost.saturating_add(cost).saturating_add(1);
                 Ok(unfinished.finish(param))

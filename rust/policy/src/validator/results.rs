@@ -5,7 +5,7 @@ use std::hash::{BuildHasherDefault, Hasher};
 use std::ops::Range;
 
 use crate::params::Param;
-use crate::report::{Action, Conditions, Evaluation, Patch, Report, Subject, cut};
+use crate::report::{Action, Conditions, Costs, Evaluation, Patch, Report, Subject, cut};
 
 /// The results of the current policy. Buffers are reused for later policies and requests.
 #[derive(Debug, Default)]
@@ -33,6 +33,8 @@ struct Entry {
     decisions: Range<u32>,
     annotations: Range<u32>,
     patches: Range<u32>,
+    /// Zero unless the plan traces costs.
+    costs: Costs,
 }
 
 #[derive(Debug, Clone)]
@@ -97,6 +99,11 @@ impl Results {
         self.entries.get(entry as usize)?.false_condition
     }
 
+    /// The costs of an evaluation.
+    pub(crate) fn costs(&self, entry: u32) -> Costs {
+        self.entries.get(entry as usize).map(|entry| entry.costs).unwrap_or_default()
+    }
+
     /// How many mutations an evaluation reports.
     pub(crate) fn mutations(&self, entry: u32) -> usize {
         self.entries.get(entry as usize).map_or(0, |entry| entry.patches.len())
@@ -110,8 +117,9 @@ impl Results {
             decisions: self.decisions.len() as u32..0,
             annotations: self.annotations.len() as u32..0,
             patches: self.patches.len() as u32..0,
+            costs: Costs::default(),
         };
-        Unfinished { results: self, entry }
+        Unfinished { results: self, entry, conditions_cost: 0 }
     }
 
     /// Reports an evaluation for one binding. `matched` is the number of the match, for mutations.
@@ -177,6 +185,8 @@ fn slice<'a, T>(all: &'a [T], range: &Range<u32>) -> &'a [T] {
 pub(crate) struct Unfinished<'r> {
     results: &'r mut Results,
     entry: Entry,
+    /// The cost of the match conditions.
+    pub(crate) conditions_cost: u64,
 }
 
 impl Unfinished<'_> {
@@ -202,6 +212,15 @@ impl Unfinished<'_> {
     ) {
         let (reason, message) = (self.results.put(reason), self.results.put(message));
         self.results.decisions.push(Decision { expression, action, evaluation, reason, message });
+    }
+
+    /// Adds the cost of the most expensive expression, and that of all.
+    #[cold]
+    pub(crate) fn costs(&mut self, expression: u64, all: u64) {
+        let [expression, conditions, others] =
+            [expression, self.conditions_cost, all.saturating_sub(self.conditions_cost)]
+                .map(|cost| u32::try_from(cost).unwrap_or(u32::MAX));
+        self.entry.costs = Costs { expression, conditions, others };
     }
 
     /// Removes all results.
@@ -231,14 +250,15 @@ impl Unfinished<'_> {
 
     /// Keeps the evaluation as the one with this param. Returns its number.
     pub(crate) fn finish(self, param: Option<&Param>) -> u32 {
-        let Unfinished { results, mut entry } = self;
+        let Unfinished { results, mut entry, .. } = self;
         entry.decisions.end = results.decisions.len() as u32;
         entry.annotations.end = results.annotations.len() as u32;
         entry.patches.end = results.patches.len() as u32;
         let reports_nothing = entry.conditions.is_none()
             && entry.decisions.is_empty()
             && entry.annotations.is_empty()
-            && entry.patches.is_empty();
+            && entry.patches.is_empty()
+            && entry.costs.expression == 0;
         let index = if reports_nothing { NO_REPORT } else { results.entries.len() as u32 };
         if !reports_nothing {
             results.entries.push(entry);

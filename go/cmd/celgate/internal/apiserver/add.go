@@ -123,14 +123,17 @@ func (s *Server) Get(mapping *meta.RESTMapping, key string) (*unstructured.Unstr
 // decode returns the defaulted object in the registry's internal form.
 func (s *Server) decode(object *unstructured.Unstructured, resource schema.GroupResource) (runtime.Object, error) {
 	name := resource.Group
-	if !schemeOf(name).IsGroupRegistered(name) {
-		return object, s.setDefaults(object, resource)
-	}
-	codecs := codecsOf(name)
 	data, err := object.MarshalJSON()
 	if err != nil {
 		return nil, err
 	}
+	if !schemeOf(name).IsGroupRegistered(name) {
+		if err := object.UnmarshalJSON(data); err != nil { // storage turns 3.0 into 3
+			return nil, err
+		}
+		return object, s.setDefaults(object, resource)
+	}
+	codecs := codecsOf(name)
 	internal := schema.GroupVersion{Group: name, Version: runtime.APIVersionInternal}
 	if name != definitions.Group {
 		return runtime.Decode(codecs.UniversalDecoder(internal), data)

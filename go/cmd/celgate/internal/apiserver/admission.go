@@ -13,9 +13,7 @@ import (
 	webhookinitializer "k8s.io/apiserver/pkg/admission/plugin/webhook/initializer"
 	mutatingwebhook "k8s.io/apiserver/pkg/admission/plugin/webhook/mutating"
 	validatingwebhook "k8s.io/apiserver/pkg/admission/plugin/webhook/validating"
-	"k8s.io/apiserver/pkg/util/compatibility"
 	utilfeature "k8s.io/apiserver/pkg/util/feature"
-	basecompatibility "k8s.io/component-base/compatibility"
 	controlplaneadmission "k8s.io/kubernetes/pkg/controlplane/apiserver/admission"
 	"k8s.io/kubernetes/pkg/kubeapiserver/admission/exclusion"
 	kubeoptions "k8s.io/kubernetes/pkg/kubeapiserver/options"
@@ -85,9 +83,8 @@ func (s *Server) newAdmission() (admission.Interface, error) {
 	if err != nil {
 		return nil, err
 	}
-	version := compatibility.DefaultComponentGlobalsRegistry.EffectiveVersionFor(basecompatibility.DefaultKubeComponent)
 	initializers := admission.PluginInitializers{
-		initializer.New(s.client, s.dynamic, s.informers, s.authorizer, utilfeature.DefaultFeatureGate, version, s.ctx.Done(), s.mapper),
+		initializer.New(s.client, s.dynamic, s.informers, s.authorizer, utilfeature.DefaultFeatureGate, effectiveVersion(), s.ctx.Done(), s.mapper),
 		controlplaneadmission.NewPluginInitializer(quota, exclusion.Excluded()),
 		webhookinitializer.NewPluginInitializer(webhookAnswers{s}.wrap, webhookAnswers{s}),
 		enableMutating{s},
@@ -139,6 +136,9 @@ func (c chain) Validate(ctx context.Context, a admission.Attributes, o admission
 	current := c.server.current.Load()
 	if current != nil && current.preparing {
 		return nil
+	}
+	if err := validateExpressions(a); err != nil {
+		return err
 	}
 	err := c.Interface.(admission.ValidationInterface).Validate(ctx, a, o)
 	if err != nil && current != nil && !current.answer.Validated {

@@ -1,6 +1,8 @@
 package apiserver
 
 import (
+	"maps"
+	"slices"
 	"sync"
 
 	apiextensions "k8s.io/apiextensions-apiserver/pkg/apiserver"
@@ -61,6 +63,34 @@ func IsBuiltIn(group string) bool { return schemeOf(group).IsGroupRegistered(gro
 
 // HasType reports whether Kubernetes has the Go type of a kind. The server need not serve it.
 func HasType(kind schema.GroupVersionKind) bool { return schemeOf(kind.Group).Recognizes(kind) }
+
+// CanServe reports whether a version has the API of a built-in kind, even if it is off by default. It is true for unknown kinds.
+func CanServe(minor Minor, kind schema.GroupVersionKind) bool {
+	object, _ := schemeOf(kind.Group).New(kind)
+	if introduced, ok := object.(interface{ APILifecycleIntroduced() (int, int) }); ok {
+		if _, since := introduced.APILifecycleIntroduced(); int(minor) < since {
+			return false
+		}
+	}
+	if removed, ok := object.(interface{ APILifecycleRemoved() (int, int) }); ok {
+		_, since := removed.APILifecycleRemoved()
+		return int(minor) < since
+	}
+	return true
+}
+
+// KindsOf returns the kinds of objects of a built-in group, in all versions that it ever had, the preferred version first.
+func KindsOf(group string) (kinds []schema.GroupVersionKind) {
+	scheme := schemeOf(group)
+	for _, version := range scheme.PrioritizedVersionsForGroup(group) {
+		for _, name := range slices.Sorted(maps.Keys(scheme.KnownTypes(version))) {
+			if scheme.Recognizes(version.WithKind(name + "List")) {
+				kinds = append(kinds, version.WithKind(name))
+			}
+		}
+	}
+	return kinds
+}
 
 // schemasOf returns the schemas of Go types of a group, and those that they refer to.
 func schemasOf(group string, typeNames ...string) (map[string]*spec.Schema, error) {

@@ -81,6 +81,7 @@ const maxBody = 3 * 1024 * 1024
 
 // New returns a server without objects.
 func New() (*Server, error) {
+	fixVersion()
 	s := &Server{
 		Upstream: Engine() == "upstream", objects: newObjects(), enabled: controlplane.DefaultAPIResourceConfigSource(), assumedNamespaces: map[string]bool{},
 		groups: apiGroups{handlers: map[schema.GroupResource]http.Handler{}}, inputs: map[runtime.Object]inputs{},

@@ -81,6 +81,7 @@ func (s *Server) mutate(ctx context.Context, e *Evaluated, a admission.Attribute
 		return nil
 	}
 	before := a.GetObject().DeepCopyObject()
+	defer noteFallbacks(&e.Trace)
 	if err := s.mutating.Dispatch(ctx, traced{a, &e.Trace}, o); err != nil {
 		e.DeniedByPolicy = true
 		return err

@@ -3,43 +3,197 @@ package apiserver
 import (
 	"errors"
 	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"sync"
 
 	"github.com/spf13/pflag"
+	"k8s.io/apimachinery/pkg/util/version"
 	genericapiserver "k8s.io/apiserver/pkg/server"
 	"k8s.io/apiserver/pkg/util/compatibility"
 	basecompatibility "k8s.io/component-base/compatibility"
-	baseversion "k8s.io/component-base/version"
+
+	"github.com/celgate/celgate/go/cmd/celgate/internal/report"
+	"github.com/celgate/celgate/go/internal/serverversion"
+	"github.com/celgate/celgate/go/internal/trace"
 )
 
-// Emulate makes all servers in this process emulate another minor version of Kubernetes, such as 1.36, like
-// kube-apiserver's --emulated-version. It must be called before New.
-func Emulate(version string) error {
-	if version == "" || version == baseversion.DefaultKubeBinaryVersion {
+// Minor is a minor version of Kubernetes, such as 37 for 1.37.
+type Minor uint32
+
+// The versions whose answers the command gives.
+const (
+	Oldest Minor = 34
+	Newest Minor = 38
+)
+
+// Built is the version whose libraries the command contains.
+var Built = Minor(serverversion.Built)
+
+func (m Minor) String() string { return fmt.Sprintf("1.%d", uint32(m)) }
+
+// MarshalText implements encoding.TextMarshaler.
+func (m Minor) MarshalText() ([]byte, error) { return []byte(m.String()), nil }
+
+// UnmarshalText reads a supported version, such as 1.36, v1.36.2 or v1.36.2-eks-1234.
+func (m *Minor) UnmarshalText(text []byte) error {
+	parsed, err := version.ParseGeneric(string(text))
+	if err != nil {
+		return fmt.Errorf("write a version such as %s or v%[1]s.2", Built)
+	}
+	if parsed.Major() != 1 || parsed.Minor() < uint(Oldest) || parsed.Minor() > uint(Newest) {
+		return fmt.Errorf("the supported versions of Kubernetes are %s to %s", Oldest, Newest)
+	}
+	*m = Minor(parsed.Minor())
+	return nil
+}
+
+// selection is the version of all servers in this process. It cannot be a field of Server, as upstream's feature gates are global.
+var selection struct {
+	sync.Mutex
+	// explicit is true if the user has chosen the version, and fixed once it can no longer change.
+	explicit, fixed bool
+	// fallbacks are the policies with a mutation that upstream's engine has evaluated.
+	fallbacks map[string]bool
+}
+
+// Select makes all servers answer as a version. It must be called before New.
+func Select(minor Minor) error {
+	selection.Lock()
+	defer selection.Unlock()
+	selection.explicit = true
+	return apply(minor, minor)
+}
+
+// Follow selects the version of a cluster whose server has the version binary and emulates emulated, unless Select was called.
+// It returns a warning if the answers are another version's.
+func Follow(binary, emulated Minor) (warning string, err error) {
+	selection.Lock()
+	defer selection.Unlock()
+	if selection.explicit {
+		return "", nil
+	}
+	if !selection.fixed {
+		if err := apply(min(max(binary, Oldest), Newest), emulated); err != nil {
+			return "", err
+		}
+	}
+	switch {
+	case Version() == binary:
+		return "", nil
+	case binary < Oldest || binary > Newest:
+		return fmt.Sprintf("the cluster runs Kubernetes %s, which is not supported. The answers are those of %s", binary, Version()), nil
+	}
+	return fmt.Sprintf("the cluster runs Kubernetes %s, but the answers are those of %s. Pass --kubernetes %[1]s", binary, Version()), nil
+}
+
+// IsSelected reports whether the user has chosen the version.
+func IsSelected() bool {
+	selection.Lock()
+	defer selection.Unlock()
+	return selection.explicit
+}
+
+// maxSkew is how many versions back upstream's code can emulate.
+const maxSkew = 3
+
+// apply selects the core's version, and sets upstream's --emulated-version as near to emulated as it can.
+func apply(minor, emulated Minor) error {
+	selection.fixed, serverversion.Minor = true, uint32(minor)
+	if emulated == Built {
 		return nil
 	}
 	flags := pflag.NewFlagSet("", pflag.ContinueOnError)
 	registry := compatibility.DefaultComponentGlobalsRegistry
 	registry.AddFlags(flags)
-	err := flags.Set("emulated-version", basecompatibility.DefaultKubeComponent+"="+version)
+	name, value := "emulated-version", max(emulated, Built-maxSkew)
+	if emulated > Built { // a newer server lets new expressions use all of this version's libraries
+		name, value = "min-compatibility-version", Built
+	}
+	err := flags.Set(name, basecompatibility.DefaultKubeComponent+"="+value.String())
 	if err == nil {
 		err = registry.Set()
 	}
-	if err = errors.Join(append(registry.Validate(), err)...); err != nil {
-		return fmt.Errorf("this build contains Kubernetes %s and supports only the versions that it can emulate: %w", baseversion.DefaultKubeBinaryVersion, err)
-	}
-	return nil
+	return errors.Join(append(registry.Validate(), err)...)
 }
 
-// Version returns the emulated minor version of Kubernetes, such as 1.37.
-func Version() string {
-	version := compatibility.DefaultComponentGlobalsRegistry.EffectiveVersionFor(basecompatibility.DefaultKubeComponent).EmulationVersion()
-	return fmt.Sprintf("%d.%d", version.Major(), version.Minor())
+func fixVersion() {
+	selection.Lock()
+	defer selection.Unlock()
+	selection.fixed = true
+}
+
+// Version returns the version whose answers the servers give.
+func Version() Minor { return Minor(serverversion.Minor) }
+
+func effectiveVersion() basecompatibility.EffectiveVersion {
+	return compatibility.DefaultComponentGlobalsRegistry.EffectiveVersionFor(basecompatibility.DefaultKubeComponent)
+}
+
+// Emulated returns the version whose feature gates and APIs the servers have.
+func Emulated() Minor { return Minor(effectiveVersion().EmulationVersion().Minor()) }
+
+// HasForeignMutation reports whether the engine of another version has evaluated a mutation.
+func HasForeignMutation(e *trace.Evaluation) bool {
+	return Version() != Built && slices.ContainsFunc(e.Mutations, func(m trace.Mutation) bool { return m.Fallback != "" && m.Fallback != trace.FallbackObject })
+}
+
+func noteFallbacks(t *trace.Trace) {
+	selection.Lock()
+	defer selection.Unlock()
+	for _, e := range t.Evaluations {
+		if HasForeignMutation(e) {
+			if selection.fallbacks == nil {
+				selection.fallbacks = map[string]bool{}
+			}
+			selection.fallbacks[e.Policy] = true
+		}
+	}
+}
+
+// VersionInfo is the part of a summary that names the version.
+type VersionInfo struct {
+	Kubernetes Minor `json:"kubernetes,omitempty"`
+	// VersionNotes say which parts of the answers are another version's.
+	VersionNotes []string `json:"versionNotes,omitempty"`
+}
+
+// DescribeVersion describes the answers so far.
+func DescribeVersion() VersionInfo {
+	selection.Lock()
+	defer selection.Unlock()
+	info := VersionInfo{Kubernetes: Version()}
+	if Version() == Built {
+		return info
+	}
+	policies, server := fmt.Sprintf("policies are evaluated as in Kubernetes %s", Version()), Built.String()
+	if Engine() == "upstream" {
+		policies = fmt.Sprintf("this build lacks the core, so policies are evaluated as in Kubernetes %s and not %s", Built, Version())
+	}
+	if Emulated() != Built {
+		server += ", with the feature gates and APIs of " + Emulated().String()
+	}
+	info.VersionNotes = []string{policies + ". Built-in kinds are defaulted and validated by the code of " + server}
+	if len(selection.fallbacks) > 0 {
+		info.VersionNotes = append(info.VersionNotes, fmt.Sprintf("mutations of these policies fall back to the engine of %s: %s",
+			Built, report.Names(slices.Sorted(maps.Keys(selection.fallbacks)))))
+	}
+	return info
+}
+
+// VersionText returns a line for each note.
+func (v *VersionInfo) VersionText() string {
+	var text strings.Builder
+	for _, note := range v.VersionNotes {
+		fmt.Fprintf(&text, "Note: %s.\n", report.Printable(note))
+	}
+	return text.String()
 }
 
 // newExpiration returns the evaluator that removes the kinds that the emulated version does not serve.
 func newExpiration() (genericapiserver.ResourceExpirationEvaluator, error) {
-	version := compatibility.DefaultComponentGlobalsRegistry.EffectiveVersionFor(basecompatibility.DefaultKubeComponent)
 	return genericapiserver.NewResourceExpirationEvaluatorFromOptions(genericapiserver.ResourceExpirationEvaluatorOptions{
-		CurrentVersion: version.EmulationVersion(), Prerelease: version.BinaryVersion().PreRelease(),
+		CurrentVersion: effectiveVersion().EmulationVersion(), Prerelease: effectiveVersion().BinaryVersion().PreRelease(),
 	})
 }

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/celgate/celgate/go/cmd/celgate/internal/apiserver"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/changes"
 )
 
@@ -109,6 +110,7 @@ type Result struct {
 	Warnings []string `json:"warnings,omitempty"`
 	// Problems are the read errors.
 	Problems []string `json:"problems,omitempty"`
+	apiserver.VersionInfo
 }
 
 // All returns the policies of both kinds.

@@ -3,8 +3,6 @@ package audit
 import (
 	"context"
 	"fmt"
-	"maps"
-	"slices"
 	"time"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
@@ -46,10 +44,6 @@ func Run(ctx context.Context, cluster *live.Cluster, o Options, progress *report
 	if err != nil {
 		return nil, err
 	}
-	kinds, err := named(known, o.Kinds)
-	if err != nil {
-		return nil, err
-	}
 	progress.Say("reading policies")
 	described := &verdict.Cluster{Policies: o.Policies, With: []string{live.Path}, Live: cluster, PoliciesOnly: true}
 	if len(o.Policies) == 0 {
@@ -65,30 +59,20 @@ func Run(ctx context.Context, cluster *live.Cluster, o Options, progress *report
 		Warnings: checker.Warnings(),
 	}
 	a := &auditor{cluster: cluster, server: checker.Server(), known: known, collect: newCollector(checker.Server(), result), result: result, progress: progress}
-	if o.Namespace != "" && len(cluster.Problems()) == 0 && !a.server.HasNamespace(o.Namespace) {
-		return nil, fmt.Errorf("cluster %s has no namespace %s", cluster.Name, o.Namespace)
-	}
-	inForce := a.server.Policies().InForce()
 	if readers := a.server.ReadingUser(); len(readers) > 0 {
 		result.Warnings = append(result.Warnings, "the audit assumes that "+apiserver.DefaultUser+", and these policies depend on that: "+report.Names(readers))
 	}
-	for _, group := range slices.Sorted(maps.Keys(known.Failed)) {
-		if len(kinds) == 0 && mayMatch(inForce, group) {
-			cluster.Add(known.Failed[group])
-		} else {
-			result.Warnings = append(result.Warnings, known.Failed[group].Error()+". The audit does not need them")
-		}
+	targets, warnings, err := Targets(ctx, cluster, a.server, o)
+	if err != nil {
+		return nil, err
 	}
-	for _, t := range targets(inForce, known, kinds, o.Namespace != "") {
-		if _, err := a.server.Find(t.Kind); err != nil && t.mutated {
-			t.mutated = false
-			cluster.Add(fmt.Errorf("mutating policies are not evaluated for %s, whose schema celgate does not have", t.GroupResource()))
-		}
+	result.Warnings = append(result.Warnings, warnings...)
+	for _, t := range targets {
 		if err := a.read(ctx, t, live.Selection{Namespace: o.Namespace}); err != nil {
 			return nil, err
 		}
 	}
-	result.Problems = cluster.Problems()
+	result.Problems, result.VersionInfo = cluster.Problems(), apiserver.DescribeVersion()
 	result.sort()
 	return result, nil
 }
@@ -100,7 +84,7 @@ type page struct {
 }
 
 // read checks the objects of a resource.
-func (a *auditor) read(ctx context.Context, t *target, selection live.Selection) error {
+func (a *auditor) read(ctx context.Context, t *Target, selection live.Selection) error {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	pages := make(chan page)
@@ -136,28 +120,28 @@ func (a *auditor) read(ctx context.Context, t *target, selection live.Selection)
 }
 
 // check evaluates the policies for an object: as a no-op UPDATE, and as a CREATE for policies that do not match updates.
-func (a *auditor) check(ctx context.Context, t *target, object runtime.Object) error {
+func (a *auditor) check(ctx context.Context, t *Target, object runtime.Object) error {
 	accessor, err := meta.Accessor(object)
 	if err != nil {
 		return err
 	}
 	request := &apiserver.Admission{
 		Resource: t.GroupVersionResource, Kind: t.Kind, Namespace: accessor.GetNamespace(), Name: accessor.GetName(), Object: object,
-		Equivalent: a.known.Equivalent, SkipMutations: !t.mutated,
+		Equivalent: a.known.Equivalent, SkipMutations: !t.Mutated,
 	}
 	if isNamespace(t.Kind) {
 		request.Namespace = request.Name // as in requests
 	}
 	var updated, created effect
-	if t.updates {
+	if t.Updates {
 		request.Operation, request.OldObject = admission.Update, object
 		if updated, err = a.evaluate(ctx, request, func(*policyset.Policy) bool { return true }); err != nil {
 			return err
 		}
 	}
-	if len(t.created) > 0 {
+	if len(t.Created) > 0 {
 		request.Operation, request.OldObject = admission.Create, nil
-		if created, err = a.evaluate(ctx, request, func(p *policyset.Policy) bool { return t.created[p] }); err != nil {
+		if created, err = a.evaluate(ctx, request, func(p *policyset.Policy) bool { return t.Created[p] }); err != nil {
 			return err
 		}
 	}

@@ -1,7 +1,9 @@
 package audit
 
 import (
+	"context"
 	"fmt"
+	"maps"
 	"slices"
 
 	admissionregistrationv1 "k8s.io/api/admissionregistration/v1"
@@ -9,33 +11,66 @@ import (
 	"k8s.io/apiserver/pkg/admission"
 	"k8s.io/apiserver/pkg/admission/plugin/webhook/predicates/rules"
 
+	"github.com/celgate/celgate/go/cmd/celgate/internal/apiserver"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/live"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/policyset"
 )
 
-// target is a resource whose objects are read.
-type target struct {
+// Target is a resource whose objects are read.
+type Target struct {
 	live.Resource
-	// updates is true if a policy matches UPDATE. created holds the policies that match only CREATE.
-	updates bool
-	created map[*policyset.Policy]bool
-	// mutated is true if a mutating policy matches.
-	mutated bool
+	// Updates is true if a policy matches UPDATE. Created holds the policies that match only CREATE.
+	Updates bool
+	Created map[*policyset.Policy]bool
+	// Mutated is true if a mutating policy matches.
+	Mutated bool
+}
+
+// Targets returns the resources whose objects the server's policies can match. Resources that cannot be read become
+// problems of the cluster.
+func Targets(ctx context.Context, cluster *live.Cluster, server *apiserver.Server, o Options) (found []*Target, warnings []string, err error) {
+	known, err := cluster.Resources(ctx)
+	if err != nil {
+		return nil, nil, err
+	}
+	kinds, err := named(known, o.Kinds)
+	if err != nil {
+		return nil, nil, err
+	}
+	if o.Namespace != "" && len(cluster.Problems()) == 0 && !server.HasNamespace(o.Namespace) {
+		return nil, nil, fmt.Errorf("cluster %s has no namespace %s", cluster.Name, o.Namespace)
+	}
+	inForce := server.Policies().InForce()
+	for _, group := range slices.Sorted(maps.Keys(known.Failed)) {
+		if len(kinds) == 0 && mayMatch(inForce, group) {
+			cluster.Add(known.Failed[group])
+		} else {
+			warnings = append(warnings, known.Failed[group].Error()+". The audit does not need them")
+		}
+	}
+	found = targets(inForce, known, kinds, o.Namespace != "")
+	for _, t := range found {
+		if _, err := server.Find(t.Kind); err != nil && t.Mutated {
+			t.Mutated = false
+			cluster.Add(fmt.Errorf("mutating policies are not evaluated for %s, whose schema celgate does not have", t.GroupResource()))
+		}
+	}
+	return found, warnings, nil
 }
 
 // targets returns the resources that policies can match, each in the version that most policies name. If wanted is not
 // empty, it limits the result to the resources that the user named.
-func targets(policies []*policyset.Policy, known *live.Resources, wanted []schema.GroupResource, namespaced bool) []*target {
-	var found []*target
+func targets(policies []*policyset.Policy, known *live.Resources, wanted []schema.GroupResource, namespaced bool) []*Target {
+	var found []*Target
 	best := map[schema.GroupResource]int{}
-	chosen := map[schema.GroupResource]*target{}
+	chosen := map[schema.GroupResource]*Target{}
 	for _, resource := range known.All {
 		name := resource.GroupResource()
 		if !resource.Writable || !resource.Namespaced && namespaced || len(wanted) > 0 && !slices.Contains(wanted, name) || exempt(resource.Kind) {
 			continue
 		}
 		t, direct := targetOf(policies, known, resource)
-		if !t.updates && len(t.created) == 0 {
+		if !t.Updates && len(t.Created) == 0 {
 			continue
 		}
 		if chosen[name] == nil {
@@ -72,15 +107,15 @@ func exempt(kind schema.GroupVersionKind) bool {
 }
 
 // hasEquivalent reports whether an equivalent resource has already been chosen.
-func hasEquivalent(known *live.Resources, resource live.Resource, chosen map[schema.GroupResource]*target) bool {
+func hasEquivalent(known *live.Resources, resource live.Resource, chosen map[schema.GroupResource]*Target) bool {
 	return slices.ContainsFunc(known.Equivalent.EquivalentResourcesFor(resource.GroupVersionResource, ""), func(other schema.GroupVersionResource) bool {
 		return chosen[other.GroupResource()] != nil
 	})
 }
 
 // targetOf returns how policies match a resource. direct is the number of policies that name its version.
-func targetOf(policies []*policyset.Policy, known *live.Resources, resource live.Resource) (t *target, direct int) {
-	t = &target{Resource: resource, created: map[*policyset.Policy]bool{}}
+func targetOf(policies []*policyset.Policy, known *live.Resources, resource live.Resource) (t *Target, direct int) {
+	t = &Target{Resource: resource, Created: map[*policyset.Policy]bool{}}
 	for _, policy := range policies {
 		constraints := policy.Spec.MatchConstraints
 		if constraints == nil {
@@ -96,11 +131,11 @@ func targetOf(policies []*policyset.Policy, known *live.Resources, resource live
 				continue
 			}
 			if updates {
-				t.updates = true
+				t.Updates = true
 			} else {
-				t.created[policy] = true
+				t.Created[policy] = true
 			}
-			t.mutated = t.mutated || policy.Mutating
+			t.Mutated = t.Mutated || policy.Mutating
 			if i == 0 {
 				direct++
 			}

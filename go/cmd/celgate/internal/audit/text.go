@@ -73,7 +73,7 @@ func (r *Result) writeText(out io.Writer, colour bool) error {
 	for _, warning := range r.Warnings {
 		fmt.Fprintf(&text, "Warning: %s.\n", report.Printable(warning))
 	}
-	fmt.Fprintln(&text, report.Printable(r.Summary()))
+	fmt.Fprintln(&text, r.VersionText()+report.Printable(r.Summary()))
 	_, err := io.WriteString(out, text.String())
 	return err
 }

@@ -12,6 +12,7 @@ import (
 	plugincel "k8s.io/apiserver/pkg/admission/plugin/cel"
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/policyset"
+	"github.com/celgate/celgate/go/internal/serverversion"
 	"github.com/celgate/celgate/go/internal/trace"
 )
 
@@ -148,8 +149,9 @@ func (p *policyExplainer) walker(e *trace.Evaluation, in input) (*walker, error)
 	if in.object != nil {
 		versioned.UpdateObject(in.object)
 	}
+	typed := !in.plain && serverversion.HasTypedValues()
 	//lint:ignore SA1019 upstream's match conditions set it, too
-	versioned.VersionedObject.UseSchemalessTypeRef, versioned.VersionedOldObject.UseSchemalessTypeRef = !in.plain, !in.plain
+	versioned.VersionedObject.UseSchemalessTypeRef, versioned.VersionedOldObject.UseSchemalessTypeRef = typed, typed
 	w.activation = &activation{
 		program: p.programs[key], ctx: p.ctx, attributes: versioned, ofMutation: in.ofMutation,
 		request:  plugincel.CreateAdmissionRequest(a, metav1.GroupVersionResource(e.Resource), metav1.GroupVersionKind(e.Kind)),

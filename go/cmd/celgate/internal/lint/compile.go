@@ -12,23 +12,22 @@ import (
 	"k8s.io/apiserver/pkg/cel/environment"
 	"k8s.io/apiserver/pkg/cel/library"
 	celmutation "k8s.io/apiserver/pkg/cel/mutation"
+
+	"github.com/celgate/celgate/go/cmd/celgate/internal/policyset"
 )
 
-// role is what a policy uses an expression for.
-type role int
-
 const (
-	variable role = iota
-	matchCondition
-	validation
-	message
-	auditAnnotation
-	mutation
+	variable        = policyset.Variable
+	matchCondition  = policyset.MatchCondition
+	validation      = policyset.Validation
+	message         = policyset.Message
+	auditAnnotation = policyset.AuditAnnotation
+	mutation        = policyset.Mutation
 )
 
 // expression is a compiled expression of a policy.
 type expression struct {
-	role role
+	role policyset.Role
 	// field is the expression's field path in the policy, and index the index of its validation, variable or annotation.
 	field string
 	index int
@@ -77,30 +76,8 @@ func newCompiler() (*compiler, error) {
 // compile returns the expressions of a policy, variables first.
 func (c *compiler) compile(p *policy) ([]*expression, error) {
 	var all []*expression
-	add := func(role role, index int, field, text string) {
-		if text != "" {
-			all = append(all, &expression{role: role, index: index, field: field, text: text})
-		}
-	}
-	for i, v := range p.Spec.Variables {
-		add(variable, i, fmt.Sprintf("spec.variables[%d].expression", i), v.Expression)
-	}
-	for i, condition := range p.Spec.MatchConditions {
-		add(matchCondition, i, fmt.Sprintf("spec.matchConditions[%d].expression", i), condition.Expression)
-	}
-	for i, v := range p.Spec.Validations {
-		add(validation, i, fmt.Sprintf("spec.validations[%d].expression", i), v.Expression)
-		add(message, i, fmt.Sprintf("spec.validations[%d].messageExpression", i), v.MessageExpression)
-	}
-	for i, annotation := range p.Spec.AuditAnnotations {
-		add(auditAnnotation, i, fmt.Sprintf("spec.auditAnnotations[%d].valueExpression", i), annotation.ValueExpression)
-	}
-	for i, m := range p.mutations {
-		if m.ApplyConfiguration != nil {
-			add(mutation, i, fmt.Sprintf("spec.mutations[%d].applyConfiguration.expression", i), m.ApplyConfiguration.Expression)
-		} else if m.JSONPatch != nil {
-			add(mutation, i, fmt.Sprintf("spec.mutations[%d].jsonPatch.expression", i), m.JSONPatch.Expression)
-		}
+	for _, e := range p.view().Expressions() {
+		all = append(all, &expression{role: e.Role, field: e.Field, index: e.Index, text: e.Text})
 	}
 	for _, e := range all {
 		if err := c.compileOne(e); err != nil {

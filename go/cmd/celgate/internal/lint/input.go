@@ -18,6 +18,7 @@ import (
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/apiserver"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/manifests"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/policyset"
 )
 
 // linter holds the input objects and what is known about the server.
@@ -39,6 +40,14 @@ type linter struct {
 	hasPolicies map[string]bool
 }
 
+// document is an object and the lines of its fields.
+type document struct {
+	*manifests.Document
+	lines manifests.Fields
+	// with is true if the object comes from --with, and is only context for others.
+	with bool
+}
+
 // policy is a defaulted ValidatingAdmissionPolicy, or the fields that a MutatingAdmissionPolicy shares with one.
 type policy struct {
 	*document
@@ -50,6 +59,18 @@ type policy struct {
 	provenErrors map[provenError]bool
 	// bindings are those that name the policy.
 	bindings []*binding
+}
+
+func (p *policy) view() *policyset.Policy {
+	return &policyset.Policy{Spec: p.Spec, Mutations: p.mutations}
+}
+
+// bindingsOrNone returns the policy's bindings, or one nil.
+func (p *policy) bindingsOrNone() []*binding {
+	if len(p.bindings) == 0 {
+		return []*binding{nil}
+	}
+	return p.bindings
 }
 
 // binding is a defaulted ValidatingAdmissionPolicyBinding, or the fields that a MutatingAdmissionPolicyBinding shares with one.
@@ -73,11 +94,11 @@ func (l *linter) read(options *Options) error {
 			return err
 		}
 		for _, source := range sources {
-			text, err := source.Text()
+			lines, err := manifests.NewLocator(source)
 			if err != nil {
 				return err
 			}
-			if err := l.readSource(source, newLocator(text), group.with); err != nil {
+			if err := l.readSource(source, lines, group.with); err != nil {
 				return err
 			}
 		}
@@ -85,7 +106,7 @@ func (l *linter) read(options *Options) error {
 	return nil
 }
 
-func (l *linter) readSource(source manifests.Source, lines *locator, with bool) error {
+func (l *linter) readSource(source manifests.Source, lines *manifests.Locator, with bool) error {
 	for found, err := range source.Documents(nil) {
 		if unreadable := (*manifests.Error)(nil); errors.As(err, &unreadable) {
 			l.add(Finding{Place: unreadable.Place, Rule: Invalid, Effect: unreadable.Err.Error()})
@@ -94,7 +115,7 @@ func (l *linter) readSource(source manifests.Source, lines *locator, with bool) 
 		if err != nil {
 			return err
 		}
-		about := lines.locate(found, with)
+		about := &document{found, lines.Locate(found), with}
 		if err := l.classify(about); err != nil {
 			l.report(about, Invalid, "", 0, err.Error(), "")
 		}
@@ -124,8 +145,20 @@ func (l *linter) classify(d *document) error {
 	return readTyped(d, typed)
 }
 
-// prepare starts the server, and connects bindings and policies.
+// prepare starts the server and validates the input.
 func (l *linter) prepare() (err error) {
+	if err := l.start(); err != nil {
+		return err
+	}
+	if l.compiler, err = newCompiler(); err != nil {
+		return err
+	}
+	l.fields = newFieldChecker(l)
+	return l.validate()
+}
+
+// start starts the server, and connects bindings and policies.
+func (l *linter) start() (err error) {
 	if l.server, err = apiserver.New(); err != nil {
 		return err
 	}
@@ -148,10 +181,6 @@ func (l *linter) prepare() (err error) {
 	if l.samples, err = newSamples(l); err != nil {
 		return err
 	}
-	if l.compiler, err = newCompiler(); err != nil {
-		return err
-	}
-	l.fields = newFieldChecker(l)
 	for _, b := range l.bindings {
 		for _, p := range l.policies {
 			if p.Name == b.Spec.PolicyName && p.Object.GetKind() == b.policyKind() {
@@ -164,7 +193,7 @@ func (l *linter) prepare() (err error) {
 	for _, p := range l.policies {
 		l.hasPolicies[p.Object.GetKind()] = true
 	}
-	return l.validate()
+	return nil
 }
 
 // validate drops the policies that the server rejects, and compiles the expressions of the others.

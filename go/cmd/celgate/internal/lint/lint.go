@@ -87,7 +87,7 @@ func Run(ctx context.Context, options *Options) ([]Finding, int, error) {
 func (l *linter) report(about *document, rule, field string, line int, effect, advice string) {
 	if !about.with {
 		l.add(Finding{
-			Place: about.place(field, line), Rule: rule, Kind: about.Object.GetKind(), Name: about.Object.GetName(), Field: field,
+			Place: about.lines.Place(about.Place, field, line), Rule: rule, Kind: about.Object.GetKind(), Name: about.Object.GetName(), Field: field,
 			Effect: effect, Advice: advice,
 		})
 	}

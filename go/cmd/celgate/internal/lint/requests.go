@@ -21,12 +21,8 @@ func tryRequests(l *linter, p *policy) error {
 	if err != nil {
 		return err
 	}
-	bindings := p.bindings
-	if len(bindings) == 0 {
-		bindings = []*binding{nil}
-	}
 	annotations := &annotations{}
-	for _, b := range bindings {
+	for _, b := range p.bindingsOrNone() {
 		if err := l.tryBinding(p, b, trials, annotations); err != nil {
 			return fmt.Errorf("%s: policy %s: %w", p.Place, p.Name, err)
 		}

@@ -32,11 +32,13 @@ const (
 	NamespaceInCondition = "namespace-in-condition"
 	NoBinding            = "no-binding"
 	UnservedVersion      = "unserved-version"
+	OrValue              = "or-value"
 )
 
 // Rules are all rules.
 var Rules = []Rule{
 	{OptionalField, "an expression reads a field that a valid object may lack: test !has(object.spec.x) || …, or has(object.spec.x) && …"},
+	{OrValue, "orValue or or is called on a value that is not optional, such as object.spec.x.orValue(0) for object.spec.?x.orValue(0)"},
 	{NullObject, "an expression reads object on DELETE, or oldObject on CREATE, where it is null"},
 	{MessageExpression, "a messageExpression fails when it is needed, and there is no message"},
 	{EphemeralContainers, "ephemeralContainers are checked, and the rules have pods but not pods/ephemeralcontainers"},
@@ -61,7 +63,7 @@ var Rules = []Rule{
 
 // policyChecks and bindingChecks find the mistakes. Each may serve several rules.
 var (
-	policyChecks  = []func(*linter, *policy) error{checkBound, checkNamespaceReads, checkRules, checkReads, checkFields, tryRequests, checkTypes}
+	policyChecks  = []func(*linter, *policy) error{checkBound, checkNamespaceReads, checkOrCalls, checkRules, checkReads, checkFields, tryRequests, checkTypes}
 	bindingChecks = []func(*linter, *binding){checkPolicyName, checkParamRef, checkOverlap}
 )
 

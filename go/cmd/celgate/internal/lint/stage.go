@@ -7,6 +7,7 @@ import (
 	"k8s.io/apimachinery/pkg/api/meta"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/apimachinery/pkg/util/uuid"
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/apiserver"
 	"github.com/celgate/celgate/go/internal/trace"
@@ -23,6 +24,8 @@ type stage struct {
 	exact      bool
 	namespaces map[string]bool
 	restores   []func()
+	// objects are those that were installed, in order.
+	objects []*unstructured.Unstructured
 }
 
 // stage installs a policy. The caller must call clear, even after an error.
@@ -75,9 +78,11 @@ func (s *stage) addParam(policyObject *unstructured.Unstructured, bindingSpec ma
 }
 
 func (s *stage) add(object *unstructured.Unstructured) error {
+	object.SetUID(uuid.NewUUID()) // the server then takes a policy even if it does not serve its kind
+	installed := object.DeepCopy()
 	restore, err := s.server.Replace(object)
 	if err == nil {
-		s.restores = append(s.restores, restore)
+		s.restores, s.objects = append(s.restores, restore), append(s.objects, installed)
 	}
 	return err
 }
@@ -111,16 +116,22 @@ func (s *stage) run(t *trial) (*trialResult, error) {
 	return o, nil
 }
 
+// addNamespace installs the namespace of a trial.
+func (s *stage) addNamespace(t *trial) error {
+	if t.namespace == nil || s.namespaces[t.namespace.Name] {
+		return nil
+	}
+	s.namespaces[t.namespace.Name] = true
+	namespace := &unstructured.Unstructured{Object: map[string]any{"apiVersion": "v1", "kind": "Namespace"}}
+	namespace.SetName(t.namespace.Name)
+	namespace.SetLabels(t.namespace.Labels)
+	return s.add(namespace)
+}
+
 // evaluate evaluates a trial with the server's engine.
 func (s *stage) evaluate(t *trial) (evaluated *apiserver.Evaluated, err error) {
-	if t.namespace != nil && !s.namespaces[t.namespace.Name] {
-		s.namespaces[t.namespace.Name] = true
-		namespace := &unstructured.Unstructured{Object: map[string]any{"apiVersion": "v1", "kind": "Namespace"}}
-		namespace.SetName(t.namespace.Name)
-		namespace.SetLabels(t.namespace.Labels)
-		if err := s.add(namespace); err != nil {
-			return nil, err
-		}
+	if err := s.addNamespace(t); err != nil {
+		return nil, err
 	}
 	known := t.any()
 	request := &apiserver.Admission{

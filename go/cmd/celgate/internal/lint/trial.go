@@ -29,7 +29,7 @@ type trial struct {
 	subresource string
 	// object and oldObject may be nil.
 	object, oldObject *unstructured.Unstructured
-	user              user.Info
+	user              *user.DefaultInfo
 	// removesFinalizer is true if the request only removes a finalizer.
 	removesFinalizer bool
 	namespace        *corev1.Namespace

@@ -3,11 +3,14 @@ package live
 
 import (
 	"cmp"
+	"context"
 	"errors"
 	"fmt"
 	"net/http"
 
 	"github.com/spf13/pflag"
+	"k8s.io/apimachinery/pkg/util/version"
+	"k8s.io/client-go/discovery"
 	"k8s.io/client-go/kubernetes/scheme"
 	_ "k8s.io/client-go/plugin/pkg/client/auth/oidc" // kubeconfigs may use it
 	"k8s.io/client-go/rest"
@@ -88,6 +91,24 @@ func New(name string, config *rest.Config) (*Cluster, error) {
 		name = config.Host
 	}
 	return &Cluster{Name: name, Namespace: "default", client: client}, nil
+}
+
+// Version returns the minor version of the server's binary, and the one that it emulates.
+func (c *Cluster) Version(ctx context.Context) (binary, emulated uint, err error) {
+	info, err := discovery.NewDiscoveryClient(c.client).ServerVersionWithContext(ctx)
+	if err != nil {
+		return 0, 0, fmt.Errorf("the version of cluster %s cannot be read: %w", c.Name, withTimeoutHint(err))
+	}
+	// Distributions write minors such as "36+". A server that is not built from a tag has the gitVersion v0.0.0.
+	for _, text := range []string{info.GitVersion, info.Major + "." + info.Minor} {
+		if parsed, err := version.ParseGeneric(text); err == nil && parsed.Major() == 1 {
+			if emulation, err := version.ParseGeneric(info.EmulationMajor + "." + info.EmulationMinor); err == nil {
+				return parsed.Minor(), emulation.Minor(), nil
+			}
+			return parsed.Minor(), parsed.Minor(), nil
+		}
+	}
+	return 0, 0, fmt.Errorf("cluster %s has the version %q, which is not one of Kubernetes", c.Name, info.GitVersion)
 }
 
 // readOnly is a transport that rejects all requests except GET.

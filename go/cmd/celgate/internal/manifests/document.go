@@ -21,13 +21,18 @@ import (
 	"sigs.k8s.io/yaml"
 )
 
-// Place is a line of a file. Stdin is the file "-".
+// Place is a line of a file. Stdin is the file "-". Objects that are not in a file have the line 0.
 type Place struct {
 	File string `json:"file"`
 	Line int    `json:"line"`
 }
 
-func (p Place) String() string { return fmt.Sprintf("%s:%d", p.File, p.Line) }
+func (p Place) String() string {
+	if p.Line == 0 {
+		return p.File
+	}
+	return fmt.Sprintf("%s:%d", p.File, p.Line)
+}
 
 // Document is an object in a file.
 type Document struct {

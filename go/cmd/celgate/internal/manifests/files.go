@@ -1,6 +1,7 @@
 package manifests
 
 import (
+	"bytes"
 	"errors"
 	"fmt"
 	"io"
@@ -26,9 +27,16 @@ type Source struct {
 }
 
 // Find returns the files that paths name, in order. Directories are read recursively. "-" is stdin.
-func Find(paths []string, stdin io.Reader) ([]Source, error) {
+func Find(paths []string, stdin io.Reader) ([]Source, error) { return Texts(nil).Find(paths, stdin) }
+
+// Find is like the function Find, but prefers the texts to files of their names.
+func (t Texts) Find(paths []string, stdin io.Reader) ([]Source, error) {
 	var sources []Source
 	for _, path := range paths {
+		if text, ok := t[path]; ok {
+			sources = append(sources, Source{path, true, func() (io.ReadCloser, error) { return io.NopCloser(bytes.NewReader(text)), nil }, new(false)})
+			continue
+		}
 		if path == "-" {
 			source, err := spool(path, stdin)
 			if err != nil {

@@ -3,7 +3,6 @@ package policyset
 
 import (
 	"cmp"
-	"regexp"
 	"slices"
 
 	v1 "k8s.io/api/admissionregistration/v1"
@@ -78,25 +77,6 @@ func (p *Policy) Binding(name string) *Binding {
 		return p.Bindings[at]
 	}
 	return nil
-}
-
-// Mentions reports whether the text of an expression that takes part in decisions matches a pattern.
-func (p *Policy) Mentions(pattern *regexp.Regexp) bool {
-	return slices.ContainsFunc(p.Spec.Variables, func(v v1.Variable) bool { return pattern.MatchString(v.Expression) }) ||
-		slices.ContainsFunc(p.Spec.MatchConditions, func(c v1.MatchCondition) bool { return pattern.MatchString(c.Expression) }) ||
-		slices.ContainsFunc(p.Spec.Validations, func(v v1.Validation) bool { return pattern.MatchString(v.Expression) }) ||
-		slices.ContainsFunc(p.Mutations, func(m v1.Mutation) bool { return pattern.MatchString(ExpressionOf(m)) })
-}
-
-// ExpressionOf returns the expression of a mutation.
-func ExpressionOf(mutation v1.Mutation) string {
-	switch {
-	case mutation.JSONPatch != nil:
-		return mutation.JSONPatch.Expression
-	case mutation.ApplyConfiguration != nil:
-		return mutation.ApplyConfiguration.Expression
-	}
-	return ""
 }
 
 // Set has the policies of a server.

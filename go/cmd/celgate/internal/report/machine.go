@@ -135,9 +135,10 @@ func (w *sarifWriter) Close(fmt.Stringer) error {
 			rule = r.Outcome
 		}
 		run.AddRule(rule).WithDescription(cmp.Or(r.RuleDescription, rule))
-		location := sarif.NewPhysicalLocation().
-			WithArtifactLocation(sarif.NewSimpleArtifactLocation(uri(r.File))).
-			WithRegion(sarif.NewSimpleRegion(r.Line, r.Line))
+		location := sarif.NewPhysicalLocation().WithArtifactLocation(sarif.NewSimpleArtifactLocation(uri(r.File)))
+		if r.Line > 0 {
+			location.WithRegion(sarif.NewSimpleRegion(r.Line, r.Line))
+		}
 		run.CreateResultForRule(rule).
 			WithLevel(sarifLevels[r.Level]).
 			WithMessage(sarif.NewTextMessage(Printable(r.Title) + " " + r.Outcome + ": " + Lines(r.Text))).

@@ -163,7 +163,7 @@ func (g *github) Add(r Result) error {
 		return nil
 	}
 	place := fmt.Sprintf("file=%s,line=%d,", property(r.File), r.Line)
-	if r.File == "-" {
+	if r.File == "-" || r.Line == 0 {
 		place = ""
 	}
 	_, err := fmt.Fprintf(g.out, "::%s %stitle=%s::%s\n", commands[r.Level], place, property(r.Title+" "+r.Outcome), data(Lines(r.Text)))

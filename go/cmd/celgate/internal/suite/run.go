@@ -49,23 +49,14 @@ type Run struct {
 
 // Suite runs the tests of a suite's file.
 func (r *Run) Suite(ctx context.Context, path string) error {
-	s := &Suite{path: path}
 	broken := func(err error) error {
-		return r.Report(report.Result{Place: manifests.Place{File: s.path, Line: 1}, Level: report.Error, Title: "suite", Outcome: Broken, Text: err.Error()})
+		return r.Report(report.Result{Place: manifests.Place{File: path, Line: 1}, Level: report.Error, Title: "suite", Outcome: Broken, Text: err.Error()})
 	}
-	if err := s.load(); err != nil {
+	s, err := Load(path)
+	if err != nil {
 		return broken(err)
 	}
-	cluster := r.Cluster
-	cluster.Complete = s.Complete
-	cluster.Policies, cluster.With = slices.Clone(cluster.Policies), slices.Clone(cluster.With)
-	for _, path := range s.Policies {
-		cluster.Policies = append(cluster.Policies, s.relative(path))
-	}
-	for _, path := range s.With {
-		cluster.With = append(cluster.With, s.relative(path))
-	}
-	checker, err := verdict.New(ctx, &cluster, nil)
+	checker, err := verdict.New(ctx, s.Cluster(r.Cluster), nil)
 	if err != nil {
 		return broken(err)
 	}
@@ -95,6 +86,7 @@ func (r *Run) Suite(ctx context.Context, path string) error {
 		}
 	}
 	summary.Finish(checker, nil)
+	summary.VersionNotes = nil // they are the same for all suites
 	if summary.Policies == 0 && len(summary.Warnings) == 0 {
 		summary.Warnings = []string{"no policy is in force. List policy files under `policies`"}
 	}
@@ -105,6 +97,19 @@ func (r *Run) Suite(ctx context.Context, path string) error {
 		return s.update()
 	}
 	return nil
+}
+
+// Cluster returns a cluster with the suite's objects added.
+func (s *Suite) Cluster(cluster verdict.Cluster) *verdict.Cluster {
+	cluster.Complete = s.Complete
+	cluster.Policies, cluster.With = slices.Clone(cluster.Policies), slices.Clone(cluster.With)
+	for _, path := range s.Policies {
+		cluster.Policies = append(cluster.Policies, s.relative(path))
+	}
+	for _, path := range s.With {
+		cluster.With = append(cluster.With, s.relative(path))
+	}
+	return &cluster
 }
 
 // checkPolicyExists fails if the test names a policy that does not exist.
@@ -162,39 +167,57 @@ func (s *Suite) relative(path string) string {
 	return path
 }
 
-// run sends the requests of a test, one for each object.
-func (s *Suite) run(ctx context.Context, checker *verdict.Checker, coverage *Coverage, test *Test) ([]*objectResult, error) {
-	objects, err := s.objects(test, test.Object)
-	if err != nil {
-		return nil, fmt.Errorf("object: %w", err)
+// Requests are what a test sends.
+type Requests struct {
+	manifests.Place
+	// Old are the old versions of the objects.
+	Objects, Old []*manifests.Document
+	Request      *verdict.Request
+}
+
+// Requests reads the objects of a test.
+func (s *Suite) Requests(test *Test) (r Requests, err error) {
+	if r.Place = (manifests.Place{File: s.path, Line: test.line}); test.problem != nil {
+		return r, test.problem
 	}
-	old, err := s.objects(test, test.Old)
-	if err != nil {
-		return nil, fmt.Errorf("old: %w", err)
+	if r.Objects, err = s.objects(test, test.Object); err != nil {
+		return r, fmt.Errorf("object: %w", err)
+	}
+	if r.Old, err = s.objects(test, test.Old); err != nil {
+		return r, fmt.Errorf("old: %w", err)
 	}
 	if len(test.Patch) > 0 {
-		if len(old) == 0 && test.Operation == verdict.Update {
-			old = objects
+		if len(r.Old) == 0 && test.Operation == verdict.Update {
+			r.Old = r.Objects
 		}
-		if objects, err = patched(objects, test.Patch); err != nil {
-			return nil, fmt.Errorf("patch: %w", err)
+		if r.Objects, err = patched(r.Objects, test.Patch); err != nil {
+			return r, fmt.Errorf("patch: %w", err)
 		}
 	}
-	for _, document := range old {
+	r.Request = &verdict.Request{Operation: test.Operation, Subresource: test.Subresource, User: test.User.Name, Groups: test.User.Groups}
+	r.Request.ServerSide, r.Request.ForceConflicts = test.ServerSide, test.ForceConflicts
+	return r, nil
+}
+
+// run sends the requests of a test, one for each object.
+func (s *Suite) run(ctx context.Context, checker *verdict.Checker, coverage *Coverage, test *Test) ([]*objectResult, error) {
+	r, err := s.Requests(test)
+	if err != nil {
+		return nil, err
+	}
+	for _, document := range r.Old {
 		restore, err := checker.Replace(document.Object)
 		if err != nil {
 			return nil, fmt.Errorf("old: %w", err)
 		}
 		defer restore()
 	}
-	request := &verdict.Request{Operation: test.Operation, Subresource: test.Subresource, User: test.User.Name, Groups: test.User.Groups}
-	request.ServerSide, request.ForceConflicts = test.ServerSide, test.ForceConflicts
 	policies := checker.Server().Policies()
 	// A test of a mutating policy needs only the first phase of admission.
 	mutatingOnly := test.Policy != "" && !slices.ContainsFunc(policies.Policies, func(p *policyset.Policy) bool { return p.Name == test.Policy && !p.Mutating })
 	var results []*objectResult
-	for _, document := range objects {
-		v, err := checker.Check(ctx, document, request)
+	for _, document := range r.Objects {
+		v, err := checker.Check(ctx, document, r.Request)
 		if err != nil {
 			return nil, errors.New(fields.Replace(err.Error()))
 		}

@@ -94,6 +94,11 @@ const (
 
 var expectations = []Expectation{Allowed, Denied, Warned, Audited, Unmatched}
 
+// IsFile reports whether a path has the name of a suite's file.
+func IsFile(path string) bool {
+	return filepath.Base(path) == FileName || filepath.Base(path) == "celgate-test.yml"
+}
+
 // Find returns the suite files that paths name. Directories are searched recursively for celgate-test.yaml.
 func Find(paths []string) ([]string, error) {
 	var suites []string
@@ -103,7 +108,7 @@ func Find(paths []string) ([]string, error) {
 			if err != nil {
 				return err
 			}
-			if entry.IsDir() || file != path && entry.Name() != FileName && entry.Name() != "celgate-test.yml" {
+			if entry.IsDir() || file != path && !IsFile(file) {
 				return nil
 			}
 			suites = append(suites, file)
@@ -117,6 +122,12 @@ func Find(paths []string) ([]string, error) {
 		}
 	}
 	return suites, nil
+}
+
+// Load reads a suite's file.
+func Load(path string) (*Suite, error) {
+	s := &Suite{path: path}
+	return s, s.load()
 }
 
 func (s *Suite) load() error {

@@ -14,12 +14,14 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
+	"github.com/celgate/celgate/go/cmd/celgate/internal/apiserver"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/live"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/manifests"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/policyset"
 )
 
-// addCluster adds the cluster's objects that affect the admission of others. Files are loaded later and override them.
-func (c *Checker) addCluster(ctx context.Context, policies bool) (err error) {
+// connect connects to the cluster, and selects its version unless the user has chosen one.
+func (c *Checker) connect(ctx context.Context) (err error) {
 	if c.live = c.cluster.Live; c.live == nil {
 		if _, err := os.Stat(live.Path); err == nil && c.cluster.Connection.Kubeconfig+c.cluster.Connection.Context == "" {
 			return fmt.Errorf("%q is both a directory and the keyword for a cluster: write ./%[1]s for the directory, or pass --context", live.Path)
@@ -28,6 +30,26 @@ func (c *Checker) addCluster(ctx context.Context, policies bool) (err error) {
 			return err
 		}
 	}
+	if apiserver.IsSelected() {
+		return nil
+	}
+	binary, emulated, err := c.live.Version(ctx)
+	if live.IsTimeout(err) {
+		return err
+	}
+	if err != nil {
+		c.warnings = append(c.warnings, fmt.Sprintf("%s. The answers are those of %s. Pass --kubernetes to select another version", err, apiserver.Version()))
+		return nil
+	}
+	warning, err := apiserver.Follow(apiserver.Minor(binary), apiserver.Minor(emulated))
+	if warning != "" {
+		c.warnings = append(c.warnings, warning)
+	}
+	return err
+}
+
+// addCluster adds the cluster's objects that affect the admission of others. Files are loaded later and override them.
+func (c *Checker) addCluster(ctx context.Context, policies bool) error {
 	c.namespace = cmp.Or(c.cluster.Namespace, c.live.Namespace)
 	if policies {
 		if err := c.live.Each(ctx, live.Policies, c.addLive); err != nil {
@@ -50,6 +72,7 @@ func (c *Checker) addCluster(ctx context.Context, policies bool) (err error) {
 
 func (c *Checker) addLive(object *unstructured.Unstructured) error {
 	c.params.Observe(object)
+	c.loaded(manifests.Place{File: live.Path}, object)
 	return c.server.Add(object)
 }
 
@@ -80,6 +103,7 @@ func (c *Checker) addUnlessKnown(object *unstructured.Unstructured) error {
 	if err != nil || c.server.Has(mapping.Resource.GroupResource(), keyOf(mapping, object).name) {
 		return err
 	}
+	c.loaded(manifests.Place{File: live.Path}, object)
 	return c.server.Add(object)
 }
 

@@ -42,8 +42,11 @@ func (c *Checker) declare(ctx context.Context, sources []manifests.Source, kinds
 		}
 	}
 	for _, document := range definitionsFirst(documents) {
-		object := document.Object
-		mapping, err := c.locate(object)
+		object := c.asStored(document.Object)
+		mapping, err := c.server.FindStored(object)
+		if err == nil {
+			c.setNamespace(mapping, object)
+		}
 		if err != nil || c.declared[keyOf(mapping, object)] != nil {
 			continue
 		}
@@ -59,15 +62,16 @@ func (c *Checker) declare(ctx context.Context, sources []manifests.Source, kinds
 				continue
 			}
 		}
-		if inForce, _ := c.server.Get(mapping, key.name); inForce != nil && isPolicyOrBinding(object) && (given == nil || !given.isOld) {
+		if inForce, _ := c.server.Get(mapping, key.name); inForce != nil && IsPolicyOrBinding(object) && (given == nil || !given.isOld) {
 			c.keepPolicy(mapping, inForce, object, document.Place)
-		} else {
-			_ = c.add(object)
+		} else if c.add(object) == nil {
+			c.loaded(document.Place, document.Object)
 		}
 	}
 }
 
-func isPolicyOrBinding(object *unstructured.Unstructured) bool {
+// IsPolicyOrBinding reports whether an object is an admission policy or its binding.
+func IsPolicyOrBinding(object *unstructured.Unstructured) bool {
 	return object.GroupVersionKind().Group == admissionregistrationv1.GroupName && strings.Contains(object.GetKind(), "AdmissionPolicy")
 }
 

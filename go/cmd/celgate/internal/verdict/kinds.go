@@ -27,7 +27,7 @@ func (c *Checker) adviceFor(kind schema.GroupVersionKind) string {
 			return "In the cluster, " + known.Failed[kind.Group].Error()
 		} else if err == nil && known.OfKind(kind) != nil && apiserver.IsBuiltIn(kind.Group) {
 			return fmt.Sprintf(
-				"The cluster serves it, but a default server of Kubernetes %s does not. Use --kubernetes to select the cluster's version", apiserver.Version())
+				"The cluster serves it, but a default server of Kubernetes %s does not", apiserver.Version())
 		} else if err == nil && known.OfKind(kind) != nil && c.server.Complete {
 			return "The cluster has it from an aggregated API server, whose validation celgate does not know"
 		}

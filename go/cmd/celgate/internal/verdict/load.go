@@ -9,8 +9,10 @@ import (
 	"slices"
 	"strings"
 
+	admissionregistrationv1 "k8s.io/api/admissionregistration/v1"
 	"k8s.io/apimachinery/pkg/api/meta"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/util/uuid"
 	"k8s.io/client-go/tools/cache"
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/apiserver"
@@ -48,15 +50,19 @@ func keyOf(mapping *meta.RESTMapping, object *unstructured.Unstructured) objectK
 
 // New returns a checker for the objects of sources. The caller must close it.
 func New(ctx context.Context, cluster *Cluster, sources []manifests.Source) (*Checker, error) {
-	server, err := apiserver.New()
-	if err != nil {
+	c := &Checker{
+		cluster: cluster, namespace: cmp.Or(cluster.Namespace, "default"), oldVersions: map[objectKey]*oldVersion{}, declared: map[objectKey]*declaration{},
+	}
+	if cluster.IsLive() {
+		if err := c.connect(ctx); err != nil {
+			return nil, err
+		}
+	}
+	var err error
+	if c.server, err = apiserver.New(); err != nil {
 		return nil, err
 	}
-	server.Complete = cluster.Complete
-	c := &Checker{
-		cluster: cluster, server: server, namespace: cmp.Or(cluster.Namespace, "default"), oldVersions: map[objectKey]*oldVersion{},
-		declared: map[objectKey]*declaration{},
-	}
+	c.server.Complete = cluster.Complete
 	if err := c.load(ctx, sources); err != nil {
 		c.Close()
 		return nil, err
@@ -67,12 +73,15 @@ func New(ctx context.Context, cluster *Cluster, sources []manifests.Source) (*Ch
 // Close frees the checker's server.
 func (c *Checker) Close() { c.server.Close() }
 
+// Live returns the cluster that is read, or nil.
+func (c *Checker) Live() *live.Cluster { return c.live }
+
 // Server returns the server that decides.
 func (c *Checker) Server() *apiserver.Server { return c.server }
 
 func (c *Checker) load(ctx context.Context, checked []manifests.Source) error {
-	if ofCluster := slices.Contains(c.cluster.Policies, live.Path); ofCluster || slices.Contains(c.cluster.With, live.Path) {
-		if err := c.addCluster(ctx, ofCluster); err != nil {
+	if c.live != nil {
+		if err := c.addCluster(ctx, slices.Contains(c.cluster.Policies, live.Path)); err != nil {
 			return err
 		}
 	}
@@ -110,7 +119,7 @@ func (c *Checker) load(ctx context.Context, checked []manifests.Source) error {
 			return err
 		}
 	}
-	if err := c.server.Start(); err != nil {
+	if err := c.server.Start(); err != nil || c.cluster.Stored {
 		return err
 	}
 	return c.validatePolicies(slices.Concat(policies, with))
@@ -122,7 +131,7 @@ func (c *Checker) read(paths []string) (documents []*manifests.Document, err err
 		if path == live.Path {
 			continue
 		}
-		sources, err := manifests.Find([]string{path}, c.cluster.Stdin)
+		sources, err := c.cluster.Texts.Find([]string{path}, c.cluster.Stdin)
 		if err != nil {
 			return nil, err
 		}
@@ -160,7 +169,7 @@ func (c *Checker) addExisting(policies, with, old []*manifests.Document) error {
 	}
 	var replaced []string
 	for _, document := range definitionsFirst(slices.Concat(policies, with, old)) {
-		object := document.Object.DeepCopy()
+		object := c.asStored(document.Object)
 		mapping, err := c.server.FindStored(object)
 		if meta.IsNoMatchError(err) {
 			err = errors.New(c.unknownKind(object))
@@ -172,6 +181,7 @@ func (c *Checker) addExisting(policies, with, old []*manifests.Document) error {
 		if err := c.add(object.DeepCopy()); err != nil {
 			return &manifests.Error{Place: document.Place, Err: fmt.Errorf("%s %s: %w", object.GetKind(), object.GetName(), err)}
 		}
+		c.loaded(document.Place, document.Object)
 		key, state := keyOf(mapping, object), origins[document]
 		state.object, state.place = object, document.Place
 		if earlier := c.oldVersions[key]; earlier != nil && earlier.isOld == state.isOld && !reflect.DeepEqual(earlier.object, object) {
@@ -183,6 +193,23 @@ func (c *Checker) addExisting(policies, with, old []*manifests.Document) error {
 		c.warnings = append(c.warnings, "objects are defined twice, and the later definition is used: "+report.Names(replaced))
 	}
 	return nil
+}
+
+// asStored returns a copy of an object. With Cluster.Stored, a policy or binding looks as if it were read from a server.
+// Its older versions have the same fields.
+func (c *Checker) asStored(object *unstructured.Unstructured) *unstructured.Unstructured {
+	object = object.DeepCopy()
+	if c.cluster.Stored && IsPolicyOrBinding(object) && apiserver.HasType(object.GroupVersionKind()) {
+		object.SetAPIVersion(admissionregistrationv1.SchemeGroupVersion.String())
+		object.SetUID(uuid.NewUUID())
+	}
+	return object
+}
+
+func (c *Checker) loaded(place manifests.Place, object *unstructured.Unstructured) {
+	if c.cluster.Loaded != nil {
+		c.cluster.Loaded(&manifests.Document{Place: place, Object: object.DeepCopy()})
+	}
 }
 
 // add adds an object from a file to the server, which takes ownership of it.
@@ -223,6 +250,9 @@ func (c *Checker) setNamespace(mapping *meta.RESTMapping, object *unstructured.U
 // SkippedFiles returns the files named by flags that contain no objects.
 func (c *Checker) SkippedFiles() []string { return manifests.Skipped(c.sources) }
 
+// UnboundWarning begins the warning about policies without a binding.
+const UnboundWarning = "policies without a binding have no effect: "
+
 // Warnings returns why less is checked than the user may expect.
 func (c *Checker) Warnings() []string {
 	warnings := slices.Clone(c.warnings)
@@ -237,7 +267,7 @@ func (c *Checker) Warnings() []string {
 		orphans = append(orphans, fmt.Sprintf("%s (policyName %s)", binding.Name, binding.Spec.PolicyName))
 	}
 	if len(unbound) > 0 {
-		warnings = append(warnings, "policies without a binding have no effect: "+report.Names(unbound))
+		warnings = append(warnings, UnboundWarning+report.Names(unbound))
 	}
 	if len(orphans) > 0 {
 		warnings = append(warnings, "bindings without their policy have no effect: "+report.Names(orphans))

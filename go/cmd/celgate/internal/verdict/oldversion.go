@@ -109,13 +109,14 @@ func (c *Checker) establish(session *apiserver.Session, f *oldVersion, mapping *
 // Replace puts an object into the cluster, as the old version of one that is updated, until restore is called.
 func (c *Checker) Replace(object *unstructured.Unstructured) (restore func(), err error) {
 	object = object.DeepCopy()
-	mapping, err := c.locate(object)
+	mapping, err := c.server.FindStored(object)
 	if meta.IsNoMatchError(err) {
 		err = &undecidable{c.unknownKind(object)}
 	}
 	if err != nil {
 		return nil, err
 	}
+	c.setNamespace(mapping, object)
 	undo, err := c.server.Replace(object.DeepCopy())
 	if err != nil {
 		return nil, err

@@ -5,10 +5,12 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"slices"
 	"strings"
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/kubectl"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/live"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/manifests"
 )
 
 // Cluster describes what the server knows.
@@ -22,13 +24,24 @@ type Cluster struct {
 	Complete bool
 	// Namespace is for objects that specify none. It defaults to the namespace of the cluster's context, or "default".
 	Namespace string
-	Stdin     io.Reader
+	Stdin     io.Reader `json:"-"`
+	// Texts replace the files of their names.
+	Texts manifests.Texts
 
 	Connection live.Options
 	// Live is an optional existing connection, which is used instead of Connection.
-	Live *live.Cluster
+	Live *live.Cluster `json:"-"`
 	// PoliciesOnly is true if only policies are evaluated, so that nothing else is read from the cluster.
 	PoliciesOnly bool
+	// Stored is true if the policies and bindings of files already exist, even if the server would not accept them now.
+	Stored bool
+	// Loaded, which may be nil, gets a copy of each existing object.
+	Loaded func(*manifests.Document) `json:"-"`
+}
+
+// IsLive reports whether a path names the cluster.
+func (c *Cluster) IsLive() bool {
+	return slices.Contains(c.Policies, live.Path) || slices.Contains(c.With, live.Path)
 }
 
 // Request describes the operation on an object, and the requesting user.

@@ -31,6 +31,7 @@ type Summary struct {
 	// Warnings are about the inputs, and not about an object.
 	Warnings    []string `json:"warnings,omitempty"`
 	Assumptions []string `json:"assumptions,omitempty"`
+	apiserver.VersionInfo
 
 	facts []string
 	// places holds the position of each object, and repeated the objects that occur more than once.
@@ -87,7 +88,7 @@ func textOf(a apiserver.Assumption) string {
 
 // Finish adds what the checker knows once all objects are checked. skipped are the checked files that contain no objects.
 func (s *Summary) Finish(c *Checker, skipped []string) {
-	s.Policies, s.Warnings = len(c.server.Policies().InForce()), c.Warnings()
+	s.Policies, s.Warnings, s.VersionInfo = len(c.server.Policies().InForce()), c.Warnings(), apiserver.DescribeVersion()
 	if len(s.repeated) > 0 {
 		s.Warnings = append(s.Warnings,
 			"objects that occur twice are checked independently, but kubectl would apply the second as an update: "+report.Names(s.repeated))
@@ -101,7 +102,7 @@ func (s *Summary) Total() int { return s.Admitted + s.Denied + s.Undecided }
 // InputWarnings lets reports show the warnings prominently.
 func (s *Summary) InputWarnings() []string { return s.Warnings }
 
-// Notes returns a line for each warning and assumption.
+// Notes returns a line for each warning, assumption and note about the version.
 func (s *Summary) Notes() string {
 	var notes strings.Builder
 	for _, warning := range s.Warnings {
@@ -110,7 +111,7 @@ func (s *Summary) Notes() string {
 	for _, assumption := range s.Assumptions {
 		fmt.Fprintf(&notes, "Assumed: %s.\n", report.Printable(assumption))
 	}
-	return notes.String()
+	return notes.String() + s.VersionText()
 }
 
 func (s *Summary) String() string {

@@ -21,7 +21,7 @@ const documentsPerServer = 32
 // Upstream's validation compiles each expression with cel-go, which dominates the load time. It reads no other objects,
 // so empty servers can share the work.
 func (c *Checker) validatePolicies(documents []*manifests.Document) error {
-	documents = slices.DeleteFunc(documents, func(d *manifests.Document) bool { return d.Object.GetUID() != "" || !isPolicyOrBinding(d.Object) })
+	documents = slices.DeleteFunc(documents, func(d *manifests.Document) bool { return d.Object.GetUID() != "" || !IsPolicyOrBinding(d.Object) })
 	servers := []*apiserver.Server{c.server}
 	for len(servers) < min(runtime.GOMAXPROCS(0), len(documents)/documentsPerServer) {
 		server, err := apiserver.New()
@@ -43,7 +43,7 @@ func (c *Checker) validatePolicies(documents []*manifests.Document) error {
 	for _, server := range servers {
 		workers.Go(func() {
 			for i := range pending {
-				if err := create(server, documents[i].Object.DeepCopy()); err != nil {
+				if err := TryCreate(server, documents[i].Object.DeepCopy()); err != nil {
 					errs[i] = &manifests.Error{Place: documents[i].Place, Err: err}
 				}
 			}
@@ -53,8 +53,8 @@ func (c *Checker) validatePolicies(documents []*manifests.Document) error {
 	return cmp.Or(errs...)
 }
 
-// create creates a cluster-scoped object, and returns the error if the server rejects it.
-func create(server *apiserver.Server, object *unstructured.Unstructured) error {
+// TryCreate creates a cluster-scoped object, and returns the error if the server rejects it.
+func TryCreate(server *apiserver.Server, object *unstructured.Unstructured) error {
 	mapping, err := server.Find(object.GroupVersionKind())
 	if err != nil {
 		return err

@@ -14,6 +14,11 @@
   quote: "has(object.metadata.labels) && …"
   edits: [["object.metadata.labels.owner", "has(object.metadata.labels) && has(object.metadata.labels.owner) && object.metadata.labels.owner"]]
   changes: "^CREATE configmaps .*: denied by an error -> denied$"
+- rule: or-value
+  policy: {rule: "pods CREATE", validation: "!object.spec.hostNetwork.orValue(false)"}
+  quote: "write object.spec.?hostNetwork.orValue(…)"
+  edits: [["spec.hostNetwork", "spec.?hostNetwork"]]
+  changes: "^CREATE pods .*: denied by an error -> (admitted|denied)$"
 - rule: null-object
   policy: {rule: "configmaps CREATE,DELETE", validation: "object.metadata.name != 'a'"}
   quote: "remove DELETE from operations"

@@ -1,4 +1,4 @@
-package lint
+package manifests
 
 import (
 	"bytes"
@@ -6,41 +6,34 @@ import (
 	"strings"
 
 	yamlv3 "go.yaml.in/yaml/v3"
-
-	"github.com/celgate/celgate/go/cmd/celgate/internal/manifests"
 )
 
-// document is an object and the lines of its fields.
-type document struct {
-	*manifests.Document
-	// node is nil if the lines are not known.
+// Fields has the lines of an object's fields. The zero value knows none.
+type Fields struct {
 	node *yamlv3.Node
 	// before is the offset of node's line numbers within the file.
 	before int
-	// with is true if the object comes from --with, and is only context for others.
-	with bool
 }
 
-// place returns the position of a field, such as spec.validations[0].expression. line is a 1-based line within the
-// field's text, or 0. If the field is missing, it returns the position of its closest ancestor.
-func (d *document) place(field string, line int) manifests.Place {
-	place := d.Place
-	if d.node == nil || field == "" {
+// Place returns the position of a field, such as spec.validations[0].expression, in the object at place. line is a 1-based
+// line within the field's text, or 0. If the field is missing, it returns the position of its closest ancestor.
+func (f Fields) Place(place Place, field string, line int) Place {
+	if f.node == nil || field == "" {
 		return place
 	}
-	node := d.node
+	node := f.node
 	for _, step := range strings.FieldsFunc(field, func(r rune) bool { return r == '.' || r == '[' || r == ']' }) {
 		key, value := child(node, step)
 		if value == nil {
 			return place
 		}
-		place.Line = d.before + key.Line
+		place.Line = f.before + key.Line
 		node = value
 	}
 	if line > 0 && node.Style&(yamlv3.LiteralStyle|yamlv3.FoldedStyle) != 0 {
-		place.Line = d.before + node.Line + line
+		place.Line = f.before + node.Line + line
 	} else if line > 0 {
-		place.Line = d.before + node.Line
+		place.Line = f.before + node.Line
 	}
 	return place
 }
@@ -64,20 +57,21 @@ func child(node *yamlv3.Node, step string) (key, value *yamlv3.Node) {
 	return nil, nil
 }
 
-// locator finds the nodes of the documents of one file.
-type locator struct {
+// Locator finds the fields of the documents of one file.
+type Locator struct {
 	lines [][]byte
 	// roots caches the parsed documents by their first line.
 	roots map[int]*yamlv3.Node
 }
 
-func newLocator(text []byte) *locator {
-	return &locator{lines: bytes.Split(text, []byte("\n")), roots: map[int]*yamlv3.Node{}}
+// NewLocator returns the locator for a file.
+func NewLocator(source Source) (*Locator, error) {
+	text, err := source.Text()
+	return &Locator{lines: bytes.Split(text, []byte("\n")), roots: map[int]*yamlv3.Node{}}, err
 }
 
-// locate returns the document with the lines of its fields, if the text can be parsed by itself.
-func (l *locator) locate(found *manifests.Document, with bool) *document {
-	d := &document{Document: found, with: with}
+// Locate returns the lines of a document's fields, if its text can be parsed by itself.
+func (l *Locator) Locate(found *Document) Fields {
 	separates := func(i int) bool { return bytes.HasPrefix(l.lines[i], []byte("---")) }
 	first := min(found.Line-1, len(l.lines)-1)
 	for first > 0 && !separates(first-1) {
@@ -95,10 +89,10 @@ func (l *locator) locate(found *manifests.Document, with bool) *document {
 		}
 		l.roots[first] = root
 	}
-	if root != nil {
-		d.node, d.before = find(root, found.Line-first, found.Object.GetName()), first
+	if root == nil {
+		return Fields{}
 	}
-	return d
+	return Fields{find(root, found.Line-first, found.Object.GetName()), first}
 }
 
 // find returns the object that begins at a line and has a name.

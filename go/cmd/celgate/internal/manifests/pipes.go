@@ -1,0 +1,44 @@
+package manifests
+
+import (
+	"fmt"
+	"io"
+	"os"
+)
+
+// Texts are the contents of files by their names.
+type Texts map[string][]byte
+
+// maxPipe is the size up to which ReadPipes keeps a pipe in memory.
+const maxPipe = 256 << 20
+
+// ReadPipes reads stdin and the pipes among paths, which can be read only once and only by this process.
+func ReadPipes(paths []string, stdin io.Reader) (Texts, error) {
+	texts := Texts{}
+	for _, path := range paths {
+		pipe := stdin
+		if _, known := texts[path]; known {
+			continue
+		}
+		if path != "-" {
+			if info, err := os.Stat(path); err != nil || info.IsDir() || info.Mode().IsRegular() {
+				continue // Find reports the error
+			}
+			file, err := os.Open(path)
+			if err != nil {
+				return nil, pathError(err)
+			}
+			defer file.Close()
+			pipe = file
+		}
+		text, err := io.ReadAll(io.LimitReader(pipe, maxPipe+1))
+		if err != nil {
+			return nil, fmt.Errorf("%s: %w", path, pathError(err))
+		}
+		if len(text) > maxPipe {
+			return nil, fmt.Errorf("%s has more than %d MiB: save it to a file", path, maxPipe>>20)
+		}
+		texts[path] = text
+	}
+	return texts, nil
+}

@@ -1,0 +1,127 @@
+package upgrade
+
+import (
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/celgate/celgate/go/cmd/celgate/internal/apiserver"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/policyset"
+)
+
+// Explanation says why something changes, and what to do about it.
+type Explanation struct {
+	// Cause is the name of a row in docs/upstream-behaviour.md.
+	Cause  string `json:"cause,omitempty"`
+	Reason string `json:"reason,omitempty"`
+	Fix    string `json:"fix,omitempty"`
+}
+
+// cause is a change in Kubernetes. A difference is attributed to it if both patterns match. An empty pattern matches anything.
+type cause struct {
+	since apiserver.Minor
+	// expression is a pattern for one of the expressions involved, and message for the outcome in either version.
+	expression, message string
+	name, reason, fix   string
+}
+
+// overLimit matches the errors of cost limits. It is also the message of a cost that only comes close.
+const overLimit = "cost limit exceeded|out of cost budget"
+
+// causes are ordered from specific to general. Reasons complete "since 1.x, …".
+var causes = []cause{
+	{35, "", "failed to convert original object to typed object", "duplicate-keys",
+		"an apply configuration can change an object in which a list has the same key twice",
+		"remove the duplicate, such as an environment variable that is set twice"},
+	{37, "`", "Syntax error", "backticks", "a field name may be written in backticks", "write labels['a-b'], which all versions accept"},
+	{37, `\.includes\s*\(`, "undeclared reference|no such overload", "includes", "lists have the function includes", "write x in list"},
+	{37, `duration\s*\(`, "no matching overload for 'duration'", "duration-of-int",
+		"duration() of an int does not compile", "write duration(string(n) + 's')"},
+	{37, `lists\.range`, "", "lists-range", "lists.range fails for a negative size, and for one above 1,000,000", "test the size first"},
+	{37, `(starts|ends)With|matches`, overLimit, "string-cost",
+		"startsWith and endsWith cost by the length of their argument instead of their receiver, and matches(a, b) costs as much as a.matches(b)",
+		"compare with shorter strings, or loop over fewer"},
+	{38, "", overLimit, "call-cost", "calls whose arguments fail, and some functions of lists, have other costs", "loop over fewer elements"},
+	{37, `\.get[A-Z]\w*\s*\(`, "timezone|time zone", "zone-offset", "minutes above 59 in a time zone's offset are an error", "write a valid offset"},
+	{38, `\.isMask\s*\(`, "undeclared reference", "is-mask", "CIDRs have the function isMask", "compare the CIDR with its masked()"},
+	{38, "", `undeclared reference`, "undeclared-name", "the error about an undeclared name is worded differently", "correct the name"},
+	{38, "", "NaN values", "nan", "an ordering of an int and NaN is false instead of an error", "exclude NaN first, such as a division of 0.0 by 0.0"},
+	{38, "", "unknown kind", "unknown-kind",
+		"a rule whose version has no kind is an error even if the selectors do not match", "name a version that is served"},
+	{37, `(?i)indexOf\s*\(.*,`, "", "index-of", "a search for '' beyond the end of a string gives its length instead of the offset", "test for '' first"},
+	{37, `Object\s*(\.[\w.]+)?\s*\{|JSONPatch`, "unsupported|unexpected type|convert|Go struct|type mismatch", "mutation-values",
+		"a mutation may read structs of a built-in object that it cannot put into a list",
+		"add the element alone, as lists with keys are merged, or use a JSON patch"},
+	{38, `(?s)Object\s*\{.*\+`, "", "joined-lists",
+		"lists that + joins in an apply configuration are checked like a list literal", "give each struct the type of its field, such as Object.spec.volumes"},
+	{38, `quantity\s*\(`, "", "quantity-digits", "quantities keep 29 digits", "use quantities with fewer digits"},
+	{37, `optional\.of|optMap|optFlatMap`, "", "nested-optional",
+		"an optional keeps its value as it is when a variable, branch or selection reads it. Before, a nested optional was unwrapped",
+		"use optFlatMap for an optional within an optional"},
+	{37, `(?s)Object\s*\{.*\[\s*\]`, "", "empty-list", "an empty list in an apply configuration can become null", "leave the field out"},
+	{37, `[=!]=|\sin\s|sets\.|distinct|[iI]ndexOf`, "", "typed-values",
+		"built-in objects are read as Go values: whole structs compare by meaning, and comparing one with another type is an error",
+		"compare single fields of the same type"},
+}
+
+// Causes that are not found by patterns.
+var (
+	orValueCause  = Explanation{Cause: "or-value", Reason: "since 1.37, or and orValue fail on a value that is not optional. Before, they returned it"}
+	mutationCause = Explanation{"earlier-mutation", "an earlier mutation leaves a different object", "fix that mutation"}
+	serverCause   = Explanation{"api-server", "the API server's own defaults, validation or admission plugins differ", "read the release notes for this field"}
+)
+
+// evidence is what is known about a difference.
+type evidence struct {
+	*subject
+	field    string
+	outcomes [2]outcome
+	// cost is true if only the cost differs.
+	cost          bool
+	afterMutation bool
+}
+
+// crosses reports whether one of the two versions has a change and the other does not.
+func (c *comparison) crosses(since apiserver.Minor) bool { return (c.from < since) != (c.to < since) }
+
+// explain returns the most likely cause of a difference.
+func (c *comparison) explain(e *evidence) Explanation {
+	messages := e.outcomes[0].Text + "\n" + e.outcomes[1].Text
+	if e.cost {
+		messages = overLimit
+	}
+	// A message falls back in silence, and so do match conditions under failurePolicy Ignore.
+	mayFail := strings.Contains(messages, "no such overload") || !e.cost && !e.outcomes[0].IsError && !e.outcomes[1].IsError || e.field == conditionsField
+	if calls := e.orCallsOf(e.field); len(calls) > 0 && c.crosses(37) && mayFail {
+		explanation, fixes := orValueCause, []string{}
+		for _, call := range calls {
+			fixes = append(fixes, fmt.Sprintf("in %s, %s", call.Field, call.Advice))
+		}
+		explanation.Fix = strings.Join(slices.Compact(fixes), "; ")
+		return explanation
+	}
+	expressions := e.expressionsOf(e.field)
+	for _, known := range causes {
+		if !c.crosses(known.since) || known.message == "" && (e.afterMutation || e.cost) || !c.pattern(known.message).MatchString(messages) {
+			continue
+		}
+		if slices.ContainsFunc(expressions, func(x policyset.Expression) bool { return c.pattern(known.expression).MatchString(x.Text) }) {
+			return Explanation{known.name, fmt.Sprintf("since %s, %s", known.since, known.reason), known.fix}
+		}
+	}
+	if e.afterMutation {
+		return mutationCause
+	}
+	return Explanation{
+		"other", "the versions evaluate the expression differently, in a way that this command has no description of",
+		"`celgate explain` shows the values of subexpressions. Rewrite the part that differs",
+	}
+}
+
+func (c *comparison) pattern(text string) *regexp.Regexp {
+	if c.patterns[text] == nil {
+		c.patterns[text] = regexp.MustCompile(text)
+	}
+	return c.patterns[text]
+}

@@ -1,0 +1,211 @@
+// Package upgrade finds what changes for admission policies between two versions of Kubernetes.
+//
+// It sends each request to a server of each version and compares the traces, so a change is backed by a request that shows
+// it. Causes are then looked up by patterns. A few changes that requests may miss are found in the text of policies.
+package upgrade
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+
+	"github.com/celgate/celgate/go/cmd/celgate/internal/apiserver"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/lint"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/live"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/manifests"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/report"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/verdict"
+)
+
+// Options select what is compared.
+type Options struct {
+	// To is the new version. The old one is the selected version, or the cluster's, or the one before To.
+	To      apiserver.Minor
+	Cluster verdict.Cluster
+	Request verdict.Request
+	// Paths are files and directories with objects, policies and test suites.
+	Paths []string
+	// Kinds limits the objects that are read from a cluster, as in audit.
+	Kinds []string
+}
+
+// comparison is the state of a run.
+type comparison struct {
+	from, to apiserver.Minor
+	sides    *sides
+	progress *report.Progress
+
+	// subjects are all policies so far.
+	subjects []*subject
+	// documents are the existing objects of the loaded cluster, and inForce its policies. live is true if it is a real one.
+	documents []*manifests.Document
+	inForce   map[policyKey]*subject
+	live      bool
+	// hasObjects is true if the user has supplied objects.
+	hasObjects bool
+
+	changes  []*Change
+	byKey    map[changeKey]*Change
+	summary  *Summary
+	patterns map[string]*regexp.Regexp
+}
+
+// Run returns the changes, the most serious first.
+func Run(ctx context.Context, o Options, progress *report.Progress) (changes []*Change, summary *Summary, err error) {
+	defer progress.End()
+	cluster := &o.Cluster
+	ofCluster := len(o.Paths) == 0 && (len(cluster.Policies) == 0 || cluster.IsLive() || cluster.Connection.Kubeconfig+cluster.Connection.Context != "")
+	if ofCluster {
+		cluster.With, cluster.PoliciesOnly = append(cluster.With, live.Path), true
+		if len(cluster.Policies) == 0 {
+			cluster.Policies = []string{live.Path}
+		}
+	} else if len(o.Kinds) > 0 {
+		return nil, nil, errors.New("--kinds selects objects of a cluster, and does not work with files")
+	}
+	if cluster.Texts, err = manifests.ReadPipes(slices.Concat(o.Paths, cluster.Policies, cluster.With, cluster.Old), cluster.Stdin); err != nil {
+		return nil, nil, err
+	}
+	if err := selectOldVersion(ctx, cluster, o.To); err != nil {
+		return nil, nil, err
+	}
+	c := &comparison{
+		from: apiserver.Version(), to: o.To, progress: progress, byKey: map[changeKey]*Change{}, patterns: map[string]*regexp.Regexp{},
+		summary: &Summary{From: apiserver.Version(), To: o.To},
+	}
+	if c.sides, err = startSides(ctx, o.To); err != nil {
+		return nil, nil, err
+	}
+	defer c.sides.close()
+	c.sides.from.loaded = func(d *manifests.Document) { c.documents = append(c.documents, d) }
+	if ofCluster {
+		err = c.compareCluster(ctx, &o)
+	} else {
+		err = c.comparePaths(ctx, &o)
+	}
+	if err == nil && len(c.subjects)+len(c.changes)+c.summary.Requests == 0 && !ofCluster {
+		err = errors.New("there are no policies and no objects to compare")
+	}
+	if err != nil {
+		return nil, nil, err
+	}
+	c.finish()
+	return c.changes, c.summary, nil
+}
+
+func selectOldVersion(ctx context.Context, cluster *verdict.Cluster, to apiserver.Minor) error {
+	switch {
+	case apiserver.IsSelected():
+	case cluster.IsLive():
+		connected, err := live.Connect(cluster.Connection)
+		if err != nil {
+			return err
+		}
+		binary, emulated, err := connected.Version(ctx)
+		if err != nil {
+			return fmt.Errorf("%w. Pass it with --from", err)
+		}
+		if binary < uint(apiserver.Oldest) || binary > uint(apiserver.Newest) {
+			return fmt.Errorf("cluster %s runs Kubernetes 1.%d, which is not supported. --from takes %s to %s", connected.Name, binary, apiserver.Oldest, apiserver.Newest)
+		}
+		if _, err := apiserver.Follow(apiserver.Minor(binary), apiserver.Minor(emulated)); err != nil || binary != emulated {
+			return err
+		}
+	default:
+		if err := apiserver.Select(min(apiserver.Built, max(to-1, apiserver.Oldest))); err != nil {
+			return err
+		}
+	}
+	if apiserver.Version() == to {
+		return fmt.Errorf("the old and the new version are both %s. Select the old one with --from", to)
+	}
+	return nil
+}
+
+// load gives both sides a cluster, and checks its new policies. checked are the files whose objects will be sent.
+func (c *comparison) load(ctx context.Context, cluster *verdict.Cluster, checked []string) error {
+	c.documents, c.inForce, c.live = nil, map[policyKey]*subject{}, cluster.IsLive()
+	if _, _, err := c.sides.do(ctx, &call{Cluster: cluster, Checked: checked}); err != nil {
+		return err
+	}
+	checker := c.sides.from.checker
+	if c.live {
+		if err := checker.Live().Each(ctx, live.Webhooks, func(object *unstructured.Unstructured) error {
+			c.checkWebhooks(&manifests.Document{Place: manifests.Place{File: live.Path}, Object: object})
+			return nil
+		}); err != nil {
+			return err
+		}
+	}
+	c.warn(slices.DeleteFunc(checker.Warnings(), func(warning string) bool { return strings.HasPrefix(warning, verdict.UnboundWarning) })...)
+	defined, locators := map[policyKey]*manifests.Document{}, map[string]*manifests.Locator{}
+	for _, d := range c.documents {
+		defined[policyKey{d.Object.GetKind(), d.Object.GetName()}] = d
+	}
+	for _, policy := range checker.Server().Policies().Policies {
+		key := policyKey{policy.Kind(), policy.Name}
+		d := defined[key]
+		if at := slices.IndexFunc(c.subjects, func(s *subject) bool {
+			return s.Place == d.Place && s.policy.Name == key.Name && s.policy.Kind() == key.Kind
+		}); at >= 0 {
+			c.inForce[key], c.subjects[at].policy = c.subjects[at], policy
+			continue
+		}
+		s := &subject{Document: d, policy: policy, orCalls: lint.OrCalls(policy)}
+		if d.Line > 0 && locators[d.File] == nil {
+			sources, err := cluster.Texts.Find([]string{d.File}, nil)
+			if err != nil {
+				return err
+			}
+			if locators[d.File], err = manifests.NewLocator(sources[0]); err != nil {
+				return err
+			}
+		}
+		if d.Line > 0 {
+			s.lines = locators[d.File].Locate(d)
+		}
+		c.inForce[key], c.subjects = s, append(c.subjects, s)
+		if err := c.checkPolicy(s); err != nil {
+			return &manifests.Error{Place: d.Place, Err: err}
+		}
+	}
+	return c.checkDocuments(ctx, c.documents)
+}
+
+func (c *comparison) warn(warnings ...string) {
+	for _, warning := range warnings {
+		if !slices.Contains(c.summary.Warnings, warning) {
+			c.summary.Warnings = append(c.summary.Warnings, warning)
+		}
+	}
+}
+
+func (c *comparison) finish() {
+	for _, s := range c.subjects {
+		c.checkSyntax(s)
+		if !s.reached {
+			c.summary.Typical++
+		}
+	}
+	if apiserver.Engine() == "upstream" {
+		c.add(&Change{
+			Place: manifests.Place{File: "celgate"}, Change: Unknown, Object: "policies",
+			Text: fmt.Sprintf("this build lacks the core, and evaluates all policies as %s does", apiserver.Built), Explanation: Explanation{Fix: "use a build for Linux"},
+		})
+	}
+	c.reportGaps()
+	sortChanges(c.changes)
+	for _, change := range c.changes {
+		c.summary.count(change)
+	}
+	c.summary.Policies, c.summary.General = len(c.subjects), c.generalNotes()
+	if c.summary.Requests > 0 {
+		c.summary.General = append(c.summary.General, fmt.Sprintf(
+			"for both versions, built-in kinds are defaulted and validated by the code of %s, with their feature gates as far as it knows them", apiserver.Built))
+	}
+}
