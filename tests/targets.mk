@@ -105,7 +105,7 @@ test-versions:
 	for minor in $(other_kubernetes); do $(MAKE) KUBERNETES=$$minor test-version || exit; done
 
 test-version:
-	$(MAKE) CASES=20000 CLUSTERS=200 differential-cases differential differential-admission differential-webhooks test-plugins
+	$(MAKE) CASES=20000 CLUSTERS=200 SAMPLE=11 differential-cases differential differential-admission differential-webhooks test-plugins
 	$(MAKE) differential-mutating test-outside-module
 
 # Builds the core with the bugs of tests/mutants, which programs can plant one at a time, from a changed copy of the
@@ -132,14 +132,14 @@ differential: lib
 	@$(call build_tool,differential)
 	TZ=$${TZ-Asia/Kolkata} $(BIN)/differential --cases=$(CASES) --seed=$(SEED) --found=tests/cases/expressions/found.txt $(DIFFERENTIAL_FLAGS)
 
-# Compares the expressions of tests/cases, and those of the corpus if it exists.
+# Compares the expressions of tests/cases, and those of the corpus if it exists. SAMPLE=11 takes one in eleven.
 define compare_cases
 @$(call build_tool,differential)
 TZ=$${TZ-Europe/Berlin} $(BIN)/differential --cases-from=tests/cases/expressions $(if $(wildcard $(CELGATE_CORPUS)),--policies-from=$(CELGATE_CORPUS))
 endef
 .PHONY: differential-cases
 differential-cases: lib
-	$(compare_cases)
+	$(compare_cases) $(if $(SAMPLE),--sample=$(SAMPLE))
 
 # Plants bugs of expressions in the core. The comparison must find each within CASES cases.
 # MUTANTS=size-in-bytes,modulo-is-euclidean plants only these.

@@ -39,6 +39,6 @@ CELGATE_REQUESTS ?= 5000
 CELGATE_PAIRS ?= 2000
 celgate_test = cd $(celgate_dir) && CELGATE_KUBE_APISERVER="$(CURDIR)/bin/kube-apiserver" CELGATE_REQUESTS=$(CELGATE_REQUESTS) CELGATE_SEED=$(SEED) \
 	CELGATE_ETCD="$(CURDIR)/bin/etcd" CELGATE_KUBECTL="$(CURDIR)/bin/kubectl" CELGATE_PAIRS=$(CELGATE_PAIRS) \
-	$(call go_test,bin/kube-apiserver docs/lint-rules.md) $(celgate_build_flags)
+	$(call go_test,bin/kube-apiserver docs/lint-rules.md docs/upstream-behaviour.md) $(celgate_build_flags)
 test-celgate: server etcd kubectl celgate-module
 	$(celgate_test) ./...

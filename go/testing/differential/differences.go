@@ -73,8 +73,8 @@ func (c *Compiled) isKnown(upstream, ours string) bool {
 
 var repeatedKey = regexp.MustCompile(`\tinsert failed: key [{\[]`)
 
-// soughtKey matches `x in {x: ...}`, where x is a path.
-var soughtKey = regexp.MustCompile(`([\w.]+)\)* in \(*\{\(*([\w.]+)\)*: `)
+// soughtKey matches `x in {x: ...}` and `x in (c ? {x: ...} : ...)`, where x is a path.
+var soughtKey = regexp.MustCompile(`([\w.]+)\)* in \(*(?:\w+\)* \? \(*)?\{\(*([\w.]+)\)*: `)
 
 func findsItsKey(source string) bool {
 	return slices.ContainsFunc(soughtKey.FindAllStringSubmatch(source, -1), func(found []string) bool { return found[1] == found[2] })

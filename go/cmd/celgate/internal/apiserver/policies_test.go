@@ -41,6 +41,12 @@ var validations = []map[string]any{
 	{"expression": "object.data.size() > 5", "messageExpression": "object.data.map(k, k).join(',')"},
 	{"expression": "dyn(object).kind == 'Widget' && object.spec.size == 3", "messageExpression": "object.apiVersion + ' ' + string(object.spec.size)"},
 	{"expression": "variables.name.startsWith('existing')", "messageExpression": "'no ' + variables.name", "reason": "RequestEntityTooLarge"},
+	// The results of these depend on the version.
+	{"expression": "object.spec.orValue({}).size() > 1"},
+	{"expression": "object.metadata != 'none'"},
+	{"expression": "!(size(variables.name) < 0.0 / 0.0)"},
+	{"expression": "lists.range(size(variables.name) - 8).size() < 3 || string(variables.name).indexOf('', 20) == 20"},
+	{"expression": "object.metadata.?generateName.orValue('').all(c, false)"},
 }
 
 // policies makes policies with bindings. Each one has one validation, so that there is one way to deny.

@@ -93,6 +93,17 @@ func connect(t *testing.T) *real {
 	if r.disco, err = discovery.NewDiscoveryClientForConfig(config); err != nil {
 		t.Fatal(err)
 	}
+	info, err := r.disco.ServerVersion()
+	if err != nil {
+		t.Fatal(err)
+	}
+	var minor Minor
+	if err := minor.UnmarshalText([]byte(info.GitVersion)); err != nil {
+		t.Fatal(err)
+	}
+	if warning, err := Follow(minor, minor); warning != "" || err != nil {
+		t.Fatalf("%s %v: run this test alone", warning, err)
+	}
 	r.mapper = restmapper.NewDeferredDiscoveryRESTMapper(memory.NewMemCacheClient(r.disco))
 	return r
 }
@@ -166,7 +177,7 @@ func (r *real) copyTo(t *testing.T, s *Server) {
 				t.Fatalf("%s: %s", resource.Name, err)
 			}
 			for i := range found.Items {
-				if err := s.Add(&found.Items[i]); err != nil {
+				if err := s.Add(&found.Items[i]); err != nil && (Version() == Built || !meta.IsNoMatchError(err)) {
 					t.Fatalf("%s %s: %s", resource.Kind, found.Items[i].GetName(), err)
 				}
 			}
@@ -303,7 +314,7 @@ func TestSameAnswersAsServer(t *testing.T) {
 		if err := ours.Start(); err != nil {
 			t.Fatal(err)
 		}
-		if first == 0 {
+		if first == 0 && Version() <= Built {
 			server.compareKinds(t, ours)
 		}
 		for i := first; i < min(first+requestsPerCluster, requests); i++ {

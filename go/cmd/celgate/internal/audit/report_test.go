@@ -79,7 +79,7 @@ func audited(t *testing.T, more, objects string) *Result {
 		resource, _ := meta.UnsafeGuessKindToResource(kind)
 		object, err := apiserver.Decode(document.Object)
 		if err == nil {
-			err = a.check(t.Context(), &target{Resource: live.Resource{GroupVersionResource: resource, Kind: kind}, updates: true, mutated: true}, object)
+			err = a.check(t.Context(), &Target{Resource: live.Resource{GroupVersionResource: resource, Kind: kind}, Updates: true, Mutated: true}, object)
 		}
 		if err != nil {
 			t.Fatal(err)

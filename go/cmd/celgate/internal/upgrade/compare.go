@@ -32,21 +32,22 @@ type request struct {
 
 func (r *request) isTypical() bool { return r.place.File == "" }
 
-// send compares the answers to the requests of a call, and returns those of the old version.
+// send compares the answers to the requests of a call, and returns them.
 func (c *comparison) send(ctx context.Context, work *call, typical bool) ([]*observation, error) {
 	before, after, err := c.sides.do(ctx, work)
 	if err != nil {
 		return nil, err
 	}
-	var again *reply
 	for i := range before.Observations {
 		r := &request{before: before.Observations[i], after: after.Observations[i]}
 		if len(work.Documents) > 0 {
 			r.place, r.object, r.name = work.Documents[i].Place, work.Documents[i].Object, r.before.Object
-			if again == nil && !sameOutcomes(r.before, r.after) {
-				if again, err = c.sides.repeat(ctx, work); err != nil {
+			if !sameOutcomes(r.before, r.after) {
+				again, err := c.sides.repeat(ctx, &call{Existing: work.Existing, Documents: work.Documents[i : i+1], Request: work.Request})
+				if err != nil {
 					return nil, err
 				}
+				r.again = again.Observations[0]
 			}
 		} else {
 			a := &work.Admissions[i]
@@ -54,9 +55,6 @@ func (c *comparison) send(ctx context.Context, work *call, typical bool) ([]*obs
 			if typical {
 				r.place.File, r.name = "", fmt.Sprintf("%s of a typical %s", strings.TrimSpace(string(a.Operation)+" "+a.Subresource), r.object.GetKind())
 			}
-		}
-		if again != nil {
-			r.again = again.Observations[i]
 		}
 		c.compare(r)
 	}
@@ -97,8 +95,7 @@ func (c *comparison) compare(r *request) {
 		}
 		s.reached = s.reached || e.Applied && !r.isTypical()
 		if e.Foreign {
-			c.cannotTell(s, fmt.Sprintf("a mutation falls back to upstream's engine, which this command has only for %s", apiserver.Built),
-				"`celgate explain` shows the reason. Try the policy on a server")
+			c.addFallback(s)
 		}
 		if before, after := r.before.find(e.evaluationKey), r.after.find(e.evaluationKey); before != nil && after != nil && !seen[e.evaluationKey] {
 			seen[e.evaluationKey] = true
@@ -108,6 +105,16 @@ func (c *comparison) compare(r *request) {
 	if !explained {
 		c.addServerChange(r)
 	}
+}
+
+func (c *comparison) addFallback(s *subject) {
+	change := s.change(Unknown, "spec.mutations", 0)
+	change.Text = fmt.Sprintf("a mutation falls back to upstream's engine, which this command has only for %s", apiserver.Built)
+	change.Explanation = c.explain(&evidence{subject: s, field: change.Field, outcomes: [2]outcome{{IsError: true, Text: change.Text}}})
+	if change.Cause != "joined-lists" && change.Cause != "empty-list" { // only these make the core fall back
+		change.Explanation = Explanation{Fix: "`celgate explain` shows why. Try the policy on a server"}
+	}
+	c.add(change)
 }
 
 func (c *comparison) compareUndecided(r *request) {
@@ -152,6 +159,9 @@ func (c *comparison) compareEvaluations(r *request, s *subject, key evaluationKe
 	}
 	for _, field := range fields {
 		old, current := outcomeOf(before, field), outcomeOf(after, field)
+		if r.isTypical() && s.compilesDifferently && strings.HasPrefix(current.Text, "compilation error") {
+			continue // reported without a request
+		}
 		change := r.classify(s, field, old, current)
 		if (change == Message || change == Mutation) && r.again != nil {
 			if again := r.again.find(key); again != nil && outcomeOf(again, field) != old {

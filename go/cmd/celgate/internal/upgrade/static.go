@@ -34,7 +34,9 @@ func (c *comparison) checkDocuments(ctx context.Context, documents []*manifests.
 		if !apiserver.CanServe(c.to, d.Object.GroupVersionKind()) {
 			c.add(c.unserved(d))
 		}
-		policies, work.Policies = append(policies, d), append(work.Policies, d.Object)
+		if d.Object.GetUID() == "" { // one that was read from a server is valid
+			policies, work.Policies = append(policies, d), append(work.Policies, d.Object)
+		}
 	}
 	before, after, err := c.sides.do(ctx, work)
 	if err != nil {
