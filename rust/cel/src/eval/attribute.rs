@@ -186,7 +186,10 @@ impl<'a, R: Rules> Machine<'a, '_, R> {
                 value => value,
             },
             Base::Conditional(condition, truthy, falsy) => {
-                return self.branch(condition, truthy, falsy);
+                return match self.branch(condition, truthy, falsy) {
+                    Ok(branch) => self.resolve(branch),
+                    Err(error) => error,
+                };
             }
         };
         let base = self.base(base);
@@ -201,17 +204,15 @@ impl<'a, R: Rules> Machine<'a, '_, R> {
         self.ctx.errorf(format_args!("no such attribute(s): {}", self.program.text(name)))
     }
 
-    fn branch(&mut self, condition: u32, truthy: u32, falsy: u32) -> Value<'a> {
+    /// The branch that a conditional takes, or its error.
+    fn branch(&mut self, condition: u32, truthy: u32, falsy: u32) -> Result<&'a Attribute, Value<'a>> {
         let branch = match self.truth(condition) {
             Truth::True => truthy,
             Truth::False => falsy,
-            Truth::Other if self.non_bool.is_error_or_halt() => return self.non_bool,
-            Truth::Other => return self.ctx.error("no such overload"),
+            Truth::Other if self.non_bool.is_error_or_halt() => return Err(self.non_bool),
+            Truth::Other => return Err(self.ctx.error("no such overload")),
         };
-        match self.program.attributes.get(branch as usize) {
-            Some(attribute) => self.resolve(attribute),
-            None => Value::Null,
-        }
+        self.program.attributes.get(branch as usize).ok_or(Value::Null)
     }
 
     /// Follows a path. After an optional selection, or from an optional, all selections are optional.
@@ -270,9 +271,18 @@ impl<'a, R: Rules> Machine<'a, '_, R> {
 
     /// Selects by a key that is the value of an attribute.
     fn dynamic(&mut self, index: u32, object: Value<'a>, optional: bool) -> Found<'a> {
-        let Some(attribute) = self.program.attributes.get(index as usize) else {
+        let Some(mut attribute) = self.program.attributes.get(index as usize) else {
             return Found::Missing(None);
         };
+        // The error about a key depends on the branch that it comes from.
+        while R::HAS_GO_INPUTS
+            && let Base::Conditional(condition, truthy, falsy) = attribute.base
+        {
+            match self.branch(condition, truthy, falsy) {
+                Ok(branch) => attribute = branch,
+                Err(error) => return Found::Fail(error),
+            }
+        }
         let key = self.resolve(attribute);
         match key {
             Value::Error(_) | Value::Halt => Found::Fail(key),

@@ -58,9 +58,11 @@ pub(crate) struct Sent {
     user: Option<User>,
     pub(crate) expect: Option<Expect>,
     pub(crate) differs: Value,
-    /// The answers of newer versions. These tests decide as the oldest supported one.
+    /// The answers of other versions. These tests decide as the default one.
     #[serde(rename = "since")]
     _since: Value,
+    #[serde(rename = "until")]
+    _until: Value,
 }
 
 #[derive(Clone, Default, Deserialize)]
