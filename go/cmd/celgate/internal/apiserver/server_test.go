@@ -297,7 +297,7 @@ func TestSameAnswersAsServer(t *testing.T) {
 		existing.SetAnnotations(nil)
 		server.create(t, existing)
 	}
-	different, codes := 0, map[int32]int{}
+	different, reworded, codes := 0, 0, map[int32]int{}
 	for first := uint64(0); first < requests; first += requestsPerCluster {
 		var policies []*unstructured.Unstructured
 		if first > 0 { // the first cluster has the policies of cluster.yaml
@@ -337,13 +337,31 @@ func TestSameAnswersAsServer(t *testing.T) {
 			if got.text() == want.text() {
 				continue
 			}
+			if Version() != Built && differOnlyInServerTexts(got, want) {
+				reworded++
+				continue
+			}
 			if different++; different <= 20 {
 				t.Errorf("request %d: %s %s as %q\n%s\n%s", i, request.Method, request.url(), request.User, request.Body, difference(got.text(), want.text()))
 			}
 		}
 		ours.Close()
 	}
-	t.Logf("%d requests, %d different; errors: %v", requests, different, codes)
+	t.Logf("Kubernetes %s: %d requests, %d different, %d with other texts of the server itself; errors: %v", Version(), requests, different, reworded, codes)
+}
+
+// differOnlyInServerTexts reports whether two answers are the same except for errors and warnings that no policy has caused.
+// Another version words those differently.
+func differOnlyInServerTexts(got, want *Answer) bool {
+	ofPolicy := regexp.MustCompile(`AdmissionPolicy '|policy '.*denied request`)
+	reduced := func(a Answer) string {
+		a.Warnings = slices.DeleteFunc(slices.Clone(a.Warnings), func(warning string) bool { return !ofPolicy.MatchString(warning) })
+		if a.Status != nil && !got.DeniedByPolicy && !ofPolicy.MatchString(a.Status.Message) {
+			a.Status = &metav1.Status{Code: a.Status.Code}
+		}
+		return a.text()
+	}
+	return reduced(*got) == reduced(*want)
 }
 
 var mutatingPolicies = schema.GroupVersionResource{Group: "admissionregistration.k8s.io", Version: "v1", Resource: "mutatingadmissionpolicies"}
