@@ -25,7 +25,7 @@ func newUpgradeCommand(from *versionFlag) *cobra.Command {
 messages, mutations, policies that no longer compile or are no longer served, and costs that come close to a limit.
 
 Objects come from files, directories or standard input ("-") as for check, and from the test suites among them. Without
-FILE they come from the cluster as for audit, unless only files are named with -p. A policy that no object reaches is
+FILE they come from the cluster as for audit, unless only files are named with -p. Policies are also
 tried on the typical objects of lint. Nothing is written to a cluster.
 
 The exit status is 0 if no decision changes, 1 if any does, and 2 if that cannot be told.`,

@@ -359,6 +359,9 @@ func differOnlyInServerTexts(got, want *Answer) bool {
 		if a.Status != nil && !got.DeniedByPolicy && !ofPolicy.MatchString(a.Status.Message) {
 			a.Status = &metav1.Status{Code: a.Status.Code}
 		}
+		if bytes.HasPrefix(a.Object, []byte(`{"kind":"Status"`)) { // it has a resourceVersion since 1.38
+			a.Object = nil
+		}
 		return a.text()
 	}
 	return reduced(*got) == reduced(*want)

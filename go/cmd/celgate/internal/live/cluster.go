@@ -27,6 +27,9 @@ type Options struct {
 	Timeout string
 }
 
+// IsSet reports whether a flag names a cluster.
+func (o *Options) IsSet() bool { return o.Kubeconfig != "" || o.Context != "" }
+
 // defaultTimeout is enough for a page of objects. Kubectl has none, but a job in CI should not hang.
 const defaultTimeout = "30s"
 

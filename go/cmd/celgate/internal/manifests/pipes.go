@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"strings"
 )
 
 // Texts are the contents of files by their names.
@@ -11,6 +12,11 @@ type Texts map[string][]byte
 
 // maxPipe is the size up to which ReadPipes keeps a pipe in memory.
 const maxPipe = 256 << 20
+
+// isDescriptor reports whether a path, such as /dev/stdin, names another file in another process.
+func isDescriptor(path string) bool {
+	return path == "/dev/stdin" || strings.HasPrefix(path, "/dev/fd/") || strings.HasPrefix(path, "/proc/self/")
+}
 
 // ReadPipes reads stdin and the pipes among paths, which can be read only once and only by this process.
 func ReadPipes(paths []string, stdin io.Reader) (Texts, error) {
@@ -21,7 +27,7 @@ func ReadPipes(paths []string, stdin io.Reader) (Texts, error) {
 			continue
 		}
 		if path != "-" {
-			if info, err := os.Stat(path); err != nil || info.IsDir() || info.Mode().IsRegular() {
+			if info, err := os.Stat(path); err != nil || info.IsDir() || info.Mode().IsRegular() && !isDescriptor(path) {
 				continue // Find reports the error
 			}
 			file, err := os.Open(path)

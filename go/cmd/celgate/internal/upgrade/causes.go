@@ -34,8 +34,8 @@ var causes = []cause{
 	{35, "", "failed to convert original object to typed object", "duplicate-keys",
 		"an apply configuration can change an object in which a list has the same key twice",
 		"remove the duplicate, such as an environment variable that is set twice"},
-	{37, "`", "unsupported syntax", "backticks", "a field name may be written in backticks", "write labels['a-b'], which all versions accept"},
-	{37, `\.includes\s*\(`, "undeclared reference|no such overload", "includes", "lists have the function includes", "write x in list"},
+	{37, "`", "unsupported syntax", "backticks", "a field name may be written in backticks", "for older versions, write labels['a-b']"},
+	{37, `\.includes\s*\(`, "undeclared reference|no such overload", "includes", "lists have the function includes", "for older versions, write x in list"},
 	{37, `duration\s*\(`, "no matching overload for 'duration'", "duration-of-int",
 		"duration() of an int does not compile", "write duration(string(n) + 's')"},
 	{37, `lists\.range`, `lists\.range: `, "lists-range", "lists.range fails for a negative size, and for one above 1,000,000", "test the size first"},
@@ -43,7 +43,7 @@ var causes = []cause{
 		"startsWith and endsWith cost by the length of their argument instead of their receiver, and matches(a, b) costs as much as a.matches(b)",
 		"compare with shorter strings, or loop over fewer"},
 	{38, "", overLimit, "call-cost", "calls whose arguments fail, and some functions of lists, have other costs", "loop over fewer elements"},
-	{38, `\.isMask\s*\(`, "undeclared reference", "is-mask", "CIDRs have the function isMask", "compare the CIDR with its masked()"},
+	{38, `\.isMask\s*\(`, "undeclared reference", "is-mask", "CIDRs have the function isMask", "for older versions, compare the CIDR with its masked()"},
 	{38, "", `undeclared reference`, "undeclared-name", "the error about an undeclared name is worded differently", "correct the name"},
 	{38, "", "NaN values", "nan", "an ordering of an int and NaN is false instead of an error", "exclude NaN first, such as a division of 0.0 by 0.0"},
 	{38, "", "expected iterable type", "empty-range", "a loop over an empty string has no iterations instead of failing", "loop over a list or a map"},
@@ -52,7 +52,7 @@ var causes = []cause{
 	{37, `(?i)indexOf\s*\(.*,`, "", "index-of", "a search for '' beyond the end of a string gives its length instead of the offset", "test for '' first"},
 	{37, `Object\s*(\.[\w.]+)?\s*\{|JSONPatch`, "unsupported|unexpected type|convert|Go struct|type mismatch", "mutation-values",
 		"a mutation may read structs of a built-in object that it cannot put into a list",
-		"add the element alone, as lists with keys are merged, or use a JSON patch"},
+		"add only the new element, such as with the path /spec/volumes/-, instead of copying the object's elements"},
 	{38, `(?s)Object\s*\{.*\+`, "", "joined-lists",
 		"lists that + joins in an apply configuration are checked like a list literal", "give each struct the type of its field, such as Object.spec.volumes"},
 	{38, `quantity\s*\(`, "", "quantity-digits", "quantities keep 29 digits", "use quantities with fewer digits"},
@@ -69,7 +69,7 @@ var causes = []cause{
 // Causes that are not found by patterns.
 var (
 	orValueCause  = Explanation{Cause: "or-value", Reason: "since 1.37, or and orValue fail on a value that is not optional. Before, they returned it"}
-	mutationCause = Explanation{"earlier-mutation", "an earlier mutation leaves a different object", "fix that mutation"}
+	mutationCause = Explanation{"earlier-mutation", "an earlier mutation leaves a different object", "fix the MutatingAdmissionPolicy that this report lists for the same object"}
 	serverCause   = Explanation{"api-server", "the API server's own defaults, validation or admission plugins differ", "read the release notes for this field"}
 )
 

@@ -152,6 +152,7 @@ func (c *Change) Result(from, to apiserver.Minor) report.Result {
 		for i, text := range []string{c.Examples[0].Before, c.Examples[0].After} {
 			add([]apiserver.Minor{from, to}[i].String()+": ", report.Shorten(strings.Join(strings.Fields(text), " "), maxOutcome))
 		}
+		add("Note: ", c.Text)
 		if c.Count > len(c.Examples) {
 			add("Also: ", fmt.Sprintf("%d other evaluations", c.Count-1))
 		} else {
@@ -160,7 +161,7 @@ func (c *Change) Result(from, to apiserver.Minor) report.Result {
 	case c.Field != "" && c.Text != "":
 		add(c.Field+": ", c.Text)
 	default:
-		add("", c.Text)
+		add("", report.Shorten(c.Text, 2*maxOutcome))
 	}
 	add("Cause: ", c.Reason)
 	add("Fix: ", c.Fix)

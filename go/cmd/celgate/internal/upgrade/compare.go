@@ -94,7 +94,7 @@ func (c *comparison) compare(r *request) {
 			continue
 		}
 		s.reached = s.reached || e.Applied && !r.isTypical()
-		if e.Foreign {
+		if e.Foreign && !(r.isTypical() && s.reached) {
 			c.addFallback(s)
 		}
 		if before, after := r.before.find(e.evaluationKey), r.after.find(e.evaluationKey); before != nil && after != nil && !seen[e.evaluationKey] {
@@ -102,7 +102,7 @@ func (c *comparison) compare(r *request) {
 			explained = c.compareEvaluations(r, s, e.evaluationKey, before, after) || explained
 		}
 	}
-	if !explained {
+	if !explained && !r.isTypical() {
 		c.addServerChange(r)
 	}
 }
@@ -148,7 +148,9 @@ func (c *comparison) addServerChange(r *request) {
 func (c *comparison) compareEvaluations(r *request, s *subject, key evaluationKey, before, after *evaluation) (decides bool) {
 	fields := slices.DeleteFunc(sortedFields(before, after), func(field string) bool { return before.Outcomes[field] == after.Outcomes[field] })
 	if len(fields) == 0 {
-		c.compareCosts(r, s, before, after)
+		if !r.isTypical() || !s.reached {
+			c.compareCosts(r, s, before, after)
+		}
 		return false
 	}
 	outcomeOf := func(e *evaluation, field string) outcome { return e.Outcomes[field] }
@@ -178,6 +180,20 @@ func (c *comparison) compareEvaluations(r *request, s *subject, key evaluationKe
 		}
 		found := s.change(change, field, 0)
 		found.Explanation = c.explain(&evidence{subject: s, field: field, outcomes: [2]outcome{old, current}, afterMutation: r.mutated})
+		switch {
+		case r.isTypical() && s.reached:
+			if change == Message || s.shown[field] {
+				continue
+			}
+			found.Change, found.Text = Risk, "none of your objects shows this"
+		case s.refused:
+			found.Text = fmt.Sprintf("%s would not create this policy, so this matters only if it is stored already", c.from)
+		case change == Decision && old.Action == current.Action:
+			found.Text = "the expression fails in one version, so objects that comply are affected, too"
+		case change == Violation && r.before.Decision == verdict.Denied && r.after.Decision == verdict.Denied && old.Action != current.Action:
+			found.Text = "something else denies the request, too"
+		}
+		s.shown[field] = s.shown[field] || !r.isTypical() && change != Message
 		c.add(found, example)
 		decides = decides || change == Decision
 		r.mutated = r.mutated || s.policy.Mutating && change != Message

@@ -6,9 +6,11 @@ import (
 	"fmt"
 	"path/filepath"
 	"slices"
+	"strings"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apiserver/pkg/admission"
+	"k8s.io/apiserver/pkg/authentication/user"
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/audit"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/lint"
@@ -58,7 +60,17 @@ func (c *comparison) comparePaths(ctx context.Context, o *Options) error {
 	if err := c.compareFiles(ctx, others, &o.Request); err != nil {
 		return err
 	}
+	if len(used) == 0 && len(sources) > 0 && len(manifests.Skipped(sources)) == len(sources) {
+		return fmt.Errorf("no objects in %s", strings.Join(o.Paths, ", "))
+	}
+	c.warnAboutUser(&o.Request)
 	return c.compareTypical(ctx)
+}
+
+func (c *comparison) warnAboutUser(request *verdict.Request) {
+	if readers := c.sides.from.checker.Server().ReadingUser(); len(readers) > 0 && request.User == "" && c.hasObjects {
+		c.warn("objects are sent by an administrator, and these policies depend on the user. Select another with --as: " + report.Names(readers))
+	}
 }
 
 // batchSize is the number of documents in a call.
@@ -147,6 +159,7 @@ func (c *comparison) compareCluster(ctx context.Context, o *Options) error {
 		return err
 	}
 	c.hasObjects = true
+	c.warnAboutUser(&o.Request)
 	for _, t := range targets {
 		work := &call{SkipMutations: !t.Mutated}
 		for _, resource := range known.Equivalent.EquivalentResourcesFor(t.GroupVersionResource, "") {
@@ -159,7 +172,7 @@ func (c *comparison) compareCluster(ctx context.Context, o *Options) error {
 				cluster.Add(err)
 				break
 			}
-			work.Admissions = admissionsOf(t, &page)
+			work.Admissions = admissionsOf(t, &page, &o.Request)
 			if _, err := c.send(ctx, work, false); err != nil {
 				return err
 			}
@@ -171,22 +184,26 @@ func (c *comparison) compareCluster(ctx context.Context, o *Options) error {
 	return c.compareTypical(ctx)
 }
 
-func admissionsOf(t *audit.Target, page *live.Page) (all []lint.Request) {
+func admissionsOf(t *audit.Target, page *live.Page, request *verdict.Request) (all []lint.Request) {
+	var sender *user.DefaultInfo
+	if request.User != "" {
+		sender = &user.DefaultInfo{Name: request.User, Groups: append(slices.Clone(request.Groups), user.AllAuthenticated)}
+	}
 	for _, item := range page.Objects {
 		object := item.(*unstructured.Unstructured)
 		if t.Updates {
-			all = append(all, lint.Request{Operation: admission.Update, Resource: t.GroupVersionResource, Object: object, OldObject: object})
+			all = append(all, lint.Request{Operation: admission.Update, Resource: t.GroupVersionResource, Object: object, OldObject: object, User: sender})
 		}
-		all = append(all, lint.Request{Operation: admission.Create, Resource: t.GroupVersionResource, Object: object})
+		all = append(all, lint.Request{Operation: admission.Create, Resource: t.GroupVersionResource, Object: object, User: sender})
 	}
 	return all
 }
 
-// compareTypical tries the loaded policies that no object has reached on the linter's objects. It replaces the sides' cluster.
+// compareTypical tries the loaded policies on the linter's objects, which reach what the user's may not. It replaces the sides' cluster.
 func (c *comparison) compareTypical(ctx context.Context) error {
 	wanted := func(d *manifests.Document) bool {
 		s := c.inForce[policyKey{d.Object.GetKind(), d.Object.GetName()}]
-		return s != nil && s.Place == d.Place && !s.reached && !s.tried
+		return s != nil && s.Place == d.Place && !s.tried
 	}
 	if !slices.ContainsFunc(c.documents, wanted) {
 		return nil
@@ -217,7 +234,7 @@ func (c *comparison) compareTypical(ctx context.Context) error {
 		return err
 	})
 	for _, s := range c.inForce {
-		if s.reached || s.tried {
+		if s.tried {
 			continue
 		}
 		if s.tried = true; !applied[s] {

@@ -44,6 +44,9 @@ func (c *comparison) checkDocuments(ctx context.Context, documents []*manifests.
 	}
 	for i, d := range policies {
 		s := c.inForce[policyKey{d.Object.GetKind(), d.Object.GetName()}]
+		if s != nil {
+			s.refused = before.Refusals[i] != ""
+		}
 		switch name := d.Object.GetKind() + " " + d.Object.GetName(); {
 		case after.Refusals[i] == "", s != nil && s.compilesDifferently:
 		case before.Refusals[i] == "":

@@ -21,6 +21,10 @@ type subject struct {
 	// reached is true if the policy was evaluated for one of the user's objects, and tried once typical objects were sent.
 	reached, tried bool
 	gap            gap
+	// shown has the fields whose result differs for one of the user's objects.
+	shown map[string]bool
+	// refused is true if the old version would not create the policy.
+	refused bool
 	// compilesDifferently is true if an expression compiles in only one of the versions.
 	compilesDifferently bool
 }

@@ -59,15 +59,17 @@ type comparison struct {
 func Run(ctx context.Context, o Options, progress *report.Progress) (changes []*Change, summary *Summary, err error) {
 	defer progress.End()
 	cluster := &o.Cluster
-	ofCluster := len(o.Paths) == 0 && (len(cluster.Policies) == 0 || cluster.IsLive() || cluster.Connection.Kubeconfig+cluster.Connection.Context != "")
-	if ofCluster {
-		cluster.With, cluster.PoliciesOnly = append(cluster.With, live.Path), true
-		if len(cluster.Policies) == 0 {
+	cluster.PoliciesOnly = len(o.Paths) == 0 && (len(cluster.Policies) == 0 || cluster.IsLive() || cluster.Connection.IsSet())
+	ofCluster := cluster.PoliciesOnly
+	if ofCluster || cluster.Connection.IsSet() && !cluster.IsLive() {
+		if cluster.With = append(cluster.With, live.Path); len(cluster.Policies) == 0 {
 			cluster.Policies = []string{live.Path}
 		}
-	} else if len(o.Kinds) > 0 {
+	}
+	if !ofCluster && len(o.Kinds) > 0 {
 		return nil, nil, errors.New("--kinds selects objects of a cluster, and does not work with files")
 	}
+	assumed := !apiserver.IsSelected() && !cluster.IsLive()
 	if cluster.Texts, err = manifests.ReadPipes(slices.Concat(o.Paths, cluster.Policies, cluster.With, cluster.Old), cluster.Stdin); err != nil {
 		return nil, nil, err
 	}
@@ -77,6 +79,9 @@ func Run(ctx context.Context, o Options, progress *report.Progress) (changes []*
 	c := &comparison{
 		from: apiserver.Version(), to: o.To, progress: progress, byKey: map[changeKey]*Change{}, patterns: map[string]*regexp.Regexp{},
 		summary: &Summary{From: apiserver.Version(), To: o.To},
+	}
+	if assumed {
+		c.summary.General = []string{fmt.Sprintf("the old version is assumed to be %s. Select another with --from", c.from)}
 	}
 	if c.sides, err = startSides(ctx, o.To); err != nil {
 		return nil, nil, err
@@ -88,8 +93,8 @@ func Run(ctx context.Context, o Options, progress *report.Progress) (changes []*
 	} else {
 		err = c.comparePaths(ctx, &o)
 	}
-	if err == nil && len(c.subjects)+len(c.changes)+c.summary.Requests == 0 && !ofCluster {
-		err = errors.New("there are no policies and no objects to compare")
+	if err == nil && len(c.subjects)+len(c.changes) == 0 && !cluster.IsLive() {
+		err = errors.New("there are no policies to compare. Pass them with -p FILE or -p cluster")
 	}
 	if err != nil {
 		return nil, nil, err
@@ -122,7 +127,7 @@ func selectOldVersion(ctx context.Context, cluster *verdict.Cluster, to apiserve
 		}
 	}
 	if apiserver.Version() == to {
-		return fmt.Errorf("the old and the new version are both %s. Select the old one with --from", to)
+		return fmt.Errorf("the old and the new version are both %s. Select two versions with --from and --to", to)
 	}
 	return nil
 }
@@ -156,7 +161,7 @@ func (c *comparison) load(ctx context.Context, cluster *verdict.Cluster, checked
 			c.inForce[key], c.subjects[at].policy = c.subjects[at], policy
 			continue
 		}
-		s := &subject{Document: d, policy: policy, orCalls: lint.OrCalls(policy)}
+		s := &subject{Document: d, policy: policy, orCalls: lint.OrCalls(policy), shown: map[string]bool{}}
 		if d.Line > 0 && locators[d.File] == nil {
 			sources, err := cluster.Texts.Find([]string{d.File}, nil)
 			if err != nil {
@@ -203,7 +208,7 @@ func (c *comparison) finish() {
 	for _, change := range c.changes {
 		c.summary.count(change)
 	}
-	c.summary.Policies, c.summary.General = len(c.subjects), c.generalNotes()
+	c.summary.Policies, c.summary.General = len(c.subjects), append(c.summary.General, c.generalNotes()...)
 	if c.summary.Requests > 0 {
 		c.summary.General = append(c.summary.General, fmt.Sprintf(
 			"for both versions, built-in kinds are defaulted and validated by the code of %s, with their feature gates as far as it knows them", apiserver.Built))

@@ -23,7 +23,7 @@ import (
 // connect connects to the cluster, and selects its version unless the user has chosen one.
 func (c *Checker) connect(ctx context.Context) (err error) {
 	if c.live = c.cluster.Live; c.live == nil {
-		if _, err := os.Stat(live.Path); err == nil && c.cluster.Connection.Kubeconfig+c.cluster.Connection.Context == "" {
+		if _, err := os.Stat(live.Path); err == nil && !c.cluster.Connection.IsSet() {
 			return fmt.Errorf("%q is both a directory and the keyword for a cluster: write ./%[1]s for the directory, or pass --context", live.Path)
 		}
 		if c.live, err = live.Connect(c.cluster.Connection); err != nil {

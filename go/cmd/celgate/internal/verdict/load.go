@@ -272,8 +272,11 @@ func (c *Checker) Warnings() []string {
 	if len(orphans) > 0 {
 		warnings = append(warnings, "bindings without their policy have no effect: "+report.Names(orphans))
 	}
-	if len(c.cluster.Policies) > 0 && len(policies.Policies) == 0 {
+	if len(c.cluster.Policies) > 0 && len(policies.Policies) == 0 && (c.live == nil || len(c.live.Problems()) == 0) {
 		warnings = append(warnings, "there is no policy in "+report.Printable(strings.Join(c.cluster.Policies, ", ")))
+	}
+	if c.live == nil && c.cluster.Connection.IsSet() {
+		warnings = append(warnings, fmt.Sprintf("no cluster is read, and the answers are those of %s. Add -p cluster or -w cluster", apiserver.Version()))
 	}
 	if c.live != nil && len(c.cluster.Policies) == 0 {
 		warnings = append(warnings, "the cluster's policies are not used. Add them with -p cluster")
