@@ -222,10 +222,13 @@ impl<'e, 'o> Planner<'e, 'o> {
         if let Some(ty) = self.checked.types.get(&id).filter(|ty| ty.kind() == Kind::Type) {
             // cel-go takes every name of type `type` for a type name, even that of a variable.
             let is_variable = self.local(name).is_some() || self.options.variables.contains(&name);
-            if is_variable || !exists_at_run_time(name, ty) {
+            // A name that a loop's variable hides keeps its leading dot, which cel-go 0.33 removes.
+            let strips_dot = self.options.functions.release >= Release::V33;
+            let type_name = name.strip_prefix('.').filter(|_| strips_dot).unwrap_or(name);
+            if is_variable || !exists_at_run_time(type_name, ty) {
                 return Err(PlanError(format!("reference to undefined type: {name}")));
             }
-            return Ok(self.constant(id, Constant::Type(Box::from(name))));
+            return Ok(self.constant(id, Constant::Type(Box::from(type_name))));
         }
         let base = self.variable(name);
         Ok(self.attribute(id, base))

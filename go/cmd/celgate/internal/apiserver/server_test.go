@@ -22,7 +22,6 @@ import (
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
-	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/util/sets"
 	"k8s.io/client-go/discovery"
@@ -31,7 +30,6 @@ import (
 	"k8s.io/client-go/rest"
 	"k8s.io/client-go/restmapper"
 	"k8s.io/client-go/tools/clientcmd"
-	"k8s.io/kubernetes/pkg/api/legacyscheme"
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/manifests"
 	"github.com/celgate/celgate/go/testing/testserver"
@@ -364,27 +362,16 @@ func differOnlyInServerTexts(got, want *Answer) bool {
 		if bytes.HasPrefix(a.Object, []byte(`{"kind":"Status"`)) { // it has a resourceVersion since 1.38
 			a.Object = nil
 		}
-		if Version() > Built { // it has defaults for fields that are unknown here
-			a.Object = withKnownFields(a.Object)
+		if Version() > Built {
+			a.Object = newDefaults.ReplaceAll(a.Object, []byte("$1"))
 		}
 		return a.text()
 	}
 	return reduced(*got) == reduced(*want)
 }
 
-// withKnownFields returns a built-in object with the fields of its Go type, except for managedFields.
-func withKnownFields(text []byte) []byte {
-	object, err := runtime.Decode(legacyscheme.Codecs.UniversalDeserializer(), text)
-	accessor, ok := object.(metav1.Object)
-	if err != nil || !ok {
-		return text
-	}
-	accessor.SetManagedFields(nil)
-	if known, err := json.Marshal(object); err == nil {
-		return known
-	}
-	return text
-}
+// newDefaults matches the default protocol of HTTP probes, which 1.38 has, and its entry in managedFields.
+var newDefaults = regexp.MustCompile(`,"protocol":"HTTP1"|"f:protocol":\{\},("f:scheme")`)
 
 var mutatingPolicies = schema.GroupVersionResource{Group: "admissionregistration.k8s.io", Version: "v1", Resource: "mutatingadmissionpolicies"}
 
