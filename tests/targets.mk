@@ -88,7 +88,7 @@ test-go: test-plugins
 .PHONY: test-plugins
 test-plugins: lib
 	cd go && $(go_test) $(TEST_FLAGS) ./...
-	cd go/testing && $(go_test) $(TEST_FLAGS) $$($(GO) list ./... | grep -v /cmd/)
+	cd go/testing && $(go_test) $(TEST_FLAGS) $(or $(TESTING_PACKAGES),$$($(GO) list ./... | grep -v /cmd/))
 
 # Tests the Go package in DIR with the build flags of its module, so that Kubernetes is in the build cache.
 go_test_flags = $(if $(filter $(celgate_dir)%,$(DIR)),$(celgate_build_flags),$(if $(filter $(server_dir)%,$(DIR)),$(server_build_flags),$(shared_build_flags)))
@@ -106,7 +106,7 @@ test-versions:
 
 test-version:
 	$(MAKE) CASES=20000 CLUSTERS=200 SAMPLE=11 differential-cases differential differential-admission differential-webhooks
-	$(MAKE) TEST_FLAGS=-short test-plugins
+	$(MAKE) TEST_FLAGS=-short TESTING_PACKAGES='./harness ./plugins/... ./differential/...' test-plugins
 	$(MAKE) differential-mutating test-outside-module
 
 # Builds the core with the bugs of tests/mutants, which programs can plant one at a time, from a changed copy of the
