@@ -248,10 +248,10 @@ func (r *real) answer(t *testing.T, request *Request) *Answer {
 	return answer
 }
 
-// random are texts that differ in each answer.
+// random are texts that differ in each answer. Generated names, which messages quote too, start with a string of the generator.
 var random = regexp.MustCompile(`[0-9a-f]{8}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{12}|\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(\.\d+)?Z|` +
-	`kube-api-access-[a-z0-9]{5}|"resourceVersion":"\d+"|once-[a-z0-9]{5}|` +
-	`"(batch.kubernetes.io/)?(job-)?name": "(Not A Name|true|deny|x|1)?[bcdfghjklmnpqrstvwxz2456789]{5}"|10\.(0|96)\.\d+\.\d+|"nodePort":\d+|` +
+	`kube-api-access-[a-z0-9]{5}|"resourceVersion":"\d+"|` +
+	`\b(once-|Not A Name|true|deny|x|1)[bcdfghjklmnpqrstvwxz2456789]{5}\b|10\.(0|96)\.\d+\.\d+|"nodePort":\d+|` +
 	`"token": ?"[^"]*"|/registry/[^ "]*|StorageError[^"]*|https://kubernetes.default.svc(.cluster.local)?`)
 
 func (a *Answer) text() string {
