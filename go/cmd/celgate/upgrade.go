@@ -37,6 +37,8 @@ The exit status is 0 if no decision changes, 1 if any does, and 2 if that cannot
 			switch {
 			case to.minor == 0:
 				return errors.New("specify the new version with --to")
+			case command.Flags().Changed("from") && command.Flags().Changed("kubernetes"):
+				return errors.New("--from and --kubernetes are the same flag: give only one")
 			case all && options.Cluster.Namespace != "":
 				return errors.New("--namespace and --all-namespaces are mutually exclusive")
 			case failOn != "deny" && failOn != "warn":

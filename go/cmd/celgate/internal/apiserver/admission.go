@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"io"
 	"strings"
+	"sync"
 
 	"k8s.io/apiserver/pkg/admission"
 	"k8s.io/apiserver/pkg/admission/initializer"
@@ -26,12 +27,12 @@ import (
 )
 
 // Engine returns the name of the policy engine: "celgate", or "upstream" in a build without cgo.
-func Engine() string {
+var Engine = sync.OnceValue(func() string {
 	if _, err := validatingpolicy.NewPlugin(nil); err != nil {
 		return "upstream"
 	}
 	return "celgate"
-}
+})
 
 // The names under which the server registers its own instances of the policy plugins.
 const (

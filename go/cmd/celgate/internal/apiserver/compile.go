@@ -38,7 +38,8 @@ func CompileErrors(minor Minor, policy *policyset.Policy) (found []CompileError,
 	if data, err = compiled.CompileErrors(); err != nil {
 		return nil, err
 	}
-	return found, json.Unmarshal(data, &found)
+	err = json.Unmarshal(data, &found)
+	return found, err
 }
 
 // validateExpressions rejects a policy that the selected version does not compile. API validation knows only the built version.

@@ -3,6 +3,7 @@ package manifests
 import (
 	"fmt"
 	"io"
+	"io/fs"
 	"os"
 	"strings"
 )
@@ -13,9 +14,10 @@ type Texts map[string][]byte
 // maxPipe is the size up to which ReadPipes keeps a pipe in memory.
 const maxPipe = 256 << 20
 
-// isDescriptor reports whether a path, such as /dev/stdin, names another file in another process.
-func isDescriptor(path string) bool {
-	return path == "/dev/stdin" || strings.HasPrefix(path, "/dev/fd/") || strings.HasPrefix(path, "/proc/self/")
+// isDescriptor reports whether a path, such as /dev/stdin or a symlink to it, names another file in another process.
+func isDescriptor(path string, info fs.FileInfo) bool {
+	stdin, err := os.Stdin.Stat()
+	return err == nil && os.SameFile(info, stdin) || strings.HasPrefix(path, "/dev/fd/") || strings.HasPrefix(path, "/proc/self/")
 }
 
 // ReadPipes reads stdin and the pipes among paths, which can be read only once and only by this process.
@@ -27,7 +29,7 @@ func ReadPipes(paths []string, stdin io.Reader) (Texts, error) {
 			continue
 		}
 		if path != "-" {
-			if info, err := os.Stat(path); err != nil || info.IsDir() || info.Mode().IsRegular() && !isDescriptor(path) {
+			if info, err := os.Stat(path); err != nil || info.IsDir() || info.Mode().IsRegular() && !isDescriptor(path, info) {
 				continue // Find reports the error
 			}
 			file, err := os.Open(path)

@@ -26,8 +26,14 @@ type cause struct {
 	name, reason, fix   string
 }
 
+// fallbackCauses are the names of the causes for which the core falls back.
+var fallbackCauses = []string{"joined-lists", "empty-list"}
+
 // overLimit matches the errors of cost limits. It is also the message of a cost that only comes close.
 const overLimit = "cost limit exceeded|out of cost budget"
+
+// fallsBack begins the outcome of a mutation that falls back.
+const fallsBack = "a mutation falls back"
 
 // causes are ordered from specific to general. Reasons complete "since 1.x, …".
 var causes = []cause{
@@ -59,7 +65,7 @@ var causes = []cause{
 	{37, `optional\.of|optMap|optFlatMap`, "", "nested-optional",
 		"an optional keeps its value as it is when a variable, branch or selection reads it. Before, a nested optional was unwrapped",
 		"use optFlatMap for an optional within an optional"},
-	{37, `(?s)Object\s*\{.*:\s*(object|oldObject|params|variables)\.`, "falls back", "empty-list",
+	{37, `(?s)Object\s*\{.*:\s*(object|oldObject|params|variables)\.`, fallsBack, "empty-list",
 		"an empty list that an apply configuration takes from the object becomes null", "leave the field out"},
 	{37, `[=!]=|\sin\s|sets\.|distinct|[iI]ndexOf`, "", "typed-values",
 		"built-in objects are read as Go values: whole structs compare by meaning, and comparing one with another type is an error",

@@ -109,9 +109,9 @@ func (c *comparison) compare(r *request) {
 
 func (c *comparison) addFallback(s *subject) {
 	change := s.change(Unknown, "spec.mutations", 0)
-	change.Text = fmt.Sprintf("a mutation falls back to upstream's engine, which this command has only for %s", apiserver.Built)
+	change.Text = fmt.Sprintf("%s to upstream's engine, which this command has only for %s", fallsBack, apiserver.Built)
 	change.Explanation = c.explain(&evidence{subject: s, field: change.Field, outcomes: [2]outcome{{IsError: true, Text: change.Text}}})
-	if change.Cause != "joined-lists" && change.Cause != "empty-list" { // only these make the core fall back
+	if !slices.Contains(fallbackCauses, change.Cause) {
 		change.Explanation = Explanation{Fix: "`celgate explain` shows why. Try the policy on a server"}
 	}
 	c.add(change)

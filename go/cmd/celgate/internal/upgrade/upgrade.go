@@ -139,7 +139,7 @@ func (c *comparison) load(ctx context.Context, cluster *verdict.Cluster, checked
 		return err
 	}
 	checker := c.sides.from.checker
-	if c.live {
+	if c.live && c.crosses(37) {
 		if err := checker.Live().Each(ctx, live.Webhooks, func(object *unstructured.Unstructured) error {
 			c.checkWebhooks(&manifests.Document{Place: manifests.Place{File: live.Path}, Object: object})
 			return nil
