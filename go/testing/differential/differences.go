@@ -73,12 +73,17 @@ func (c *Compiled) isKnown(upstream, ours string) bool {
 
 var repeatedKey = regexp.MustCompile(`\tinsert failed: key [{\[]`)
 
-// soughtKey matches `x in {x: ...}` and `x in (c ? {x: ...} : ...)`, where x is a path.
-var soughtKey = regexp.MustCompile(`([\w.]+)\)* in \(*(?:\w+\)* \? \(*)?\{\(*([\w.]+)\)*: `)
+// soughtPath matches a path before `in`.
+var soughtPath = regexp.MustCompile(`([a-z][\w.]*)\)* in `)
 
+// findsItsKey reports whether an expression looks for a path that it also has as a map key.
 func findsItsKey(source string) bool {
-	return slices.ContainsFunc(soughtKey.FindAllStringSubmatch(source, -1), func(found []string) bool { return found[1] == found[2] })
+	return slices.ContainsFunc(soughtPath.FindAllStringSubmatch(source, -1), func(sought []string) bool {
+		return isObjectPath(sought[1]) && slices.ContainsFunc(pathKey.FindAllStringSubmatch(source, -1), func(key []string) bool { return key[1] == sought[1] })
+	})
 }
+
+func isObjectPath(path string) bool { return !slices.Contains([]string{"true", "false", "null"}, path) }
 
 // partialHourKey matches a timestamp as a map key, in a zone with an offset of more than whole hours.
 var partialHourKey = regexp.MustCompile(`timestamp\(r?['"]+([^'"()]*[+-]\d\d:(?:0[1-9]|[1-9]\d))['"]+\)\s*:`)
