@@ -10,13 +10,12 @@ import (
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/apiserver"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/explain"
-	"github.com/celgate/celgate/go/cmd/celgate/internal/manifests"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/report"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/verdict"
 )
 
 func newExplainCommand() *cobra.Command {
-	cluster, request, objects := &verdict.Cluster{}, &verdict.Request{}, &files{}
+	in := &inputs{}
 	var output, policy string
 	var full bool
 	command := &cobra.Command{
@@ -34,57 +33,52 @@ The exit status is 0 if every object has a verdict, even a denial, and 2 otherwi
 			if output != "text" && output != "json" {
 				return fmt.Errorf("--output=%s must be text or json", output)
 			}
-			paths, err := objects.paths(args)
+			paths, err := in.resolve(command, args)
 			if err != nil {
 				return err
 			}
-			if err := request.Validate(); err != nil {
-				return err
-			}
-			cluster.Stdin = command.InOrStdin()
-			sources, err := manifests.Find(paths, cluster.Stdin)
+			orSetting(command.Flags(), "pods", &in.request.Pods, in.config.Pods)
+			r, checker, done, err := in.open(command.Context(), paths)
 			if err != nil {
 				return err
 			}
-			checker, err := verdict.New(command.Context(), cluster, sources)
-			if err != nil {
-				return err
-			}
-			defer checker.Close()
-			if known := checker.Server().Policies().Names(); policy != "" && !slices.Contains(known, policy) {
+			defer done()
+			if known := checker.Server().Policies().Names(); policy != "" && !slices.Contains(known, policy) && !r.HasTargets() {
 				return fmt.Errorf("--policy=%s must be one of %s", policy, strings.Join(known, ", "))
 			}
 			explainer := explain.New(checker.Server())
 			explainer.Only, explainer.Full = policy, full || output == "json"
 			summary := &verdict.Summary{}
-			for document, err := range manifests.All(sources) {
-				v, err := decide(command, checker, document, request, err)
+			found := policy == ""
+			for v, err := range checker.All(command.Context(), r, &in.request) {
 				if err != nil {
 					return err
 				}
 				summary.Add(v)
-				if err := writeExplanation(command, output, v, explainer); err != nil {
-					return err
+				found = found || slices.Contains(checker.Server().Policies().Names(), policy)
+				for ; v != nil && v.Decision != verdict.Skipped; v = v.Pod {
+					if err := writeExplanation(command, output, v, explainer); err != nil {
+						return err
+					}
 				}
 			}
-			summary.Finish(checker, manifests.Skipped(sources))
+			summary.Finish(checker, r)
 			if summary.Kubernetes != apiserver.Built {
 				summary.VersionNotes = append(summary.VersionNotes, "the values of subexpressions come from the engine of "+apiserver.Built.String())
 			}
 			fmt.Fprint(command.ErrOrStderr(), summary.Notes())
 			switch {
-			case summary.Total() == 0:
-				return fmt.Errorf("no objects in %s", strings.Join(paths, ", "))
-			case summary.Undecided > 0:
+			case !found && summary.Total() > 0:
+				return fmt.Errorf("--policy=%s is not a known policy", policy)
+			case summary.Undecided+summary.Pods.Undecided > 0:
 				return exitStatus(exitUndecided)
 			}
-			return nil
+			return needObjects(summary, paths)
 		},
 	}
 	flags := command.Flags()
-	objects.addFlag(flags)
-	addClusterFlags(flags, cluster)
-	addRequestFlags(flags, cluster, request)
+	in.addFlags(flags)
+	flags.BoolVar(&in.request.Pods, "pods", false, "Explain the Pods of workloads, too")
 	flags.StringVar(&policy, "policy", "", "Explain only this policy")
 	flags.BoolVar(&full, "full", false, "Show all policies and all subexpressions, without truncation")
 	flags.StringVarP(&output, "output", "o", "text", "Output format. One of: text, json")
@@ -102,7 +96,9 @@ func writeExplanation(command *cobra.Command, output string, v *verdict.Verdict,
 			*explain.Explanation
 		}{v, explanation})
 	}
-	r := v.Result()
+	own := *v
+	own.Pod = nil // it gets its own explanation
+	r := own.Result(false)
 	if !explainer.Full {
 		r.Text = explain.ShortenMessage(r.Text)
 	}

@@ -17,6 +17,7 @@ func addClusterFlags(flags *pflag.FlagSet, cluster *verdict.Cluster) {
 	flags.StringArrayVarP(&cluster.With, "with", "w", nil,
 		"File or directory with other existing objects, such as namespaces, roles and CRDs, or \"cluster\" for everything in it except policies")
 	cluster.Connection.AddFlags(flags)
+	flags.StringVar(&cluster.Snapshot, "snapshot", "", "Directory that celgate snapshot has written, to use in place of the cluster")
 	flags.BoolVar(&cluster.Complete, "complete", false, "Assume that the cluster has no other objects, instead of reporting missing ones as unknown")
 	flags.StringVarP(&cluster.Namespace, "namespace", "n", "",
 		"Namespace for objects that specify none. Defaults to the namespace of the cluster's context, or \"default\"")

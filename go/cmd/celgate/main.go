@@ -73,6 +73,7 @@ func newCommand() *cobra.Command {
 		fmt.Sprintf("Version of Kubernetes to answer as, from %s to %s. Defaults to the cluster's if one is read, or %s",
 			apiserver.Oldest, apiserver.Newest, apiserver.Built))
 	root.PersistentPreRunE = func(*cobra.Command, []string) error { return kubernetes.choose() }
-	root.AddCommand(newCheckCommand(), newTestCommand(), newExplainCommand(), newLintCommand(), newAuditCommand(), newUpgradeCommand(kubernetes), newSideCommand())
+	root.AddCommand(newCheckCommand(), newTestCommand(), newExplainCommand(), newLintCommand(), newAuditCommand(), newUpgradeCommand(kubernetes),
+		newInitCommand(), newSnapshotCommand(), newSideCommand(), newBuilderCommand())
 	return root
 }

@@ -35,6 +35,10 @@ func newTestCommand() *cobra.Command {
   - name: a default team
     object: web.yaml
     result: {metadata: {labels: {team: shop}}}   # expected fields after mutation
+  - name: the Pod of a Deployment
+    object: web.yaml
+    pods: true                         # the expectation is about the Pod
+    stored: expected/pod.yaml          # the whole object, exactly; --update writes it
 
 The exit status is 0 if all tests pass, 1 if any fails, and 2 if they cannot run.`,
 		Example: `  celgate test

@@ -1,9 +1,12 @@
 package apiserver
 
 import (
+	"encoding/json"
 	"fmt"
+	"maps"
 	"time"
 
+	googleuuid "github.com/google/uuid"
 	apiextensionsv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
 	"k8s.io/apiextensions-apiserver/pkg/apiserver"
 	"k8s.io/apimachinery/pkg/api/meta"
@@ -11,6 +14,7 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apimachinery/pkg/util/uuid"
 	"k8s.io/client-go/tools/cache"
 	"k8s.io/kubernetes/pkg/api/legacyscheme"
@@ -42,7 +46,11 @@ func (s *Server) complete(object *unstructured.Unstructured, mapping *meta.RESTM
 	if mapping.Scope.Name() == meta.RESTScopeNameNamespace && object.GetNamespace() == "" {
 		object.SetNamespace(metav1.NamespaceDefault)
 	}
-	if object.GetUID() == "" {
+	if object.GetUID() == "" && mapping.Resource.GroupResource() == definitions.GroupResource() {
+		// The handler of custom resources keeps a storage for each UID, so equal CRDs of many overlays share one.
+		spec, _ := json.Marshal(object.Object["spec"]) // decode reports the error
+		object.SetUID(types.UID(googleuuid.NewSHA1(googleuuid.Nil, spec).String()))
+	} else if object.GetUID() == "" {
 		object.SetUID(uuid.NewUUID())
 	}
 	if created := object.GetCreationTimestamp(); created.IsZero() {
@@ -53,24 +61,26 @@ func (s *Server) complete(object *unstructured.Unstructured, mapping *meta.RESTM
 
 // Replace adds an object to the running server, and returns a function that restores the old version.
 func (s *Server) Replace(object *unstructured.Unstructured) (restore func(), err error) {
-	mapping, err := s.FindStored(object)
-	if err != nil {
-		return nil, err
-	}
-	table, key := s.table(mapping.Resource.GroupResource()), cache.MetaObjectToName(object).String()
-	before := table.get(key)
+	rollback := s.Checkpoint()
 	if err := s.Add(object); err != nil {
+		rollback()
 		return nil, err
 	}
-	s.refresh()
+	s.Refresh()
 	return func() {
-		if before == nil {
-			table.remove(key)
-		} else if err := table.put(key, before); err != nil {
-			panic(err) // it was stored before
-		}
-		s.refresh()
+		rollback()
+		s.Refresh()
 	}, nil
+}
+
+// Checkpoint returns a function that removes all objects that are added from now on, and restores those that they replace.
+// Checkpoints nest. Changes to policies and params need Refresh.
+func (s *Server) Checkpoint() (rollback func()) {
+	undo, namespaces := s.objects.checkpoint(), maps.Clone(s.assumedNamespaces)
+	return func() {
+		undo()
+		s.assumedNamespaces = namespaces
+	}
 }
 
 // Find returns the resource of a kind. The error is a meta.NoMatchError if the server does not know the kind.

@@ -75,7 +75,7 @@ func (s *Server) newAdmission() (admission.Interface, error) {
 		case name == validatingpolicy.PluginName:
 			names = append(names, tracingValidatingName)
 		case name == resourcequota.PluginName && !s.Complete: // quota decisions depend on the cluster's current usage
-		case strings.HasSuffix(name, "AdmissionWebhook") && !s.hasWebhooks(): // these plugins are slow to start
+		case strings.HasSuffix(name, "AdmissionWebhook") && !s.hasWebhooks() && !s.Grows: // these plugins are slow to start
 		case !off.Has(name):
 			names = append(names, name)
 		}

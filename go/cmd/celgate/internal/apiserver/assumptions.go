@@ -1,16 +1,19 @@
 package apiserver
 
 import (
+	"cmp"
 	"fmt"
 	"regexp"
 	"slices"
+	"sync"
 
 	v1 "k8s.io/api/admissionregistration/v1"
 	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime/schema"
-	"k8s.io/apiserver/pkg/admission"
 	"k8s.io/apiserver/pkg/admission/plugin/webhook/predicates/rules"
+	"k8s.io/client-go/tools/cache"
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/policyset"
 	"github.com/celgate/celgate/go/internal/trace"
@@ -20,7 +23,11 @@ import (
 type Assumption struct {
 	// Fact is what is assumed, Reader what depends on it, and Advice how to supply the real value.
 	Fact, Reader, Advice string
+	// Subject is the object that the fact is about, or "". A summary lists all subjects of a fact together.
+	Subject string
 }
+
+const addThem = "Add them with --with FILE"
 
 // DefaultUser is the Fact that is assumed for a request without a user.
 const DefaultUser = "the user is kubernetes-admin in system:masters"
@@ -36,7 +43,7 @@ func (s *Server) noteUnknowns(current *exchange) {
 	if a == nil {
 		return
 	}
-	var userReader, namespaceReader *policyset.Policy
+	var userReader *policyset.Policy
 	for _, e := range current.answer.Trace.Evaluations {
 		p := s.policies.Of(e)
 		if p == nil {
@@ -49,23 +56,56 @@ func (s *Server) noteUnknowns(current *exchange) {
 		if userReader == nil && s.reads(p).user {
 			userReader = p
 		}
-		if namespaceReader == nil && s.reads(p).namespace {
-			namespaceReader = p
-		}
 	}
 	if userReader != nil && a.GetUserInfo().GetName() == administrator.Name {
-		current.recordAssumption(Assumption{DefaultUser, "policy " + userReader.Name, "Use --as to choose another user"})
+		current.recordAssumption(Assumption{Fact: DefaultUser, Reader: "policy " + userReader.Name, Advice: "Use --as to choose another user"})
 	}
-	if namespace := a.GetNamespace(); s.assumedNamespaces[namespace] && a.GetKind().Kind != "Namespace" && !s.Complete {
-		if namespaceReader == nil {
-			namespaceReader = s.selectingByNamespaceLabels(a)
+	if a.GetKind().Kind != "Namespace" && !s.Complete {
+		s.noteNamespace(current, a.GetNamespace())
+	}
+}
+
+// noteNamespace records whether an answer depends on a namespace of which only the name is known.
+func (s *Server) noteNamespace(current *exchange, name string) {
+	assumed := s.assumedNamespaces[name]
+	if assumed == 0 {
+		return
+	}
+	switch reader := s.namespaceReader(&current.answer.Evaluated); {
+	case assumed == unknownNamespace && reader != nil:
+		current.recordUnknown(fmt.Sprintf("Namespace %s, which policy %s reads", name, reader.Name))
+	case assumed == unknownNamespace:
+		current.recordAssumption(Assumption{Fact: "these namespaces exist, and have no labels for Pod Security", Subject: name, Advice: addThem})
+	case reader != nil:
+		current.recordAssumption(Assumption{
+			Fact: "namespace " + name + " has no labels or annotations of its own", Reader: "policy " + reader.Name, Advice: "Add it with --with FILE",
+		})
+	}
+}
+
+// namespaceReader returns a policy that reads more of the request's namespace than its name, or nil.
+func (s *Server) namespaceReader(evaluated *Evaluated) *policyset.Policy {
+	for _, e := range evaluated.Trace.Evaluations {
+		if p := s.policies.Of(e); p != nil && s.reads(p).namespace {
+			for _, field := range []string{"labels", "annotations", "uid", "creationTimestamp"} {
+				if s.ReadsOf(e).Includes(policyset.Path{"namespaceObject", "metadata", field}) {
+					return p
+				}
+			}
 		}
-		if namespaceReader != nil {
-			current.recordAssumption(Assumption{
-				"namespace " + namespace + " has no labels or annotations of its own", "policy " + namespaceReader.Name,
-				"Add it with --with FILE",
-			})
-		}
+	}
+	return s.selectingByNamespaceLabels(evaluated)
+}
+
+// ReadsOf returns the values that an evaluation may have read.
+func (s *Server) ReadsOf(e *trace.Evaluation) *policyset.Reads {
+	switch p := s.policies.Of(e); {
+	case p == nil, e.State == trace.NoParams, e.State == trace.Misconfigured:
+		return &policyset.Reads{}
+	case e.State == trace.Excluded:
+		return s.reads(p).ofConditions()
+	default:
+		return s.reads(p).ofAll()
 	}
 }
 
@@ -79,27 +119,35 @@ func (s *Server) ReadingUser() (names []string) {
 	return names
 }
 
-// inputs records which variables a policy's expressions read.
-type inputs struct{ user, namespace bool }
+// inputs records what a policy's expressions read.
+type inputs struct {
+	user, namespace     bool
+	ofConditions, ofAll func() *policyset.Reads
+}
 
-func (s *Server) reads(p *policyset.Policy) inputs {
-	known, ok := s.inputs[p.Object]
-	if !ok {
-		known = inputs{p.Mentions(readsUser), p.Mentions(readsNamespace)}
-		s.inputs[p.Object] = known
+func (s *Server) reads(p *policyset.Policy) *inputs {
+	if s.inputs[p.Object] == nil {
+		s.inputs[p.Object] = &inputs{
+			user: p.Mentions(readsUser), namespace: p.Mentions(readsNamespace),
+			ofConditions: sync.OnceValue(func() *policyset.Reads { return p.Reads(policyset.MatchCondition) }),
+			ofAll: sync.OnceValue(func() *policyset.Reads {
+				return p.Reads(policyset.MatchCondition, policyset.Validation, policyset.Mutation)
+			}),
+		}
 	}
-	return known
+	return s.inputs[p.Object]
 }
 
 // selectingByNamespaceLabels returns a policy whose rules match the request and whose namespaceSelector uses a label
 // other than the namespace's name, or nil if there is none.
-func (s *Server) selectingByNamespaceLabels(a admission.Attributes) *policyset.Policy {
+func (s *Server) selectingByNamespaceLabels(e *Evaluated) *policyset.Policy {
 	for _, p := range s.policies.Policies {
-		selects := slices.ContainsFunc(p.Bindings, func(b *policyset.Binding) bool {
+		selects := (p.Mutating || e.Validated) && slices.ContainsFunc(p.Bindings, func(b *policyset.Binding) bool {
 			return readsLabels(p.Spec.MatchConstraints) || readsLabels(b.Spec.MatchResources)
 		})
 		if selects && p.Spec.MatchConstraints != nil && slices.ContainsFunc(p.Spec.MatchConstraints.ResourceRules, func(rule v1.NamedRuleWithOperations) bool {
-			return (&rules.Matcher{Rule: rule.RuleWithOperations, Attr: a}).Matches()
+			rule.APIVersions = []string{"*"} // an equivalent version may match
+			return (&rules.Matcher{Rule: rule.RuleWithOperations, Attr: e.Request}).Matches()
 		}) {
 			return p
 		}
@@ -122,8 +170,7 @@ func readsLabels(constraints *v1.MatchResources) bool {
 }
 
 // noteMissingParams records params that may exist in the cluster: their kind has no known CRD, or a binding's selector
-// matches no known object. A missing param that a binding refers to by name is recorded by the plugins' client instead.
-// b may be nil.
+// matches no known object, or a binding names an unknown one. b may be nil.
 func (s *Server) noteMissingParams(current *exchange, p *policyset.Policy, b *policyset.Binding) {
 	kind := p.Spec.ParamKind
 	if kind == nil || s.Complete {
@@ -137,7 +184,20 @@ func (s *Server) noteMissingParams(current *exchange, p *policyset.Policy, b *po
 		}
 		return
 	}
-	if b == nil || b.Spec.ParamRef == nil || b.Spec.ParamRef.Selector == nil {
+	if b == nil || b.Spec.ParamRef == nil {
+		return
+	}
+	if ref := b.Spec.ParamRef; ref.Selector == nil {
+		// Since 1.37 the plugins ask the server for it, and their client records it.
+		name := cache.ObjectName{Name: ref.Name}
+		if mapping.Scope.Name() == meta.RESTScopeNameNamespace {
+			if name.Namespace = cmp.Or(ref.Namespace, current.answer.Request.GetNamespace()); name.Namespace == "" {
+				return
+			}
+		}
+		if s.session.Load().get(s.table(mapping.Resource.GroupResource()), name.String()) == nil && Version() < 37 {
+			current.recordUnknown(mapping.Resource.Resource + " " + name.String())
+		}
 		return
 	}
 	written := b.Spec.ParamRef.Selector

@@ -52,7 +52,7 @@ func (*Server) hasBindings(bindings rbaclisters.RoleBindingLister, clusterBindin
 
 var bootstrapRoles = sync.OnceValue(func() map[string]*rbacv1.ClusterRole {
 	roles := map[string]*rbacv1.ClusterRole{}
-	for _, role := range bootstrappolicy.ClusterRoles() {
+	for _, role := range slices.Concat(bootstrappolicy.ClusterRoles(), bootstrappolicy.ControllerRoles()) {
 		roles[role.Name] = &role
 	}
 	return roles
@@ -118,14 +118,16 @@ type clusterRoleBindings struct {
 	rbaclisters.ClusterRoleBindingLister
 }
 
-var bootstrapBindings = sync.OnceValue(bootstrappolicy.ClusterRoleBindings)
+var bootstrapBindings = sync.OnceValue(func() []rbacv1.ClusterRoleBinding {
+	return slices.Concat(bootstrappolicy.ClusterRoleBindings(), bootstrappolicy.ControllerRoleBindings())
+})
 
 // ListClusterRoleBindings implements validation.ClusterRoleBindingLister.
 func (b clusterRoleBindings) ListClusterRoleBindings(context.Context) ([]*rbacv1.ClusterRoleBinding, error) {
 	bindings, err := b.List(labels.Everything())
-	for _, binding := range bootstrapBindings() {
-		if !slices.ContainsFunc(bindings, func(known *rbacv1.ClusterRoleBinding) bool { return known.Name == binding.Name }) {
-			bindings = append(bindings, &binding)
+	for i, binding := range bootstrapBindings() {
+		if _, err := b.Get(binding.Name); err != nil {
+			bindings = append(bindings, &bootstrapBindings()[i])
 		}
 	}
 	return bindings, err

@@ -2,9 +2,11 @@ package apiserver
 
 import (
 	"net/http"
+	"path"
 	"slices"
 	"strings"
 
+	"k8s.io/apimachinery/pkg/util/validation"
 	"k8s.io/apiserver/pkg/authentication/user"
 	"k8s.io/apiserver/pkg/endpoints/request"
 )
@@ -17,7 +19,8 @@ func (t roundTripper) RoundTrip(r *http.Request) (*http.Response, error) {
 	w := &response{header: http.Header{}}
 	ctx := request.WithUser(r.Context(), &user.DefaultInfo{Name: user.APIServerUser, Groups: []string{user.SystemPrivilegedGroup}})
 	t.server.handler.ServeHTTP(w, r.WithContext(ctx))
-	if w.code == http.StatusNotFound && !t.server.Complete && r.Method == http.MethodGet && strings.HasPrefix(r.URL.Path, "/api") {
+	cannotExist := path.Dir(r.URL.Path) == "/api/v1/namespaces" && len(validation.IsDNS1123Label(path.Base(r.URL.Path))) > 0
+	if w.code == http.StatusNotFound && !t.server.Complete && r.Method == http.MethodGet && strings.HasPrefix(r.URL.Path, "/api") && !cannotExist {
 		t.server.current.Load().recordUnknown(missing(r.URL.Path))
 	}
 	return w.toClient(r), nil

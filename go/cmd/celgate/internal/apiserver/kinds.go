@@ -36,6 +36,14 @@ func (s *Server) Served() (all []schema.GroupVersionKind) {
 	return all
 }
 
+// CustomKinds returns the kinds of all CRDs.
+func (s *Server) CustomKinds() (all []schema.GroupKind) {
+	for _, definition := range s.definedKinds() {
+		all = append(all, schema.GroupKind{Group: definition.Spec.Group, Kind: definition.Spec.Names.Kind})
+	}
+	return all
+}
+
 // Subresources returns the names of the subresources of a resource.
 func (s *Server) Subresources(resource schema.GroupVersionResource) (names []string, err error) {
 	if definition := s.definition(resource.GroupResource()); definition != nil {

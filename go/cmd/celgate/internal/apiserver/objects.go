@@ -2,6 +2,7 @@ package apiserver
 
 import (
 	"fmt"
+	"slices"
 	"sync"
 
 	"k8s.io/apimachinery/pkg/api/meta"
@@ -14,6 +15,9 @@ type objects struct {
 	// tables is keyed by the resource's etcd prefix. Equivalent resources share a table.
 	tables  map[string]*table
 	version uint64
+	// undo reverts each change since the first checkpoint that is still open. checkpoints counts those.
+	undo        []func()
+	checkpoints int
 }
 
 // table holds the objects of a resource, keyed by namespace/name, or by name if they are cluster-scoped.
@@ -69,12 +73,36 @@ func (t *table) put(key string, object runtime.Object) error {
 	}
 	old := t.byKey[key]
 	t.byKey[key] = object
+	if t.all.checkpoints > 0 {
+		t.all.undo = append(t.all.undo, func() { t.restore(key, old) })
+	}
 	watchers := t.watchers
 	t.all.lock.Unlock()
 	for _, watcher := range watchers {
 		watcher(old, object)
 	}
 	return nil
+}
+
+// restore sets an object that was stored before, or removes it if it is nil.
+func (t *table) restore(key string, object runtime.Object) {
+	if object == nil {
+		t.remove(key)
+	} else if err := t.put(key, object); err != nil {
+		panic(err) // it was stored before
+	}
+}
+
+// checkpoint returns a function that reverts all later calls of put. Checkpoints nest.
+func (o *objects) checkpoint() (rollback func()) {
+	o.checkpoints++
+	mark := len(o.undo)
+	return func() {
+		for _, undo := range slices.Backward(o.undo[mark:]) {
+			undo()
+		}
+		o.undo, o.checkpoints = slices.Delete(o.undo, mark, len(o.undo)), o.checkpoints-1
+	}
 }
 
 func (t *table) remove(key string) {

@@ -1,12 +1,14 @@
 package apiserver
 
 import (
+	"cmp"
 	"context"
 	"errors"
-	"fmt"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/util/validation"
 	"k8s.io/apiserver/pkg/admission"
+	"k8s.io/client-go/tools/cache"
 	schedulingv1 "k8s.io/kubernetes/pkg/apis/scheduling/v1"
 
 	api "k8s.io/kubernetes/pkg/apis/core"
@@ -15,8 +17,8 @@ import (
 // errUnknown aborts a request whose answer depends on unknown objects. Answer.Unknown lists them.
 var errUnknown = errors.New("cannot be decided")
 
-// references is the first admission plugin. It aborts requests that refer to unknown objects, before other plugins
-// report them as not found.
+// references is the first admission plugin. It assumes that unknown objects exist, or aborts the request, before other
+// plugins report them as not found.
 type references struct{ server *Server }
 
 var _ admission.MutationInterface = references{}
@@ -30,27 +32,19 @@ func (r references) Admit(_ context.Context, a admission.Attributes, _ admission
 	if current == nil || r.server.Complete {
 		return nil
 	}
-	need := func(resource, key, what string) {
-		if r.server.objects.table(resource).get(key) == nil {
-			current.recordUnknown(what)
-		}
-	}
 	namespace := a.GetNamespace()
-	if namespace != "" && a.GetKind().Kind != "Namespace" {
-		need("namespaces", namespace, fmt.Sprintf("Namespace %s", namespace))
+	if a.GetKind().Kind != "Namespace" {
+		if err := r.server.AssumeNamespace(namespace); err != nil {
+			return err
+		}
 	}
 	pod, ok := a.GetObject().(*api.Pod)
-	if ok && len(current.answer.Unknown) == 0 {
-		account := pod.Spec.ServiceAccountName
-		if account == "" {
-			account = "default"
-		}
-		need("serviceaccounts", namespace+"/"+account, fmt.Sprintf("ServiceAccount %s/%s", namespace, account))
-		if class := pod.Spec.PriorityClassName; class != "" {
-			need("priorityclasses", class, "PriorityClass "+class)
-		}
-		if class := pod.Spec.RuntimeClassName; class != nil {
-			need("runtimeclasses", *class, "RuntimeClass "+*class)
+	if !ok || !r.server.HasNamespace(namespace) {
+		return nil
+	}
+	for _, ref := range referencesOf(pod, namespace) {
+		if err := r.need(current, ref); err != nil {
+			return err
 		}
 	}
 	if len(current.answer.Unknown) > 0 {
@@ -59,14 +53,69 @@ func (r references) Admit(_ context.Context, a admission.Attributes, _ admission
 	return nil
 }
 
+// reference is an object that a Pod needs.
+type reference struct {
+	resource, version, kind, namespace, name string
+	// content has the required fields of an object that is assumed.
+	content map[string]any
+}
+
+func referencesOf(pod *api.Pod, namespace string) []reference {
+	all := []reference{{"serviceaccounts", "v1", "ServiceAccount", namespace, cmp.Or(pod.Spec.ServiceAccountName, "default"), nil}}
+	if class := pod.Spec.PriorityClassName; class != "" {
+		all = append(all, reference{"priorityclasses", "scheduling.k8s.io/v1", "PriorityClass", "", class, nil})
+	}
+	if class := pod.Spec.RuntimeClassName; class != nil {
+		all = append(all, reference{"runtimeclasses", "node.k8s.io/v1", "RuntimeClass", "", *class, map[string]any{"handler": *class}})
+	}
+	return all
+}
+
+func (r references) need(current *exchange, ref reference) error {
+	key := cache.NewObjectName(ref.namespace, ref.name).String()
+	switch {
+	case r.server.objects.table(ref.resource).get(key) != nil:
+	case r.server.session.Load().AssumesReferences:
+		current.recordAssumption(Assumption{Fact: "these objects that Pods need exist, with default values", Subject: ref.kind + " " + key, Advice: addThem})
+		return r.server.addIfAbsent(ref.resource, key, ref.version, ref.kind, ref.namespace, ref.name, ref.content)
+	default:
+		current.recordUnknown(ref.kind + " " + key)
+	}
+	return nil
+}
+
+// assumedNamespace says why a namespace exists although the user has not supplied it.
+type assumedNamespace int
+
+const (
+	// builtInNamespace exists in every cluster.
+	builtInNamespace assumedNamespace = iota + 1
+	// unknownNamespace exists because an object is in it.
+	unknownNamespace
+)
+
+// AssumeNamespace adds a namespace without labels, unless it is known, or cannot exist.
+func (s *Server) AssumeNamespace(name string) error {
+	if s.Complete || s.HasNamespace(name) || len(validation.IsDNS1123Label(name)) > 0 {
+		return nil
+	}
+	if err := s.addIfAbsent("namespaces", name, "v1", "Namespace", "", name, nil); err != nil {
+		return err
+	}
+	s.assumedNamespaces[name] = unknownNamespace
+	return s.AddDefaultAccount(name)
+}
+
 // AddDefaults adds the objects that exist in every cluster, unless they are already known.
 func (s *Server) AddDefaults() error {
 	for _, name := range []string{"default", "kube-system", "kube-public", "kube-node-lease"} {
-		assumed := s.assumedNamespaces[name] || s.objects.table("namespaces").get(name) == nil
+		if s.HasNamespace(name) {
+			continue
+		}
 		if err := s.addIfAbsent("namespaces", name, "v1", "Namespace", "", name, nil); err != nil {
 			return err
 		}
-		s.assumedNamespaces[name] = assumed
+		s.assumedNamespaces[name] = builtInNamespace
 	}
 	for _, class := range schedulingv1.SystemPriorityClasses() {
 		content := map[string]any{"value": int64(class.Value), "description": class.Description}

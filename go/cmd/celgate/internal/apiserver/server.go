@@ -42,6 +42,8 @@ type Server struct {
 	Complete bool
 	// Upstream selects upstream's policy engine. It is set in builds without the core.
 	Upstream bool
+	// Grows is true if objects of any kind may be added after Start.
+	Grows bool
 
 	objects        *objects
 	storageFactory *serverstorage.DefaultStorageFactory
@@ -59,9 +61,9 @@ type Server struct {
 	mutating, validating policyPlugin
 	custom               func() (http.Handler, error)
 	policies             *policyset.Set
-	inputs               map[runtime.Object]inputs
-	// assumedNamespaces are the namespaces that exist in every cluster and about which nothing else is known.
-	assumedNamespaces map[string]bool
+	inputs               map[runtime.Object]*inputs
+	// assumedNamespaces are the namespaces of which only the name is known.
+	assumedNamespaces map[string]assumedNamespace
 	// ctx stops the plugins' background goroutines.
 	ctx    context.Context
 	cancel context.CancelFunc
@@ -83,8 +85,8 @@ const maxBody = 3 * 1024 * 1024
 func New() (*Server, error) {
 	fixVersion()
 	s := &Server{
-		Upstream: Engine() == "upstream", objects: newObjects(), enabled: controlplane.DefaultAPIResourceConfigSource(), assumedNamespaces: map[string]bool{},
-		groups: apiGroups{handlers: map[schema.GroupResource]http.Handler{}}, inputs: map[runtime.Object]inputs{},
+		Upstream: Engine() == "upstream", objects: newObjects(), enabled: controlplane.DefaultAPIResourceConfigSource(), assumedNamespaces: map[string]assumedNamespace{},
+		groups: apiGroups{handlers: map[schema.GroupResource]http.Handler{}}, inputs: map[runtime.Object]*inputs{},
 	}
 	s.ctx, s.cancel = context.WithCancel(context.Background())
 	s.custom = sync.OnceValues(s.newCustomResources)
@@ -223,12 +225,12 @@ func (s *Server) Start() (err error) {
 	if s.admission, err = s.newAdmission(); err != nil {
 		return err
 	}
-	s.refresh()
+	s.Refresh()
 	return nil
 }
 
-// refresh makes changes to policies and params take effect immediately.
-func (s *Server) refresh() {
+// Refresh makes changes to policies and params take effect immediately.
+func (s *Server) Refresh() {
 	s.policies = policyset.Read(s.informers)
 	s.mutating.Refresh(s.ctx)
 	s.validating.Refresh(s.ctx)

@@ -23,7 +23,7 @@ var nodePortRange = utilnet.PortRange{Base: 30000, Size: 2768}
 // fallbackRanges are the Service IP ranges if no ServiceCIDR is known. The first is kubeadm's default.
 var fallbackRanges = []netip.Prefix{netip.MustParsePrefix("10.96.0.0/12"), netip.MustParsePrefix("fd00:10:96::/112")}
 
-var anyAddress = Assumption{"the cluster is dual-stack and allows any Service address", "a Service", "Add its ServiceCIDR with --with FILE"}
+var anyAddress = Assumption{Fact: "the cluster is dual-stack and allows any Service address", Reader: "a Service", Advice: "Add its ServiceCIDR with --with FILE"}
 
 // useServiceCIDRs allocates Service IPs from the known ServiceCIDRs, if there are any.
 func (s *Server) useServiceCIDRs() error {

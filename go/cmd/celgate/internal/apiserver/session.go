@@ -26,9 +26,13 @@ import (
 type Session struct {
 	server *Server
 	// Answers are the answers to all requests so far.
-	Answers   []*Answer
-	preparing bool
-	restores  []func()
+	Answers []*Answer
+	// AssumesReferences is true if the ServiceAccount and the classes that a Pod names are taken to exist.
+	AssumesReferences bool
+	preparing         bool
+	restores          []func()
+	// rollback removes the objects that were assumed to exist.
+	rollback func()
 
 	lock sync.Mutex
 	// written overlays the tables with the session's writes. A deleted object is nil.
@@ -43,7 +47,7 @@ type objectRef struct {
 // Begin starts a session. A server runs one session at a time.
 func (s *Server) Begin() *Session {
 	s.busy.Lock()
-	session := &Session{server: s, written: map[objectRef]runtime.Object{}}
+	session := &Session{server: s, written: map[objectRef]runtime.Object{}, rollback: s.Checkpoint()}
 	s.session.Store(session)
 	return session
 }
@@ -54,8 +58,8 @@ func (s *Session) End() {
 	for _, restore := range slices.Backward(s.restores) {
 		restore()
 	}
-	if len(s.restores) > 0 {
-		s.server.refresh()
+	if s.rollback(); len(s.restores) > 0 {
+		s.server.Refresh()
 	}
 	s.server.busy.Unlock()
 }
@@ -129,7 +133,7 @@ func (s *Session) replace(resource schema.GroupResource, key string, object runt
 	s.set(t, key, object)
 	if t.get(key) != nil && resource.Group != definitions.Group && resource.Group != admissionregistrationv1.GroupName {
 		s.restores = append(s.restores, t.override(key, object))
-		s.server.refresh()
+		s.server.Refresh()
 	}
 }
 

@@ -133,7 +133,7 @@ func (p *policyExplainer) walker(e *trace.Evaluation, in input) (*walker, error)
 	if p.brief {
 		return w, nil
 	}
-	key := programKey{p.policy.Name, p.policy.Mutating}
+	key := p.policy.Object
 	if p.programs[key] == nil {
 		compiled, err := newProgram(p.policy)
 		if err != nil {

@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"slices"
 
+	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apiserver/pkg/admission"
 	"k8s.io/apiserver/pkg/admission/plugin/policy/matching"
 
@@ -79,18 +80,13 @@ type Explainer struct {
 	server  *apiserver.Server
 	matcher *matching.Matcher
 	// programs caches the compiled variables of each policy. Compiling them dominates the run time.
-	programs map[programKey]*program
-}
-
-type programKey struct {
-	name     string
-	mutating bool
+	programs map[runtime.Object]*program
 }
 
 // New returns an explainer for the requests of a server.
 func New(server *apiserver.Server) *Explainer {
 	return &Explainer{
-		server: server, programs: map[programKey]*program{},
+		server: server, programs: map[runtime.Object]*program{},
 		matcher: matching.NewMatcher(server.Informers().Core().V1().Namespaces().Lister(), server.Client()),
 	}
 }
@@ -103,6 +99,10 @@ func (e *Explainer) Explain(ctx context.Context, request *apiserver.Evaluated) (
 	explanation := &Explanation{}
 	if request.Request == nil {
 		return explanation, nil
+	}
+	defer e.server.Checkpoint()()
+	if err := e.server.AssumeNamespace(request.Request.GetNamespace()); err != nil {
+		return nil, err
 	}
 	policies := e.server.Policies()
 	evaluations := map[*policyset.Policy][]*trace.Evaluation{}

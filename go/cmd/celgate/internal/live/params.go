@@ -2,6 +2,8 @@ package live
 
 import (
 	"context"
+	"maps"
+	"slices"
 
 	admissionregistrationv1 "k8s.io/api/admissionregistration/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -42,6 +44,9 @@ func (p *Params) Observe(object *unstructured.Unstructured) {
 		}
 	}
 }
+
+// Clone returns an independent copy.
+func (p *Params) Clone() Params { return Params{maps.Clone(p.kinds), slices.Clone(p.bindings)} }
 
 // EachParam calls do with the params that bindings name.
 func (c *Cluster) EachParam(ctx context.Context, params *Params, do func(*unstructured.Unstructured) error) error {

@@ -2,6 +2,7 @@ package manifests
 
 import (
 	"bytes"
+	"errors"
 	"fmt"
 	"regexp"
 
@@ -12,6 +13,9 @@ import (
 const maxAliased = 16 << 20
 
 var errAliases = fmt.Errorf("the YAML aliases of this file expand to more than %d MiB, which is the limit", maxAliased>>20)
+
+// IsAliasLimit reports whether Check has failed because of the limit, and not because of the syntax.
+func IsAliasLimit(err error) bool { return errors.Is(err, errAliases) }
 
 // AliasLimit sums the expanded size of the aliases in the documents of one file.
 type AliasLimit struct{ used int }

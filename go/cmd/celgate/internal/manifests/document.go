@@ -38,7 +38,23 @@ func (p Place) String() string {
 type Document struct {
 	Place
 	Object *unstructured.Unstructured
+	// BuiltFrom is the directory of the kustomization or chart that has produced the object, or "".
+	BuiltFrom string
+	Tool      Tool
+	// Substituted is true if variables were replaced. Unresolved are those without a value, which are still in the object.
+	Substituted bool
+	Unresolved  []string
 }
+
+// Tool is the program that deploys an object.
+type Tool int
+
+// The tools.
+const (
+	Kubectl Tool = iota
+	Helm
+	Flux
+)
 
 // Error reports an unreadable document. The other documents of its file can still be read.
 type Error struct {
@@ -50,25 +66,54 @@ func (e *Error) Error() string { return fmt.Sprintf("%s: %s", e.Place, e.Err) }
 
 func (e *Error) Unwrap() error { return e.Err }
 
+// Reader has the options for reading a stream.
+type Reader struct {
+	Variables Variables
+	// Template, which may be nil, returns the file for the path in a line "# Source:" of Helm's output. The documents
+	// from that line on are then placed in this file.
+	Template func(path string) string
+}
+
+// Read is Reader.Read without options.
+func Read(file string, stream io.Reader, kinds []string) iter.Seq2[*Document, error] {
+	return Reader{}.Read(file, stream, kinds)
+}
+
+var helmSource = regexp.MustCompile(`\A\s*# Source: (\S[^\n]*)`)
+
 // Read returns the objects of a stream, holding one document in memory at a time. If kinds is not nil, it returns only
 // objects of these kinds, and may omit errors.
-func Read(file string, stream io.Reader, kinds []string) iter.Seq2[*Document, error] {
+func (r Reader) Read(file string, stream io.Reader, kinds []string) iter.Seq2[*Document, error] {
 	return func(yield func(*Document, error) bool) {
-		chunks, aliases := newSplitter(stream), &AliasLimit{}
+		chunks, aliases, template := newSplitter(stream), &AliasLimit{}, ""
 		for {
 			chunk, line, err := chunks.next()
 			if errors.Is(err, io.EOF) {
 				return
+			}
+			var unresolved []string
+			if err == nil {
+				chunk, unresolved, err = r.Variables.substitute(chunk)
 			}
 			place := Place{file, line}
 			if err != nil {
 				yield(nil, &Error{place, err})
 				return
 			}
+			if source := helmSource.FindSubmatch(chunk); source != nil && r.Template != nil {
+				template = r.Template(string(source[1]))
+			}
 			if kinds != nil && !mayHave(chunk, kinds) {
 				continue
 			}
 			for document, err := range parse(place, chunk, aliases) {
+				if unreadable, ok := errors.AsType[*Error](err); ok && template != "" {
+					unreadable.Place = Place{template, 1}
+				} else if err == nil {
+					if document.Substituted, document.Unresolved = r.Variables != nil, unresolved; template != "" {
+						document.Place = Place{template, 1} // Helm does not tell which line has produced what
+					}
+				}
 				if (err != nil || kinds == nil || slices.Contains(kinds, document.Object.GetKind())) && !yield(document, err) {
 					return
 				}
@@ -102,6 +147,9 @@ func parse(place Place, chunk []byte, aliases *AliasLimit) iter.Seq2[*Document, 
 					break // a YAML document may begin with a brace, too
 				}
 				if err != nil {
+					if !textResemblesObject(chunk) {
+						err = foreignError{err}
+					}
 					yield(nil, &Error{at, err})
 					return
 				}
@@ -159,6 +207,8 @@ func syntaxError(place Place, chunk []byte, err error) error {
 	}
 	switch {
 	case errors.Is(err, errAliases):
+	case bytes.Contains(near, []byte("${")) && !bytes.Contains(near, []byte("{{")):
+		text += ". Give a value for " + strings.Join(VariablesIn(string(near)), ", ") + " under `variables` in celgate.yaml"
 	case strings.Contains(text, "UTF-8") || strings.Contains(text, "control characters"):
 		text += ". Save the file as UTF-8"
 	case bytes.Contains(near, []byte("\t")):
@@ -169,6 +219,9 @@ func syntaxError(place Place, chunk []byte, err error) error {
 		text += ". Remove the lines with ```"
 	case bytes.Contains(near, []byte("{{")):
 		text += ". This is a template: render it first, as with `helm template`"
+	}
+	if !textResemblesObject(chunk) && !IsAliasLimit(err) {
+		return &Error{place, foreignError{errors.New(text)}}
 	}
 	return &Error{place, errors.New(text)}
 }
@@ -194,7 +247,7 @@ func objects(place Place, value, source []byte) iter.Seq2[*Document, error] {
 			if len(lines) == len(infos) {
 				at.Line += lines[i] - 1
 			}
-			if !yield(&Document{at, info.Object.(*unstructured.Unstructured)}, nil) {
+			if !yield(&Document{Place: at, Object: info.Object.(*unstructured.Unstructured)}, nil) {
 				return
 			}
 		}

@@ -13,15 +13,20 @@ import (
 	"strings"
 )
 
-// extensions are those that kubectl reads in a directory.
-var extensions = []string{".json", ".yaml", ".yml"}
+// HasExtension reports whether kubectl reads a file that it finds in a directory.
+func HasExtension(file string) bool {
+	return slices.Contains([]string{".json", ".yaml", ".yml"}, strings.ToLower(filepath.Ext(file)))
+}
 
 // Source is a file that can be read more than once.
 type Source struct {
 	Name string
 	// Named is true if the user named the file itself, rather than its directory. A named file must contain objects.
 	Named bool
-	open  func() (io.ReadCloser, error)
+	// IsPipe is true if the name is not that of a file in which the text can be found again.
+	IsPipe bool
+	Reader
+	open func() (io.ReadCloser, error)
 	// skipped is set once the file was read, and had no objects.
 	skipped *bool
 }
@@ -34,7 +39,9 @@ func (t Texts) Find(paths []string, stdin io.Reader) ([]Source, error) {
 	var sources []Source
 	for _, path := range paths {
 		if text, ok := t[path]; ok {
-			sources = append(sources, Source{path, true, func() (io.ReadCloser, error) { return io.NopCloser(bytes.NewReader(text)), nil }, new(false)})
+			sources = append(sources, Source{Name: path, Named: true, skipped: new(false), open: func() (io.ReadCloser, error) {
+				return io.NopCloser(bytes.NewReader(text)), nil
+			}})
 			continue
 		}
 		if path == "-" {
@@ -63,8 +70,8 @@ func (t Texts) Find(paths []string, stdin io.Reader) ([]Source, error) {
 			if err != nil {
 				return pathError(err)
 			}
-			if !entry.IsDir() && slices.Contains(extensions, strings.ToLower(filepath.Ext(file))) {
-				sources = append(sources, fileSource(file, false))
+			if !entry.IsDir() && HasExtension(file) {
+				sources = append(sources, File(file))
 			}
 			return nil
 		})
@@ -85,20 +92,23 @@ func pathError(err error) error {
 	return err
 }
 
-func fileSource(path string, named bool) Source {
-	return Source{path, named, func() (io.ReadCloser, error) {
+// File returns the source for a file that was found in a directory.
+func File(path string) Source {
+	return Source{Name: path, skipped: new(false), open: func() (io.ReadCloser, error) {
 		file, err := os.Open(path)
 		if err != nil {
 			return nil, pathError(err)
 		}
 		return file, nil
-	}, new(false)}
+	}}
 }
 
 // namedSource returns the source for a file, or for a pipe such as the shell's <(command).
 func namedSource(path string, info fs.FileInfo) (Source, error) {
 	if info.Mode().IsRegular() {
-		return fileSource(path, true), nil
+		source := File(path)
+		source.Named = true
+		return source, nil
 	}
 	pipe, err := os.Open(path)
 	if err != nil {
@@ -122,9 +132,9 @@ func spool(name string, pipe io.Reader) (Source, error) {
 	if err != nil {
 		return Source{}, fmt.Errorf("%s: %w", name, pathError(err))
 	}
-	return Source{name, true, func() (io.ReadCloser, error) {
+	return Source{Name: name, Named: true, IsPipe: true, skipped: new(false), open: func() (io.ReadCloser, error) {
 		return io.NopCloser(io.NewSectionReader(file, 0, size)), nil
-	}, new(false)}, nil
+	}}, nil
 }
 
 // Text returns a file's text in UTF-8, with lines that end with \n.
@@ -156,7 +166,7 @@ func (s Source) Documents(kinds []string) iter.Seq2[*Document, error] {
 		defer stream.Close()
 		var foreign []error
 		hasManifests := false
-		for document, err := range Read(s.Name, stream, kinds) {
+		for document, err := range s.Read(s.Name, stream, kinds) {
 			if !s.Named && !hasManifests && isForeign(err) {
 				foreign = append(foreign, err)
 				continue
@@ -174,6 +184,14 @@ func (s Source) Documents(kinds []string) iter.Seq2[*Document, error] {
 			*s.skipped = !hasManifests
 		}
 	}
+}
+
+// HasObjects reports whether a file has a document that is meant to be an object.
+func (s Source) HasObjects() bool {
+	for range s.Documents(nil) {
+		return true
+	}
+	return false
 }
 
 // readAhead is how many documents are parsed before they are needed.

@@ -5,10 +5,12 @@ import (
 	"errors"
 	"fmt"
 	"maps"
+	"regexp"
 	"slices"
 	"strings"
 
 	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/client-go/kubernetes/scheme"
 )
 
 // foreignError reports a document that is meant for another program, such as a Helm chart's values.
@@ -38,10 +40,16 @@ func identify(value []byte) error {
 		}
 	}
 	if strings.HasPrefix(version, "kustomize.config.k8s.io/") || version == "" && kind == "Kustomization" {
-		return foreignError{errors.New("this is a kustomization. Check the objects that `kustomize build` prints")}
+		return foreignError{errors.New("this is a kustomization, and not an object. `celgate check` builds it if you name its directory")}
 	}
 	if len(problems) == 0 {
-		_, err := schema.ParseGroupVersion(version)
+		if strings.HasPrefix(version, Encrypted) {
+			return foreignError{errors.New("SOPS has encrypted the whole file. Encrypt only the data, with --encrypted-regex '^(data|stringData)$'")}
+		}
+		parsed, err := schema.ParseGroupVersion(version)
+		if err == nil && isConfiguration(parsed.WithKind(kind), fields) {
+			return foreignError{fmt.Errorf("%s of %s configures a tool, and is not sent to a server", kind, version)}
+		}
 		return err
 	}
 	if fields["Pulled"] != nil && fields["Digest"] != nil {
@@ -54,6 +62,32 @@ func identify(value []byte) error {
 		return foreignError{err}
 	}
 	return err
+}
+
+// Encrypted begins each value that SOPS has encrypted.
+const Encrypted = "ENC[AES256_GCM,"
+
+// toolGroups matches the apiVersions of well-known files that look like objects, but that no API server serves.
+var toolGroups = regexp.MustCompile(`^(builtin|(skaffold|backstage\.io|k3d\.io|eksctl\.io|kpt\.dev|fn\.kpt\.dev|kuttl\.dev|ctlptl\.dev|kind\.x-k8s\.io|` +
+	`kubeadm\.k8s\.io|audit\.k8s\.io|apiserver\.k8s\.io|krew\.googlecontainertools\.github\.com|(cli|chainsaw)\.kyverno\.io|test\.gatekeeper\.sh|` +
+	`[a-z.-]+\.config\.k8s\.io|[a-z.-]+\.plugin\.fluxcd\.io)/.*)$`)
+
+// isConfiguration reports whether a document with an apiVersion and a kind is meant for a tool. Objects have metadata or a
+// spec, except for lists and for the bodies of some subresources.
+func isConfiguration(kind schema.GroupVersionKind, fields map[string]json.RawMessage) bool {
+	return toolGroups.MatchString(kind.GroupVersion().String()) ||
+		similarKey(fields, "metadata")+similarKey(fields, "spec")+similarKey(fields, "items") == "" && !scheme.Scheme.Recognizes(kind)
+}
+
+var keyInText = regexp.MustCompile(`(\w{3,11})["']?[ \t\x{a0}]*:`)
+
+// textResemblesObject is like resemblesObject, for a text that cannot be parsed.
+func textResemblesObject(text []byte) bool {
+	fields := map[string]json.RawMessage{}
+	for _, match := range keyInText.FindAllSubmatch(text, 1000) {
+		fields[string(match[1])] = json.RawMessage("null")
+	}
+	return resemblesObject(fields)
 }
 
 // resemblesObject reports whether a document has two of the top-level fields of an object, however they are spelt, or

@@ -26,8 +26,8 @@ type splitter struct {
 }
 
 func newSplitter(stream io.Reader) *splitter {
-	buffered := bufio.NewReaderSize(stream, 64<<10)
-	return &splitter{lines: bufio.NewReaderSize(transform.NewReader(buffered, decoder(buffered)), 64<<10), line: 1}
+	buffered := bufio.NewReader(stream)
+	return &splitter{lines: bufio.NewReader(transform.NewReader(buffered, decoder(buffered))), line: 1}
 }
 
 // decoder returns the decoder to UTF-8. Windows writes UTF-16, mostly with a byte-order mark.

@@ -3,6 +3,7 @@ package report
 import (
 	"fmt"
 	"io"
+	"sync"
 	"time"
 )
 
@@ -10,9 +11,13 @@ import (
 type Progress struct {
 	out      io.Writer
 	terminal bool
+
+	lock sync.Mutex
 	// next is the earliest time of the next update.
 	next time.Time
 	open bool
+	// pending shows a step at that time.
+	pending *time.Timer
 }
 
 // pause is the interval between lines if the output is not a terminal.
@@ -27,26 +32,43 @@ func NewProgress(out io.Writer, terminal bool) *Progress {
 	return p
 }
 
-// Say announces a step.
+// Say announces a step on a terminal, once the command has run for a second.
 func (p *Progress) Say(text string) {
-	if p.terminal {
-		fmt.Fprintf(p.out, "\r\x1b[K%s", Printable(text))
-		p.open = true
+	if !p.terminal {
+		return
+	}
+	p.lock.Lock()
+	defer p.lock.Unlock()
+	p.cancel()
+	var timer *time.Timer
+	timer = time.AfterFunc(time.Until(p.next), func() {
+		p.lock.Lock()
+		defer p.lock.Unlock()
+		if p.pending == timer {
+			fmt.Fprintf(p.out, "\r\x1b[K%s", Shorten(Printable(text), lineWidth))
+			p.open, p.next = true, time.Now().Add(100*time.Millisecond)
+		}
+	})
+	p.pending = timer
+}
+
+// lineWidth keeps the line from wrapping, after which it could not be replaced.
+const lineWidth = 79
+
+func (p *Progress) cancel() {
+	if p.pending != nil {
+		p.pending.Stop()
+		p.pending = nil
 	}
 }
 
 // Objects reports how many objects of source have been checked. total is 0 if it is unknown.
 func (p *Progress) Objects(source string, done, total int64) {
-	if time.Now().Before(p.next) {
-		return
-	}
 	text := fmt.Sprintf("%s: %d objects", source, done)
 	if total > done {
 		text = fmt.Sprintf("%s: %d of %d objects", source, done, total)
 	}
-	if p.terminal {
-		p.Say(text)
-		p.next = time.Now().Add(100 * time.Millisecond)
+	if p.Say(text); p.terminal || time.Now().Before(p.next) {
 		return
 	}
 	if done > 0 {
@@ -57,7 +79,9 @@ func (p *Progress) Objects(source string, done, total int64) {
 
 // End clears the line.
 func (p *Progress) End() {
-	if p.open {
+	p.lock.Lock()
+	defer p.lock.Unlock()
+	if p.cancel(); p.open {
 		fmt.Fprint(p.out, "\r\x1b[K")
 		p.open = false
 	}

@@ -81,6 +81,9 @@ func (r *Run) Suite(ctx context.Context, path string) error {
 			o.Assumptions = slices.DeleteFunc(o.Assumptions, func(a apiserver.Assumption) bool { return a.Fact == apiserver.DefaultUser })
 			summary.Add(o.Verdict)
 		}
+		if r.Update && test.problem == nil && test.Stored != "" {
+			test.problem = s.writeStored(test)
+		}
 		if err := r.Report(s.result(test)); err != nil {
 			return err
 		}
@@ -136,6 +139,9 @@ func (s *Suite) result(test *Test) report.Result {
 		} else if test.result != nil {
 			failures = append(failures, test.compareResult(o)...)
 		}
+	}
+	if test.problem == nil && test.Stored != "" && len(failures) == 0 {
+		failures, test.problem = s.compareStored(test)
 	}
 	if test.problem != nil {
 		result.Level, result.Outcome, result.Text = report.Error, Broken, test.problem.Error()
@@ -196,6 +202,7 @@ func (s *Suite) Requests(test *Test) (r Requests, err error) {
 	}
 	r.Request = &verdict.Request{Operation: test.Operation, Subresource: test.Subresource, User: test.User.Name, Groups: test.User.Groups}
 	r.Request.ServerSide, r.Request.ForceConflicts = test.ServerSide, test.ForceConflicts
+	r.Request.Pods = test.Pods
 	return r, nil
 }
 
@@ -221,12 +228,20 @@ func (s *Suite) run(ctx context.Context, checker *verdict.Checker, coverage *Cov
 		if err != nil {
 			return nil, errors.New(fields.Replace(err.Error()))
 		}
-		results = append(results, &objectResult{v, v.Evaluated.Trace.Matched(), v.Evaluated.Validated || mutatingOnly && v.Evaluated.Mutated})
-		if coverage != nil {
-			coverage.add(policies, &v.Evaluated.Trace)
+		for covering := v; covering != nil && coverage != nil; covering = covering.Pod {
+			coverage.add(policies, &covering.Evaluated.Trace)
 		}
+		if v.Pod != nil && !test.isAboutWorkload(v) {
+			v = v.Pod
+		}
+		results = append(results, &objectResult{v, v.Evaluated.Trace.Matched(), v.Evaluated.Validated || mutatingOnly && v.Evaluated.Mutated})
 	}
 	return results, nil
+}
+
+// isAboutWorkload reports whether the test's policy matches a workload, but not its Pod.
+func (t *Test) isAboutWorkload(v *verdict.Verdict) bool {
+	return slices.Contains(v.Evaluated.Trace.Matched(), t.Policy) && !slices.Contains(v.Pod.Evaluated.Trace.Matched(), t.Policy)
 }
 
 // objects returns the objects of a field that holds a file name or an inline object.

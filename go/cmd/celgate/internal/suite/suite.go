@@ -2,22 +2,15 @@
 package suite
 
 import (
-	"bytes"
-	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
-	"io"
 	"io/fs"
 	"os"
 	"path/filepath"
-	"reflect"
 	"slices"
 
-	yamlv3 "go.yaml.in/yaml/v3"
 	utiljson "k8s.io/apimachinery/pkg/util/json"
-	kjson "sigs.k8s.io/json"
-	"sigs.k8s.io/yaml"
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/manifests"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/verdict"
@@ -32,8 +25,10 @@ type Suite struct {
 	Policies []string `json:"policies"`
 	With     []string `json:"with"`
 	// Complete is true if the cluster has no other objects.
-	Complete bool   `json:"complete"`
-	Tests    []Test `json:"-"`
+	Complete bool `json:"complete"`
+	// Pods is the default of the tests.
+	Pods  bool   `json:"pods"`
+	Tests []Test `json:"-"`
 
 	path string
 	text []byte
@@ -57,11 +52,16 @@ type Test struct {
 	ServerSide     bool `json:"serverSide"`
 	ForceConflicts bool `json:"forceConflicts"`
 
+	// Pods is true if the expectation for a workload is about its Pod.
+	Pods bool `json:"pods"`
+
 	Expect Expectation `json:"expect"`
 	// Message is a substring of the denial, warning or audit annotation.
 	Message string `json:"message"`
 	// Result has fields that the object must have when it is stored, after MutatingAdmissionPolicies have changed it.
 	Result json.RawMessage `json:"result"`
+	// Stored is a file that has the objects exactly as `check -o yaml` prints them.
+	Stored string `json:"stored"`
 	// Policy is the policy that the expectation is about. It must match the request, unless unmatched is expected.
 	Policy string `json:"policy"`
 
@@ -124,6 +124,18 @@ func Find(paths []string) ([]string, error) {
 	return suites, nil
 }
 
+// DeniedFiles returns the files with the objects that a suite expects to be denied as they are.
+func DeniedFiles(path string) (files []string) {
+	s, _ := Load(path) // `celgate test` reports the error
+	for _, test := range s.Tests {
+		var file string
+		if test.Expect == Denied && len(test.Patch) == 0 && json.Unmarshal(test.Object, &file) == nil {
+			files = append(files, s.relative(file))
+		}
+	}
+	return files
+}
+
 // Load reads a suite's file.
 func Load(path string) (*Suite, error) {
 	s := &Suite{path: path}
@@ -138,13 +150,7 @@ func (s *Suite) load() error {
 	if s.text, err = manifests.Normalize(raw); err != nil {
 		return err
 	}
-	if err := new(manifests.AliasLimit).Check(s.text); err != nil {
-		return err
-	}
-	if err := checkSingleDocument(s.text); err != nil {
-		return err
-	}
-	value, err := yaml.YAMLToJSONStrict(s.text)
+	value, err := manifests.DecodeSettings(s.text)
 	if err != nil {
 		return err
 	}
@@ -152,7 +158,7 @@ func (s *Suite) load() error {
 		*Suite
 		Tests []json.RawMessage `json:"tests"`
 	}{Suite: s}
-	if err := decode(value, &content); err != nil {
+	if err := manifests.DecodeStrict(value, &content); err != nil {
 		return err
 	}
 	if len(content.Tests) == 0 {
@@ -162,10 +168,11 @@ func (s *Suite) load() error {
 	s.Tests = make([]Test, len(content.Tests))
 	for i := range s.Tests {
 		test := &s.Tests[i]
+		test.Pods = s.Pods
 		if i < len(lines) {
 			test.line = lines[i]
 		}
-		if test.problem = decode(content.Tests[i], test); test.problem == nil {
+		if test.problem = manifests.DecodeStrict(content.Tests[i], test); test.problem == nil {
 			test.problem = test.check()
 		}
 		if test.Name == "" {
@@ -175,44 +182,15 @@ func (s *Suite) load() error {
 	return nil
 }
 
-// checkSingleDocument fails if more follows the first YAML document, as the parser would ignore it.
-func checkSingleDocument(text []byte) error {
-	decoder := yamlv3.NewDecoder(bytes.NewReader(text))
-	for first := true; ; first = false {
-		var document yamlv3.Node
-		switch err := decoder.Decode(&document); {
-		case errors.Is(err, io.EOF), err != nil && first: // the parser reports the error
-			return nil
-		case err != nil:
-			return err
-		case !first && len(document.Content) > 0 && document.Content[0].Tag != "!!null":
-			return fmt.Errorf("line %d begins a second YAML document, but a file has one suite. Move it to a separate directory", document.Line)
-		}
-	}
-}
-
-// decode decodes strictly. For a type error, it names the field and the expected type.
-func decode(value []byte, into any) error {
-	unknown, err := kjson.UnmarshalStrict(value, into)
-	if wrong := (*json.UnmarshalTypeError)(nil); errors.As(err, &wrong) {
-		wanted := map[reflect.Kind]string{reflect.Struct: "a mapping", reflect.Slice: "a list", reflect.Bool: "true or false"}[wrong.Type.Kind()]
-		if wanted == "" {
-			wanted = "a " + wrong.Type.Kind().String()
-		}
-		return fmt.Errorf("%s is a %s, but must be %s", cmp.Or(wrong.Field, "it"), wrong.Value, wanted)
-	}
-	if err != nil {
-		return err
-	}
-	return errors.Join(unknown...)
-}
-
 func (t *Test) check() error {
 	if len(t.Object) == 0 {
 		return errors.New("it has no object")
 	}
 	if t.Expect != "" && !slices.Contains(expectations, t.Expect) {
 		return fmt.Errorf("expect is %q, but must be one of %v", t.Expect, expectations)
+	}
+	if t.Stored != "" && t.Expect == Denied {
+		return errors.New("it has the field stored, but a denied object is not stored")
 	}
 	if len(t.Result) > 0 {
 		if t.Expect == Denied {

@@ -37,6 +37,7 @@ func (s *Suite) update() error {
 		}
 		if observed == Denied {
 			set(tests.Content[i], "result", "")
+			set(tests.Content[i], "stored", "")
 		}
 		if object := resultOf(test.objectResults[0]); object != nil && len(differencesOf(nil, test.result, object)) > 0 {
 			if err := field(tests.Content[i], "result").Encode(adopt(test.result, object)); err != nil {

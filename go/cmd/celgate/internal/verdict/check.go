@@ -42,8 +42,10 @@ func missing(unknown ...string) string {
 type attempt struct {
 	*Checker
 	*Request
-	ctx     context.Context
-	session *apiserver.Session
+	ctx      context.Context
+	session  *apiserver.Session
+	document *manifests.Document
+	// object is the copy of the document's object that is sent.
 	object  *unstructured.Unstructured
 	verdict *Verdict
 	// result and refused are the client's result and error.
@@ -56,18 +58,41 @@ func (c *Checker) Check(ctx context.Context, document *manifests.Document, r *Re
 	if err := r.Validate(); err != nil {
 		return nil, err
 	}
-	object := document.Object.DeepCopy()
-	if err := c.addServices(ctx, object); err != nil {
+	if err := c.addServices(ctx, document.Object); err != nil {
 		return nil, err
 	}
-	v := &Verdict{Place: document.Place, APIVersion: object.GetAPIVersion(), Kind: object.GetKind()}
+	r = r.forDocument(document)
+	v, err := c.try(ctx, document, r, (*attempt).send)
+	if err == nil && r.Pods && r.Subresource == "" && r.Operation != Delete {
+		v.Pod, err = c.checkPod(ctx, document, v)
+	}
+	return v, err
+}
+
+// try returns the verdict on the requests that send makes, unless it depends on a value that the document lacks.
+func (c *Checker) try(ctx context.Context, document *manifests.Document, r *Request, send func(*attempt) error) (*Verdict, error) {
+	object, unknown := withPlaceholders(document)
+	v, err := c.attempt(ctx, document, object, r, send)
+	if err != nil || len(unknown) == 0 || v.Decision == Undecided {
+		return v, err
+	}
+	return v, c.weigh(v, unknown, func() (*Verdict, error) {
+		object, _ := withPlaceholders(document)
+		return c.attempt(ctx, document, withoutVariables(object), r, send)
+	})
+}
+
+func (c *Checker) attempt(
+	ctx context.Context, document *manifests.Document, object *unstructured.Unstructured, r *Request, send func(*attempt) error,
+) (*Verdict, error) {
+	v := newVerdict(document)
 	if r.Operation != Apply {
 		v.Operation = r.Operation
 	}
-	a := &attempt{Checker: c, Request: r, ctx: ctx, session: c.server.Begin(), object: object, verdict: v}
+	a := &attempt{Checker: c, Request: r, ctx: ctx, session: c.server.Begin(), document: document, object: object, verdict: v}
 	defer a.session.End()
-	err := a.send()
-	v.Namespace, v.Name = object.GetNamespace(), cmp.Or(object.GetName(), object.GetGenerateName())
+	err := send(a)
+	v.Namespace = object.GetNamespace()
 	if unknown, ok := errors.AsType[*undecidable](err); ok {
 		v.Decision, v.Message = Undecided, unknown.Error()
 		return v, nil
@@ -76,6 +101,13 @@ func (c *Checker) Check(ctx context.Context, document *manifests.Document, r *Re
 		return nil, fmt.Errorf("%s: %w", document.Place, err)
 	}
 	return v, a.decide()
+}
+
+func newVerdict(d *manifests.Document) *Verdict {
+	return &Verdict{
+		Place: d.Place, BuiltFrom: d.BuiltFrom, APIVersion: d.Object.GetAPIVersion(), Kind: d.Object.GetKind(), Namespace: d.Object.GetNamespace(),
+		Name: cmp.Or(d.Object.GetName(), d.Object.GetGenerateName()), Tool: d.Tool, manifest: d.Object,
+	}
 }
 
 // decide derives the verdict from the server's answers and the client's result.
@@ -103,12 +135,12 @@ func (a *attempt) decide() (err error) {
 	}
 	switch {
 	case len(unknown) > 0:
-		v.Decision, v.Message = Undecided, missing(unknown...)
+		v.Decision, v.Message, v.cause = Undecided, missing(unknown...), unknownObjects
 	case a.refused != nil:
 		refusal := refusalOf(a.session)
 		v.Decision, v.Message = Denied, messageOf(refusal, a.refused)
 		if refusal != nil {
-			v.Reason = string(refusal.Status.Reason)
+			v.Reason, v.status = string(refusal.Status.Reason), refusal.Status
 		}
 		v.Hint = a.hint(refusal)
 	default:
@@ -145,6 +177,9 @@ func messageOf(refusal *apiserver.Answer, err error) string {
 	return "kubectl: " + text
 }
 
+// TooLargeHint is the hint for an object that only server-side apply can send.
+const TooLargeHint = "kubectl apply keeps a copy of the object in an annotation. --server-side does not"
+
 // hint suggests another way to send an object if the way it was sent caused the denial.
 func (a *attempt) hint(refusal *apiserver.Answer) string {
 	switch {
@@ -160,7 +195,7 @@ func (a *attempt) hint(refusal *apiserver.Answer) string {
 		case cause.Type == metav1.CauseTypeFieldManagerConflict:
 			return "--force-conflicts takes these fields over, as Flux and Argo CD do"
 		case cause.Type == metav1.CauseTypeTooLong && cause.Field == "metadata.annotations" && !a.ServerSide:
-			return "kubectl apply keeps a copy of the object in an annotation. --server-side does not"
+			return TooLargeHint
 		}
 	}
 	return ""

@@ -18,6 +18,7 @@ import (
 	"github.com/celgate/celgate/go/cmd/celgate/internal/live"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/manifests"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/policyset"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/snapshot"
 )
 
 // connect connects to the cluster, and selects its version unless the user has chosen one.
@@ -46,6 +47,42 @@ func (c *Checker) connect(ctx context.Context) (err error) {
 		c.warnings = append(c.warnings, warning)
 	}
 	return err
+}
+
+// readSnapshot returns the snapshot, or nil. It selects its version unless the user has chosen one.
+func (c *Checker) readSnapshot() (*snapshot.Snapshot, error) {
+	if c.cluster.Snapshot == "" {
+		return nil, nil
+	}
+	if c.live != nil {
+		return nil, errors.New("a snapshot stands for the cluster, so only one of them can be read")
+	}
+	saved, err := snapshot.Read(c.cluster.Snapshot)
+	if err != nil {
+		return nil, err
+	}
+	warning, err := apiserver.Follow(saved.Kubernetes, cmp.Or(saved.Emulated, saved.Kubernetes))
+	if warning != "" {
+		c.warnings = append(c.warnings, warning)
+	}
+	return saved, err
+}
+
+// addSnapshot adds the objects of a snapshot, which may be nil. Files are loaded later and override them.
+func (c *Checker) addSnapshot(saved *snapshot.Snapshot) error {
+	if saved == nil {
+		return nil
+	}
+	for document, err := range manifests.All(saved.Sources) {
+		if err != nil {
+			return err
+		}
+		c.loaded(document.Place, document.Object)
+		if err := c.add(document.Object); err != nil {
+			return &manifests.Error{Place: document.Place, Err: err}
+		}
+	}
+	return nil
 }
 
 // addCluster adds the cluster's objects that affect the admission of others. Files are loaded later and override them.

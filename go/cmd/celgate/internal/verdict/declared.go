@@ -11,6 +11,7 @@ import (
 	"k8s.io/apimachinery/pkg/api/meta"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
+	"github.com/celgate/celgate/go/cmd/celgate/internal/apiserver"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/kubectl"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/manifests"
 )
@@ -31,23 +32,41 @@ type declaration struct {
 	reached bool
 }
 
-// declare installs the checked objects of the given kinds, as if they had been applied. Their own checks report their errors.
-func (c *Checker) declare(ctx context.Context, sources []manifests.Source, kinds []string) {
-	var documents []*manifests.Document
-	for _, source := range sources {
-		for document, err := range source.Documents(kinds) {
-			if err == nil {
-				documents = append(documents, document)
+// selection returns the checked objects of some kinds.
+type selection func(kinds []string) []*manifests.Document
+
+func inSources(sources []manifests.Source) selection {
+	return func(kinds []string) (documents []*manifests.Document) {
+		for _, source := range sources {
+			for document, err := range source.Documents(kinds) {
+				if err == nil {
+					documents = append(documents, document)
+				}
 			}
 		}
+		return documents
 	}
+}
+
+// declareAll installs the checked objects that affect others, with the params of all policies.
+func (c *Checker) declareAll(ctx context.Context, checked selection) {
+	own := map[objectKey]bool{}
+	c.declare(ctx, checked(declaring), own)
+	if kinds := c.paramKinds(); len(kinds) > 0 {
+		c.declare(ctx, checked(kinds), own)
+	}
+}
+
+// declare installs checked objects, as if they had been applied. Their own checks report their errors. Of several with one
+// name the first counts, and is added to own.
+func (c *Checker) declare(ctx context.Context, documents []*manifests.Document, own map[objectKey]bool) {
 	for _, document := range definitionsFirst(documents) {
 		object := c.asStored(document.Object)
 		mapping, err := c.server.FindStored(object)
 		if err == nil {
 			c.setNamespace(mapping, object)
 		}
-		if err != nil || c.declared[keyOf(mapping, object)] != nil {
+		if err != nil || own[keyOf(mapping, object)] || isEncrypted(object) {
 			continue
 		}
 		key := keyOf(mapping, object)
@@ -56,6 +75,7 @@ func (c *Checker) declare(ctx context.Context, sources []manifests.Source, kinds
 			continue
 		}
 		given := c.oldVersions[key]
+		own[key] = true
 		c.declared[key], c.oldVersions[key] = &declaration{mapping: mapping}, before
 		if before.isStored() {
 			if object, err = kubectl.Merge(mapping, before.object, object); err != nil {
@@ -96,10 +116,12 @@ func (a *attempt) followOrder(mapping *meta.RESTMapping) error {
 	if own := a.declared[keyOf(mapping, a.object)]; own != nil {
 		own.reached = true
 	}
-	if key := (objectKey{"namespaces", a.object.GetNamespace()}); a.isNew(key) && !a.declared[key].reached {
-		a.assume("namespace "+key.name+" exists, although it comes after its objects", "kubectl applies files in their order")
+	if key := (objectKey{"namespaces", a.object.GetNamespace()}); a.document.Tool == manifests.Kubectl && a.isNew(key) && !a.declared[key].reached {
+		a.verdict.Assumptions = append(a.verdict.Assumptions, apiserver.Assumption{
+			Fact: "these namespaces exist, although they come after their objects", Subject: key.name, Advice: "kubectl applies files in their order",
+		})
 	}
-	if a.isNew(objectKey{"customresourcedefinitions.apiextensions.k8s.io", mapping.Resource.GroupResource().String()}) {
+	if a.document.Tool == manifests.Kubectl && a.isNew(objectKey{"customresourcedefinitions.apiextensions.k8s.io", mapping.Resource.GroupResource().String()}) {
 		a.assume("CustomResourceDefinitions are applied before their objects", "kubectl cannot create both in one run")
 	}
 	if mapping.Resource.Group != rbacv1.GroupName || a.User == "" {

@@ -15,6 +15,34 @@ import (
 	"github.com/celgate/celgate/go/cmd/celgate/internal/report"
 )
 
+// skips reports whether the user does not want an object checked.
+func (c *Checker) skips(object *unstructured.Unstructured) bool {
+	kind := object.GroupVersionKind()
+	if slices.ContainsFunc(c.cluster.SkipKinds, func(name string) bool { return namesKind(name, kind) }) {
+		return true
+	}
+	return c.cluster.SkipUnknown && c.lacksDefinition(kind)
+}
+
+// lacksDefinition reports whether a kind is unknown and could be that of a CRD. It is false for a wrong version or a
+// misspelling of a known kind.
+func (c *Checker) lacksDefinition(kind schema.GroupVersionKind) bool {
+	return mayBeCustom(kind) && !slices.ContainsFunc(c.server.CustomKinds(), func(known schema.GroupKind) bool {
+		return known.Group == kind.Group && manifests.IsMisspelling(kind.Kind, known.Kind)
+	})
+}
+
+// mayBeCustom reports whether a CRD can have a kind's group, which needs a dot.
+func mayBeCustom(kind schema.GroupVersionKind) bool {
+	return strings.Contains(kind.Group, ".") && !apiserver.IsBuiltIn(kind.Group)
+}
+
+// namesKind reports whether a name is Kind, Kind.group or apiVersion/Kind.
+func namesKind(name string, kind schema.GroupVersionKind) bool {
+	return strings.EqualFold(name, kind.Kind) || strings.EqualFold(name, kind.GroupKind().String()) ||
+		strings.EqualFold(name, kind.GroupVersion().String()+"/"+kind.Kind)
+}
+
 // unknownKind returns the message and advice for a kind that the server does not serve.
 func (c *Checker) unknownKind(object *unstructured.Unstructured) string {
 	kind := object.GroupVersionKind()
@@ -33,8 +61,7 @@ func (c *Checker) adviceFor(kind schema.GroupVersionKind) string {
 		}
 	}
 	served := c.server.Served()
-	// A CRD needs a group with a dot.
-	mayBeCustom := strings.Contains(kind.Group, ".") && !apiserver.IsBuiltIn(kind.Group)
+	mayBeCustom := mayBeCustom(kind)
 	similar := similarKinds(served, kind, mayBeCustom)
 	var names []string
 	for _, other := range similar {

@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"reflect"
 	"slices"
-	"strings"
 
 	admissionregistrationv1 "k8s.io/api/admissionregistration/v1"
 	"k8s.io/apimachinery/pkg/api/meta"
@@ -18,7 +17,10 @@ import (
 	"github.com/celgate/celgate/go/cmd/celgate/internal/apiserver"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/live"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/manifests"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/policyset"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/report"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/repository"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/snapshot"
 )
 
 // Checker decides requests. It is not safe for concurrent use.
@@ -30,9 +32,11 @@ type Checker struct {
 	// oldVersions holds the old versions of objects that come from files or differ from what the server has.
 	oldVersions map[objectKey]*oldVersion
 	declared    map[objectKey]*declaration
-	// sources are all files that flags name.
-	sources  []manifests.Source
+	// skipped are the files that flags name and that are not read.
+	skipped  []repository.SkippedFile
 	warnings []string
+	// targets has what the targets so far have added to the policies.
+	targets targetPolicies
 
 	// live is the cluster that paths name, or nil.
 	live   *live.Cluster
@@ -50,6 +54,15 @@ func keyOf(mapping *meta.RESTMapping, object *unstructured.Unstructured) objectK
 
 // New returns a checker for the objects of sources. The caller must close it.
 func New(ctx context.Context, cluster *Cluster, sources []manifests.Source) (*Checker, error) {
+	return newChecker(ctx, cluster, sources, false)
+}
+
+// NewFor returns a checker for a repository. The caller must close it.
+func NewFor(ctx context.Context, cluster *Cluster, r *repository.Repository) (*Checker, error) {
+	return newChecker(ctx, cluster, r.Files, r.HasTargets())
+}
+
+func newChecker(ctx context.Context, cluster *Cluster, sources []manifests.Source, hasTargets bool) (*Checker, error) {
 	c := &Checker{
 		cluster: cluster, namespace: cmp.Or(cluster.Namespace, "default"), oldVersions: map[objectKey]*oldVersion{}, declared: map[objectKey]*declaration{},
 	}
@@ -58,12 +71,15 @@ func New(ctx context.Context, cluster *Cluster, sources []manifests.Source) (*Ch
 			return nil, err
 		}
 	}
-	var err error
+	saved, err := c.readSnapshot()
+	if err != nil {
+		return nil, err
+	}
 	if c.server, err = apiserver.New(); err != nil {
 		return nil, err
 	}
-	c.server.Complete = cluster.Complete
-	if err := c.load(ctx, sources); err != nil {
+	c.server.Complete, c.server.Grows = cluster.Complete || saved != nil && saved.Complete, hasTargets
+	if err := c.load(ctx, saved, sources); err != nil {
 		c.Close()
 		return nil, err
 	}
@@ -79,21 +95,24 @@ func (c *Checker) Live() *live.Cluster { return c.live }
 // Server returns the server that decides.
 func (c *Checker) Server() *apiserver.Server { return c.server }
 
-func (c *Checker) load(ctx context.Context, checked []manifests.Source) error {
+func (c *Checker) load(ctx context.Context, saved *snapshot.Snapshot, checked []manifests.Source) error {
+	if err := c.addSnapshot(saved); err != nil {
+		return err
+	}
 	if c.live != nil {
 		if err := c.addCluster(ctx, slices.Contains(c.cluster.Policies, live.Path)); err != nil {
 			return err
 		}
 	}
-	policies, err := c.read(c.cluster.Policies)
+	policies, err := c.read(ctx, c.cluster.Policies)
 	if err != nil {
 		return err
 	}
-	with, err := c.read(c.cluster.With)
+	with, err := c.read(ctx, c.cluster.With)
 	if err != nil {
 		return err
 	}
-	old, err := c.read(c.cluster.Old)
+	old, err := c.read(ctx, c.cluster.Old)
 	if err != nil {
 		return err
 	}
@@ -105,10 +124,7 @@ func (c *Checker) load(ctx context.Context, checked []manifests.Source) error {
 			return err
 		}
 	}
-	c.declare(ctx, checked, declaring)
-	if kinds := c.paramKinds(); len(kinds) > 0 {
-		c.declare(ctx, checked, kinds)
-	}
+	c.declareAll(ctx, inSources(checked))
 	if c.live != nil {
 		if err := c.addParams(ctx); err != nil {
 			return err
@@ -126,28 +142,50 @@ func (c *Checker) load(ctx context.Context, checked []manifests.Source) error {
 }
 
 // read returns the objects of the paths that are files or directories.
-func (c *Checker) read(paths []string) (documents []*manifests.Document, err error) {
+func (c *Checker) read(ctx context.Context, paths []string) (documents []*manifests.Document, err error) {
 	for _, path := range paths {
 		if path == live.Path {
 			continue
 		}
-		sources, err := c.cluster.Texts.Find([]string{path}, c.cluster.Stdin)
+		found, err := c.readPath(ctx, path)
 		if err != nil {
 			return nil, err
 		}
-		c.sources = append(c.sources, sources...)
-		before := len(documents)
-		for document, err := range manifests.All(sources) {
-			if err != nil {
-				return nil, err
-			}
-			documents = append(documents, document)
-		}
-		if len(documents) == before {
+		if documents = append(documents, found...); len(found) == 0 {
 			c.warnings = append(c.warnings, report.Printable(path)+" has no Kubernetes objects")
 		}
 	}
 	return documents, nil
+}
+
+func (c *Checker) readPath(ctx context.Context, path string) (documents []*manifests.Document, err error) {
+	options := c.cluster.Repository
+	options.Existing, options.Exclude = true, nil
+	r, err := repository.Open(ctx, []string{path}, c.cluster.Stdin, c.cluster.Texts, options)
+	if err != nil {
+		return nil, err
+	}
+	defer r.Close()
+	for document, err := range manifests.All(r.Files) {
+		if err != nil {
+			return nil, err
+		}
+		documents = append(documents, document)
+	}
+	for target := range r.Targets(c.describe()) {
+		for _, entry := range target.Entries {
+			if entry.Err != nil {
+				return nil, entry.Err
+			}
+			documents = append(documents, entry.Document)
+		}
+	}
+	c.skipped, c.warnings = append(c.skipped, r.Skipped()...), append(c.warnings, r.Warnings()...)
+	return documents, nil
+}
+
+func (c *Checker) describe() repository.Server {
+	return repository.Server{Version: apiserver.Version().String(), Namespace: c.namespace}
 }
 
 // definitionsFirst sorts CRDs first, so that custom kinds are known before their objects are added.
@@ -171,7 +209,9 @@ func (c *Checker) addExisting(policies, with, old []*manifests.Document) error {
 	for _, document := range definitionsFirst(slices.Concat(policies, with, old)) {
 		object := c.asStored(document.Object)
 		mapping, err := c.server.FindStored(object)
-		if meta.IsNoMatchError(err) {
+		if meta.IsNoMatchError(err) && c.skips(object) || isEncrypted(object) {
+			continue // a policy that needs it is undecided
+		} else if meta.IsNoMatchError(err) {
 			err = errors.New(c.unknownKind(object))
 		}
 		if err != nil {
@@ -222,7 +262,7 @@ func (c *Checker) add(object *unstructured.Unstructured) error {
 }
 
 func (c *Checker) paramKinds() (kinds []string) {
-	for _, policy := range c.server.Policies().InForce() {
+	for _, policy := range policyset.Read(c.server.Informers()).InForce() {
 		if kind := policy.Spec.ParamKind; kind != nil && !slices.Contains(kinds, kind.Kind) {
 			kinds = append(kinds, kind.Kind)
 		}
@@ -245,46 +285,4 @@ func (c *Checker) setNamespace(mapping *meta.RESTMapping, object *unstructured.U
 	} else if object.GetNamespace() == "" {
 		object.SetNamespace(c.namespace)
 	}
-}
-
-// SkippedFiles returns the files named by flags that contain no objects.
-func (c *Checker) SkippedFiles() []string { return manifests.Skipped(c.sources) }
-
-// UnboundWarning begins the warning about policies without a binding.
-const UnboundWarning = "policies without a binding have no effect: "
-
-// Warnings returns why less is checked than the user may expect.
-func (c *Checker) Warnings() []string {
-	warnings := slices.Clone(c.warnings)
-	policies := c.server.Policies()
-	var unbound, orphans []string
-	for _, policy := range policies.Policies {
-		if len(policy.Bindings) == 0 {
-			unbound = append(unbound, policy.Name)
-		}
-	}
-	for _, binding := range policies.Orphans {
-		orphans = append(orphans, fmt.Sprintf("%s (policyName %s)", binding.Name, binding.Spec.PolicyName))
-	}
-	if len(unbound) > 0 {
-		warnings = append(warnings, UnboundWarning+report.Names(unbound))
-	}
-	if len(orphans) > 0 {
-		warnings = append(warnings, "bindings without their policy have no effect: "+report.Names(orphans))
-	}
-	if len(c.cluster.Policies) > 0 && len(policies.Policies) == 0 && (c.live == nil || len(c.live.Problems()) == 0) {
-		warnings = append(warnings, "there is no policy in "+report.Printable(strings.Join(c.cluster.Policies, ", ")))
-	}
-	if c.live == nil && c.cluster.Connection.IsSet() {
-		warnings = append(warnings, fmt.Sprintf("no cluster is read, and the answers are those of %s. Add -p cluster or -w cluster", apiserver.Version()))
-	}
-	if c.live != nil && len(c.cluster.Policies) == 0 {
-		warnings = append(warnings, "the cluster's policies are not used. Add them with -p cluster")
-	}
-	if c.live != nil && !c.cluster.PoliciesOnly {
-		for _, problem := range c.live.Problems() {
-			warnings = append(warnings, fmt.Sprintf("cluster %s could not be read completely: %s", c.live.Name, problem))
-		}
-	}
-	return warnings
 }

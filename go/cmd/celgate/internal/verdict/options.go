@@ -2,6 +2,7 @@
 package verdict
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"io"
@@ -11,6 +12,7 @@ import (
 	"github.com/celgate/celgate/go/cmd/celgate/internal/kubectl"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/live"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/manifests"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/repository"
 )
 
 // Cluster describes what the server knows.
@@ -20,8 +22,15 @@ type Cluster struct {
 	Policies, With []string
 	// Old are files with the old version of objects that are updated.
 	Old []string
+	// Snapshot is a directory that `celgate snapshot` has written, or "".
+	Snapshot string
 	// Complete is true if the cluster has no other objects.
 	Complete bool
+	// Repository says how directories are read.
+	Repository repository.Options
+	// SkipUnknown skips the objects whose CRD is unknown. SkipKinds are further kinds to skip.
+	SkipUnknown bool
+	SkipKinds   []string
 	// Namespace is for objects that specify none. It defaults to the namespace of the cluster's context, or "default".
 	Namespace string
 	Stdin     io.Reader `json:"-"`
@@ -54,6 +63,10 @@ type Request struct {
 	User   string
 	Groups []string
 	kubectl.Options
+	// AsDeployed is true if the objects of charts and of Flux are sent as these tools send them.
+	AsDeployed bool
+	// Pods is true if the Pod of a workload is checked, too.
+	Pods bool
 }
 
 // Validate fails if the fields contradict each other.
@@ -69,6 +82,21 @@ func (r *Request) Validate() error {
 		return fmt.Errorf("--server-side does not work with --operation=%s", r.Operation.String())
 	}
 	return nil
+}
+
+// forDocument returns the request with which a document's tool sends it.
+func (r *Request) forDocument(d *manifests.Document) *Request {
+	own := *r
+	switch {
+	case !r.AsDeployed:
+	case d.Object.GetName() == "" && d.Object.GetAnnotations()["argocd.argoproj.io/hook"]+d.Object.GetAnnotations()["helm.sh/hook"] != "":
+		own.Operation, own.ServerSide, own.ForceConflicts = Create, false, false
+	case d.Tool == manifests.Flux:
+		own.ServerSide, own.ForceConflicts, own.FieldManager = true, true, cmp.Or(r.FieldManager, "kustomize-controller")
+	case d.Tool == manifests.Helm && !r.ServerSide:
+		own.Operation, own.FieldManager = "", cmp.Or(r.FieldManager, "helm")
+	}
+	return &own
 }
 
 // applies reports whether the object is sent with `kubectl apply`. Client-side apply does not support subresources.

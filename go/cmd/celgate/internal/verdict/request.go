@@ -26,6 +26,9 @@ func (a *attempt) send() error {
 	written := a.object.GetNamespace()
 	mapping, err := a.locate(a.object)
 	if meta.IsNoMatchError(err) {
+		if a.verdict.cause = wrongKinds; a.lacksDefinition(a.object.GroupVersionKind()) {
+			a.verdict.cause = unknownKinds
+		}
 		return &undecidable{a.unknownKind(a.object)}
 	}
 	if err != nil {

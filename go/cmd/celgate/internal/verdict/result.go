@@ -2,6 +2,7 @@ package verdict
 
 import (
 	"fmt"
+	"path/filepath"
 	"slices"
 	"strings"
 
@@ -11,11 +12,37 @@ import (
 	"github.com/celgate/celgate/go/internal/trace"
 )
 
-// Result returns the verdict's entry in a report.
-func (v *Verdict) Result() report.Result {
+// Result returns the verdict's entry in a report. podsCount is true if a denied Pod is an error.
+func (v *Verdict) Result(podsCount bool) report.Result {
+	r := v.ownResult()
+	if v.BuiltFrom != "" && v.BuiltFrom != filepath.Dir(v.File) {
+		r.Title += " in " + v.BuiltFrom
+	}
+	if v.Pod == nil || v.Pod.Decision == Admitted && len(v.Pod.Causing(v1.Warn))+len(v.Pod.Causing(v1.Audit)) == 0 {
+		return r
+	}
+	pod := v.Pod.ownResult()
+	r.Text = strings.TrimPrefix(r.Text+"\n"+v.Pod.Kind+": "+pod.Text, "\n")
+	if !podsCount {
+		pod.Level = min(pod.Level, report.Warning)
+	}
+	if pod.Level >= r.Level {
+		verb := " is "
+		if v.Pod.Decision == Undecided {
+			verb = " "
+		}
+		r.Level, r.Rule, r.RuleDescription = pod.Level, pod.Rule, pod.RuleDescription
+		r.Outcome = "admitted, but its " + v.Pod.Kind + verb + pod.Outcome
+	}
+	return r
+}
+
+func (v *Verdict) ownResult() report.Result {
 	r := report.Result{Place: v.Place, Title: v.Object(), Outcome: string(v.Decision), Text: strings.Join(v.lines(), "\n"), Details: v}
 	var reasons []trace.Violation
 	switch {
+	case v.BuildError != nil:
+		r.Level, r.Outcome, r.RuleDescription = report.Error, "cannot be built", "The kustomization or chart gives no objects"
 	case v.Kind == "":
 		r.Level, r.Outcome, r.RuleDescription = report.Error, "cannot be read", "The document is not a valid Kubernetes manifest"
 	case v.Decision == Undecided:
@@ -32,6 +59,9 @@ func (v *Verdict) Result() report.Result {
 		r.Level, r.Outcome, reasons = report.Notice, "admitted and audited", v.Causing(v1.Audit)
 	case v.Unchanged:
 		r.Outcome = "unchanged"
+	}
+	if v.Excepted {
+		r.Level, r.Outcome = report.Notice, r.Outcome+" (excepted)"
 	}
 	if len(reasons) > 0 {
 		r.Rule, r.RuleDescription = reasons[0].Policy, "The object violates the admission policy "+reasons[0].Policy
@@ -51,6 +81,9 @@ func (v *Verdict) lines() (lines []string) {
 		if text != "" {
 			lines = append(lines, text)
 		}
+	}
+	for _, reason := range v.Exceptions {
+		lines = append(lines, "Exception: "+reason)
 	}
 	if v.listsViolations {
 		return append(lines, v.allLines()...)

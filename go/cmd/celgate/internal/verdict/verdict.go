@@ -5,10 +5,13 @@ import (
 	"fmt"
 
 	v1 "k8s.io/api/admissionregistration/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/apiserver"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/changes"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/manifests"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/repository"
 	"github.com/celgate/celgate/go/internal/trace"
 )
 
@@ -20,11 +23,15 @@ const (
 	Admitted  Decision = "admitted"
 	Denied    Decision = "denied"
 	Undecided Decision = "undecided"
+	// Skipped objects are only counted.
+	Skipped Decision = "skipped"
 )
 
 // Verdict is the server's predicted response to an object.
 type Verdict struct {
 	manifests.Place
+	// BuiltFrom is the kustomization or chart that has produced the object.
+	BuiltFrom  string    `json:"builtFrom,omitempty"`
 	APIVersion string    `json:"apiVersion,omitempty"`
 	Kind       string    `json:"kind,omitempty"`
 	Namespace  string    `json:"namespace,omitempty"`
@@ -54,6 +61,25 @@ type Verdict struct {
 	// Violations are set by ListViolations.
 	Violations      []Violation `json:"violations,omitempty"`
 	listsViolations bool
+	// Pod is the verdict on a workload's Pod, or on an object that its controller needs first and that is not admitted.
+	Pod *Verdict `json:"pod,omitempty"`
+	// Exceptions are the reasons for which findings do not count. Excepted is true if none counts.
+	Exceptions []string `json:"exceptions,omitempty"`
+	Excepted   bool     `json:"excepted,omitempty"`
+	// Variables are those without a value that are why there is no decision.
+	Variables []string `json:"variables,omitempty"`
+	// BuildError is set if there is no object because a kustomization or chart has failed.
+	BuildError *repository.BuildError `json:"-"`
+	// Target is the name of the object's target, or "" for plain files.
+	Target string         `json:"-"`
+	Tool   manifests.Tool `json:"-"`
+
+	// manifest is the object as it is written. cause groups the verdict in a summary, and status is the server's error.
+	manifest *unstructured.Unstructured
+	cause    cause
+	status   *metav1.Status
+	// owners are the workloads above an object that a controller creates.
+	owners []metav1.ObjectMeta
 
 	Assumptions []apiserver.Assumption `json:"-"`
 	// Evaluated is the result of policy evaluation.
@@ -74,6 +100,9 @@ type Violation struct {
 
 // Object returns the object's kind, namespace and name, for display.
 func (v *Verdict) Object() string {
+	if v.BuildError != nil {
+		return v.BuildError.What
+	}
 	if v.Kind == "" {
 		return "document"
 	}
@@ -104,6 +133,9 @@ func (v *Verdict) Causing(action v1.ValidationAction) (found []trace.Violation) 
 
 // ListViolations makes the verdict list all violations. The server reports only the first denial.
 func (v *Verdict) ListViolations() {
+	if v.Pod != nil {
+		v.Pod.ListViolations()
+	}
 	if v.Decision == Undecided {
 		return
 	}

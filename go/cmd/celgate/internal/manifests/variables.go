@@ -1,0 +1,59 @@
+package manifests
+
+import (
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/fluxcd/pkg/envsubst"
+)
+
+// Variables are the values for ${NAME}, which Flux substitutes before it applies an object. With nil, nothing is substituted.
+type Variables map[string]string
+
+var (
+	// reference matches an escaped $, and a variable whose default may be another variable.
+	reference    = regexp.MustCompile(`\$\$|\$\{(?:\$\{[^{}\n]*\}|[^{}\n])+\}`)
+	variableName = regexp.MustCompile(`\$\{#?([_[:alpha:]]\w*)`)
+	disabled     = regexp.MustCompile(`kustomize\.toolkit\.fluxcd\.io/substitute["']?:\s*["']?disabled`)
+)
+
+// VariablesIn returns the names of the variables in a text.
+func VariablesIn(text string) (names []string) {
+	if !strings.Contains(text, "${") {
+		return nil
+	}
+	for _, match := range variableName.FindAllStringSubmatch(text, -1) {
+		names = append(names, match[1])
+	}
+	return names
+}
+
+// substitute replaces the variables of a document. Those without a value or default stay as they are, where Flux would
+// remove them. Lines keep their numbers.
+func (v Variables) substitute(document []byte) (text []byte, unresolved []string, err error) {
+	if v == nil || disabled.Match(document) {
+		return document, nil, nil
+	}
+	size := len(document)
+	text = reference.ReplaceAllFunc(document, func(written []byte) []byte {
+		if size > maxDocument {
+			return nil
+		}
+		replaced, err := envsubst.Eval(string(written), func(name string) (string, bool) {
+			value, ok := v[name]
+			return strings.ReplaceAll(value, "\n", ""), ok // as Flux does
+		})
+		if err != nil {
+			unresolved = append(unresolved, VariablesIn(string(written))...)
+			return written
+		}
+		size += len(replaced)
+		return []byte(replaced)
+	})
+	if size > maxDocument {
+		return nil, nil, errTooLarge
+	}
+	slices.Sort(unresolved)
+	return text, slices.Compact(unresolved), nil
+}

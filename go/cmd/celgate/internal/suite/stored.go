@@ -1,0 +1,89 @@
+package suite
+
+import (
+	"bytes"
+	"fmt"
+	"maps"
+	"os"
+	"path/filepath"
+	"reflect"
+	"slices"
+
+	"github.com/celgate/celgate/go/cmd/celgate/internal/changes"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/manifests"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/verdict"
+)
+
+// compareStored returns how the stored objects differ from those of the test's file. The order of lists matters.
+func (s *Suite) compareStored(test *Test) (differences []string, err error) {
+	sources, err := manifests.Find([]string{s.relative(test.Stored)}, nil)
+	if err != nil {
+		return nil, fmt.Errorf("stored: %w. `celgate test --update` writes it", err)
+	}
+	var expected []*manifests.Document
+	for document, err := range manifests.All(sources) {
+		if err != nil {
+			return nil, fmt.Errorf("stored: %w", err)
+		}
+		expected = append(expected, document)
+	}
+	if len(expected) != len(test.objectResults) {
+		return []string{fmt.Sprintf("%s has %d objects, but the test has %d", test.Stored, len(expected), len(test.objectResults))}, nil
+	}
+	for i, o := range test.objectResults {
+		actual, err := o.StoredObject()
+		switch {
+		case err != nil:
+			return nil, err
+		case actual == nil:
+			differences = append(differences, fmt.Sprintf("%s is not stored\n%s", o.Object(), o.Message))
+		case !reflect.DeepEqual(expected[i].Object.Object, actual):
+			differences = append(differences, fmt.Sprintf("%s differs from %s:", o.Object(), expected[i].Place))
+			differences = append(differences, exactDifferences(nil, expected[i].Object.Object, actual)...)
+		}
+	}
+	return differences, nil
+}
+
+// exactDifferences returns a line for each value that differs. Elements of lists are compared by their positions.
+func exactDifferences(path []any, expected, actual any) (lines []string) {
+	expectedMap, isMap := expected.(map[string]any)
+	actualMap, bothMaps := actual.(map[string]any)
+	expectedList, _ := expected.([]any)
+	actualList, _ := actual.([]any)
+	switch {
+	case reflect.DeepEqual(expected, actual):
+	case isMap && bothMaps:
+		names := slices.Concat(slices.Collect(maps.Keys(expectedMap)), slices.Collect(maps.Keys(actualMap)))
+		for _, name := range slices.Compact(slices.Sorted(slices.Values(names))) {
+			lines = append(lines, exactDifferences(append(slices.Clip(path), name), expectedMap[name], actualMap[name])...)
+		}
+	case len(expectedList) > 0 && len(expectedList) == len(actualList):
+		for i := range expectedList {
+			lines = append(lines, exactDifferences(append(slices.Clip(path), i), expectedList[i], actualList[i])...)
+		}
+	default:
+		lines = []string{fmt.Sprintf("%s is %s, expected %s", changes.PathText(path), short(actual), short(expected))}
+	}
+	return lines
+}
+
+// writeStored writes the test's file, if all its objects are stored.
+func (s *Suite) writeStored(test *Test) error {
+	var text bytes.Buffer
+	for _, o := range test.objectResults {
+		if o.Decision != verdict.Admitted {
+			return nil
+		}
+		if err := o.WriteStored(&text); err != nil {
+			return err
+		}
+	}
+	if !filepath.IsLocal(test.Stored) {
+		return fmt.Errorf("stored: %s is not written, as it is outside the suite's directory", test.Stored)
+	}
+	if err := os.MkdirAll(filepath.Dir(s.relative(test.Stored)), 0o777); err != nil {
+		return err
+	}
+	return os.WriteFile(s.relative(test.Stored), text.Bytes(), 0o666)
+}
