@@ -36,3 +36,9 @@ bench-server: server etcd
 	$(BIN)/bench-server --realistic --rounds=5 --out=$(bench_results) $(SERVER_FLAGS)
 	$(BIN)/bench-server --out=$(bench_results) $(SERVER_FLAGS)
 	$(BIN)/bench-server --mutating --out=$(bench_results) $(SERVER_FLAGS)
+
+# The command on repositories with 50 and 500 overlays. It needs the corpus.
+.PHONY: bench-repository
+bench-repository: celgate
+	cd benchmarks && $(GO) build -modfile=../build/benchmarks.mod $(shared_build_flags) -o ../$(BIN)/bench-repository ./repository
+	$(BIN)/bench-repository $(BENCH_FLAGS)

@@ -1,0 +1,125 @@
+// Command repository measures `celgate check` on generated repositories of kustomize overlays.
+package main
+
+import (
+	"bytes"
+	"encoding/json"
+	"flag"
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/celgate/celgate/go/testing/measurement"
+)
+
+func main() {
+	binary := flag.String("celgate", "bin/celgate", "the command to measure")
+	rounds := flag.Int("rounds", 3, "number of runs for each size")
+	out := flag.String("out", "benchmarks/results", "directory for the results; with an empty name, nothing is written")
+	dir := flag.String("dir", "build/bench-repository", "directory for the generated files")
+	flag.Parse()
+	if err := run(*binary, *dir, *out, *rounds); err != nil {
+		fmt.Fprintln(os.Stderr, "repository:", err)
+		os.Exit(1)
+	}
+}
+
+func run(binary, dir, out string, rounds int) error {
+	if err := os.MkdirAll(dir, 0o777); err != nil {
+		return err
+	}
+	policies := filepath.Join(dir, "policies.yaml")
+	count, err := writePolicies(policies)
+	if err != nil {
+		return err
+	}
+	var table strings.Builder
+	origin := measurement.NewOrigin()
+	fmt.Fprintf(&table, introduction, origin.Commit, origin.Date, origin.Machine, rounds)
+	fmt.Fprintln(&table, "| overlays | objects | Pods | policies | seconds, median (range) | memory of both processes, MB |\n| ---: | ---: | ---: | ---: | ---: | ---: |")
+	for _, overlays := range []int{50, 500} {
+		repository := filepath.Join(dir, fmt.Sprint(overlays))
+		if err := writeRepository(repository, overlays); err != nil {
+			return err
+		}
+		var seconds []float64
+		var peak, pods int
+		for range rounds {
+			s, err := measure(exec.Command(binary, "check", "--no-config", "--pods", "-o", "json", "-p", policies, repository))
+			if err != nil {
+				return err
+			}
+			if s.Admitted != overlays*objectsPerOverlay {
+				return fmt.Errorf("%d objects are admitted, want %d", s.Admitted, overlays*objectsPerOverlay)
+			}
+			seconds, peak, pods = append(seconds, s.seconds), max(peak, s.bytes), s.Pods.Checked
+		}
+		slices.Sort(seconds)
+		fmt.Fprintf(&table, "| %d | %d | %d | %d | %.1f (%.1f to %.1f) | %d |\n",
+			overlays, overlays*objectsPerOverlay, pods, count, seconds[rounds/2], seconds[0], seconds[rounds-1], peak/1e6)
+	}
+	if fmt.Print(table.String()); out == "" {
+		return nil
+	}
+	return os.WriteFile(filepath.Join(out, "repository.md"), []byte(table.String()), 0o666)
+}
+
+const introduction = `# The command on a repository
+
+Measured by ` + "`make bench-repository`" + ` at commit %s on %s, %s.
+
+Each application has a base and two overlays with a namespace, labels, an image, a generated ConfigMap and a patch. The policies are public ones for the
+Pod Security Standards, and admit all objects and Pods. Times are of the whole command, in %d runs. Memory is the peak of the proportional set sizes.
+
+`
+
+// sample is the summary of a run, with its time and memory.
+type sample struct {
+	Admitted int
+	Pods     struct{ Checked int }
+	seconds  float64
+	bytes    int
+}
+
+func measure(command *exec.Cmd) (*sample, error) {
+	var output bytes.Buffer
+	command.Stdout, command.Stderr = &output, os.Stderr
+	began := time.Now()
+	if err := command.Start(); err != nil {
+		return nil, err
+	}
+	ended, result := make(chan error), struct{ Summary sample }{}
+	go func() { ended <- command.Wait() }()
+	for ticks := time.Tick(200 * time.Millisecond); ; {
+		select {
+		case <-ticks:
+			result.Summary.bytes = max(result.Summary.bytes, memoryOf(fmt.Sprint(command.Process.Pid)))
+		case err := <-ended:
+			if result.Summary.seconds = time.Since(began).Seconds(); err == nil {
+				err = json.Unmarshal(output.Bytes(), &result)
+			}
+			return &result.Summary, err
+		}
+	}
+}
+
+// memoryOf returns the resident memory of a process and its children. The code that they share counts once.
+func memoryOf(pid string) (total int) {
+	status, _ := os.ReadFile("/proc/" + pid + "/smaps_rollup") // it may have ended
+	if _, rest, found := strings.Cut(string(status), "Pss:"); found {
+		_, _ = fmt.Sscan(rest, &total)
+		total <<= 10
+	}
+	lists, _ := filepath.Glob("/proc/" + pid + "/task/*/children")
+	for _, list := range lists {
+		children, _ := os.ReadFile(list)
+		for child := range strings.FieldsSeq(string(children)) {
+			total += memoryOf(child)
+		}
+	}
+	return total
+}
