@@ -21,6 +21,7 @@ Build and try
 Test
   make test                     unit tests, comparisons with upstream, end-to-end tests
   make go-test DIR=go/...       the tests of one Go package; ARGS='-run NAME -v'
+  make tools                    install helm, pre-commit and skopeo, without which their tests skip
   make lint                     formatting and linters
   make test-all                 make test, long comparisons, sanitizers, installation, and the other Kubernetes versions
 
@@ -41,6 +42,7 @@ Search for differences from upstream (SEED=1)
 Maintain
   make bench                    measure upstream's plugins and celgate's; results go to benchmarks/results
   make bench-realistic          only realistic policies in one process, with those of CELGATE_CORPUS
+  make bench-repository         measure the command on generated repositories
   make bench-expressions        measure the evaluator alone
   make record                   record examples/*/expected.json from upstream's engine
   make go-mod                   write the versions of versions.mk into all go.mod files

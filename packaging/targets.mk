@@ -53,6 +53,12 @@ test-install: server test-outside-module
 	cd $(server_dir) && CELGATE_KUBE_APISERVER="$(CURDIR)/bin/kube-apiserver" CELGATE_SAMPLE_APISERVER="$(CURDIR)/build/install/sample/sample-apiserver" \
 		$(GO) test -vet=off -count=1 -v $(server_build_flags) -run='^TestSampleServer$$' ./internal/e2e
 
+# Makes the krew plugin and the image of this machine's command, and checks them as `make release` does.
+.PHONY: test-packages
+test-packages: celgate
+	rm -rf build/packages && mkdir build/packages && cp LICENSE build/packages/LICENSES.txt && cp bin/celgate build/packages/celgate-linux-$(GOARCH)
+	for script in packaging/krew packaging/image tests/install/packages; do $$script $(version) build/packages || exit; done
+
 # Puts celgate into a Kubernetes tree that is made of released modules, builds kube-apiserver there, and runs the demo on
 # it. The first run compiles all of kube-apiserver. Later ones take a minute or two. TREE_VERSION=v1.37.2 chooses another
 # release of Kubernetes.

@@ -30,7 +30,7 @@ test-quick: server demo-program celgate-module
 	cd go && $(go_test) ./...
 	cd go/testing && $(go_test) ./harness ./plugins/...
 	$(server_test) . ./internal/bootstrap ./internal/controllers ./internal/e2e ./internal/manifests ./internal/policystatus
-	$(celgate_test) . ./internal/changes ./internal/lint ./internal/live
+	$(celgate_test) . ./internal/changes ./internal/config ./internal/lint ./internal/live ./internal/policyset
 	$(compare_cases) --sample=23
 	$(BIN)/demo
 

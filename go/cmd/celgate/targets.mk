@@ -2,6 +2,7 @@
 #
 #   make celgate         bin/celgate: the verdicts of an API server, without a server
 #   make release-celgate bin/celgate-$GOOS-$GOARCH. Only Linux has the library; elsewhere upstream's engine evaluates policies
+#   make tools           installs helm, pre-commit and skopeo with micromamba. Without them, their tests skip
 #   make test-celgate    tests it, and compares its answers with those of bin/kubectl and bin/kube-apiserver
 
 celgate_dir := go/cmd/celgate
@@ -33,12 +34,18 @@ release-celgate: export CC = $(release_cc)
 release-celgate:
 	$(call celgate_build,celgate-$(GOOS)-$(GOARCH),$(if $(filter linux,$(GOOS)),$(server_link_flags)))
 
+conda := $(CURDIR)/build/tools/conda
+.PHONY: tools
+tools:
+	@command -v micromamba >/dev/null || { echo "missing: micromamba. Install it, or put helm, pre-commit and skopeo into PATH" >&2; exit 1; }
+	[ -e $(conda)/bin/helm ] || micromamba create --yes --quiet --prefix $(conda) --channel conda-forge kubernetes-helm pre-commit skopeo
+
 # CELGATE_REQUESTS requests are compared with a server's answers, from seed SEED.
 CELGATE_REQUESTS ?= 5000
 # CELGATE_PAIRS pairs of files are compared with what kubectl makes of them.
 CELGATE_PAIRS ?= 2000
-celgate_test = cd $(celgate_dir) && CELGATE_KUBE_APISERVER="$(CURDIR)/bin/kube-apiserver" CELGATE_REQUESTS=$(CELGATE_REQUESTS) CELGATE_SEED=$(SEED) \
+celgate_test = cd $(celgate_dir) && PATH="$$PATH:$(conda)/bin" CELGATE_KUBE_APISERVER="$(CURDIR)/bin/kube-apiserver" CELGATE_REQUESTS=$(CELGATE_REQUESTS) CELGATE_SEED=$(SEED) \
 	CELGATE_ETCD="$(CURDIR)/bin/etcd" CELGATE_KUBECTL="$(CURDIR)/bin/kubectl" CELGATE_PAIRS=$(CELGATE_PAIRS) \
-	$(call go_test,bin/kube-apiserver docs/lint-rules.md docs/upstream-behaviour.md) $(celgate_build_flags)
+	$(call go_test,bin/kube-apiserver docs/lint-rules.md docs/upstream-behaviour.md docs/celgate.schema.json action.yml .pre-commit-hooks.yaml packaging) $(celgate_build_flags)
 test-celgate: server etcd kubectl celgate-module
 	$(celgate_test) ./...
