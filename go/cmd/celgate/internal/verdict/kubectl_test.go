@@ -243,7 +243,7 @@ func (c *comparison) check(folder string, o kubectl.Options, cluster *Cluster) (
 
 func (c *comparison) compare(what string, verdicts []*Verdict, theirs *applied) {
 	for _, v := range verdicts {
-		c.counts[fmt.Sprint(v.Operation, " ", v.Result().Outcome)]++
+		c.counts[fmt.Sprint(v.Operation, " ", v.Result(false).Outcome)]++
 		if difference := theirs.difference(v); difference != "" {
 			if c.different++; c.different <= 20 {
 				first, _ := os.ReadFile(strings.Replace(v.File, "-second", "-first", 1))
