@@ -52,9 +52,11 @@ func readKustomization(file, path string) *kustomization {
 // referencesOf returns the paths and URLs in a kustomization.
 func referencesOf(k *types.Kustomization) []string {
 	all := slices.Concat(k.Resources, k.Components, k.Crds, k.Configurations, k.Generators, k.Transformers, k.Validators, []string{k.OpenAPI["path"]})
+	//lint:ignore SA1019 kustomize still reads this field
 	for _, patch := range slices.Concat(k.Patches, k.PatchesJson6902) {
 		all = append(all, patch.Path)
 	}
+	//lint:ignore SA1019 kustomize still reads this field
 	for _, patch := range k.PatchesStrategicMerge {
 		all = append(all, string(patch))
 	}
