@@ -68,7 +68,10 @@ The exit status is 0 if all objects are admitted, 1 if any is denied, and 2 if a
 				fmt.Fprint(command.ErrOrStderr(), summary.Notes())
 			}
 			if options.output == "text" && summary.Changed > 0 {
-				fmt.Fprintf(command.OutOrStdout(), "Policies change %s. Run `celgate explain` to see the changes.\n", report.Count(summary.Changed, "object", "objects"))
+				changed := report.Count(summary.Changed, "object", "objects")
+				if _, err := fmt.Fprintf(command.OutOrStdout(), "Policies change %s. Run `celgate explain` to see the changes.\n", changed); err != nil {
+					return err
+				}
 			}
 			return options.status(summary)
 		},

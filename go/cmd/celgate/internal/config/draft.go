@@ -16,8 +16,7 @@ import (
 
 const schemaURL = "https://raw.githubusercontent.com/celgate/celgate/main/docs/celgate.schema.json"
 
-// Draft is a first celgate.yaml, made from the verdicts on a repository. It never hides a denial. Paths are relative to the
-// repository.
+// Draft is a first celgate.yaml, made from the verdicts on a repository. Paths are relative to the repository.
 type Draft struct {
 	Charts   []string
 	Snapshot string
