@@ -67,14 +67,14 @@ func (s *Server) noteUnknowns(current *exchange) {
 
 // noteNamespace records whether an answer depends on a namespace of which only the name is known.
 func (s *Server) noteNamespace(current *exchange, name string) {
-	assumed := s.assumedNamespaces[name]
-	if assumed == 0 {
+	if !s.assumedNamespaces[name] {
 		return
 	}
+	unknown := !slices.Contains(builtInNamespaces, name)
 	switch reader := s.namespaceReader(&current.answer.Evaluated); {
-	case assumed == unknownNamespace && reader != nil:
+	case unknown && reader != nil:
 		current.recordUnknown(fmt.Sprintf("Namespace %s, which policy %s reads", name, reader.Name))
-	case assumed == unknownNamespace:
+	case unknown:
 		current.recordAssumption(Assumption{Fact: "these namespaces exist, and have no labels for Pod Security", Subject: name, Advice: addThem})
 	case reader != nil:
 		current.recordAssumption(Assumption{

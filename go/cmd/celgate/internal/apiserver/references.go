@@ -84,15 +84,8 @@ func (r references) need(current *exchange, ref reference) error {
 	return nil
 }
 
-// assumedNamespace says why a namespace exists although the user has not supplied it.
-type assumedNamespace int
-
-const (
-	// builtInNamespace exists in every cluster.
-	builtInNamespace assumedNamespace = iota + 1
-	// unknownNamespace exists because an object is in it.
-	unknownNamespace
-)
+// builtInNamespaces exist in every cluster.
+var builtInNamespaces = []string{"default", "kube-system", "kube-public", "kube-node-lease"}
 
 // AssumeNamespace adds a namespace without labels, unless it is known, or cannot exist.
 func (s *Server) AssumeNamespace(name string) error {
@@ -102,20 +95,20 @@ func (s *Server) AssumeNamespace(name string) error {
 	if err := s.addIfAbsent("namespaces", name, "v1", "Namespace", "", name, nil); err != nil {
 		return err
 	}
-	s.assumedNamespaces[name] = unknownNamespace
+	s.assumedNamespaces[name] = true
 	return s.AddDefaultAccount(name)
 }
 
 // AddDefaults adds the objects that exist in every cluster, unless they are already known.
 func (s *Server) AddDefaults() error {
-	for _, name := range []string{"default", "kube-system", "kube-public", "kube-node-lease"} {
+	for _, name := range builtInNamespaces {
 		if s.HasNamespace(name) {
 			continue
 		}
 		if err := s.addIfAbsent("namespaces", name, "v1", "Namespace", "", name, nil); err != nil {
 			return err
 		}
-		s.assumedNamespaces[name] = builtInNamespace
+		s.assumedNamespaces[name] = true
 	}
 	for _, class := range schedulingv1.SystemPriorityClasses() {
 		content := map[string]any{"value": int64(class.Value), "description": class.Description}

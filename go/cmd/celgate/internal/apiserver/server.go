@@ -63,7 +63,7 @@ type Server struct {
 	policies             *policyset.Set
 	inputs               map[runtime.Object]*inputs
 	// assumedNamespaces are the namespaces of which only the name is known.
-	assumedNamespaces map[string]assumedNamespace
+	assumedNamespaces map[string]bool
 	// ctx stops the plugins' background goroutines.
 	ctx    context.Context
 	cancel context.CancelFunc
@@ -85,7 +85,7 @@ const maxBody = 3 * 1024 * 1024
 func New() (*Server, error) {
 	fixVersion()
 	s := &Server{
-		Upstream: Engine() == "upstream", objects: newObjects(), enabled: controlplane.DefaultAPIResourceConfigSource(), assumedNamespaces: map[string]assumedNamespace{},
+		Upstream: Engine() == "upstream", objects: newObjects(), enabled: controlplane.DefaultAPIResourceConfigSource(), assumedNamespaces: map[string]bool{},
 		groups: apiGroups{handlers: map[schema.GroupResource]http.Handler{}}, inputs: map[runtime.Object]*inputs{},
 	}
 	s.ctx, s.cancel = context.WithCancel(context.Background())

@@ -100,8 +100,10 @@ func (r Reader) Read(file string, stream io.Reader, kinds []string) iter.Seq2[*D
 				yield(nil, &Error{place, err})
 				return
 			}
-			if source := helmSource.FindSubmatch(chunk); source != nil && r.Template != nil {
-				template = r.Template(string(source[1]))
+			if r.Template != nil {
+				if source := helmSource.FindSubmatch(chunk); source != nil {
+					template = r.Template(string(source[1]))
+				}
 			}
 			if kinds != nil && !mayHave(chunk, kinds) {
 				continue
@@ -206,7 +208,7 @@ func syntaxError(place Place, chunk []byte, err error) error {
 		}
 	}
 	switch {
-	case errors.Is(err, errAliases):
+	case IsAliasLimit(err):
 	case bytes.Contains(near, []byte("${")) && !bytes.Contains(near, []byte("{{")):
 		text += ". Give a value for " + strings.Join(VariablesIn(string(near)), ", ") + " under `variables` in celgate.yaml"
 	case strings.Contains(text, "UTF-8") || strings.Contains(text, "control characters"):

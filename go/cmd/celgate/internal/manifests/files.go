@@ -226,6 +226,17 @@ func All(sources []Source) iter.Seq2[*Document, error] {
 	}
 }
 
+// Collect returns the objects of all sources, or the first error.
+func Collect(sources []Source) (documents []*Document, err error) {
+	for document, err := range All(sources) {
+		if err != nil {
+			return nil, err
+		}
+		documents = append(documents, document)
+	}
+	return documents, nil
+}
+
 // Skipped returns the names of the files that were read and had no objects.
 func Skipped(sources []Source) (names []string) {
 	for _, source := range sources {

@@ -145,11 +145,14 @@ func Count(n int, one, many string) string {
 const maxNames = 10
 
 // Names joins up to maxNames names, and counts the rest.
-func Names(names []string) string {
-	if len(names) <= maxNames {
+func Names(names []string) string { return FirstNames(names, maxNames) }
+
+// FirstNames joins up to limit names, and counts the rest.
+func FirstNames(names []string, limit int) string {
+	if len(names) <= limit {
 		return strings.Join(names, ", ")
 	}
-	return fmt.Sprintf("%s and %d more", strings.Join(names[:maxNames], ", "), len(names)-maxNames)
+	return fmt.Sprintf("%s and %d more", strings.Join(names[:limit], ", "), len(names)-limit)
 }
 
 // github writes workflow commands, which GitHub shows beside the lines of a pull request, and then the summary.

@@ -106,8 +106,9 @@ func (f *buildFiles) readKustomization(path string, text []byte) ([]byte, error)
 	for _, source := range generatorFilesOf(k) {
 		f.generatorFiles[canonical(filepath.Join(filepath.Dir(path), source))] = true
 	}
-	if at := slices.IndexFunc(referencesOf(k), isRemote); at >= 0 && !f.Remote {
-		return nil, fmt.Errorf("%s is remote, and %w", withoutCredentials.ReplaceAllString(referencesOf(k)[at], "//"), errRemote)
+	references := referencesOf(k)
+	if at := slices.IndexFunc(references, isRemote); at >= 0 && !f.Remote {
+		return nil, fmt.Errorf("%s is remote, and %w", withoutCredentials.ReplaceAllString(references[at], "//"), errRemote)
 	}
 	if filepath.Dir(path) != f.Dir {
 		return text, nil

@@ -115,8 +115,8 @@ func (r *Repository) findFlux() {
 // generate returns what Flux lists for a directory without a kustomization: its manifests, and the outermost
 // kustomizations below it. It returns nil if the directory has one.
 func (r *Repository) generate(dir string) []string {
-	if r.byPath[dir] != nil {
-		return nil
+	if r.byPath[dir] != nil || r.lists[dir] != nil {
+		return slices.Clone(r.lists[dir])
 	}
 	isOutermost := func(path string) bool {
 		return contains(dir, path) && !hasAncestor(path, func(above string) bool { return r.byPath[above] != nil && contains(dir, above) })
@@ -133,7 +133,8 @@ func (r *Repository) generate(dir string) []string {
 		}
 	}
 	slices.Sort(paths)
-	return paths
+	r.lists[dir] = paths
+	return slices.Clone(paths)
 }
 
 // variables returns what Flux substitutes, or nil. earlier are the objects of the same cluster so far. The configured

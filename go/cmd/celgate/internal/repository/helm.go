@@ -6,7 +6,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"maps"
 	"os/exec"
 	"path/filepath"
 	"regexp"
@@ -14,6 +13,7 @@ import (
 	"sync"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/labels"
 	"sigs.k8s.io/yaml"
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/manifests"
@@ -106,18 +106,12 @@ func (c Chart) adopt(d *manifests.Document) {
 	}
 }
 
-func addMetadata(object *unstructured.Unstructured, labels, annotations map[string]string) {
-	merged := func(own, added map[string]string) map[string]string {
-		all := map[string]string{}
-		maps.Copy(all, own)
-		maps.Copy(all, added)
-		return all
+func addMetadata(object *unstructured.Unstructured, newLabels, newAnnotations map[string]string) {
+	if len(newLabels) > 0 {
+		object.SetLabels(labels.Merge(object.GetLabels(), newLabels))
 	}
-	if len(labels) > 0 {
-		object.SetLabels(merged(object.GetLabels(), labels))
-	}
-	if len(annotations) > 0 {
-		object.SetAnnotations(merged(object.GetAnnotations(), annotations))
+	if len(newAnnotations) > 0 {
+		object.SetAnnotations(labels.Merge(object.GetAnnotations(), newAnnotations))
 	}
 }
 

@@ -6,7 +6,6 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"fmt"
 	"io"
 	"maps"
 	"os"
@@ -16,6 +15,7 @@ import (
 	"sync"
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/manifests"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/report"
 )
 
 // Options say how directories are read.
@@ -48,6 +48,8 @@ type Repository struct {
 	files       []file
 	// generated has what Flux lists for directories without a kustomization.
 	generated map[string]bool
+	// lists caches these by directory, as making one parses its files.
+	lists map[string][]string
 
 	// ctx ends the workers, which build in the background. built has their kustomizations.
 	ctx     context.Context
@@ -86,7 +88,9 @@ const (
 
 // Open finds the content of files, directories and "-". texts replace the files of their names.
 func Open(ctx context.Context, paths []string, stdin io.Reader, texts manifests.Texts, options Options) (*Repository, error) {
-	r := &Repository{options: options, directories: map[string]string{}, byPath: map[string]*kustomization{}, generated: map[string]bool{}}
+	r := &Repository{
+		options: options, directories: map[string]string{}, byPath: map[string]*kustomization{}, generated: map[string]bool{}, lists: map[string][]string{},
+	}
 	var sources []manifests.Source
 	for _, path := range paths {
 		_, isText := texts[path]
@@ -241,10 +245,11 @@ func (r *Repository) Warnings() []string {
 // someOf returns the first names, and counts the others.
 func someOf(names []string) string {
 	const shown = 5
-	if len(names) <= shown {
-		return strings.Join(names, ", ")
+	text := report.FirstNames(names, shown)
+	if len(names) > shown {
+		text += ", which --verbose lists"
 	}
-	return fmt.Sprintf("%s and %d more, which --verbose lists", strings.Join(names[:shown], ", "), len(names)-shown)
+	return text
 }
 
 // canonical returns the absolute path without symlinks, as far as it exists.

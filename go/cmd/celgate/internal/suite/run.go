@@ -265,11 +265,8 @@ func (s *Suite) objects(test *Test, field json.RawMessage) ([]*manifests.Documen
 	if err != nil {
 		return nil, err
 	}
-	for document, err := range manifests.All(sources) {
-		if err != nil {
-			return nil, err
-		}
-		found = append(found, document)
+	if found, err = manifests.Collect(sources); err != nil {
+		return nil, err
 	}
 	if len(found) == 0 {
 		return nil, fmt.Errorf("%s has no objects", path)

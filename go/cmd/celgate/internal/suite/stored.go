@@ -20,12 +20,9 @@ func (s *Suite) compareStored(test *Test) (differences []string, err error) {
 	if err != nil {
 		return nil, fmt.Errorf("stored: %w. `celgate test --update` writes it", err)
 	}
-	var expected []*manifests.Document
-	for document, err := range manifests.All(sources) {
-		if err != nil {
-			return nil, fmt.Errorf("stored: %w", err)
-		}
-		expected = append(expected, document)
+	expected, err := manifests.Collect(sources)
+	if err != nil {
+		return nil, fmt.Errorf("stored: %w", err)
 	}
 	if len(expected) != len(test.objectResults) {
 		return []string{fmt.Sprintf("%s has %d objects, but the test has %d", test.Stored, len(expected), len(test.objectResults))}, nil

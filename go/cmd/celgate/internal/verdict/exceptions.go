@@ -38,11 +38,13 @@ func matches(pattern, name string) bool {
 	return pattern == "" || matched
 }
 
+// coversKind reports whether the exception is for the kind of a verdict, which may be nil.
+func (e *Exception) coversKind(v *Verdict) bool {
+	return e.Kind == "" || v != nil && namesKind(e.Kind, schema.FromAPIVersionAndKind(v.APIVersion, v.Kind))
+}
+
 func (e *Exception) appliesTo(v *Verdict) bool {
-	kind := func(v *Verdict) bool {
-		return v != nil && namesKind(e.Kind, schema.FromAPIVersionAndKind(v.APIVersion, v.Kind))
-	}
-	return (e.Kind == "" || kind(v) || kind(v.Pod)) && matches(e.Namespace, v.Namespace) && matches(e.Name, v.Name) &&
+	return (e.coversKind(v) || e.coversKind(v.Pod)) && matches(e.Namespace, v.Namespace) && matches(e.Name, v.Name) &&
 		(e.Path == "" || e.Files.Match(v.File) || v.BuiltFrom != "" && e.Files.Match(v.BuiltFrom))
 }
 
@@ -55,9 +57,7 @@ func (all Exceptions) Apply(v *Verdict) {
 	if v.Pod != nil {
 		own.except(v.Pod)
 	}
-	slices.DeleteFunc(own, func(e *Exception) bool {
-		return e.Kind != "" && !namesKind(e.Kind, schema.FromAPIVersionAndKind(v.APIVersion, v.Kind))
-	}).except(v)
+	slices.DeleteFunc(own, func(e *Exception) bool { return !e.coversKind(v) }).except(v)
 }
 
 // use reports whether an exception covers a policy, or with "" everything, and adds its reason to the verdict.

@@ -166,11 +166,8 @@ func (c *Checker) readPath(ctx context.Context, path string) (documents []*manif
 		return nil, err
 	}
 	defer r.Close()
-	for document, err := range manifests.All(r.Files) {
-		if err != nil {
-			return nil, err
-		}
-		documents = append(documents, document)
+	if documents, err = manifests.Collect(r.Files); err != nil {
+		return nil, err
 	}
 	for target := range r.Targets(c.describe()) {
 		for _, entry := range target.Entries {

@@ -148,12 +148,8 @@ func (s *Summary) Finish(c *Checker, r *repository.Repository) {
 		s.Skipped, s.Warnings = append(s.Skipped, r.Skipped()...), append(s.Warnings, r.Warnings()...)
 	}
 	if len(s.repeated) > 0 {
-		more := ""
-		if len(s.repeated) > maxRepeated {
-			s.repeated, more = s.repeated[:maxRepeated], fmt.Sprintf(" and %d more", len(s.repeated)-maxRepeated)
-		}
 		s.Warnings = append(s.Warnings,
-			"objects that occur twice are checked independently, but kubectl would apply the second as an update: "+strings.Join(s.repeated, ", ")+more)
+			"objects that occur twice are checked independently, but kubectl would apply the second as an update: "+report.FirstNames(s.repeated, maxRepeated))
 	}
 	for _, fact := range s.facts {
 		s.Assumptions = append(s.Assumptions, s.textOf(fact))
