@@ -93,7 +93,7 @@ test-plugins: lib
 # Tests the Go package in DIR with the build flags of its module, so that Kubernetes is in the build cache.
 go_test_flags = $(if $(filter $(celgate_dir)%,$(DIR)),$(celgate_build_flags),$(if $(filter $(server_dir)%,$(DIR)),$(server_build_flags),$(shared_build_flags)))
 .PHONY: go-test
-go-test: lib celgate-module
+go-test: lib $(if $(filter $(celgate_dir)%,$(DIR)),celgate-module,patched-apiserver)
 	@[ -d "$(DIR)" ] || { echo "usage: make go-test DIR=go/admission/policy/mutating [ARGS='-run NAME -v']" >&2; exit 2; }
 	@cd $(DIR) && cd "$$(dirname "$$($(GO) env GOMOD)")" && $(GO) test -vet=off -count=1 $(go_test_flags) "$(abspath $(DIR))" $(ARGS)
 
