@@ -102,7 +102,7 @@ const (
 	same agreement = iota
 	// known is a difference that docs/differences.md lists.
 	known
-	// varying means that upstream's result changes between evaluations, and ours is one of the possible results.
+	// varying means that upstream's result depends on the order of Go maps or on addresses, and ours is one of the possible results.
 	varying
 	different
 )
@@ -144,7 +144,7 @@ func (c *Compiled) compareResults(in *input, upstream, ours string) agreement {
 	if c.isKnown(upstream, ours) {
 		return known
 	}
-	// This fixes only the order of the input's maps. Maps that the expression makes still have a random order.
+	// This fixes only the order and the addresses of the input's parts. Maps that the expression makes still have a random order.
 	began := time.Now()
 	results := []string{upstream}
 	ordered := inKeyOrder(in.activation)

@@ -2,7 +2,6 @@ package differential
 
 import (
 	"regexp"
-	"slices"
 	"strings"
 )
 
@@ -17,9 +16,6 @@ func (c *Compiled) isKnown(upstream, ours string) bool {
 	}
 	// So are maps, structs and lists of an object that are read twice.
 	if repeatedKey.MatchString(ours) {
-		return true
-	}
-	if (findsItsKey(c.Source) || hasTwice(c.Source, pathKey)) && strings.HasPrefix(upstream, "value\t") && strings.HasPrefix(ours, "value\t") {
 		return true
 	}
 	// So are timestamps in a zone with an offset of more than whole hours.
@@ -73,23 +69,8 @@ func (c *Compiled) isKnown(upstream, ours string) bool {
 
 var repeatedKey = regexp.MustCompile(`\tinsert failed: key [{\[]`)
 
-// soughtPath matches a path before `in`.
-var soughtPath = regexp.MustCompile(`([a-z][\w.]*)\)* in `)
-
-// findsItsKey reports whether an expression looks for a path that it also has as a map key.
-func findsItsKey(source string) bool {
-	return slices.ContainsFunc(soughtPath.FindAllStringSubmatch(source, -1), func(sought []string) bool {
-		return isObjectPath(sought[1]) && slices.ContainsFunc(pathKey.FindAllStringSubmatch(source, -1), func(key []string) bool { return key[1] == sought[1] })
-	})
-}
-
-func isObjectPath(path string) bool { return !slices.Contains([]string{"true", "false", "null"}, path) }
-
 // partialHourKey matches a timestamp as a map key, in a zone with an offset of more than whole hours.
 var partialHourKey = regexp.MustCompile(`timestamp\(r?['"]+([^'"()]*[+-]\d\d:(?:0[1-9]|[1-9]\d))['"]+\)\s*:`)
-
-// pathKey matches a path as a map key.
-var pathKey = regexp.MustCompile(`[{,] ?\(*([a-z][\w.]*)\)*: `)
 
 // hasTwice reports whether two matches have the same first group.
 func hasTwice(source string, pattern *regexp.Regexp) bool {

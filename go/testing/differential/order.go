@@ -9,7 +9,7 @@ import (
 )
 
 // inKeyOrder returns an activation with the same values, whose maps and structs are visited by key, as in the core.
-// Upstream may happen to visit them in this order, too.
+// Upstream may happen to visit them in this order, too. As in the core, a part has the same address each time it is read.
 func inKeyOrder(activation map[string]any) map[string]any {
 	sorted := make(map[string]any, len(activation))
 	for name, value := range activation {
@@ -30,9 +30,9 @@ func ordered(value ref.Val) ref.Val {
 	case orderedMap, orderedList:
 		return value
 	case traits.Mapper:
-		return orderedMap{value}
+		return orderedMap{value, &parts{}}
 	case traits.Lister:
-		return orderedList{value}
+		return orderedList{value, &parts{}}
 	}
 	return value
 }
@@ -48,14 +48,32 @@ func unordered(value ref.Val) ref.Val {
 	return value
 }
 
-type orderedMap struct{ traits.Mapper }
+// parts has the maps and lists that were read from a map or list, by key or index.
+type parts map[ref.Val]ref.Val
+
+// keep returns the value that was first read with a key.
+func (p *parts) keep(key, value ref.Val) ref.Val {
+	switch value.(type) {
+	case traits.Mapper, traits.Lister:
+		if (*p)[key] == nil {
+			(*p)[key] = ordered(value)
+		}
+		return (*p)[key]
+	}
+	return value
+}
+
+type orderedMap struct {
+	traits.Mapper
+	*parts
+}
 
 func (m orderedMap) Find(key ref.Val) (ref.Val, bool) {
 	value, found := m.Mapper.Find(key)
-	return ordered(value), found
+	return m.keep(key, value), found
 }
 
-func (m orderedMap) Get(key ref.Val) ref.Val     { return ordered(m.Mapper.Get(key)) }
+func (m orderedMap) Get(key ref.Val) ref.Val     { return m.keep(key, m.Mapper.Get(key)) }
 func (m orderedMap) Equal(other ref.Val) ref.Val { return m.Mapper.Equal(unordered(other)) }
 
 func (m orderedMap) Iterator() traits.Iterator {
@@ -74,13 +92,18 @@ func (m orderedMap) Iterator() traits.Iterator {
 	return types.NewRefValList(types.DefaultTypeAdapter, keys).Iterator()
 }
 
-type orderedList struct{ traits.Lister }
+type orderedList struct {
+	traits.Lister
+	*parts
+}
 
-func (l orderedList) Get(index ref.Val) ref.Val   { return ordered(l.Lister.Get(index)) }
+func (l orderedList) Get(index ref.Val) ref.Val   { return l.keep(index, l.Lister.Get(index)) }
 func (l orderedList) Equal(other ref.Val) ref.Val { return l.Lister.Equal(unordered(other)) }
 
-func (l orderedList) Iterator() traits.Iterator { return orderedIterator{l.Lister.Iterator()} }
-
-type orderedIterator struct{ traits.Iterator }
-
-func (it orderedIterator) Next() ref.Val { return ordered(it.Iterator.Next()) }
+func (l orderedList) Iterator() traits.Iterator {
+	var elements []ref.Val
+	for it := l.Lister.Iterator(); it.HasNext() == types.True; {
+		elements = append(elements, l.keep(types.Int(len(elements)), it.Next()))
+	}
+	return types.NewRefValList(types.DefaultTypeAdapter, elements).Iterator()
+}
