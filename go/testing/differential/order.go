@@ -13,14 +13,7 @@ import (
 func inKeyOrder(activation map[string]any) map[string]any {
 	sorted := make(map[string]any, len(activation))
 	for name, value := range activation {
-		if value, ok := value.(ref.Val); ok {
-			sorted[name] = ordered(value)
-			continue
-		}
-		if content, ok := value.(map[string]any); ok {
-			value = ordered(types.DefaultTypeAdapter.NativeToValue(content))
-		}
-		sorted[name] = value
+		sorted[name] = ordered(types.DefaultTypeAdapter.NativeToValue(value))
 	}
 	return sorted
 }

@@ -9,7 +9,7 @@ import (
 
 // A part of an object as a map key excuses only the result that upstream gives if the part keeps its address.
 func TestPartsAsKeys(t *testing.T) {
-	engines, err := NewPolicyEngines()
+	engines, err := NewEngines(variables)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -20,6 +20,7 @@ func TestPartsAsKeys(t *testing.T) {
 	for _, source := range []string{
 		"object.metadata.labels in {object.metadata.labels: 1}",
 		"object.metadata.name in {object.metadata.name: 1}",
+		"ints in {ints: 1}",
 		"size({object.metadata.labels: 1, object.metadata.labels: 2}) == 1",
 		"[object].all(o, o.metadata.labels in (o != null ? {o.metadata.labels: 1} : {}))",
 	} {
@@ -34,7 +35,6 @@ func TestPartsAsKeys(t *testing.T) {
 		if otherCost := strings.Replace(ours, "\t", "\t1", 1); c.compareResults(inputs[0], upstream, otherCost) != different {
 			t.Errorf("%s: %q is accepted", source, otherCost)
 		}
-		t.Log(upstream, ours)
 		c.Free()
 	}
 }
