@@ -127,12 +127,12 @@ func check(command *cobra.Command, in *inputs, paths []string, options *checkOpt
 	}
 	defer done()
 	summary := &verdict.Summary{PodsCount: options.pods, Verbose: options.verbose}
-	in.request.Pods = true
+	in.request.Pods, in.request.Exceptions = true, in.config.Exceptions
 	for v, err := range checker.All(command.Context(), r, &in.request) {
 		if err != nil {
 			return nil, err
 		}
-		if in.config.Exceptions.Apply(v); options.all {
+		if options.all {
 			v.ListViolations()
 		}
 		summary.Add(v)

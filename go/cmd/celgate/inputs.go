@@ -17,7 +17,7 @@ import (
 	"github.com/celgate/celgate/go/cmd/celgate/internal/verdict"
 )
 
-// inputs are what check and explain read: files, flags, and celgate.yaml for the flags that are not given.
+// inputs are what check, explain and upgrade read: files, flags, and celgate.yaml for the flags that are not given.
 type inputs struct {
 	cluster verdict.Cluster
 	request verdict.Request

@@ -3,7 +3,6 @@ package main
 import (
 	"errors"
 	"fmt"
-	"slices"
 
 	"github.com/spf13/cobra"
 
@@ -14,7 +13,7 @@ import (
 // newUpgradeCommand takes the flag --kubernetes, of which --from is another name.
 func newUpgradeCommand(from *versionFlag) *cobra.Command {
 	var options upgrade.Options
-	var objects files
+	in := &inputs{}
 	var to versionFlag
 	var output, failOn string
 	var all bool
@@ -24,9 +23,9 @@ func newUpgradeCommand(from *versionFlag) *cobra.Command {
 		Long: `Evaluate policies as two versions of Kubernetes do, and list what changes, with the cause and the fix: decisions,
 messages, mutations, policies that no longer compile or are no longer served, and costs that come close to a limit.
 
-Objects come from files, directories or standard input ("-") as for check, and from the test suites among them. Without
-FILE they come from the cluster as for audit, unless only files are named with -p. Policies are also
-tried on the typical objects of lint. Nothing is written to a cluster.
+Objects come from files, directories or standard input ("-") as for check, with kustomizations, charts and celgate.yaml,
+and from the test suites among them. Without FILE they come from the cluster as for audit, unless only files are named
+with -p. Policies are also tried on the typical objects of lint. Nothing is written to a cluster.
 
 The exit status is 0 if no decision changes, 1 if any does, and 2 if that cannot be told.`,
 		Example: `  celgate upgrade --to 1.37
@@ -39,12 +38,18 @@ The exit status is 0 if no decision changes, 1 if any does, and 2 if that cannot
 				return errors.New("specify the new version with --to")
 			case command.Flags().Changed("from") && command.Flags().Changed("kubernetes"):
 				return errors.New("--from and --kubernetes are the same flag: give only one")
-			case all && options.Cluster.Namespace != "":
+			case all && in.cluster.Namespace != "":
 				return errors.New("--namespace and --all-namespaces are mutually exclusive")
 			case failOn != "deny" && failOn != "warn":
 				return fmt.Errorf("--fail-on=%s must be deny or warn", failOn)
 			}
-			options.To, options.Paths, options.Cluster.Stdin = to.minor, slices.Concat(objects.flag, args), command.InOrStdin()
+			var err error
+			if in.cluster.Stdin = command.InOrStdin(); len(in.files.flag)+len(args)+len(in.configFile)+len(in.exclude) > 0 {
+				if options.Paths, err = in.resolve(command, args); err != nil {
+					return err
+				}
+			}
+			options.To, options.Cluster, options.Request = to.minor, in.cluster, in.request
 			summary, err := writeChanges(command, &options, output)
 			switch {
 			case err != nil:
@@ -60,11 +65,9 @@ The exit status is 0 if no decision changes, 1 if any does, and 2 if that cannot
 		},
 	}
 	flags := command.Flags()
-	flags.Var(from, "from", "The current version, like --kubernetes. Defaults to the cluster's if one is read, or the one before --to")
+	flags.Var(from, "from", "The current version, like --kubernetes. Defaults to that of celgate.yaml, the snapshot or the cluster, or the one before --to")
 	flags.Var(&to, "to", "The new version, such as 1.37")
-	objects.addFlag(flags)
-	addClusterFlags(flags, &options.Cluster)
-	addRequestFlags(flags, &options.Cluster, &options.Request)
+	in.addFlags(flags)
 	flags.Lookup("namespace").Usage = "Namespace for objects that specify none. Of a cluster's objects, compare only those in this namespace"
 	flags.BoolVarP(&all, "all-namespaces", "A", false, "Of a cluster's objects, compare all. This is the default")
 	flags.StringSliceVar(&options.Kinds, "kinds", nil, "Of a cluster's objects, compare only these resources, such as deployments.apps,pods")

@@ -137,6 +137,16 @@ func (s *Session) replace(resource schema.GroupResource, key string, object runt
 	}
 }
 
+// IgnorePolicy takes a policy out of force for this session.
+func (s *Session) IgnorePolicy(name string, mutating bool) {
+	resource := admissionregistrationv1.Resource("validatingadmissionpolicies")
+	if mutating {
+		resource.Resource = "mutatingadmissionpolicies"
+	}
+	s.restores = append(s.restores, s.server.table(resource).override(name, nil))
+	s.server.Refresh()
+}
+
 // Prepare calls create to set up the old version of an object, so that it gets everything that the server adds, such
 // as a Job's selector. The object may predate the policies, so they are skipped, and only API validation can reject it.
 func (s *Session) Prepare(resource schema.GroupResource, key string, create func() error) error {

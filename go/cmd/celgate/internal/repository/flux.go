@@ -161,13 +161,18 @@ func (f *fluxKustomization) variables(configured manifests.Variables, earlier []
 	return all
 }
 
-// dataOf returns the data of a ConfigMap. That of a Secret is never substituted, as messages could quote it.
+// dataOf returns the data of a ConfigMap or Secret. A Secret's values are hidden, as messages could quote them.
 func dataOf(object *unstructured.Unstructured) map[string]string {
-	if object.GetKind() != "ConfigMap" || object.Object["sops"] != nil {
-		return nil
+	all := map[string]string{}
+	for _, field := range []string{"data", "stringData"} {
+		data, _, _ := unstructured.NestedStringMap(object.Object, field)
+		for name, value := range data {
+			if all[name] = value; object.GetKind() == "Secret" || strings.HasPrefix(value, manifests.Encrypted) {
+				all[name] = manifests.Hidden
+			}
+		}
 	}
-	data, _, _ := unstructured.NestedStringMap(object.Object, "data")
-	return data
+	return all
 }
 
 // adopt adds what Flux adds to the objects that it applies.

@@ -22,6 +22,15 @@ type Target struct {
 	Entries []Entry
 }
 
+// All yields the entries.
+func (t *Target) All(yield func(*manifests.Document, error) bool) {
+	for _, entry := range t.Entries {
+		if !yield(entry.Document, entry.Err) {
+			return
+		}
+	}
+}
+
 // Entry is an object, a *manifests.Error or a *BuildError.
 type Entry struct {
 	Document *manifests.Document

@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"path/filepath"
 	"slices"
-	"strings"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apiserver/pkg/admission"
@@ -21,87 +20,10 @@ import (
 	"github.com/celgate/celgate/go/cmd/celgate/internal/verdict"
 )
 
-// comparePaths compares the suites among the paths, and then the files that no suite uses.
-func (c *comparison) comparePaths(ctx context.Context, o *Options) error {
-	sources, err := o.Cluster.Texts.Find(o.Paths, nil)
-	if err != nil {
-		return err
-	}
-	// used has the files of suites. It is true for those with policies, which also apply to the other files.
-	used := map[string]bool{}
-	for _, source := range sources {
-		if !suite.IsFile(source.Name) {
-			continue
-		}
-		used[filepath.Clean(source.Name)], c.hasObjects = false, true
-		err := c.compareSuite(ctx, source.Name, o.Cluster, used)
-		if broken := (*callError)(nil); errors.As(err, &broken) {
-			c.add(&Change{Place: manifests.Place{File: source.Name, Line: 1}, Change: Unknown, Object: "suite", Text: err.Error()})
-		} else if err != nil {
-			return err
-		}
-	}
-	others := slices.DeleteFunc(slices.Clone(sources), func(source manifests.Source) bool {
-		_, isUsed := used[filepath.Clean(source.Name)]
-		return isUsed
-	})
-	if len(others) == 0 && len(used) > 0 {
-		return nil
-	}
-	var checked []string
-	for _, source := range sources {
-		if hasPolicies, isUsed := used[filepath.Clean(source.Name)]; hasPolicies || !isUsed {
-			checked = append(checked, source.Name)
-		}
-	}
-	if err := c.load(ctx, &o.Cluster, checked); err != nil {
-		return err
-	}
-	if err := c.compareFiles(ctx, others, &o.Request); err != nil {
-		return err
-	}
-	if len(used) == 0 && len(sources) > 0 && len(manifests.Skipped(sources)) == len(sources) {
-		return fmt.Errorf("no objects in %s", strings.Join(o.Paths, ", "))
-	}
-	c.warnAboutUser(&o.Request)
-	return c.compareTypical(ctx)
-}
-
 func (c *comparison) warnAboutUser(request *verdict.Request) {
 	if readers := c.sides.from.checker.Server().ReadingUser(); len(readers) > 0 && request.User == "" && c.hasObjects {
 		c.warn("objects are sent by an administrator, and these policies depend on the user. Select another with --as: " + report.Names(readers))
 	}
-}
-
-// batchSize is the number of documents in a call.
-const batchSize = 64
-
-func (c *comparison) compareFiles(ctx context.Context, sources []manifests.Source, request *verdict.Request) error {
-	declared := map[manifests.Place]bool{}
-	for _, d := range c.documents {
-		declared[d.Place] = true
-	}
-	work := &call{Request: request}
-	for document, err := range manifests.All(sources) {
-		if unreadable := (*manifests.Error)(nil); errors.As(err, &unreadable) {
-			c.add(&Change{Place: unreadable.Place, Change: Unknown, Object: "document", Text: unreadable.Err.Error()})
-			continue
-		} else if err != nil {
-			return err
-		}
-		if verdict.IsPolicyOrBinding(document.Object) && declared[document.Place] {
-			continue
-		}
-		c.hasObjects = c.hasObjects || !declared[document.Place]
-		if work.Documents = append(work.Documents, document); len(work.Documents) == batchSize {
-			if _, err := c.send(ctx, work, false); err != nil {
-				return err
-			}
-			work.Documents = nil
-		}
-	}
-	_, err := c.send(ctx, work, false)
-	return err
 }
 
 // compareSuite sends the requests of a suite, and ignores its expectations. It adds the suite's files to used.
@@ -113,6 +35,7 @@ func (c *comparison) compareSuite(ctx context.Context, path string, cluster verd
 	if err := c.load(ctx, s.Cluster(cluster), nil); err != nil {
 		return err
 	}
+	c.warnAboutInputs()
 	use := func(documents []*manifests.Document) {
 		for _, d := range documents {
 			used[filepath.Clean(d.File)] = used[filepath.Clean(d.File)] || verdict.IsPolicyOrBinding(d.Object)
@@ -149,6 +72,7 @@ func (c *comparison) compareCluster(ctx context.Context, o *Options) error {
 	if err := c.load(ctx, &o.Cluster, nil); err != nil {
 		return err
 	}
+	c.warnAboutInputs()
 	cluster := c.sides.from.checker.Live()
 	known, err := cluster.Resources(ctx)
 	if err != nil {

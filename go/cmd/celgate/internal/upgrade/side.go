@@ -17,6 +17,7 @@ import (
 	"github.com/celgate/celgate/go/cmd/celgate/internal/apiserver"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/lint"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/manifests"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/repository"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/verdict"
 )
 
@@ -25,6 +26,8 @@ type call struct {
 	// Cluster replaces the side's cluster. Checked are the files whose objects will be sent.
 	Cluster *verdict.Cluster
 	Checked []string
+	// Target has the objects of an overlay or release. They replace those of the previous one.
+	Target []*manifests.Document
 	// Policies are policies and bindings to validate.
 	Policies []*unstructured.Unstructured
 	// Existing objects exist during this call only.
@@ -56,6 +59,8 @@ type reply struct {
 // side answers calls as the version that this process has selected.
 type side struct {
 	checker *verdict.Checker
+	// leave removes the objects of the current target. It may be nil.
+	leave func()
 	// loaded gets the existing objects. It may be nil.
 	loaded func(*manifests.Document)
 }
@@ -77,6 +82,11 @@ func (s *side) answer(ctx context.Context, message []byte) *reply {
 func (s *side) do(ctx context.Context, c *call, r *reply) error {
 	if c.Cluster != nil {
 		if err := s.load(ctx, c); err != nil {
+			return err
+		}
+	}
+	if c.Target != nil {
+		if err := s.enter(ctx, c.Target); err != nil {
 			return err
 		}
 	}
@@ -121,15 +131,30 @@ func (s *side) load(ctx context.Context, c *call) error {
 	if err != nil {
 		return err
 	}
+	for i := range checked {
+		checked[i].Variables = c.Cluster.Repository.Variables
+	}
 	c.Cluster.Stored, c.Cluster.Loaded = true, s.loaded
 	s.checker, err = verdict.New(ctx, c.Cluster, checked)
+	return err
+}
+
+func (s *side) enter(ctx context.Context, documents []*manifests.Document) (err error) {
+	if s.leave != nil {
+		s.leave()
+	}
+	target := &repository.Target{Name: documents[0].BuiltFrom}
+	for _, d := range documents {
+		target.Entries = append(target.Entries, repository.Entry{Document: d})
+	}
+	s.leave, err = s.checker.Enter(ctx, target)
 	return err
 }
 
 func (s *side) close() {
 	if s.checker != nil {
 		s.checker.Close()
-		s.checker = nil
+		s.checker, s.leave = nil, nil
 	}
 }
 

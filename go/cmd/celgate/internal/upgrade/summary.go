@@ -17,6 +17,8 @@ type Summary struct {
 	Typical  int `json:"policiesWithTypicalObjects"`
 	// Requests are those for the user's objects.
 	Requests int `json:"requests"`
+	// Skipped counts the objects that the user has excluded, or whose kind is skipped.
+	Skipped int `json:"skippedObjects,omitempty"`
 	// Decisions counts the changes that alter a decision, Unknown what cannot be compared, Risks the other changes that need
 	// attention, and Messages the rest.
 	Decisions int `json:"decisionChanges"`
@@ -64,6 +66,9 @@ func (s *Summary) String() string {
 	}
 	if s.Requests > 0 {
 		fmt.Fprintf(&text, ", %s", report.Count(s.Requests, "request", "requests"))
+	}
+	if s.Skipped > 0 {
+		fmt.Fprintf(&text, ", %s skipped", report.Count(s.Skipped, "object", "objects"))
 	}
 	switch {
 	case s.Decisions > 0:

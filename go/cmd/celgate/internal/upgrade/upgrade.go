@@ -5,6 +5,7 @@
 package upgrade
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -19,6 +20,7 @@ import (
 	"github.com/celgate/celgate/go/cmd/celgate/internal/live"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/manifests"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/report"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/snapshot"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/verdict"
 )
 
@@ -69,7 +71,7 @@ func Run(ctx context.Context, o Options, progress *report.Progress) (changes []*
 	if !ofCluster && len(o.Kinds) > 0 {
 		return nil, nil, errors.New("--kinds selects objects of a cluster, and does not work with files")
 	}
-	assumed := !apiserver.IsSelected() && !cluster.IsLive()
+	assumed := !apiserver.IsSelected() && !cluster.IsLive() && cluster.Snapshot == ""
 	if cluster.Texts, err = manifests.ReadPipes(slices.Concat(o.Paths, cluster.Policies, cluster.With, cluster.Old), cluster.Stdin); err != nil {
 		return nil, nil, err
 	}
@@ -106,6 +108,14 @@ func Run(ctx context.Context, o Options, progress *report.Progress) (changes []*
 func selectOldVersion(ctx context.Context, cluster *verdict.Cluster, to apiserver.Minor) error {
 	switch {
 	case apiserver.IsSelected():
+	case cluster.Snapshot != "":
+		saved, err := snapshot.Read(cluster.Snapshot)
+		if err != nil {
+			return err
+		}
+		if err := apiserver.Select(cmp.Or(saved.Emulated, saved.Kubernetes)); err != nil {
+			return err
+		}
 	case cluster.IsLive():
 		connected, err := live.Connect(cluster.Connection)
 		if err != nil {
@@ -138,21 +148,24 @@ func (c *comparison) load(ctx context.Context, cluster *verdict.Cluster, checked
 	if _, _, err := c.sides.do(ctx, &call{Cluster: cluster, Checked: checked}); err != nil {
 		return err
 	}
-	checker := c.sides.from.checker
 	if c.live && c.crosses(37) {
-		if err := checker.Live().Each(ctx, live.Webhooks, func(object *unstructured.Unstructured) error {
+		if err := c.sides.from.checker.Live().Each(ctx, live.Webhooks, func(object *unstructured.Unstructured) error {
 			c.checkWebhooks(&manifests.Document{Place: manifests.Place{File: live.Path}, Object: object})
 			return nil
 		}); err != nil {
 			return err
 		}
 	}
-	c.warn(slices.DeleteFunc(checker.Warnings(), func(warning string) bool { return strings.HasPrefix(warning, verdict.UnboundWarning) })...)
+	return c.register(ctx, cluster.Texts, c.documents)
+}
+
+// register notes the policies that the sides have now, and checks those among the documents that were loaded last.
+func (c *comparison) register(ctx context.Context, texts manifests.Texts, loaded []*manifests.Document) error {
 	defined, locators := map[policyKey]*manifests.Document{}, map[string]*manifests.Locator{}
 	for _, d := range c.documents {
 		defined[policyKey{d.Object.GetKind(), d.Object.GetName()}] = d
 	}
-	for _, policy := range checker.Server().Policies().Policies {
+	for _, policy := range c.sides.from.checker.Server().Policies().Policies {
 		key := policyKey{policy.Kind(), policy.Name}
 		d := defined[key]
 		if at := slices.IndexFunc(c.subjects, func(s *subject) bool {
@@ -162,8 +175,9 @@ func (c *comparison) load(ctx context.Context, cluster *verdict.Cluster, checked
 			continue
 		}
 		s := &subject{Document: d, policy: policy, orCalls: lint.OrCalls(policy), shown: map[string]bool{}}
-		if d.Line > 0 && locators[d.File] == nil {
-			sources, err := cluster.Texts.Find([]string{d.File}, nil)
+		isWritten := d.Line > 0 && d.Tool != manifests.Helm
+		if isWritten && locators[d.File] == nil {
+			sources, err := texts.Find([]string{d.File}, nil)
 			if err != nil {
 				return err
 			}
@@ -171,7 +185,7 @@ func (c *comparison) load(ctx context.Context, cluster *verdict.Cluster, checked
 				return err
 			}
 		}
-		if d.Line > 0 {
+		if isWritten {
 			s.lines = locators[d.File].Locate(d)
 		}
 		c.inForce[key], c.subjects = s, append(c.subjects, s)
@@ -179,7 +193,12 @@ func (c *comparison) load(ctx context.Context, cluster *verdict.Cluster, checked
 			return &manifests.Error{Place: d.Place, Err: err}
 		}
 	}
-	return c.checkDocuments(ctx, c.documents)
+	return c.checkDocuments(ctx, loaded)
+}
+
+// warnAboutInputs passes on the warnings about the sides' cluster. A policy without a binding is still compared.
+func (c *comparison) warnAboutInputs() {
+	c.warn(slices.DeleteFunc(c.sides.from.checker.Warnings(), func(warning string) bool { return strings.HasPrefix(warning, verdict.UnboundWarning) })...)
 }
 
 func (c *comparison) warn(warnings ...string) {

@@ -17,6 +17,7 @@ import (
 	"github.com/celgate/celgate/go/cmd/celgate/internal/kubectl"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/manifests"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/report"
+	"github.com/celgate/celgate/go/internal/trace"
 )
 
 // undecidable is an error that says why there is no verdict, and what the user can do.
@@ -62,11 +63,30 @@ func (c *Checker) Check(ctx context.Context, document *manifests.Document, r *Re
 		return nil, err
 	}
 	r = r.forDocument(document)
-	v, err := c.try(ctx, document, r, (*attempt).send)
+	v, beyond, err := c.tryExcepting(ctx, document, r, nil, (*attempt).send)
 	if err == nil && r.Pods && r.Subresource == "" && r.Operation != Delete {
-		v.Pod, err = c.checkPod(ctx, document, v)
+		v.Pod, err = c.checkPod(ctx, document, r.Exceptions, v, beyond)
 	}
 	return v, err
+}
+
+// tryExcepting is try with the request's exceptions for the object, or for its workload if that is not nil. beyond is the
+// result of Exceptions.apply.
+func (c *Checker) tryExcepting(
+	ctx context.Context, document *manifests.Document, r *Request, workload *Verdict, send func(*attempt) error,
+) (v, beyond *Verdict, err error) {
+	if v, err = c.try(ctx, document, r, send); err != nil {
+		return nil, nil, err
+	}
+	beyond, err = r.Exceptions.of(cmp.Or(workload, v), v).apply(v, func(ignored []trace.Violation) (*Verdict, error) {
+		return c.try(ctx, document, r, func(a *attempt) error {
+			for _, denial := range ignored {
+				a.session.IgnorePolicy(denial.Policy, denial.Mutating)
+			}
+			return send(a)
+		})
+	})
+	return v, beyond, err
 }
 
 // try returns the verdict on the requests that send makes, unless it depends on a value that the document lacks.

@@ -5,7 +5,6 @@ import (
 	"path"
 	"slices"
 
-	v1 "k8s.io/api/admissionregistration/v1"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/report"
@@ -38,26 +37,18 @@ func matches(pattern, name string) bool {
 	return pattern == "" || matched
 }
 
-// coversKind reports whether the exception is for the kind of a verdict, which may be nil.
+// of returns the exceptions for a verdict on an object, or on something that its controller creates.
+func (all Exceptions) of(object, v *Verdict) Exceptions {
+	return slices.DeleteFunc(slices.Clone(all), func(e *Exception) bool { return !e.appliesTo(object) || !e.coversKind(object) && !e.coversKind(v) })
+}
+
 func (e *Exception) coversKind(v *Verdict) bool {
-	return e.Kind == "" || v != nil && namesKind(e.Kind, schema.FromAPIVersionAndKind(v.APIVersion, v.Kind))
+	return e.Kind == "" || namesKind(e.Kind, schema.FromAPIVersionAndKind(v.APIVersion, v.Kind))
 }
 
 func (e *Exception) appliesTo(v *Verdict) bool {
-	return (e.coversKind(v) || e.coversKind(v.Pod)) && matches(e.Namespace, v.Namespace) && matches(e.Name, v.Name) &&
+	return matches(e.Namespace, v.Namespace) && matches(e.Name, v.Name) &&
 		(e.Path == "" || e.Files.Match(v.File) || v.BuiltFrom != "" && e.Files.Match(v.BuiltFrom))
-}
-
-// Apply marks the findings of a verdict that have an exception. One for a workload holds for its Pod, too.
-func (all Exceptions) Apply(v *Verdict) {
-	own := slices.DeleteFunc(slices.Clone(all), func(e *Exception) bool { return !e.appliesTo(v) })
-	if len(own) == 0 {
-		return
-	}
-	if v.Pod != nil {
-		own.except(v.Pod)
-	}
-	slices.DeleteFunc(own, func(e *Exception) bool { return !e.coversKind(v) }).except(v)
 }
 
 // use reports whether an exception covers a policy, or with "" everything, and adds its reason to the verdict.
@@ -70,29 +61,45 @@ func (all Exceptions) use(v *Verdict, policy string) (found bool) {
 	return found
 }
 
-func (all Exceptions) except(v *Verdict) {
-	if v.Decision == Skipped || v.Decision == Admitted && !v.IsWarned() && !v.IsAudited() {
-		return
+// resend sends an object again, as if the policies of some violations did not exist.
+type resend func(ignored []trace.Violation) (*Verdict, error)
+
+// apply marks the findings of a verdict that have an exception. A denial ends a request, so it hides later findings. The
+// result is the verdict without the excepted policies that deny the object. again is called only if a policy denies it.
+func (all Exceptions) apply(v *Verdict, again resend) (beyond *Verdict, err error) {
+	if len(all) == 0 || v.Decision == Skipped || v.Decision == Admitted && !v.IsWarned() && !v.IsAudited() {
+		return v, nil
 	}
-	denial, byPolicy := v.Denial()
-	if v.Excepted = all.use(v, ""); v.Excepted || v.Decision != Admitted && !byPolicy {
-		return
+	if v.Excepted = all.use(v, ""); v.Excepted {
+		return v, nil
 	}
-	var remaining []trace.Violation
-	for violation := range v.Evaluated.Trace.Violations() {
-		if !all.use(v, violation.Policy) {
-			remaining = append(remaining, violation)
+	var ignored []trace.Violation
+	for beyond = v; ; {
+		denial, byPolicy := beyond.Denial()
+		if beyond.Decision != Admitted && !byPolicy {
+			break
+		}
+		remaining := slices.DeleteFunc(slices.Collect(beyond.Evaluated.Trace.Violations()), func(found trace.Violation) bool { return all.use(v, found.Policy) })
+		if beyond.Decision == Admitted {
+			v.Excepted = beyond != v || len(remaining)+len(v.ServerWarnings()) == 0
+			return beyond, nil
+		}
+		if !all.use(v, denial.Policy) {
+			break
+		}
+		ignored = append(ignored, denial)
+		if beyond, err = again(ignored); err != nil {
+			return nil, err
 		}
 	}
-	next := slices.IndexFunc(remaining, func(violation trace.Violation) bool { return violation.Causes(v1.Deny) })
-	switch {
-	case v.Decision == Admitted:
-		v.Excepted = len(remaining) == 0 && len(v.ServerWarnings()) == 0
-	case next < 0:
-		v.Excepted = true
-	case remaining[next].Policy != denial.Policy:
-		v.Hint, v.cause = "Without a further exception: "+remaining[next].DenialText(), deniedBy(remaining[next].Policy)
+	if beyond != v {
+		message := beyond.Message
+		if denial, byPolicy := beyond.Denial(); byPolicy {
+			message = denial.DenialText()
+		}
+		v.Hint, v.cause = "Without a further exception: "+message, causeOf(beyond)
 	}
+	return beyond, nil
 }
 
 // Warnings names the exceptions that have matched no finding.

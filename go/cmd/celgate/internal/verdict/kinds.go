@@ -15,8 +15,8 @@ import (
 	"github.com/celgate/celgate/go/cmd/celgate/internal/report"
 )
 
-// skips reports whether the user does not want an object checked.
-func (c *Checker) skips(object *unstructured.Unstructured) bool {
+// Skips reports whether the user does not want an object checked.
+func (c *Checker) Skips(object *unstructured.Unstructured) bool {
 	kind := object.GroupVersionKind()
 	if slices.ContainsFunc(c.cluster.SkipKinds, func(name string) bool { return namesKind(name, kind) }) {
 		return true

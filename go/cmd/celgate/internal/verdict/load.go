@@ -27,6 +27,8 @@ import (
 type Checker struct {
 	cluster *Cluster
 	server  *apiserver.Server
+	// files are the plain files whose objects are checked.
+	files []manifests.Source
 	// namespace is the default namespace.
 	namespace string
 	// oldVersions holds the old versions of objects that come from files or differ from what the server has.
@@ -64,7 +66,8 @@ func NewFor(ctx context.Context, cluster *Cluster, r *repository.Repository) (*C
 
 func newChecker(ctx context.Context, cluster *Cluster, sources []manifests.Source, hasTargets bool) (*Checker, error) {
 	c := &Checker{
-		cluster: cluster, namespace: cmp.Or(cluster.Namespace, "default"), oldVersions: map[objectKey]*oldVersion{}, declared: map[objectKey]*declaration{},
+		cluster: cluster, files: sources, namespace: cmp.Or(cluster.Namespace, "default"),
+		oldVersions: map[objectKey]*oldVersion{}, declared: map[objectKey]*declaration{},
 	}
 	if cluster.IsLive() {
 		if err := c.connect(ctx); err != nil {
@@ -79,7 +82,7 @@ func newChecker(ctx context.Context, cluster *Cluster, sources []manifests.Sourc
 		return nil, err
 	}
 	c.server.Complete, c.server.Grows = cluster.Complete || saved != nil && saved.Complete, hasTargets
-	if err := c.load(ctx, saved, sources); err != nil {
+	if err := c.load(ctx, saved); err != nil {
 		c.Close()
 		return nil, err
 	}
@@ -95,7 +98,7 @@ func (c *Checker) Live() *live.Cluster { return c.live }
 // Server returns the server that decides.
 func (c *Checker) Server() *apiserver.Server { return c.server }
 
-func (c *Checker) load(ctx context.Context, saved *snapshot.Snapshot, checked []manifests.Source) error {
+func (c *Checker) load(ctx context.Context, saved *snapshot.Snapshot) error {
 	if err := c.addSnapshot(saved); err != nil {
 		return err
 	}
@@ -124,7 +127,7 @@ func (c *Checker) load(ctx context.Context, saved *snapshot.Snapshot, checked []
 			return err
 		}
 	}
-	c.declareAll(ctx, inSources(checked))
+	c.declareAll(ctx, inSources(c.files))
 	if c.live != nil {
 		if err := c.addParams(ctx); err != nil {
 			return err
@@ -169,19 +172,20 @@ func (c *Checker) readPath(ctx context.Context, path string) (documents []*manif
 	if documents, err = manifests.Collect(r.Files); err != nil {
 		return nil, err
 	}
-	for target := range r.Targets(c.describe()) {
-		for _, entry := range target.Entries {
-			if entry.Err != nil {
-				return nil, entry.Err
+	for target := range r.Targets(c.Describe()) {
+		for document, err := range target.All {
+			if err != nil {
+				return nil, err
 			}
-			documents = append(documents, entry.Document)
+			documents = append(documents, document)
 		}
 	}
 	c.skipped, c.warnings = append(c.skipped, r.Skipped()...), append(c.warnings, r.Warnings()...)
 	return documents, nil
 }
 
-func (c *Checker) describe() repository.Server {
+// Describe returns what charts may ask about the server.
+func (c *Checker) Describe() repository.Server {
 	return repository.Server{Version: apiserver.Version().String(), Namespace: c.namespace}
 }
 
@@ -206,7 +210,7 @@ func (c *Checker) addExisting(policies, with, old []*manifests.Document) error {
 	for _, document := range definitionsFirst(slices.Concat(policies, with, old)) {
 		object := c.asStored(document.Object)
 		mapping, err := c.server.FindStored(object)
-		if meta.IsNoMatchError(err) && c.skips(object) || isEncrypted(object) {
+		if meta.IsNoMatchError(err) && c.Skips(object) || isEncrypted(object) {
 			continue // a policy that needs it is undecided
 		} else if meta.IsNoMatchError(err) {
 			err = errors.New(c.unknownKind(object))

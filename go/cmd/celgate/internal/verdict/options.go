@@ -67,6 +67,8 @@ type Request struct {
 	AsDeployed bool
 	// Pods is true if the Pod of a workload is checked, too.
 	Pods bool
+	// Exceptions are applied to the verdicts.
+	Exceptions Exceptions `json:"-"`
 }
 
 // Validate fails if the fields contradict each other.

@@ -1,6 +1,7 @@
 package verdict
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"fmt"
@@ -18,9 +19,9 @@ import (
 // generatedName matches the beginning of an error about a Pod, up to the random end of its name.
 var generatedName = regexp.MustCompile(`^((?:pods|Pod) "[^"]*)[bcdfghjklmnpqrstvwxz2456789]{5}"`)
 
-// checkPod follows an admitted workload's controllers to its Pod. It returns the verdict on the Pod, or on the first object
-// before it that is not admitted. It returns nil for other objects.
-func (c *Checker) checkPod(ctx context.Context, document *manifests.Document, parent *Verdict) (*Verdict, error) {
+// checkPod follows the controllers from parent, which is the workload root or an object below it, to the Pod. It returns
+// the verdict on the Pod, or on an object before it that is not admitted. It returns nil unless parent is an admitted workload.
+func (c *Checker) checkPod(ctx context.Context, document *manifests.Document, exceptions Exceptions, root, parent *Verdict) (*Verdict, error) {
 	user := workload.User(schema.FromAPIVersionAndKind(parent.APIVersion, parent.Kind))
 	if user == "" || parent.Decision != Admitted {
 		return nil, nil
@@ -33,22 +34,26 @@ func (c *Checker) checkPod(ctx context.Context, document *manifests.Document, pa
 	if err := json.Unmarshal(parent.Stored, &stored); err != nil {
 		return nil, err
 	}
-	request := &Request{Operation: Create, User: user, Options: kubectl.Options{FieldManager: workload.FieldManager}}
-	child, v := *document, (*Verdict)(nil)
+	request := &Request{Operation: Create, User: user, Options: kubectl.Options{FieldManager: workload.FieldManager}, Exceptions: exceptions}
+	var v, beyond, excepted *Verdict
+	child := *document
 	for _, child.Object = range children {
-		if v, err = c.try(ctx, &child, request, (*attempt).sendAsController); err != nil {
+		if v, beyond, err = c.tryExcepting(ctx, &child, request, root, (*attempt).sendAsController); err != nil {
 			return nil, err
 		}
-		if v.Decision != Admitted {
-			v.Message = generatedName.ReplaceAllString(v.Message, `${1}xxxxx"`)
+		if v.Message = generatedName.ReplaceAllString(v.Message, `${1}xxxxx"`); beyond.Decision != Admitted {
 			return v, nil
+		} else if v.Decision != Admitted {
+			excepted = v
 		}
 	}
 	v.owners = append(slices.Clip(parent.owners), stored.ObjectMeta)
-	if pod, err := c.checkPod(ctx, &child, v); pod != nil || err != nil {
-		return pod, err
+	beyond.owners = v.owners
+	pod, err := c.checkPod(ctx, &child, exceptions, root, beyond)
+	if pod = cmp.Or(pod, v); pod.Decision == Admitted && !pod.IsWarned() && !pod.IsAudited() {
+		return cmp.Or(excepted, pod), err
 	}
-	return v, nil
+	return pod, err
 }
 
 // sendAsController creates an object that no file has, even if the cluster has one of its name.

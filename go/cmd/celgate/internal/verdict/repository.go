@@ -25,13 +25,13 @@ func (c *Checker) All(ctx context.Context, r *repository.Repository, request *Re
 			return yield(v, err) && err == nil
 		}
 		for document, err := range manifests.All(r.Files) {
-			c.targets.hasFiles = c.targets.hasFiles || err != nil || !c.skips(document.Object)
+			c.targets.hasFiles = c.targets.hasFiles || err != nil || !c.Skips(document.Object)
 			if !check("", repository.Entry{Document: document, Err: err}) {
 				return
 			}
 		}
-		for target := range r.Targets(c.describe()) {
-			leave, err := c.enter(ctx, target, r.Files)
+		for target := range r.Targets(c.Describe()) {
+			leave, err := c.Enter(ctx, target)
 			ok := err == nil
 			if !ok {
 				yield(nil, err)
@@ -48,16 +48,14 @@ func (c *Checker) All(ctx context.Context, r *repository.Repository, request *Re
 
 // checkEntry returns the verdict on an entry. One that cannot be read or built is undecided.
 func (c *Checker) checkEntry(ctx context.Context, r *repository.Repository, entry repository.Entry, request *Request) (*Verdict, error) {
-	if unreadable, ok := errors.AsType[*manifests.Error](entry.Err); ok {
-		return &Verdict{Place: unreadable.Place, Decision: Undecided, Message: unreadable.Err.Error(), cause: unreadableFiles}, nil
-	}
-	if failed, ok := errors.AsType[*repository.BuildError](entry.Err); ok {
-		return &Verdict{Place: failed.Place, Decision: Undecided, Message: failed.Message(), BuildError: failed, cause: failedBuilds}, nil
-	}
 	if entry.Err != nil {
-		return nil, entry.Err
+		v := OfError(entry.Err)
+		if v == nil {
+			return nil, entry.Err
+		}
+		return request.Exceptions.of(v, v).apply(v, nil)
 	}
-	if r.IsExcluded(entry.Document) || c.skips(entry.Document.Object) {
+	if r.IsExcluded(entry.Document) || c.Skips(entry.Document.Object) {
 		v := newVerdict(entry.Document)
 		v.Decision = Skipped
 		return v, nil
@@ -65,8 +63,19 @@ func (c *Checker) checkEntry(ctx context.Context, r *repository.Repository, entr
 	return c.Check(ctx, entry.Document, request)
 }
 
-// enter installs the objects of a target that affect others, until leave is called.
-func (c *Checker) enter(ctx context.Context, target *repository.Target, files []manifests.Source) (leave func(), err error) {
+// OfError returns the verdict for an error about one document, kustomization or chart, and nil for any other.
+func OfError(err error) *Verdict {
+	if unreadable, ok := errors.AsType[*manifests.Error](err); ok {
+		return &Verdict{Place: unreadable.Place, Decision: Undecided, Message: unreadable.Err.Error(), cause: unreadableFiles}
+	}
+	if failed, ok := errors.AsType[*repository.BuildError](err); ok {
+		return &Verdict{Place: failed.Place, Decision: Undecided, Message: failed.Message(), BuildError: failed, cause: failedBuilds}
+	}
+	return nil
+}
+
+// Enter installs the objects of a target that affect others, until leave is called.
+func (c *Checker) Enter(ctx context.Context, target *repository.Target) (leave func(), err error) {
 	rollback, before := c.server.Checkpoint(), c.server.Policies()
 	oldVersions, declared, params, hasServices := maps.Clone(c.oldVersions), maps.Clone(c.declared), c.params.Clone(), c.hasServices
 	var hasPolicies, hasDeclarations bool
@@ -77,7 +86,7 @@ func (c *Checker) enter(ctx context.Context, target *repository.Target, files []
 			}
 		}
 		if hasPolicies && !slices.Equal(kinds, declaring) { // the params of its policies may be in plain files
-			documents = append(documents, inSources(files)(kinds)...)
+			documents = append(documents, inSources(c.files)(kinds)...)
 		}
 		return documents
 	})
@@ -99,9 +108,9 @@ func (c *Checker) enter(ctx context.Context, target *repository.Target, files []
 // targetPolicies collects the policies that are in force in single targets.
 type targetPolicies struct {
 	// count is the number of all targets, and names has those with policies of their own.
-	count            int
-	names            []string
-	inForce, unbound []string
+	count                     int
+	names                     []string
+	inForce, unbound, orphans []string
 	// hasFiles is true if plain files are checked, too.
 	hasFiles bool
 }
@@ -111,6 +120,9 @@ func (t *targetPolicies) add(target string, outside, inside *policyset.Set) {
 	bound := map[string]bool{}
 	for _, p := range outside.Policies {
 		bound[p.Kind()+p.Name] = len(p.Bindings) > 0
+	}
+	for _, orphan := range orphansOf(inside) {
+		t.orphans = appendNew(t.orphans, orphan)
 	}
 	for _, p := range inside.Policies {
 		wasBound, existed := bound[p.Kind()+p.Name]

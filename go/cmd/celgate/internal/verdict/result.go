@@ -21,6 +21,9 @@ func (v *Verdict) Result(podsCount bool) report.Result {
 	if v.Pod == nil || v.Pod.Decision == Admitted && len(v.Pod.Causing(v1.Warn))+len(v.Pod.Causing(v1.Audit)) == 0 {
 		return r
 	}
+	if v.Decision != Admitted && v.Pod.Excepted {
+		return r
+	}
 	pod := v.Pod.ownResult()
 	r.Text = strings.TrimPrefix(r.Text+"\n"+v.Pod.Kind+": "+pod.Text, "\n")
 	if !podsCount {
@@ -32,7 +35,10 @@ func (v *Verdict) Result(podsCount bool) report.Result {
 			verb = " "
 		}
 		r.Level, r.Rule, r.RuleDescription = pod.Level, pod.Rule, pod.RuleDescription
-		r.Outcome = "admitted, but its " + v.Pod.Kind + verb + pod.Outcome
+		if v.Decision == Admitted {
+			r.Outcome = string(Admitted)
+		}
+		r.Outcome += ", but its " + v.Pod.Kind + verb + pod.Outcome
 	}
 	return r
 }

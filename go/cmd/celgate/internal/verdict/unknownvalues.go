@@ -106,7 +106,9 @@ func replaceStrings(value any, path policyset.Path, replace func(policyset.Path,
 
 // weigh makes a verdict undecided if it depends on unknown values. retry sends the object without those that have variables.
 func (c *Checker) weigh(v *Verdict, unknown []unknownValue, retry func() (*Verdict, error)) error {
-	v.Warnings = slices.DeleteFunc(v.Warnings, func(warning string) bool { return strings.HasPrefix(warning, "tls: ") }) // about a placeholder
+	if slices.ContainsFunc(unknown, func(u unknownValue) bool { return u.field() == "data.tls.crt" || u.field() == "data.tls.key" }) {
+		v.Warnings = slices.DeleteFunc(v.Warnings, func(warning string) bool { return strings.HasPrefix(warning, "tls: ") }) // about a placeholder
+	}
 	denial, byPolicy := v.Denial()
 	if v.Decision == Denied && !byPolicy {
 		causes, err := rejected(v, unknown, retry)

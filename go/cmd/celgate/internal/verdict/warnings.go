@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/apiserver"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/policyset"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/report"
 )
 
@@ -16,14 +17,14 @@ const UnboundWarning = "policies without a binding have no effect: "
 func (c *Checker) Warnings() []string {
 	warnings := slices.Clone(c.warnings)
 	policies := c.server.Policies()
-	unbound, orphans := slices.Clone(c.targets.unbound), []string{}
+	unbound, orphans := slices.Clone(c.targets.unbound), slices.Clone(c.targets.orphans)
 	for _, policy := range policies.Policies {
 		if len(policy.Bindings) == 0 {
 			unbound = append(unbound, policy.Name)
 		}
 	}
-	for _, binding := range policies.Orphans {
-		orphans = append(orphans, fmt.Sprintf("%s (policyName %s)", binding.Name, binding.Spec.PolicyName))
+	for _, orphan := range orphansOf(policies) {
+		orphans = appendNew(orphans, orphan)
 	}
 	if len(unbound) > 0 {
 		warnings = append(warnings, UnboundWarning+report.Names(unbound))
@@ -47,4 +48,12 @@ func (c *Checker) Warnings() []string {
 		}
 	}
 	return warnings
+}
+
+// orphansOf describes the bindings without their policy.
+func orphansOf(policies *policyset.Set) (orphans []string) {
+	for _, binding := range policies.Orphans {
+		orphans = append(orphans, fmt.Sprintf("%s (policyName %s)", binding.Name, binding.Spec.PolicyName))
+	}
+	return orphans
 }
