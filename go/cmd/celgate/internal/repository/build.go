@@ -9,14 +9,11 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
-	"slices"
 	"strings"
 
-	yamlv3 "go.yaml.in/yaml/v3"
 	"sigs.k8s.io/kustomize/api/krusty"
 	"sigs.k8s.io/kustomize/api/resource"
 	"sigs.k8s.io/kustomize/api/types"
-	"sigs.k8s.io/kustomize/kyaml/filesys"
 	"sigs.k8s.io/kustomize/kyaml/openapi"
 )
 
@@ -90,51 +87,57 @@ func (b *build) options() (*krusty.Options, error) {
 	return options, os.Setenv("GIT_ALLOW_PROTOCOL", protocols)
 }
 
-func (b *build) run(lines lineFinder) (result *buildResult) {
-	files := &buildFiles{FileSystem: filesys.MakeFsOnDisk(), build: b, generatorFiles: map[string]bool{}}
-	defer func() {
-		if problem := recover(); problem != nil {
-			result = &buildResult{Error: fmt.Sprintf("kustomize has crashed: %v", problem)}
-		}
-		if files.hasSchema {
-			openapi.ResetOpenAPI() // it would apply to later builds
-		}
-	}()
-	options, err := b.options()
+func (b *build) run(index objectIndex) *buildResult {
+	files := b.newFiles(false)
+	built, err := files.kustomize()
 	if err != nil {
 		return b.failure(err)
 	}
-	built, err := krusty.MakeKustomizer(options).Run(files, b.Dir)
-	if err = cmp.Or(files.failure, err); err != nil {
-		return b.failure(err)
-	}
-	result = &buildResult{}
-	for _, r := range built.Resources() {
-		object := builtObject{}
-		if origin, err := r.GetOrigin(); err == nil && origin != nil && origin.Repo == "" && !isRemote(origin.Path) {
-			object.File = cmp.Or(origin.Path, origin.ConfiguredIn)
-			object.Line = lines.find(filepath.Join(b.Dir, object.File), r)
-		}
-		if !files.keepsOrigins {
-			err = r.SetOrigin(nil)
-		}
-		if err == nil {
-			object.JSON, err = r.MarshalJSON()
-		}
-		if err != nil {
+	result, origins := &buildResult{}, b.origins(built, files, index)
+	for i, r := range built {
+		object := builtObject{Line: origins[i].Line}
+		if object.JSON, err = r.MarshalJSON(); err != nil {
 			return b.failure(fmt.Errorf("%s %s: %w", r.GetKind(), r.GetName(), err))
+		}
+		if origins[i].File != "" {
+			object.File, _ = filepath.Rel(b.Dir, origins[i].File) // both are absolute
 		}
 		result.Objects = append(result.Objects, object)
 	}
 	return result
 }
 
-// preamble matches what kustomize puts before an error for each level of bases.
-var preamble = regexp.MustCompile(`^(?s:.*recursed accumulation of path '[^']*': )?(accumulating resources: )?`)
+// kustomize runs kustomize on the files.
+func (f *buildFiles) kustomize() (built []*resource.Resource, err error) {
+	defer func() {
+		if problem := recover(); problem != nil {
+			err = fmt.Errorf("kustomize has crashed: %v", problem)
+		}
+		if f.hasSchema {
+			openapi.ResetOpenAPI() // it would apply to later builds
+		}
+	}()
+	options, err := f.options()
+	if err != nil {
+		return nil, err
+	}
+	resources, err := krusty.MakeKustomizer(options).Run(f, f.Dir)
+	if err = cmp.Or(f.failure, err); err != nil {
+		return nil, err
+	}
+	return resources.Resources(), nil
+}
+
+// noise matches the parts of kustomize's errors that hide the cause, or that may quote the values of a Secret.
+var noise = regexp.MustCompile(`(?s)` + strings.Join([]string{
+	`^(.*recursed accumulation of path '[^']*': )?(accumulating resources: )?(accumulation err='accumulating resources from )?`, // for each level of bases
+	`': must build at directory: .*`, // it tries a file that fails as a directory
+	" with config: `\n.*\n`", `literal sources \[.*\]: `, `\npatch: .*`,
+}, "|"))
 
 // failure describes an error, with the flag that would help.
 func (b *build) failure(err error) *buildResult {
-	text := strings.ReplaceAll(preamble.ReplaceAllString(err.Error(), ""), b.Root+string(filepath.Separator), "")
+	text := strings.ReplaceAll(noise.ReplaceAllString(err.Error(), ""), b.Root+string(filepath.Separator), "")
 	result := &buildResult{Error: text}
 	switch {
 	case !b.Remote && (strings.Contains(text, errRemote.Error()) || strings.Contains(text, "transport '")):
@@ -147,44 +150,4 @@ func (b *build) failure(err error) *buildResult {
 		result.Error += ". `loadRestrictor: none` in celgate.yaml allows that, as Flux does"
 	}
 	return result
-}
-
-// lineFinder caches where the objects of files begin.
-type lineFinder map[string][]objectLine
-
-type objectLine struct {
-	kind, name string
-	line       int
-}
-
-// find returns the line of the object that a built one comes from. Kustomize may have added to its name.
-func (f lineFinder) find(file string, r *resource.Resource) int {
-	if _, known := f[file]; !known {
-		f[file] = objectLines(file)
-	}
-	best := objectLine{line: 1}
-	for _, o := range f[file] {
-		if o.kind == r.GetKind() && (best.kind == "" || strings.Contains(r.GetName(), o.name) &&
-			(len(o.name) > len(best.name) || !strings.Contains(r.GetName(), best.name))) {
-			best = o
-		}
-	}
-	return best.line
-}
-
-func objectLines(file string) (lines []objectLine) {
-	text, _ := readText(file) // kustomize has read it
-	for decoder := yamlv3.NewDecoder(strings.NewReader(string(text))); ; {
-		var document yamlv3.Node
-		var object struct {
-			Kind     string
-			Metadata struct{ Name string }
-		}
-		if decoder.Decode(&document) != nil {
-			return slices.Clip(lines)
-		}
-		if len(document.Content) > 0 && document.Decode(&object) == nil {
-			lines = append(lines, objectLine{object.Kind, object.Metadata.Name, document.Content[0].Line})
-		}
-	}
 }

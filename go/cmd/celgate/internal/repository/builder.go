@@ -83,9 +83,9 @@ func Serve(in io.Reader, out io.Writer) error {
 	builds, results := json.NewDecoder(in), json.NewEncoder(out)
 	requests, failed := make(chan *build), make(chan error, 1)
 	go func() {
-		lines := lineFinder{}
+		index := objectIndex{}
 		for request := range requests {
-			if err := results.Encode(request.run(lines)); err != nil {
+			if err := results.Encode(request.run(index)); err != nil {
 				failed <- err
 				return
 			}

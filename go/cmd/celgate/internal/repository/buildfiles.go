@@ -25,8 +25,8 @@ const (
 	maxBuildBytes = 128 << 20
 )
 
-// buildFiles is the file system as a build sees it. It enforces limits, and changes the first kustomization so that
-// kustomize tracks origins and makes Flux's changes.
+// buildFiles is the file system as a build sees it. It enforces limits, and changes the first kustomization if
+// kustomize is to track origins or to make Flux's changes.
 type buildFiles struct {
 	filesys.FileSystem
 	*build
@@ -36,14 +36,23 @@ type buildFiles struct {
 	generatorFiles map[string]bool
 	// failure is the first refusal. Kustomize hides some errors of reading.
 	failure error
-	// keepsOrigins is true if the user wants origin annotations, and hasSchema if a kustomization has the field openapi.
-	keepsOrigins, hasSchema bool
+	// hasSchema is true if a kustomization has the field openapi.
+	hasSchema, tracksOrigins bool
+	// resources are the paths that kustomizations list as resources, and generated the objects of their generators.
+	resources []string
+	generated []writtenObject
+}
+
+func (b *build) newFiles(tracksOrigins bool) *buildFiles {
+	return &buildFiles{FileSystem: filesys.MakeFsOnDisk(), build: b, generatorFiles: map[string]bool{}, tracksOrigins: tracksOrigins}
 }
 
 // ReadFile implements filesys.FileSystem.
 func (f *buildFiles) ReadFile(path string) ([]byte, error) {
 	if f.Generated != nil && path == filepath.Join(f.Dir, konfig.DefaultKustomizationFileName()) {
-		return f.change(&types.Kustomization{Resources: f.Generated})
+		k := &types.Kustomization{Resources: f.Generated}
+		f.noteSources(path, k)
+		return f.change(k)
 	}
 	info, err := os.Stat(path)
 	if err != nil || info.IsDir() {
@@ -110,11 +119,8 @@ func (f *buildFiles) readKustomization(path string, text []byte) ([]byte, error)
 	if at := slices.IndexFunc(references, isRemote); at >= 0 && !f.Remote {
 		return nil, fmt.Errorf("%s is remote, and %w", withoutCredentials.ReplaceAllString(references[at], "//"), errRemote)
 	}
-	if filepath.Dir(path) != f.Dir {
+	if f.noteSources(path, k); filepath.Dir(path) != f.Dir || f.Flux == nil && !f.tracksOrigins {
 		return text, nil
-	}
-	if err := k.CheckEmpty(); err != nil && f.Flux == nil {
-		return nil, err
 	}
 	return f.change(k)
 }
@@ -126,7 +132,8 @@ func (f *buildFiles) change(k *types.Kustomization) ([]byte, error) {
 	if f.Flux != nil {
 		f.Flux.change(k, f.Dir)
 	}
-	if f.keepsOrigins = slices.Contains(k.BuildMetadata, types.OriginAnnotations); !f.keepsOrigins {
+	// Flux adds this to an empty kustomization, which kustomize would reject.
+	if f.tracksOrigins || k.CheckEmpty() != nil {
 		k.BuildMetadata = append(k.BuildMetadata, types.OriginAnnotations)
 	}
 	return yaml.Marshal(k)
