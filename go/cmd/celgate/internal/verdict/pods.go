@@ -3,15 +3,14 @@ package verdict
 import (
 	"cmp"
 	"context"
-	"encoding/json"
 	"fmt"
+	"net/http"
 	"regexp"
 	"slices"
 
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
-	"github.com/celgate/celgate/go/cmd/celgate/internal/kubectl"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/apiserver"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/manifests"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/workload"
 )
@@ -26,15 +25,11 @@ func (c *Checker) checkPod(ctx context.Context, document *manifests.Document, ex
 	if user == "" || parent.Decision != Admitted {
 		return nil, nil
 	}
-	children, err := workload.Children(parent.Stored)
+	stored, children, err := workload.Children(parent.Stored)
 	if err != nil {
 		return nil, fmt.Errorf("%s: the Pod of %s: %w", document.Place, parent.Object(), err)
 	}
-	var stored metav1.PartialObjectMetadata
-	if err := json.Unmarshal(parent.Stored, &stored); err != nil {
-		return nil, err
-	}
-	request := &Request{Operation: Create, User: user, Options: kubectl.Options{FieldManager: workload.FieldManager}, Exceptions: exceptions}
+	request := &Request{Operation: Create, User: user, Exceptions: exceptions}
 	var v, beyond, excepted *Verdict
 	child := *document
 	for _, child.Object = range children {
@@ -47,7 +42,7 @@ func (c *Checker) checkPod(ctx context.Context, document *manifests.Document, ex
 			excepted = v
 		}
 	}
-	v.owners = append(slices.Clip(parent.owners), stored.ObjectMeta)
+	v.owners = append(slices.Clip(parent.owners), stored)
 	beyond.owners = v.owners
 	pod, err := c.checkPod(ctx, &child, exceptions, root, beyond)
 	if pod = cmp.Or(pod, v); pod.Decision == Admitted && !pod.IsWarned() && !pod.IsAudited() {
@@ -64,5 +59,7 @@ func (a *attempt) sendAsController() error {
 	}
 	a.session.AssumesReferences = true
 	a.session.Remove(mapping.Resource.GroupResource(), keyOf(mapping, a.object).name)
-	return a.write(mapping, &oldVersion{}, "")
+	return a.sendBody(&apiserver.Request{
+		Method: http.MethodPost, Resource: mapping.Resource, Namespace: a.object.GetNamespace(), User: a.User, UserAgent: workload.UserAgent,
+	}, a.object.Object)
 }

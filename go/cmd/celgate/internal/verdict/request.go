@@ -119,7 +119,7 @@ func (a *attempt) deleteOptions() *metav1.DeleteOptions {
 }
 
 // sendRaw sends a request for the object that kubectl has no generic code for. body may be nil.
-func (a *attempt) sendRaw(r *apiserver.Request, body any) (err error) {
+func (a *attempt) sendRaw(r *apiserver.Request, body any) error {
 	r.Namespace, r.Name, r.User, r.Groups = a.object.GetNamespace(), a.object.GetName(), a.User, a.Groups
 	if r.Name == "" {
 		return undecidablef("the %s has no name", a.object.GetKind())
@@ -130,6 +130,11 @@ func (a *attempt) sendRaw(r *apiserver.Request, body any) (err error) {
 			r.Query.Set("dryRun", metav1.DryRunAll)
 		}
 	}
+	return a.sendBody(r, body)
+}
+
+// sendBody sends a request as it is. body may be nil.
+func (a *attempt) sendBody(r *apiserver.Request, body any) (err error) {
 	if body != nil {
 		if r.Body, err = json.Marshal(body); err != nil {
 			return err

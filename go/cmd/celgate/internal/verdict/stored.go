@@ -26,13 +26,13 @@ func (v *Verdict) StoredObject() (map[string]any, error) {
 		return nil, nil
 	}
 	text := tokenVolume.ReplaceAllString(string(v.Stored), `"kube-api-access-xxxxx"`)
-	own := metav1.ObjectMeta{UID: stored.GetUID(), Name: stored.GetName(), GenerateName: stored.GetGenerateName()}
-	for _, m := range append([]metav1.ObjectMeta{own}, v.owners...) {
-		if m.UID != "" {
-			text = strings.ReplaceAll(text, string(m.UID), zeroUID)
+	for _, m := range append([]metav1.Object{&stored}, v.owners...) {
+		if m.GetUID() != "" {
+			text = strings.ReplaceAll(text, string(m.GetUID()), zeroUID)
 		}
-		if prefix := m.GenerateName[:min(len(m.GenerateName), names.MaxGeneratedNameLength)]; prefix != "" && len(m.Name) == len(prefix)+5 {
-			text = strings.ReplaceAll(text, m.Name, prefix+"xxxxx")
+		prefix := m.GetGenerateName()
+		if prefix = prefix[:min(len(prefix), names.MaxGeneratedNameLength)]; prefix != "" && len(m.GetName()) == len(prefix)+5 {
+			text = strings.ReplaceAll(text, m.GetName(), prefix+"xxxxx")
 		}
 	}
 	var object map[string]any

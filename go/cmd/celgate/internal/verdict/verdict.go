@@ -79,7 +79,7 @@ type Verdict struct {
 	cause    cause
 	status   *metav1.Status
 	// owners are the workloads above an object that a controller creates.
-	owners []metav1.ObjectMeta
+	owners []metav1.Object
 
 	Assumptions []apiserver.Assumption `json:"-"`
 	// Evaluated is the result of policy evaluation.

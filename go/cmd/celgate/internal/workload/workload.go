@@ -22,8 +22,8 @@ import (
 	labelsutil "k8s.io/kubernetes/pkg/util/labels"
 )
 
-// FieldManager is the manager of the fields that controllers write.
-const FieldManager = "kube-controller-manager"
+// UserAgent is that of the controllers.
+const UserAgent = "kube-controller-manager"
 
 // node is the name of the node for a DaemonSet's Pod.
 const node = "node"
@@ -47,14 +47,15 @@ func User(kind schema.GroupVersionKind) string {
 	return serviceaccount.MakeUsername(metav1.NamespaceSystem, accounts[kind])
 }
 
-// Children returns what a controller creates for a stored workload, in order. The last is a Pod or another workload. A
-// workload that is suspended or has no replicas is treated as if it ran.
-func Children(stored []byte) ([]*unstructured.Unstructured, error) {
+// Children returns the metadata of a stored workload, and what its controller creates, in order. The last is a Pod or another
+// workload. A workload that is suspended or has no replicas is treated as if it ran.
+func Children(stored []byte) (metav1.Object, []*unstructured.Unstructured, error) {
 	parent, kind, err := decode(stored)
 	if err != nil {
-		return nil, err
+		return nil, nil, err
 	}
-	owner := metav1.NewControllerRef(parent.(metav1.Object), *kind)
+	metadata := parent.(metav1.Object)
+	owner := metav1.NewControllerRef(metadata, *kind)
 	children := make([]runtime.Object, 1)
 	switch parent := parent.(type) {
 	case *appsv1.Deployment:
@@ -75,9 +76,10 @@ func Children(stored []byte) ([]*unstructured.Unstructured, error) {
 		err = fmt.Errorf("%s is not a workload", kind.Kind)
 	}
 	if err != nil {
-		return nil, err
+		return nil, nil, err
 	}
-	return toUnstructured(children, parent.(metav1.Object).GetNamespace())
+	converted, err := toUnstructured(children, metadata.GetNamespace())
+	return metadata, converted, err
 }
 
 // decode returns a workload as a controller has it after reading protobuf. The hash of a template tells nil from empty.
