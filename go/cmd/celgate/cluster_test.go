@@ -1,16 +1,26 @@
 package main
 
 import (
+	"encoding/json"
 	"fmt"
 	"io"
 	"net/http"
 	"net/http/httptest"
 	"os"
+	"os/exec"
 	"path/filepath"
 	"strings"
+	"sync"
 	"testing"
+	"time"
 
 	"github.com/rogpeppe/go-internal/testscript"
+	"k8s.io/apimachinery/pkg/api/meta"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/client-go/dynamic"
+
+	"github.com/celgate/celgate/go/cmd/celgate/internal/manifests"
+	"github.com/celgate/celgate/go/testing/testserver"
 )
 
 // TestCommandsWithCluster runs the scripts of testdata/cluster against a server that answers GET /a/b with the script's file
@@ -40,4 +50,69 @@ func TestCommandsWithCluster(t *testing.T) {
 				contexts: [{name: test, context: {cluster: c, namespace: shop}}], current-context: test}`, server.URL), 0o600)
 		},
 	})
+}
+
+// TestSnapshotOfServer compares the verdicts with a snapshot, once the server is gone, with the server's own answers.
+func TestSnapshotOfServer(t *testing.T) {
+	binary := os.Getenv("CELGATE_KUBE_APISERVER")
+	if binary == "" {
+		t.Skip("skipped: CELGATE_KUBE_APISERVER names no server to compare with")
+	}
+	t.Parallel()
+	server, err := testserver.Start(t.Context(), testserver.Options{Binary: binary, Engine: "upstream", Dir: t.TempDir(), Port: "16591"})
+	if err != nil {
+		t.Fatal(err)
+	}
+	stop := sync.OnceFunc(server.Stop)
+	defer stop()
+	create(t, server, "testdata/snapshot/cluster.yaml", nil)
+	time.Sleep(2 * time.Second) // the plugins look for new policies every second
+	var want []string
+	for deadline := time.Now().Add(time.Minute); want == nil || want[0] != "" && time.Now().Before(deadline); {
+		time.Sleep(time.Second)
+		want = create(t, server, "testdata/snapshot/objects.yaml", []string{metav1.DryRunAll})
+	}
+	saved := filepath.Join(t.TempDir(), "saved")
+	if output, err := exec.Command("celgate", "snapshot", "--kubeconfig", server.Kubeconfig(), saved).CombinedOutput(); err != nil {
+		t.Fatalf("%s: %s", err, output)
+	}
+	stop()
+	if found, _ := exec.Command("grep", "-rlE", "hunter2|aHVudGVyMg", saved).Output(); len(found) > 0 {
+		t.Errorf("a Secret is in %s", found)
+	}
+	output, _ := exec.Command("celgate", "check", "--operation=create", "--snapshot", saved, "-o", "json", "testdata/snapshot/objects.yaml").Output()
+	var report struct {
+		Results []struct{ Kind, Name, Message string }
+	}
+	if err := json.Unmarshal(output, &report); err != nil || len(report.Results) != len(want) {
+		t.Fatalf("%v: %s", err, output)
+	}
+	for i, v := range report.Results {
+		if v.Message != want[i] || (v.Message == "") != strings.HasPrefix(v.Name, "good") {
+			t.Errorf("%s %s: %q, but the server answers %q", v.Kind, v.Name, v.Message, want[i])
+		}
+	}
+}
+
+// create returns the server's error for each object of a file, or "". Only a dry run may fail.
+func create(t *testing.T, server *testserver.Server, file string, dryRun []string) (answers []string) {
+	config, err := server.Config("")
+	if err != nil {
+		t.Fatal(err)
+	}
+	config.QPS = -1
+	for document, err := range manifests.File(file).Documents(nil) {
+		if err != nil {
+			t.Fatal(err)
+		}
+		resource, _ := meta.UnsafeGuessKindToResource(document.Object.GroupVersionKind())
+		_, err = dynamic.NewForConfigOrDie(config).Resource(resource).Namespace(document.Object.GetNamespace()).
+			Create(t.Context(), document.Object, metav1.CreateOptions{DryRun: dryRun, FieldValidation: "Strict"})
+		if answers = append(answers, ""); err != nil && dryRun == nil {
+			t.Fatalf("%s: %s", document.Place, err)
+		} else if err != nil {
+			answers[len(answers)-1] = err.Error()
+		}
+	}
+	return answers
 }

@@ -18,8 +18,8 @@ import (
 
 // DecodeSettings converts the text of one of celgate's own files to JSON. The text must be normalized.
 func DecodeSettings(text []byte) (json.RawMessage, error) {
-	if err := new(AliasLimit).Check(text); err != nil {
-		return nil, err
+	if err := CheckSyntax("", text); err != nil {
+		return nil, fmt.Errorf("line %d: %w", err.Line, err.Err)
 	}
 	if err := checkSingleDocument(text); err != nil {
 		return nil, err

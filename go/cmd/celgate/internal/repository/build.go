@@ -91,7 +91,7 @@ func (b *build) run(index objectIndex) *buildResult {
 	files := b.newFiles(false)
 	built, err := files.kustomize()
 	if err != nil {
-		return b.failure(err)
+		return b.failure(files.causeOf(err))
 	}
 	result, origins := &buildResult{}, b.origins(built, files, index)
 	for i, r := range built {

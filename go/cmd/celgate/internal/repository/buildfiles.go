@@ -34,6 +34,8 @@ type buildFiles struct {
 	aliases      manifests.AliasLimit
 	// generatorFiles are copied into ConfigMaps and Secrets as they are.
 	generatorFiles map[string]bool
+	// parsed are the files that kustomize reads as YAML.
+	parsed []string
 	// failure is the first refusal. Kustomize hides some errors of reading.
 	failure error
 	// hasSchema is true if a kustomization has the field openapi.
@@ -88,13 +90,25 @@ func (f *buildFiles) read(path string, info os.FileInfo) ([]byte, error) {
 			return nil, err
 		}
 	}
-	if !isKustomization(filepath.Base(path)) {
-		if manifests.HasExtension(path) && !f.generatorFiles[canonical(path)] {
-			return normal, nil
-		}
+	own := isKustomization(filepath.Base(path))
+	if !own && (!manifests.HasExtension(path) || f.generatorFiles[canonical(path)]) {
 		return text, nil
 	}
+	if f.parsed = append(f.parsed, path); !own {
+		return normal, nil
+	}
 	return f.readKustomization(path, normal)
+}
+
+// causeOf returns a syntax error in one of the files, whose line and likely cause kustomize does not tell, or else err.
+func (f *buildFiles) causeOf(err error) error {
+	for _, path := range slices.Backward(f.parsed) {
+		text, _ := readText(path) // it was read before
+		if wrong := manifests.CheckSyntax(path, text); wrong != nil && filepath.Ext(path) != ".json" {
+			return wrong
+		}
+	}
+	return err
 }
 
 // isClone reports whether a file is in a repository that kustomize has cloned.
