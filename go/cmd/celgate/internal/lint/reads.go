@@ -57,6 +57,10 @@ func (x *expression) readOf(id int64, key string) *read {
 	}
 	var named, computed *read
 	for node = outermost(node); node != nil; {
+		if isCall(node, operators.OptSelect) || isCall(node, operators.OptIndex) { // its operand is read as usual
+			node = node.Children()[0]
+			continue
+		}
 		operand, name, indexed := operandOf(node)
 		if operand != nil && (name == key || name == "" && indexed) {
 			found := &read{node: node, parent: x.textOf(operand), key: key, indexed: indexed}

@@ -14,6 +14,11 @@
   quote: "has(object.metadata.labels) && …"
   edits: [["object.metadata.labels.owner", "has(object.metadata.labels) && has(object.metadata.labels.owner) && object.metadata.labels.owner"]]
   changes: "^CREATE configmaps .*: denied by an error -> denied$"
+- rule: optional-field
+  policy: {rule: "configmaps CREATE", validation: "object.metadata.labels.?owner.orValue('') != 'nobody'"}
+  quote: "!has(object.metadata.labels) || …"
+  edits: [["object.metadata.labels.?", "!has(object.metadata.labels) || object.metadata.labels.?"]]
+  changes: "^CREATE configmaps .*: denied by an error -> admitted$"
 - rule: or-value
   policy: {rule: "pods CREATE", validation: "!object.spec.hostNetwork.orValue(false)"}
   quote: "write object.spec.?hostNetwork.orValue(…)"
