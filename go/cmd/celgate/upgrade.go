@@ -25,7 +25,8 @@ messages, mutations, policies that no longer compile or are no longer served, an
 
 Objects come from files, directories or standard input ("-") as for check, with kustomizations, charts and celgate.yaml,
 and from the test suites among them. Without FILE they come from the cluster as for audit, unless only files are named
-with -p. Policies are also tried on the typical objects of lint. Nothing is written to a cluster.
+with -p. The Pods of workloads in files are compared, too. Policies are also tried on the typical objects of lint.
+Nothing is written to a cluster.
 
 The exit status is 0 if no decision changes, 1 if any does, and 2 if that cannot be told.`,
 		Example: `  celgate upgrade --to 1.37
@@ -49,6 +50,7 @@ The exit status is 0 if no decision changes, 1 if any does, and 2 if that cannot
 					return err
 				}
 			}
+			in.request.Pods = true
 			options.To, options.Cluster, options.Request = to.minor, in.cluster, in.request
 			summary, err := writeChanges(command, &options, output)
 			switch {

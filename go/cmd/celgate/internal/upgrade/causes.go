@@ -63,8 +63,8 @@ var causes = []cause{
 		"lists that + joins in an apply configuration are checked like a list literal", "give each struct the type of its field, such as Object.spec.volumes"},
 	{38, `quantity\s*\(`, "", "quantity-digits", "quantities keep 29 digits", "use quantities with fewer digits"},
 	{37, `optional\.of|optMap|optFlatMap`, "", "nested-optional",
-		"an optional keeps its value as it is when a variable, branch or selection reads it. Before, a nested optional was unwrapped",
-		"use optFlatMap for an optional within an optional"},
+		"an optional keeps its value as it is when a variable, branch or selection reads it. Before, a nested optional was unwrapped, and a quantity was an error",
+		"use optFlatMap for an optional within an optional, and call quantity() after value() or orValue()"},
 	{37, `(?s)Object\s*\{.*:\s*(object|oldObject|params|variables)\.`, fallsBack, "empty-list",
 		"an empty list that an apply configuration takes from the object becomes null", "leave the field out"},
 	{37, `[=!]=|\sin\s|sets\.|distinct|[iI]ndexOf`, "", "typed-values",
@@ -103,9 +103,11 @@ func (c *comparison) explain(e *evidence) Explanation {
 	if calls := e.orCallsOf(e.field); len(calls) > 0 && c.crosses(37) && mayFail {
 		explanation, fixes := orValueCause, []string{}
 		for _, call := range calls {
-			fixes = append(fixes, fmt.Sprintf("in %s, %s", call.Field, call.Advice))
+			if fix := fmt.Sprintf("in %s, %s", call.Field, call.Advice); !slices.Contains(fixes, fix) {
+				fixes = append(fixes, fix)
+			}
 		}
-		explanation.Fix = strings.Join(slices.Compact(fixes), "; ")
+		explanation.Fix = strings.Join(fixes, "; ")
 		return explanation
 	}
 	expressions := e.expressionsOf(e.field)

@@ -42,7 +42,7 @@ func (c *comparison) send(ctx context.Context, work *call, typical bool) ([]*obs
 		r := &request{before: before.Observations[i], after: after.Observations[i]}
 		if len(work.Documents) > 0 {
 			r.place, r.object, r.name = work.Documents[i].Place, work.Documents[i].Object, r.before.Object
-			if !sameOutcomes(r.before, r.after) {
+			if !sameOutcomes(r.before, r.after) || r.before.Pod != nil && r.after.Pod != nil && !sameOutcomes(r.before.Pod, r.after.Pod) {
 				again, err := c.sides.repeat(ctx, &call{Existing: work.Existing, Documents: work.Documents[i : i+1], Request: work.Request})
 				if err != nil {
 					return nil, err
@@ -57,12 +57,34 @@ func (c *comparison) send(ctx context.Context, work *call, typical bool) ([]*obs
 			}
 		}
 		c.compare(r)
+		c.comparePod(r)
 	}
 	if !typical {
 		c.summary.Requests += len(before.Observations)
 		c.progress.Objects("compared", int64(c.summary.Requests), 0)
 	}
 	return slices.Concat(before.Observations, after.Observations), nil
+}
+
+// comparePod compares what the controllers create for a workload that both versions admit. If only one version gets as far
+// as the Pod, the other has denied an object before it.
+func (c *comparison) comparePod(workload *request) {
+	if workload.before.Pod == nil || workload.after.Pod == nil {
+		return
+	}
+	r := *workload
+	r.before, r.after = workload.before.Pod, workload.after.Pod
+	if r.again != nil {
+		r.again = r.again.Pod
+	}
+	if r.before.Kind == r.after.Kind {
+		r.name = "the " + r.before.Kind + " of " + workload.name
+	} else if r.name = "the Pod of " + workload.name; r.before.Kind == "Pod" {
+		r.before = &observation{Decision: verdict.Admitted, Validated: true}
+	} else {
+		r.after = &observation{Decision: verdict.Admitted, Validated: true}
+	}
+	c.compare(&r)
 }
 
 func sameOutcomes(a, b *observation) bool {

@@ -144,6 +144,9 @@ func (c *comparison) compareEntries(ctx context.Context, r *repository.Repositor
 		if verdict.IsPolicyOrBinding(document.Object) && declared[document.Place] {
 			continue
 		}
+		if !declared[document.Place] && c.isParam(document) { // the checker loads only those of policies with a binding
+			c.documents, declared[document.Place] = append(c.documents, document), true
+		}
 		c.hasObjects = c.hasObjects || !declared[document.Place]
 		if work.Documents = append(work.Documents, document); len(work.Documents) == batchSize {
 			if _, err := c.send(ctx, work, false); err != nil {
@@ -154,4 +157,12 @@ func (c *comparison) compareEntries(ctx context.Context, r *repository.Repositor
 	}
 	_, err := c.send(ctx, work, false)
 	return err
+}
+
+// isParam reports whether an object has the paramKind of a policy.
+func (c *comparison) isParam(d *manifests.Document) bool {
+	return slices.ContainsFunc(c.subjects, func(s *subject) bool {
+		kind := s.policy.Spec.ParamKind
+		return kind != nil && kind.APIVersion == d.Object.GetAPIVersion() && kind.Kind == d.Object.GetKind()
+	})
 }

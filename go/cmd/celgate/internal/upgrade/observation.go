@@ -16,12 +16,14 @@ import (
 // observation is what one version does with a request.
 type observation struct {
 	// Object is the kind and name, for display.
-	Object   string
-	Decision verdict.Decision
-	Message  string
+	Object, Kind string
+	Decision     verdict.Decision
+	Message      string
 	// Validated is true if the request reached the validating policies.
 	Validated   bool
 	Evaluations []*evaluation
+	// Pod is the observation of Verdict.Pod, or nil.
+	Pod *observation
 }
 
 // policyKey identifies a policy in a cluster.
@@ -61,8 +63,8 @@ type outcome struct {
 	Text string
 }
 
-func observe(server *apiserver.Server, v *verdict.Verdict) (*observation, error) {
-	o := &observation{Object: v.Object(), Decision: v.Decision, Message: v.Message, Validated: v.Evaluated.Validated}
+func observe(server *apiserver.Server, v *verdict.Verdict) (o *observation, err error) {
+	o = &observation{Object: v.Object(), Kind: v.Kind, Decision: v.Decision, Message: v.Message, Validated: v.Evaluated.Validated}
 	for _, e := range v.Evaluated.Trace.Evaluations {
 		policy := server.Policies().Of(e)
 		if policy == nil {
@@ -78,7 +80,10 @@ func observe(server *apiserver.Server, v *verdict.Verdict) (*observation, error)
 			Outcomes:      outcomes, Costs: e.Costs, Foreign: apiserver.HasForeignMutation(e),
 		})
 	}
-	return o, nil
+	if v.Pod != nil {
+		o.Pod, err = observe(server, v.Pod)
+	}
+	return o, err
 }
 
 func outcomesOf(server *apiserver.Server, evaluated *apiserver.Evaluated, policy *policyset.Policy, e *trace.Evaluation) (map[string]outcome, error) {

@@ -136,7 +136,9 @@ func selectOldVersion(ctx context.Context, cluster *verdict.Cluster, to apiserve
 			return err
 		}
 	}
-	if apiserver.Version() == to {
+	if apiserver.Version() == to && to == apiserver.Oldest {
+		return fmt.Errorf("%s is the oldest version. --to takes the new one", to)
+	} else if apiserver.Version() == to {
 		return fmt.Errorf("the old and the new version are both %s. Select two versions with --from and --to", to)
 	}
 	return nil
@@ -210,11 +212,18 @@ func (c *comparison) warn(warnings ...string) {
 }
 
 func (c *comparison) finish() {
+	var unbound []string
 	for _, s := range c.subjects {
 		c.checkSyntax(s)
 		if !s.reached {
 			c.summary.Typical++
 		}
+		if len(s.policy.Bindings) == 0 {
+			unbound = append(unbound, s.policy.Name)
+		}
+	}
+	if len(unbound) > 0 && c.hasObjects {
+		c.warn("policies without a binding are tried on typical objects, but not on yours: " + report.Names(unbound))
 	}
 	if apiserver.Engine() == "upstream" {
 		c.add(&Change{
@@ -228,6 +237,9 @@ func (c *comparison) finish() {
 		c.summary.count(change)
 	}
 	c.summary.Policies, c.summary.General = len(c.subjects), append(c.summary.General, c.generalNotes()...)
+	if c.summary.Decisions == 0 && c.summary.Risks > 0 {
+		c.summary.General = append(c.summary.General, "other requests may get other decisions. With --fail-on=warn, these changes give the exit status 1")
+	}
 	if c.summary.Requests > 0 {
 		c.summary.General = append(c.summary.General, fmt.Sprintf(
 			"for both versions, built-in kinds are defaulted and validated by the code of %s, with their feature gates as far as it knows them", apiserver.Built))
