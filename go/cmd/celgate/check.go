@@ -81,7 +81,7 @@ The exit status is 0 if all objects are admitted, 1 if any is denied, and 2 if a
 	flags.StringVarP(&options.output, "output", "o", "text", "Output format. One of: text, json, junit, sarif, github, yaml (the objects as they would be stored)")
 	flags.BoolVar(&options.all, "all", false, "List every violation of an object. The API server reports only the first denial")
 	flags.BoolVar(&options.pods, "pods", false, "Let the Pods of workloads change the exit status. Otherwise they are only reported")
-	flags.BoolVarP(&options.verbose, "verbose", "v", false, "List the files that are skipped")
+	flags.BoolVarP(&options.verbose, "verbose", "v", false, "List all files and kinds that are skipped")
 	flags.StringVar(&options.failOn, "fail-on", "deny", "When to exit with status 1: \"deny\" if an object is denied, \"warn\" also if there are warnings")
 	return command
 }
@@ -140,7 +140,7 @@ func check(command *cobra.Command, in *inputs, paths []string, options *checkOpt
 		if err := options.write(command, out, v, progress); err != nil {
 			return nil, err
 		}
-		progress.Objects(cmp.Or(v.Target, "checked"), int64(summary.Total()), 0)
+		progress.Objects("checking "+cmp.Or(v.Target, "files"), int64(summary.Total()), 0)
 	}
 	progress.End()
 	summary.Finish(checker, r)

@@ -25,8 +25,8 @@ func newInitCommand() *cobra.Command {
 		Long: `Look at the manifests, kustomizations and charts of a directory, and write a ` + config.FileName + ` for them. Defaults to the
 current directory.
 
-It skips custom resources without a CRD. It excludes files that a policy test expects to be denied, and what cannot be
-built without a download or a plugin. It prints each such decision.`,
+It skips custom resources without a CRD. It excludes files that a policy test expects to be denied, and excepts what
+cannot be built without a download or a plugin. It prints each such decision.`,
 		Example: "  celgate init && celgate check .",
 		Args:    cobra.MaximumNArgs(1),
 		RunE: func(command *cobra.Command, args []string) error {
@@ -81,7 +81,7 @@ func newDraft(command *cobra.Command, in *inputs) (*config.Draft, error) {
 		}
 		draft.Add(v)
 		objects++
-		progress.Objects(cmp.Or(v.Target, "files"), objects, 0)
+		progress.Objects("checking "+cmp.Or(v.Target, "files"), objects, 0)
 	}
 	for _, skipped := range r.Skipped() {
 		if suite.IsFile(skipped.File) && skipped.Reason == repository.NoObjects {

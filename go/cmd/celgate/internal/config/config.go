@@ -146,6 +146,8 @@ func (c *Config) checkVariables() error {
 	for _, name := range slices.Sorted(maps.Keys(c.Variables)) {
 		if value := c.Variables[name]; !variableName.MatchString(name) {
 			return fmt.Errorf("variables: %q is not a valid name. Write it without ${ and }", name)
+		} else if name == "true" || name == "false" {
+			return errors.New("variables: YAML reads a name such as Y, N or ON as a boolean. Put the name in quotes")
 		} else if !value.isString && !exactScalar.MatchString(value.text) {
 			return fmt.Errorf("variables.%s must be a string. Put the value in quotes", name)
 		}

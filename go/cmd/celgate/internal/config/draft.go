@@ -11,6 +11,7 @@ import (
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/manifests"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/report"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/repository"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/verdict"
 )
 
@@ -23,6 +24,8 @@ type Draft struct {
 	// Exclude has the reason for each path.
 	Exclude map[string]string
 
+	// unbuilt are the builds that need something. An exclusion would make the bases of such an overlay count as overlays.
+	unbuilt                []*repository.BuildError
 	variables              []string
 	unknownKinds, tooLarge int
 	// withPolicies and withWorkloads are kustomizations.
@@ -44,8 +47,8 @@ func (d *Draft) Add(v *verdict.Verdict) {
 		d.unknownKinds++
 	case v.Hint == verdict.TooLargeHint:
 		d.tooLarge++
-	case v.BuildError != nil && v.BuildError.Needs != "" && filepath.Dir(v.File) != ".":
-		d.Exclude[filepath.Dir(v.File)] = "it needs " + v.BuildError.Needs
+	case v.BuildError != nil && v.BuildError.Needs != "" && !slices.ContainsFunc(d.unbuilt, func(e *repository.BuildError) bool { return e.File == v.File }):
+		d.unbuilt = append(d.unbuilt, v.BuildError)
 	}
 }
 
@@ -106,6 +109,11 @@ func (d *Draft) Text() (text string, decisions []string) {
 		decisions = append(decisions, fmt.Sprintf("exclude: %s, as %s.", path, d.Exclude[path]))
 	}
 	section("Files and directories that are not checked, written as in .gitignore.", append(lines, "# - /examples")...)
-	section("Findings that do not count.", "exceptions:", "# - {policy: no-host-network, kind: DaemonSet, name: node-exporter, reason: it measures the node}")
+	lines = []string{"exceptions:"}
+	for _, e := range d.unbuilt {
+		lines = append(lines, fmt.Sprintf("- {path: %s, reason: %q}", quote("/"+e.File), "it needs "+e.Needs))
+		decisions = append(decisions, fmt.Sprintf("exceptions: %s is not checked, as it needs %s.", filepath.Dir(e.File), e.Needs))
+	}
+	section("Findings that do not count.", append(lines, "# - {policy: no-host-network, kind: DaemonSet, name: node-exporter, reason: it measures the node}")...)
 	return file.String(), decisions
 }

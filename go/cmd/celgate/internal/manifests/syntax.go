@@ -53,6 +53,7 @@ func syntaxError(place Place, chunk []byte, err error) *Error {
 	case bytes.Contains(near, []byte("```")):
 		text += ". Remove the lines with ```"
 	case bytes.Contains(near, []byte("{{")):
+		text, _, _ = strings.Cut(text, ": map[interface {}]")
 		text += ". This is a template: render it first, as with `helm template`"
 	}
 	if !textResemblesObject(chunk) && !IsAliasLimit(err) {

@@ -64,7 +64,7 @@ func (p *Progress) cancel() {
 
 // Objects reports how many objects of source have been checked. total is 0 if it is unknown.
 func (p *Progress) Objects(source string, done, total int64) {
-	text := fmt.Sprintf("%s: %d objects", source, done)
+	text := source + ": " + Count(int(done), "object", "objects")
 	if total > done {
 		text = fmt.Sprintf("%s: %d of %d objects", source, done, total)
 	}

@@ -133,6 +133,7 @@ var noise = regexp.MustCompile(`(?s)` + strings.Join([]string{
 	`^(.*recursed accumulation of path '[^']*': )?(accumulating resources: )?(accumulation err='accumulating resources from )?`, // for each level of bases
 	`': must build at directory: .*`, // it tries a file that fails as a directory
 	" with config: `\n.*\n`", `literal sources \[.*\]: `, `\npatch: .*`,
+	`evalsymlink failure on '[^']*' : lstat `,
 }, "|"))
 
 // failure describes an error, with the flag that would help.

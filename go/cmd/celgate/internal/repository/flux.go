@@ -21,7 +21,7 @@ const fluxGroup = "kustomize.toolkit.fluxcd.io"
 // fluxSpec has the fields of a Flux Kustomization that change what is applied.
 type fluxSpec struct {
 	Path                                    string
-	SourceRef                               struct{ Kind string }
+	SourceRef                               source
 	TargetNamespace, NamePrefix, NameSuffix string
 	Components, BuildMetadata               []string
 	IgnoreMissingComponents                 bool
@@ -70,22 +70,24 @@ type fluxKustomization struct {
 	path string
 }
 
-// asFlux returns nil unless a document is a Flux Kustomization for one of the directories that are read. Nothing tells
-// which GitRepository is this one, so the path decides. The root is not followed, as every repository has one.
-func (r *Repository) asFlux(d *manifests.Document) *fluxKustomization {
+// readFlux returns nil unless a document is a Flux Kustomization whose source is a repository.
+func (r *Repository) readFlux(d *manifests.Document) *fluxKustomization {
 	if kind := d.Object.GroupVersionKind(); kind.Group != fluxGroup || kind.Kind != "Kustomization" {
 		return nil
 	}
 	f := &fluxKustomization{Place: d.Place, name: d.Object.GetName(), namespace: d.Object.GetNamespace()}
 	spec, err := json.Marshal(d.Object.Object["spec"])
-	if err != nil || json.Unmarshal(spec, &f.fluxSpec) != nil {
+	if err != nil || json.Unmarshal(spec, &f.fluxSpec) != nil || !strings.HasSuffix(f.SourceRef.Kind, "Repository") {
 		return nil
 	}
 	f.path = canonical(filepath.Join(r.options.Root, f.Path))
-	if !strings.HasSuffix(f.SourceRef.Kind, "Repository") || f.path == r.options.Root || r.directories[f.path] == "" {
-		return nil
-	}
 	return f
+}
+
+// follows reports whether a Kustomization, which may be nil, is for one of the directories that are read. The root is not
+// followed, as every repository has one.
+func (r *Repository) follows(f *fluxKustomization) bool {
+	return f != nil && f.path != r.options.Root && r.directories[f.path] != "" && !r.foreign[f.SourceRef]
 }
 
 // key identifies a Kustomization before and after a parent's kustomization has given it a namespace.
@@ -93,18 +95,18 @@ func (f *fluxKustomization) key() [3]string { return [3]string{f.path, f.name, f
 
 // findFlux finds the Flux Kustomizations as they are written, to know which directories Flux builds.
 func (r *Repository) findFlux() {
+	var documents []*manifests.Document
 	for _, file := range r.files {
-		if text, err := readText(file.path); err != nil || !bytes.Contains(text, []byte(fluxGroup+"/v")) {
+		if text, err := readText(file.path); err != nil || !bytes.Contains(text, []byte(".toolkit.fluxcd.io/v")) {
 			continue
 		}
-		for document, err := range manifests.File(file.name).Documents([]string{"Kustomization"}) {
+		for document, err := range manifests.File(file.name).Documents([]string{"Kustomization", "GitRepository"}) {
 			if err == nil {
-				if f := r.asFlux(document); f != nil {
-					r.flux = append(r.flux, f)
-				}
+				documents = append(documents, document)
 			}
 		}
 	}
+	r.chooseFlux(documents)
 	for _, f := range r.flux {
 		for _, path := range r.generate(f.path) {
 			r.generated[path] = true

@@ -61,14 +61,23 @@ func (r *Repository) releasesOf(dir string) (releases []Chart) {
 	return releases
 }
 
+// helmFlags returns the flags that give a chart the server's capabilities, as `helm install` discovers them.
+func (s Server) helmFlags() []string {
+	flags := []string{"--kube-version=" + s.Version}
+	for _, kind := range s.Kinds() {
+		flags = append(flags, fmt.Sprintf("--api-versions=%s,%[1]s/%s", kind.GroupVersion(), kind.Kind))
+	}
+	return flags
+}
+
 // render returns the objects that `helm install` would send.
-func (c Chart) render(ctx context.Context, helm string, s Server) *Target {
+func (c Chart) render(ctx context.Context, helm, namespace string, flags []string) *Target {
 	target := &Target{Name: c.Path}
 	if len(c.Values) > 0 {
 		target.Name += " with " + filepath.Base(c.Values[len(c.Values)-1])
 	}
-	c.Release, c.Namespace = cmp.Or(c.Release, "release-name"), cmp.Or(c.Namespace, s.Namespace)
-	args := []string{"template", "--include-crds", "--skip-tests", "--kube-version=" + s.Version, "--namespace=" + c.Namespace}
+	c.Release, c.Namespace = cmp.Or(c.Release, "release-name"), cmp.Or(c.Namespace, namespace)
+	args := append([]string{"template", "--include-crds", "--skip-tests", "--namespace=" + c.Namespace}, flags...)
 	for _, values := range c.Values {
 		args = append(args, "--values="+canonical(values))
 	}

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
 	"sync"
 
@@ -30,7 +31,8 @@ func ParsePatterns(patterns []string, dirs ...string) (parsed Patterns, err erro
 			}
 			parsed = append(parsed, gitignore.ParsePattern(rest, split(canonical(base))))
 		}
-		if filepath.IsAbs(pattern) {
+		// A leading slash anchors a pattern, unless it begins the absolute path of one of the directories.
+		if filepath.IsAbs(pattern) && slices.ContainsFunc(dirs, func(dir string) bool { return contains(canonical(dir), canonical(pattern)) }) {
 			parsed = append(parsed, gitignore.ParsePattern(canonical(pattern), nil))
 		}
 	}

@@ -42,6 +42,8 @@ type Repository struct {
 	kustomizations []*kustomization
 	charts         []string
 	flux           []*fluxKustomization
+	// foreign has the sources that stand for other repositories.
+	foreign map[source]bool
 	// byPath has the kustomizations, and directories the names of all directories, by their canonical paths.
 	byPath      map[string]*kustomization
 	directories map[string]string
@@ -78,12 +80,13 @@ type Reason string
 
 // The reasons.
 const (
-	NoObjects Reason = "no objects"
-	Ignored   Reason = "ignored by git"
-	Excluded  Reason = "excluded"
-	Unlisted  Reason = "not in the kustomization"
-	Unused    Reason = "unused component or library chart"
-	NoHelm    Reason = "helm is missing"
+	NoObjects  Reason = "no objects"
+	Ignored    Reason = "ignored by git"
+	Excluded   Reason = "excluded"
+	Unlisted   Reason = "not in the kustomization"
+	Unused     Reason = "unused component or library chart"
+	NoHelm     Reason = "helm is missing"
+	BrokenLink Reason = "broken symlink"
 )
 
 // Open finds the content of files, directories and "-". texts replace the files of their names.
@@ -244,7 +247,7 @@ func (r *Repository) Warnings() []string {
 
 // someOf returns the first names, and counts the others.
 func someOf(names []string) string {
-	const shown = 5
+	const shown = 3
 	text := report.FirstNames(names, shown)
 	if len(names) > shown {
 		text += ", which --verbose lists"

@@ -85,6 +85,8 @@ func (s *scanner) walk(dir, path string) error {
 			if err := s.walk(name, inner); err != nil {
 				return err
 			}
+		case entry.Type()&fs.ModeSymlink != 0 && !exists(inner):
+			s.skip(name, BrokenLink)
 		case isSpecial(inner):
 			s.skip(name, NoObjects)
 		default:

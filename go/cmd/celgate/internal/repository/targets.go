@@ -10,6 +10,7 @@ import (
 	"path/filepath"
 	"slices"
 
+	"k8s.io/apimachinery/pkg/runtime/schema"
 	"sigs.k8s.io/yaml"
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/manifests"
@@ -60,6 +61,8 @@ func (e *BuildError) Message() string {
 type Server struct {
 	// Version is a version of Kubernetes, and Namespace the default namespace.
 	Version, Namespace string
+	// Kinds returns the kinds that it serves.
+	Kinds func() []schema.GroupVersionKind
 }
 
 // Targets returns the kustomizations' targets, and then those of the charts. It can be called once.
@@ -116,6 +119,10 @@ func (r *Repository) overlays(yield func(*Target) bool) {
 }
 
 func (r *Repository) releases(s Server) iter.Seq[*Target] {
+	var flags []string
+	if len(r.charts) > 0 { // before the server gets the objects of targets
+		flags = s.helmFlags()
+	}
 	return func(yield func(*Target) bool) {
 		helm, err := exec.LookPath("helm")
 		if err != nil {
@@ -124,7 +131,7 @@ func (r *Repository) releases(s Server) iter.Seq[*Target] {
 		}
 		for _, dir := range r.charts {
 			for _, release := range r.releasesOf(dir) {
-				if !yield(release.render(r.ctx, helm, s)) {
+				if !yield(release.render(r.ctx, helm, s.Namespace, flags)) {
 					return
 				}
 			}
@@ -173,7 +180,7 @@ func (r *Repository) follow(t *Target, roots []*fluxKustomization, followed map[
 	}
 	own := map[[3]string]bool{}
 	visit := func(f *fluxKustomization) {
-		if f == nil || own[f.key()] || len(own) > maxFluxBuilds {
+		if !r.follows(f) || own[f.key()] || len(own) > maxFluxBuilds {
 			return
 		}
 		own[f.key()], followed[f.path] = true, true
@@ -188,7 +195,7 @@ func (r *Repository) follow(t *Target, roots []*fluxKustomization, followed map[
 	descend := func() {
 		for ; next < len(t.Entries); next++ {
 			if e := t.Entries[next]; e.Err == nil {
-				visit(r.asFlux(e.Document))
+				visit(r.readFlux(e.Document))
 			}
 		}
 	}

@@ -97,7 +97,7 @@ func (all Exceptions) apply(v *Verdict, again resend) (beyond *Verdict, err erro
 		if denial, byPolicy := beyond.Denial(); byPolicy {
 			message = denial.DenialText()
 		}
-		v.Hint, v.cause = "Without a further exception: "+message, causeOf(beyond)
+		v.Hint, v.cause = "Also, without an exception: "+message, causeOf(beyond)
 	}
 	return beyond, nil
 }

@@ -3,9 +3,11 @@ package verdict
 import (
 	"context"
 	"fmt"
+	"path"
 	"slices"
 	"strings"
 
+	admissionregistrationv1 "k8s.io/api/admissionregistration/v1"
 	"k8s.io/apimachinery/pkg/api/meta"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
@@ -27,9 +29,30 @@ func (c *Checker) Skips(object *unstructured.Unstructured) bool {
 // lacksDefinition reports whether a kind is unknown and could be that of a CRD. It is false for a wrong version or a
 // misspelling of a known kind.
 func (c *Checker) lacksDefinition(kind schema.GroupVersionKind) bool {
-	return mayBeCustom(kind) && !slices.ContainsFunc(c.server.CustomKinds(), func(known schema.GroupKind) bool {
+	return mayBeCustom(kind) && !misspellsBuiltIn(kind) && !slices.ContainsFunc(c.server.CustomKinds(), func(known schema.GroupKind) bool {
 		return known.Group == kind.Group && manifests.IsMisspelling(kind.Kind, known.Kind)
 	})
+}
+
+// misspellsBuiltIn reports whether a kind is a built-in one in a group such as apps.k8s.io or networking.k8s.com.
+func misspellsBuiltIn(kind schema.GroupVersionKind) bool {
+	first, rest, _ := strings.Cut(kind.Group, ".")
+	withoutDomain := strings.TrimSuffix(kind.Group, path.Ext(kind.Group))
+	return rest == "k8s.io" && apiserver.HasType(schema.GroupVersionKind{Group: strings.TrimPrefix(first, "core"), Version: kind.Version, Kind: kind.Kind}) ||
+		apiserver.HasType(schema.GroupVersionKind{Group: withoutDomain + ".io", Version: kind.Version, Kind: kind.Kind})
+}
+
+// noteSkipped records the policies that name the API group and resource of a skipped object.
+func (c *Checker) noteSkipped(kind schema.GroupVersionKind) {
+	resource, _ := meta.UnsafeGuessKindToResource(kind)
+	names := func(rule admissionregistrationv1.NamedRuleWithOperations) bool {
+		return slices.Contains(rule.APIGroups, kind.Group) && (slices.Contains(rule.Resources, resource.Resource) || slices.Contains(rule.Resources, "*"))
+	}
+	for _, p := range c.server.Policies().Policies {
+		if len(p.Bindings) > 0 && p.Spec.MatchConstraints != nil && slices.ContainsFunc(p.Spec.MatchConstraints.ResourceRules, names) {
+			c.idle = appendNew(c.idle, fmt.Sprintf("%s (%s)", p.Name, kind.Kind))
+		}
+	}
 }
 
 // mayBeCustom reports whether a CRD can have a kind's group, which needs a dot.

@@ -37,6 +37,8 @@ type Checker struct {
 	// skipped are the files that flags name and that are not read.
 	skipped  []repository.SkippedFile
 	warnings []string
+	// idle are the policies for kinds that are skipped for the lack of a CRD.
+	idle []string
 	// targets has what the targets so far have added to the policies.
 	targets targetPolicies
 
@@ -186,7 +188,7 @@ func (c *Checker) readPath(ctx context.Context, path string) (documents []*manif
 
 // Describe returns what charts may ask about the server.
 func (c *Checker) Describe() repository.Server {
-	return repository.Server{Version: apiserver.Version().String(), Namespace: c.namespace}
+	return repository.Server{Version: apiserver.Version().String(), Namespace: c.namespace, Kinds: c.server.Served}
 }
 
 // definitionsFirst sorts CRDs first, so that custom kinds are known before their objects are added.

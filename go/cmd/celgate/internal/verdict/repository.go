@@ -56,6 +56,9 @@ func (c *Checker) checkEntry(ctx context.Context, r *repository.Repository, entr
 		return request.Exceptions.of(v, v).apply(v, nil)
 	}
 	if r.IsExcluded(entry.Document) || c.Skips(entry.Document.Object) {
+		if kind := entry.Document.Object.GroupVersionKind(); c.lacksDefinition(kind) {
+			c.noteSkipped(kind)
+		}
 		v := newVerdict(entry.Document)
 		v.Decision = Skipped
 		return v, nil

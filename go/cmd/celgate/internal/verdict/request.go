@@ -13,6 +13,7 @@ import (
 	"github.com/celgate/celgate/go/cmd/celgate/internal/apiserver"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/kubectl"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/live"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/manifests"
 )
 
 // send sends the requests for the object. A rejection by the server is not an error.
@@ -36,6 +37,11 @@ func (a *attempt) send() error {
 	}
 	if flag := a.cluster.Namespace; flag != "" && written != flag && written != "" && a.object.GetNamespace() != "" {
 		a.assume(fmt.Sprintf("--namespace=%s applies only to objects without a namespace", flag), "With this flag, kubectl rejects objects of other namespaces")
+	}
+	if written == "" && a.object.GetNamespace() != "" && a.document.Tool == manifests.Flux {
+		a.verdict.Assumptions = append(a.verdict.Assumptions, apiserver.Assumption{
+			Fact: "these objects get a namespace", Subject: a.object.GetKind() + " " + a.object.GetName(), Advice: "Flux rejects an object without one, so set targetNamespace",
+		})
 	}
 	if err := a.followOrder(mapping); err != nil {
 		return err

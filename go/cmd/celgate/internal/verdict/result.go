@@ -83,14 +83,11 @@ func (v *Verdict) IsAudited() bool { return len(v.Causing(v1.Audit)) > 0 }
 
 // lines returns the reasons of the verdict.
 func (v *Verdict) lines() (lines []string) {
-	for _, text := range []string{v.Message, v.Hint} {
-		if text != "" {
-			lines = append(lines, text)
-		}
-	}
+	lines = append(lines, v.Message)
 	for _, reason := range v.Exceptions {
 		lines = append(lines, "Exception: "+reason)
 	}
+	lines = slices.DeleteFunc(append(lines, v.Hint), func(line string) bool { return line == "" })
 	if v.listsViolations {
 		return append(lines, v.allLines()...)
 	}

@@ -147,6 +147,9 @@ func (s *Summary) Finish(c *Checker, r *repository.Repository) {
 	if s.Skipped = slices.Clone(c.skipped); r != nil {
 		s.Skipped, s.Warnings = append(s.Skipped, r.Skipped()...), append(s.Warnings, r.Warnings()...)
 	}
+	if s.Total() == 0 && len(s.Skipped)+len(s.SkippedKinds) > 0 {
+		s.Warnings = append(s.Warnings, "nothing is checked, as everything is skipped")
+	}
 	if len(s.repeated) > 0 {
 		s.Warnings = append(s.Warnings,
 			"objects that occur twice are checked independently, but kubectl would apply the second as an update: "+report.FirstNames(s.repeated, maxRepeated))
@@ -173,6 +176,9 @@ func (s *Summary) Total() int { return s.Admitted + s.Denied + s.Undecided + s.E
 // InputWarnings lets reports show the warnings prominently.
 func (s *Summary) InputWarnings() []string { return s.Warnings }
 
+// maxSkippedKinds is the number of lines for skipped kinds with which a summary fits a screen.
+const maxSkippedKinds = 10
+
 // Notes returns a line for each skipped kind, warning, assumption and note about the version.
 func (s *Summary) Notes() string {
 	var notes strings.Builder
@@ -181,8 +187,15 @@ func (s *Summary) Notes() string {
 			fmt.Fprintf(&notes, "Skipped: %s (%s)\n", report.Printable(skipped.File), skipped.Reason)
 		}
 	}
-	for _, kind := range s.SkippedKinds {
+	shown := s.SkippedKinds
+	if len(shown) > maxSkippedKinds && !s.Verbose {
+		shown = shown[:maxSkippedKinds-1]
+	}
+	for _, kind := range shown {
 		fmt.Fprintf(&notes, "Skipped: %d %s\n", kind.Count, report.Printable(kind.Name))
+	}
+	if rest := s.SkippedKinds[len(shown):]; len(rest) > 0 {
+		fmt.Fprintf(&notes, "Skipped: %d objects of %d other kinds, which --verbose lists\n", rest.total(), len(rest))
 	}
 	for _, warning := range s.Warnings {
 		fmt.Fprintf(&notes, "Warning: %s.\n", report.Printable(warning))
@@ -219,7 +232,7 @@ func (s *Summary) String() string {
 	optional(", %d excepted", s.Excepted)
 	fmt.Fprintf(&text, ". %s in force%s", report.Count(s.Policies, "policy", "policies"), s.SkippedText())
 	if len(s.Webhooks) > 0 {
-		return text.String() + ". Not simulated: the answers of the webhooks " + report.Printable(report.Names(s.Webhooks)) + "."
+		return text.String() + ". Not simulated: the answers of the webhooks " + report.Printable(report.FirstNames(s.Webhooks, 3)) + "."
 	}
 	return text.String() + ". Not simulated: webhooks that are not in the files, and resource quotas."
 }
@@ -242,12 +255,13 @@ func (s *Summary) podsLine() string {
 
 // skippedNouns has the singular and the plural for each reason.
 var skippedNouns = map[repository.Reason][2]string{
-	repository.NoObjects: {"file without objects", "files without objects"},
-	repository.Ignored:   {"git-ignored path", "git-ignored paths"},
-	repository.Excluded:  {"excluded path", "excluded paths"},
-	repository.Unlisted:  {"unlisted file", "unlisted files"},
-	repository.Unused:    {"unused component or library chart", "unused components or library charts"},
-	repository.NoHelm:    {"chart", "charts"},
+	repository.NoObjects:  {"file without objects", "files without objects"},
+	repository.Ignored:    {"git-ignored path", "git-ignored paths"},
+	repository.Excluded:   {"excluded path", "excluded paths"},
+	repository.Unlisted:   {"unlisted file", "unlisted files"},
+	repository.Unused:     {"unused component or library chart", "unused components or library charts"},
+	repository.BrokenLink: {"broken symlink", "broken symlinks"},
+	repository.NoHelm:     {"chart", "charts"},
 }
 
 // SkippedText counts what is not checked, after a comma. It is empty if there is nothing.

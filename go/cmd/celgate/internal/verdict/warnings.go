@@ -30,6 +30,9 @@ func (c *Checker) Warnings() []string {
 		warnings = append(warnings, UnboundWarning+report.Names(unbound))
 	}
 	warnings = append(warnings, c.targets.warnings()...)
+	if len(c.idle) > 0 {
+		warnings = append(warnings, "these policies are for skipped objects, and need their CRDs: "+report.Names(c.idle))
+	}
 	if len(orphans) > 0 {
 		warnings = append(warnings, "bindings without their policy have no effect: "+report.Names(orphans))
 	}
