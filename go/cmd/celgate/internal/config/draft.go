@@ -24,7 +24,7 @@ type Draft struct {
 	// Exclude has the reason for each path.
 	Exclude map[string]string
 
-	// unbuilt are the builds that need something. An exclusion would make the bases of such an overlay count as overlays.
+	// unbuilt are the builds that have failed.
 	unbuilt                []*repository.BuildError
 	variables              []string
 	unknownKinds, tooLarge int
@@ -47,7 +47,7 @@ func (d *Draft) Add(v *verdict.Verdict) {
 		d.unknownKinds++
 	case v.Hint == verdict.TooLargeHint:
 		d.tooLarge++
-	case v.BuildError != nil && v.BuildError.Needs != "" && !slices.ContainsFunc(d.unbuilt, func(e *repository.BuildError) bool { return e.File == v.File }):
+	case v.BuildError != nil && !slices.ContainsFunc(d.unbuilt, func(e *repository.BuildError) bool { return e.File == v.File }):
 		d.unbuilt = append(d.unbuilt, v.BuildError)
 	}
 }
@@ -109,10 +109,17 @@ func (d *Draft) Text() (text string, decisions []string) {
 		decisions = append(decisions, fmt.Sprintf("exclude: %s, as %s.", path, d.Exclude[path]))
 	}
 	section("Files and directories that are not checked, written as in .gitignore.", append(lines, "# - /examples")...)
+	// With an exclusion, the bases of an overlay would count as overlays.
 	lines = []string{"exceptions:"}
 	for _, e := range d.unbuilt {
-		lines = append(lines, fmt.Sprintf("- {path: %s, reason: %q}", quote("/"+e.File), "it needs "+e.Needs))
-		decisions = append(decisions, fmt.Sprintf("exceptions: %s is not checked, as it needs %s.", filepath.Dir(e.File), e.Needs))
+		// A kustomization beside a chart may read what the chart renders.
+		needs := func(other *repository.BuildError) bool {
+			return other.Needs != "" && filepath.Dir(other.File) == filepath.Dir(e.File)
+		}
+		if at := slices.IndexFunc(d.unbuilt, needs); at >= 0 {
+			lines = append(lines, fmt.Sprintf("- {path: %s, reason: %q}", quote("/"+e.File), "it needs "+d.unbuilt[at].Needs))
+			decisions = append(decisions, fmt.Sprintf("exceptions: %s is not built, as it needs %s.", e.File, d.unbuilt[at].Needs))
+		}
 	}
 	section("Findings that do not count.", append(lines, "# - {policy: no-host-network, kind: DaemonSet, name: node-exporter, reason: it measures the node}")...)
 	return file.String(), decisions
