@@ -78,7 +78,8 @@ The exit status is 0 if all objects are admitted, 1 if any is denied, and 2 if a
 	}
 	flags := command.Flags()
 	in.addFlags(flags)
-	flags.StringVarP(&options.output, "output", "o", "text", "Output format. One of: text, json, junit, sarif, github, yaml (the objects as they would be stored)")
+	flags.StringVarP(&options.output, "output", "o", "text",
+		"Output format. One of: text, json, junit, sarif, github, yaml (the objects as they would be stored)")
 	flags.BoolVar(&options.all, "all", false, "List every violation of an object. The API server reports only the first denial")
 	flags.BoolVar(&options.pods, "pods", false, "Let the Pods of workloads change the exit status. Otherwise they are only reported")
 	flags.BoolVarP(&options.verbose, "verbose", "v", false, "List all files and kinds that are skipped")

@@ -105,7 +105,8 @@ func describeSnapshot(out io.Writer, writer *snapshot.Writer, cluster *live.Clus
 		fmt.Fprintf(out, "%6d  %s\n", writer.Kinds[kind], report.Printable(kind))
 	}
 	if writer.Secrets > 0 {
-		fmt.Fprintf(out, "Not saved: %s. Objects that depend on them cannot be decided.\n", report.Count(writer.Secrets, "Secret that is a param", "Secrets that are params"))
+		fmt.Fprintf(out, "Not saved: %s. Objects that depend on them cannot be decided.\n",
+			report.Count(writer.Secrets, "Secret that is a param", "Secrets that are params"))
 	}
 	if !configured {
 		fmt.Fprintf(out, "Use it with --snapshot, or with `snapshot: %s` in %s.\n", report.Printable(dir), config.FileName)

@@ -121,6 +121,7 @@ func (d *Draft) Text() (text string, decisions []string) {
 			decisions = append(decisions, fmt.Sprintf("exceptions: %s is not built, as it needs %s.", e.File, d.unbuilt[at].Needs))
 		}
 	}
-	section("Findings that do not count.", append(lines, "# - {policy: no-host-network, kind: DaemonSet, name: node-exporter, reason: it measures the node}")...)
+	lines = append(lines, "# - {policy: no-host-network, kind: DaemonSet, name: node-exporter, reason: it measures the node}")
+	section("Findings that do not count.", lines...)
 	return file.String(), decisions
 }

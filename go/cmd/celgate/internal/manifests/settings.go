@@ -54,7 +54,8 @@ func checkSingleDocument(text []byte) error {
 		case err != nil:
 			return err
 		case !first && len(document.Content) > 0 && document.Content[0].Tag != "!!null":
-			return fmt.Errorf("line %d begins a second YAML document, but this file may have only one. Merge them, or move the second to another directory", document.Line)
+			return fmt.Errorf("line %d begins a second YAML document, but this file may have only one. Merge them, or move the second to another directory",
+				document.Line)
 		}
 	}
 }

@@ -49,7 +49,8 @@ func (r *Repository) chooseFlux(documents []*manifests.Document) {
 		r.warnings = append(r.warnings, "the repository lacks these paths of Flux Kustomizations: "+report.Names(lost))
 	}
 	if len(foreign) > 0 {
-		r.warnings = append(r.warnings, "these paths of Flux Kustomizations are not followed, as no git remote has the name of their source: "+report.Names(foreign))
+		r.warnings = append(r.warnings,
+			"these paths of Flux Kustomizations are not followed, as no git remote has the name of their source: "+report.Names(foreign))
 	}
 }
 

@@ -63,7 +63,8 @@ var causes = []cause{
 		"lists that + joins in an apply configuration are checked like a list literal", "give each struct the type of its field, such as Object.spec.volumes"},
 	{38, `quantity\s*\(`, "", "quantity-digits", "quantities keep 29 digits", "use quantities with fewer digits"},
 	{37, `optional\.of|optMap|optFlatMap`, "", "nested-optional",
-		"an optional keeps its value as it is when a variable, branch or selection reads it. Before, a nested optional was unwrapped, and a quantity was an error",
+		"an optional keeps its value as it is when a variable, branch or selection reads it. " +
+			"Before, a nested optional was unwrapped, and a quantity was an error",
 		"use optFlatMap for an optional within an optional, and call quantity() after value() or orValue()"},
 	{37, `(?s)Object\s*\{.*:\s*(object|oldObject|params|variables)\.`, fallsBack, "empty-list",
 		"an empty list that an apply configuration takes from the object becomes null", "leave the field out"},
@@ -75,8 +76,10 @@ var causes = []cause{
 // Causes that are not found by patterns.
 var (
 	orValueCause  = Explanation{Cause: "or-value", Reason: "since 1.37, or and orValue fail on a value that is not optional. Before, they returned it"}
-	mutationCause = Explanation{"earlier-mutation", "an earlier mutation leaves a different object", "fix the MutatingAdmissionPolicy that this report lists for the same object"}
-	serverCause   = Explanation{"api-server", "the API server's own defaults, validation or admission plugins differ", "read the release notes for this field"}
+	mutationCause = Explanation{
+		"earlier-mutation", "an earlier mutation leaves a different object", "fix the MutatingAdmissionPolicy that this report lists for the same object",
+	}
+	serverCause = Explanation{"api-server", "the API server's own defaults, validation or admission plugins differ", "read the release notes for this field"}
 )
 
 // evidence is what is known about a difference.

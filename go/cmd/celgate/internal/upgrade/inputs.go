@@ -174,7 +174,7 @@ func (c *comparison) compareTypical(ctx context.Context) error {
 type gap struct{ reason, fix string }
 
 var (
-	noObject = gap{"no typical object matches", "pass objects that match, with --operation or --subresource if needed, or the CustomResourceDefinitions of their kinds"}
+	noObject = gap{"no typical object matches", "pass objects that match, with --operation or --subresource if needed, or the CRDs of their kinds"}
 	noParams = gap{"the params are not known", "pass them with --with"}
 )
 

@@ -126,7 +126,8 @@ func selectOldVersion(ctx context.Context, cluster *verdict.Cluster, to apiserve
 			return fmt.Errorf("%w. Pass it with --from", err)
 		}
 		if binary < uint(apiserver.Oldest) || binary > uint(apiserver.Newest) {
-			return fmt.Errorf("cluster %s runs Kubernetes 1.%d, which is not supported. --from takes %s to %s", connected.Name, binary, apiserver.Oldest, apiserver.Newest)
+			return fmt.Errorf("cluster %s runs Kubernetes 1.%d, which is not supported. --from takes %s to %s",
+				connected.Name, binary, apiserver.Oldest, apiserver.Newest)
 		}
 		if _, err := apiserver.Follow(apiserver.Minor(binary), apiserver.Minor(emulated)); err != nil || binary != emulated {
 			return err
@@ -228,7 +229,8 @@ func (c *comparison) finish() {
 	if apiserver.Engine() == "upstream" {
 		c.add(&Change{
 			Place: manifests.Place{File: "celgate"}, Change: Unknown, Object: "policies",
-			Text: fmt.Sprintf("this build lacks the core, and evaluates all policies as %s does", apiserver.Built), Explanation: Explanation{Fix: "use a build for Linux"},
+			Text:        fmt.Sprintf("this build lacks the core, and evaluates all policies as %s does", apiserver.Built),
+			Explanation: Explanation{Fix: "use a build for Linux"},
 		})
 	}
 	c.reportGaps()
@@ -238,7 +240,8 @@ func (c *comparison) finish() {
 	}
 	c.summary.Policies, c.summary.General = len(c.subjects), append(c.summary.General, c.generalNotes()...)
 	if c.summary.Decisions == 0 && c.summary.Risks > 0 {
-		c.summary.General = append(c.summary.General, "other requests may get other decisions. With --fail-on=warn, these changes give the exit status 1")
+		c.summary.General = append(c.summary.General,
+			"other requests may get other decisions. With --fail-on=warn, these changes give the exit status 1")
 	}
 	if c.summary.Requests > 0 {
 		c.summary.General = append(c.summary.General, fmt.Sprintf(

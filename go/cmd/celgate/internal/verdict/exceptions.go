@@ -79,7 +79,8 @@ func (all Exceptions) apply(v *Verdict, again resend) (beyond *Verdict, err erro
 		if beyond.Decision != Admitted && !byPolicy {
 			break
 		}
-		remaining := slices.DeleteFunc(slices.Collect(beyond.Evaluated.Trace.Violations()), func(found trace.Violation) bool { return all.use(v, found.Policy) })
+		remaining := slices.Collect(beyond.Evaluated.Trace.Violations())
+		remaining = slices.DeleteFunc(remaining, func(found trace.Violation) bool { return all.use(v, found.Policy) })
 		if beyond.Decision == Admitted {
 			v.Excepted = beyond != v || len(remaining)+len(v.ServerWarnings()) == 0
 			return beyond, nil

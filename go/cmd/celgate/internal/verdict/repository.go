@@ -149,5 +149,6 @@ func (t *targetPolicies) warnings() []string {
 	if len(t.names) == 0 || t.count == len(t.names) && !t.hasFiles {
 		return nil
 	}
-	return []string{"the policies in " + report.Names(t.names) + " apply only to the objects that are deployed with them. Pass them with -p to apply them to all"}
+	return []string{"the policies in " + report.Names(t.names) +
+		" apply only to the objects that are deployed with them. Pass them with -p to apply them to all"}
 }

@@ -40,7 +40,8 @@ func (a *attempt) send() error {
 	}
 	if written == "" && a.object.GetNamespace() != "" && a.document.Tool == manifests.Flux {
 		a.verdict.Assumptions = append(a.verdict.Assumptions, apiserver.Assumption{
-			Fact: "these objects get a namespace", Subject: a.object.GetKind() + " " + a.object.GetName(), Advice: "Flux rejects an object without one, so set targetNamespace",
+			Fact: "these objects get a namespace", Subject: a.object.GetKind() + " " + a.object.GetName(),
+			Advice: "Flux rejects an object without one, so set targetNamespace",
 		})
 	}
 	if err := a.followOrder(mapping); err != nil {

@@ -134,7 +134,9 @@ func (c *Checker) weigh(v *Verdict, unknown []unknownValue, retry func() (*Verdi
 	for _, u := range unknown {
 		for _, name := range u.variables {
 			if !u.literal {
-				v.Assumptions = append(v.Assumptions, apiserver.Assumption{Fact: "these variables have valid values", Subject: name, Advice: "To check that, " + giveValues})
+				v.Assumptions = append(v.Assumptions, apiserver.Assumption{
+					Fact: "these variables have valid values", Subject: name, Advice: "To check that, " + giveValues,
+				})
 			}
 		}
 	}
