@@ -47,20 +47,21 @@ func run(binary, dir, out string, rounds int) error {
 			return err
 		}
 		var seconds []float64
-		var peak, pods int
-		for range rounds {
-			s, err := measure(exec.Command(binary, "check", "--no-config", "--pods", "-o", "json", "-p", policies, repository))
-			if err != nil {
+		var s *sample
+		for round := range rounds + 1 { // reading a process's memory slows it down, so that has its own run
+			command := exec.Command(binary, "check", "--no-config", "--pods", "-o", "json", "-p", policies, repository)
+			if s, err = measure(command, round == rounds); err != nil {
 				return err
 			}
 			if s.Admitted != overlays*objectsPerOverlay {
 				return fmt.Errorf("%d objects are admitted, want %d", s.Admitted, overlays*objectsPerOverlay)
 			}
-			seconds, peak, pods = append(seconds, s.seconds), max(peak, s.bytes), s.Pods.Checked
+			seconds = append(seconds, s.seconds)
 		}
+		seconds = seconds[:rounds]
 		slices.Sort(seconds)
 		fmt.Fprintf(&table, "| %d | %d | %d | %d | %.1f (%.1f to %.1f) | %d |\n",
-			overlays, overlays*objectsPerOverlay, pods, count, seconds[rounds/2], seconds[0], seconds[rounds-1], peak/1e6)
+			overlays, overlays*objectsPerOverlay, s.Pods.Checked, count, seconds[rounds/2], seconds[0], seconds[rounds-1], s.bytes/1e6)
 	}
 	if fmt.Print(table.String()); out == "" {
 		return nil
@@ -73,7 +74,8 @@ const introduction = `# The command on a repository
 Measured by ` + "`make bench-repository`" + ` at commit %s on %s, %s.
 
 Each application has a base and two overlays with a namespace, labels, an image, a generated ConfigMap and a patch. The policies are public ones for the
-Pod Security Standards, and admit all objects and Pods. Times are of the whole command, in %d runs. Memory is the peak of the proportional set sizes.
+Pod Security Standards, and admit all objects and Pods. Times are of the whole command, in %d runs. Memory is the peak of the proportional set sizes,
+in a further run.
 
 `
 
@@ -85,7 +87,7 @@ type sample struct {
 	bytes    int
 }
 
-func measure(command *exec.Cmd) (*sample, error) {
+func measure(command *exec.Cmd, withMemory bool) (*sample, error) {
 	var output bytes.Buffer
 	command.Stdout, command.Stderr = &output, os.Stderr
 	began := time.Now()
@@ -97,7 +99,9 @@ func measure(command *exec.Cmd) (*sample, error) {
 	for ticks := time.Tick(200 * time.Millisecond); ; {
 		select {
 		case <-ticks:
-			result.Summary.bytes = max(result.Summary.bytes, memoryOf(fmt.Sprint(command.Process.Pid)))
+			if withMemory {
+				result.Summary.bytes = max(result.Summary.bytes, memoryOf(fmt.Sprint(command.Process.Pid)))
+			}
 		case err := <-ended:
 			if result.Summary.seconds = time.Since(began).Seconds(); err == nil {
 				err = json.Unmarshal(output.Bytes(), &result)
