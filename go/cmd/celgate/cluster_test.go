@@ -68,7 +68,9 @@ func TestSnapshotOfServer(t *testing.T) {
 	create(t, server, "testdata/snapshot/cluster.yaml", nil)
 	time.Sleep(2 * time.Second) // the plugins look for new policies every second
 	var want []string
-	for deadline := time.Now().Add(time.Minute); want == nil || want[0] != "" && time.Now().Before(deadline); {
+	// The server takes a while to serve a new kind, and longer to mutate it.
+	ready := func() bool { return want[0] == "" && !strings.Contains(strings.Join(want, "\n"), "Resource kind") }
+	for deadline := time.Now().Add(time.Minute); want == nil || !ready() && time.Now().Before(deadline); {
 		time.Sleep(time.Second)
 		want = create(t, server, "testdata/snapshot/objects.yaml", []string{metav1.DryRunAll})
 	}
