@@ -11,9 +11,11 @@ import (
 	"sync"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime"
 	utilnet "k8s.io/apimachinery/pkg/util/net"
 	"k8s.io/apiserver/pkg/admission"
 	"k8s.io/apiserver/pkg/warning"
+	"k8s.io/client-go/kubernetes/scheme"
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/changes"
 	"github.com/celgate/celgate/go/internal/trace"
@@ -182,7 +184,7 @@ func (e *exchange) finish(r *response) (*Answer, error) {
 		e.recordUnknown(ConversionWebhook)
 	}
 	a.Status = &metav1.Status{}
-	if json.Unmarshal(r.body.Bytes(), a.Status) != nil || a.Status.Kind != "Status" {
+	if decoded, _, err := scheme.Codecs.UniversalDeserializer().Decode(r.body.Bytes(), nil, a.Status); err != nil || decoded != runtime.Object(a.Status) {
 		a.Status = &metav1.Status{Status: metav1.StatusFailure, Code: int32(r.code), Message: strings.TrimSpace(r.body.String())}
 	}
 	return a, nil

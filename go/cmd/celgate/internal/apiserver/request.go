@@ -29,6 +29,8 @@ type Request struct {
 	// User is the requesting user. It defaults to an administrator.
 	User   string
 	Groups []string
+	// Accept is the media type of the answer. It defaults to JSON.
+	Accept string
 	// UserAgent defaults to kubectl. The server takes the default field manager from it.
 	UserAgent string
 	// Absent hides an object of Resource from the request. It is "namespace/name" or "name".
@@ -42,7 +44,7 @@ func (r *Request) httpRequest(ctx context.Context) (*http.Request, error) {
 		return nil, err
 	}
 	sent.Header.Set("Content-Type", cmp.Or(r.ContentType, "application/json"))
-	sent.Header.Set("Accept", "application/json")
+	sent.Header.Set("Accept", cmp.Or(r.Accept, "application/json"))
 	sent.Header.Set("User-Agent", cmp.Or(r.UserAgent, "kubectl"))
 	impersonate(sent, r.User, r.Groups)
 	return sent, nil

@@ -232,6 +232,10 @@ func (s *Server) Start() (err error) {
 // Refresh makes changes to policies and params take effect immediately.
 func (s *Server) Refresh() {
 	s.policies = policyset.Read(s.informers)
+	s.refreshPlugins()
+}
+
+func (s *Server) refreshPlugins() {
 	s.mutating.Refresh(s.ctx)
 	s.validating.Refresh(s.ctx)
 }

@@ -59,7 +59,7 @@ func (s *Session) End() {
 		restore()
 	}
 	if s.rollback(); len(s.restores) > 0 {
-		s.server.Refresh()
+		s.server.refreshPlugins()
 	}
 	s.server.busy.Unlock()
 }
@@ -133,7 +133,7 @@ func (s *Session) replace(resource schema.GroupResource, key string, object runt
 	s.set(t, key, object)
 	if t.get(key) != nil && resource.Group != definitions.Group && resource.Group != admissionregistrationv1.GroupName {
 		s.restores = append(s.restores, t.override(key, object))
-		s.server.Refresh()
+		s.server.refreshPlugins()
 	}
 }
 
@@ -144,7 +144,7 @@ func (s *Session) IgnorePolicy(name string, mutating bool) {
 		resource.Resource = "mutatingadmissionpolicies"
 	}
 	s.restores = append(s.restores, s.server.table(resource).override(name, nil))
-	s.server.Refresh()
+	s.server.refreshPlugins()
 }
 
 // Prepare calls create to set up the old version of an object, so that it gets everything that the server adds, such

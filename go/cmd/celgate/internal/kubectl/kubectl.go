@@ -60,7 +60,7 @@ func New(transport http.RoundTripper, mapping *meta.RESTMapping, options Options
 
 // Result is the result of a command.
 type Result struct {
-	// Object is the object as the server has it afterwards.
+	// Object is the object as the server has it afterwards, unless it was created without server-side apply.
 	Object runtime.Object
 	// Warnings are kubectl's own.
 	Warnings []string

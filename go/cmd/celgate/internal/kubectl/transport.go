@@ -19,6 +19,9 @@ type shortcuts struct {
 
 const notFound = `{"kind": "Status", "apiVersion": "v1", "status": "Failure", "reason": "NotFound", "code": 404}`
 
+// created replaces a new object. kubectl would decode it, and use only its name, to print it.
+const created = `{"kind": "Created", "apiVersion": "v1"}`
+
 // RoundTrip implements http.RoundTripper.
 func (t *shortcuts) RoundTrip(r *http.Request) (*http.Response, error) {
 	if *t.absent && r.Method == http.MethodGet {
@@ -26,6 +29,9 @@ func (t *shortcuts) RoundTrip(r *http.Request) (*http.Response, error) {
 	}
 	if t.conflict == nil {
 		response, err := t.next.RoundTrip(r)
+		if err == nil && r.Method == http.MethodPost && response.StatusCode == http.StatusCreated {
+			return respond(r, http.StatusCreated, []byte(created)), response.Body.Close()
+		}
 		if err != nil || response.StatusCode != http.StatusConflict {
 			return response, err
 		}

@@ -8,6 +8,7 @@ import (
 	"regexp"
 	"slices"
 
+	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/apiserver"
@@ -59,7 +60,11 @@ func (a *attempt) sendAsController() error {
 	}
 	a.session.AssumesReferences = true
 	a.session.Remove(mapping.Resource.GroupResource(), keyOf(mapping, a.object).name)
-	return a.sendBody(&apiserver.Request{
+	request := &apiserver.Request{
 		Method: http.MethodPost, Resource: mapping.Resource, Namespace: a.object.GetNamespace(), User: a.User, UserAgent: workload.UserAgent,
-	}, a.object.Object)
+	}
+	if workload.User(mapping.GroupVersionKind) != "" { // only the next controller reads the answer
+		request.Accept = runtime.ContentTypeProtobuf
+	}
+	return a.sendBody(request, a.object.Object)
 }

@@ -54,7 +54,7 @@ type Verdict struct {
 	Annotations map[string]string `json:"auditAnnotations,omitempty"`
 	// Changes are the changes by MutatingAdmissionPolicies, as a JSON patch of the defaulted object.
 	Changes []changes.Change `json:"changes,omitempty"`
-	// Stored is the object that the server would store, if it is admitted.
+	// Stored is the object that the server would store, if it is admitted. For a workload that a controller creates, it is protobuf.
 	Stored json.RawMessage `json:"-"`
 	// Webhooks are the webhooks that would be called. Their responses are unknown.
 	Webhooks []string `json:"webhooks,omitempty"`

@@ -88,6 +88,9 @@ func decode(stored []byte) (runtime.Object, *schema.GroupVersionKind, error) {
 	if err != nil {
 		return nil, nil, err
 	}
+	if stored[0] != '{' {
+		return object, kind, nil
+	}
 	message := object.(interface {
 		Marshal() ([]byte, error)
 		Unmarshal([]byte) error
