@@ -66,6 +66,8 @@ pub struct EvalContext<'a> {
     limited: Cell<bool>,
     /// The release of cel-go that the running program follows.
     pub(crate) release: Cell<Release>,
+    /// See [`Self::without_shortcuts`].
+    pub(crate) takes_no_shortcuts: bool,
     interrupt: Interrupt<'a>,
     pub(crate) caches: Caches<'a>,
     /// The time zones of the caller's machine.
@@ -90,11 +92,19 @@ impl<'a> EvalContext<'a> {
             halt: Cell::new(None),
             limited: Cell::new(false),
             release: Cell::new(Release::default()),
+            takes_no_shortcuts: false,
             interrupt: Interrupt::default(),
             caches: Caches::default(),
             zones: None,
             missing: Cell::new(0),
         }
+    }
+
+    /// Evaluates programs node by node, as cel-go does. That is slower, and has the same values, errors and costs.
+    #[must_use]
+    pub fn without_shortcuts(mut self) -> Self {
+        self.takes_no_shortcuts = true;
+        self
     }
 
     /// Resets cost, halt and budgets, for expressions that share no budget with the earlier ones.

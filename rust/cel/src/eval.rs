@@ -35,12 +35,14 @@ impl Program {
             constant
         } else {
             ctx.release.set(self.release);
+            let literally = self.tracked || ctx.takes_no_shortcuts;
             match self.release {
-                Release::V26 if self.tracked => Machine::<V26<true>>::new(self, ctx, variables).node(self.root),
+                Release::V26 if literally => Machine::<V26<true>>::new(self, ctx, variables).node(self.root),
                 Release::V26 => Machine::<V26<false>>::new(self, ctx, variables).node(self.root),
-                Release::V29 if self.tracked => Machine::<V29<true>>::new(self, ctx, variables).node(self.root),
+                Release::V29 if literally => Machine::<V29<true>>::new(self, ctx, variables).node(self.root),
                 Release::V29 => Machine::<V29<false>>::new(self, ctx, variables).node(self.root),
-                Release::V33 => Machine::<V33>::new(self, ctx, variables).node(self.root),
+                Release::V33 if literally => Machine::<V33<false>>::new(self, ctx, variables).node(self.root),
+                Release::V33 => Machine::<V33<true>>::new(self, ctx, variables).node(self.root),
             }
         };
         if ctx.halt().is_some() { Value::Halt } else { value }
@@ -138,7 +140,7 @@ impl<'a, 'e, R: Rules> Machine<'a, 'e, R> {
     /// As [`Self::node`], but evaluates frequent leaves inline.
     #[inline]
     fn operand(&mut self, index: u32) -> Value<'a> {
-        if !R::TRACKED
+        if R::SHORTCUTS
             && let Some(&node) = self.program.nodes.get(index as usize)
         {
             match node {
@@ -156,8 +158,8 @@ impl<'a, 'e, R: Rules> Machine<'a, 'e, R> {
     fn far_operand(&mut self, index: u32) -> Value<'a> {
         let program = self.program;
         match program.nodes.get(index as usize).copied() {
-            Some(Node::Attribute(attribute)) if !R::TRACKED => self.attribute(attribute),
-            Some(Node::Invariant(node, place)) if !R::TRACKED => self.invariant(node, place),
+            Some(Node::Attribute(attribute)) if R::SHORTCUTS => self.attribute(attribute),
+            Some(Node::Invariant(node, place)) if R::SHORTCUTS => self.invariant(node, place),
             _ => self.node(index),
         }
     }
@@ -204,7 +206,7 @@ impl<'a, 'e, R: Rules> Machine<'a, 'e, R> {
             Node::Map(aggregate) => self.map(aggregate),
             Node::Message(aggregate, name) => self.message(aggregate, name),
             Node::Fold(fold) => self.fold(fold),
-            Node::Invariant(node, _) if R::TRACKED => return self.node(node),
+            Node::Invariant(node, _) if !R::SHORTCUTS => return self.node(node),
             Node::Invariant(node, place) => self.invariant(node, place),
         };
         if R::TRACKED {

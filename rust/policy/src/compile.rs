@@ -29,9 +29,6 @@ use reads::Reads;
 
 pub(crate) use compiled::Compiled;
 
-/// The cost limit of one expression or variable (apiserver `pkg/apis/cel/config.go`, `PerCallLimit`).
-pub(crate) const COST_LIMIT: u64 = 1_000_000;
-
 /// cel-go's error for an expression that exceeds the limit.
 pub(crate) const COST_LIMIT_EXCEEDED: &str = "operation cancelled: actual cost limit exceeded";
 

@@ -58,6 +58,7 @@
 pub mod api;
 mod encoding;
 mod error;
+mod limits;
 mod metrics;
 mod report;
 pub mod selector;

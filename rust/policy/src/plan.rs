@@ -13,9 +13,10 @@ use std::sync::Arc;
 use celgate_cel::record::Shapes;
 use serde::Deserialize;
 
-use crate::compile::projection::Projections;
+use crate::compile::projection::{Packed, Projections};
 use crate::compile::reads::Reads;
 use crate::engine::Engine;
+use crate::limits::CostLimits;
 use crate::matching::constraints::Matches;
 use crate::matching::rules::Key;
 use crate::request::answers;
@@ -34,15 +35,18 @@ pub struct Plan {
     pub(crate) traces: bool,
     /// Whether traces have the costs of evaluations.
     pub(crate) traces_costs: bool,
+    /// False in the plain mode, which reads whole objects, has no prefilter and shares no results.
+    pub(crate) shortcuts: bool,
+    pub(crate) limits: CostLimits,
     pub(crate) candidates: Candidates,
     /// The inputs that any of the expressions reads. The others are not prepared.
     pub(crate) reads: Reads,
     /// The shapes of the objects and the request in the record.
     pub(crate) shapes: Shapes,
     info: Info,
-    /// `None` for webhooks, for traces, and if it could not decide any policy.
+    /// `None` for webhooks, for traces, without shortcuts, and if it could not decide any policy.
     pub(crate) policy_prefilter: Option<PolicyPrefilter>,
-    /// `None` for policies, and if it could not decide any webhook.
+    /// `None` for policies, without shortcuts, and if it could not decide any webhook.
     pub(crate) webhook_prefilter: Option<WebhookPrefilter>,
 }
 
@@ -60,6 +64,8 @@ struct Caller {
     trace: bool,
     #[serde(default)]
     costs: bool,
+    #[serde(default)]
+    plain: bool,
 }
 
 impl Plan {
@@ -74,40 +80,56 @@ impl Plan {
         let Matches { matches, versions } = matches;
         let mut reads = Reads::default();
         let mut projections = Projections::default();
+        let whole = caller.plain.then(Packed::whole);
         for program in candidates.programs() {
-            reads |= program.reads;
-            projections.merge(&program.projections);
+            reads |= if caller.plain { Reads::ALL } else { program.reads };
+            projections.merge(whole.as_ref().unwrap_or(&program.projections));
         }
         // Resource rules read the name, paramRefs the namespace.
         ["name", "namespace"].into_iter().for_each(|name| projections.request.add_whole(name));
         let shapes = projections.shapes();
         let kind = RequestKind::new(key, matches, !candidates.policies().is_empty());
-        Ok(Plan {
-            policy_prefilter: if caller.trace {
-                None
-            } else {
-                PolicyPrefilter::new(&kind, candidates.policies(), true)
-            },
+        let plan = Plan {
+            policy_prefilter: None,
+            webhook_prefilter: None,
+            shortcuts: !caller.plain,
+            limits: CostLimits::UPSTREAM,
             traces: caller.trace,
             traces_costs: caller.trace && caller.costs,
-            webhook_prefilter: WebhookPrefilter::new(&kind, candidates.webhooks()),
             info: Info::new(&kind, &candidates, versions, reads, projections, caller.trace),
             asks_for_time_zones: answers::has_time_zones(&caller.answers),
             kind,
             candidates,
             reads,
             shapes,
-        })
+        };
+        Ok(plan.with_prefilters(true))
+    }
+
+    /// With `shares`, a condition that several policies have is tested only once.
+    fn with_prefilters(mut self, shares: bool) -> Plan {
+        let limit = self.limits.expression;
+        if self.shortcuts {
+            self.webhook_prefilter = WebhookPrefilter::new(&self.kind, self.candidates.webhooks(), limit);
+        }
+        if self.shortcuts && !self.traces {
+            self.policy_prefilter = PolicyPrefilter::new(&self.kind, self.candidates.policies(), limit, shares);
+        }
+        self
+    }
+
+    /// The same plan, but each of upstream's cost limits and budgets is lowered to `most`. Small objects then reach the
+    /// limits.
+    #[must_use]
+    pub fn with_cost_limit(self, most: u64) -> Plan {
+        Plan { limits: CostLimits::at_most(most), ..self }.with_prefilters(true)
     }
 
     /// The same plan, but its prefilter tests a condition that several policies have once for each of them. The results
     /// are the same. This is for benchmarks.
     #[must_use]
-    pub fn without_sharing(mut self) -> Plan {
-        if !self.traces {
-            self.policy_prefilter = PolicyPrefilter::new(&self.kind, self.candidates.policies(), false);
-        }
-        self
+    pub fn without_sharing(self) -> Plan {
+        self.with_prefilters(false)
     }
 
     /// What the caller must know about the plan, as JSON (docs/abi.md, "Plan").

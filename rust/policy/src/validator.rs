@@ -19,7 +19,8 @@ use celgate_k8s::authz::{RequestResource, authorizer_value, request_resource_val
 
 use crate::compile::inputs::{Activation, Input};
 use crate::compile::reads::Reads;
-use crate::compile::{COST_LIMIT, Expression, Program, Validation};
+use crate::compile::{Expression, Program, Validation};
+use crate::limits::CostLimits;
 use crate::matching::rules::Key;
 use crate::params::Param;
 use crate::plan::Plan;
@@ -30,10 +31,6 @@ use activation::{ExpressionKind, MatchedRequest};
 use budget::{BudgetedEvaluation, Evaluated, OUT_OF_BUDGET, Stop};
 use results::Unfinished;
 use variables::Variables;
-
-/// The cost budget that validations and messageExpressions of a policy share. auditAnnotations have another one of the
-/// same size (apiserver `pkg/apis/cel/config.go`, `RuntimeCELCostBudget`).
-const BUDGET: u64 = 10_000_000;
 
 /// The longest message, in bytes, that a messageExpression may return (apiserver `pkg/apis/cel/config.go`,
 /// `MaxEvaluatedMessageExpressionSizeBytes`).
@@ -64,6 +61,17 @@ pub(crate) struct Invocation<'a> {
     pub(crate) reads_plain: bool,
     /// The only mutation to evaluate; `None` for all. Match conditions are evaluated only with the first one.
     pub(crate) only_mutation: Option<usize>,
+}
+
+impl Invocation<'_> {
+    fn limits(&self) -> CostLimits {
+        self.matched.plan.limits
+    }
+
+    /// The inputs to prepare.
+    fn reads(&self) -> Reads {
+        if self.matched.plan.shortcuts { self.program.reads } else { Reads::ALL }
+    }
 }
 
 /// The results of the messageExpressions.
@@ -107,11 +115,11 @@ pub(crate) fn context<'a>(
     request: &'a RequestView<'a>,
 ) -> EvalContext<'a> {
     let zones: Option<&'a dyn Zones<'a>> = if plan.asks_for_time_zones { Some(&request.host) } else { None };
-    EvalContext::new(arena, &request.host, COST_LIMIT)
+    let ctx = EvalContext::new(arena, &request.host, plan.limits.expression)
         .in_zones_of(zones)
         .keeping(&kept.patterns)
-        .ended(request.host.answers.ended())
-        .caching_paths(&kept.paths, request.record)
+        .ended(request.host.answers.ended());
+    if plan.shortcuts { ctx.caching_paths(&kept.paths, request.record) } else { ctx.without_shortcuts() }
 }
 
 /// Evaluates a policy and adds its decisions to `results`. Returns the cost.
@@ -137,7 +145,8 @@ pub(crate) fn report_violations<'a>(
     for (index, validation) in validations.filter(|(index, _)| violations.get() >> index & 1 == 1) {
         let mut message = "";
         if let Some(expression) = validation.message_expression.as_deref() {
-            let messages = messages.get_or_insert_with(|| evaluator.begin(ExpressionKind::MessageExpressions, BUDGET));
+            let begin = || evaluator.begin(ExpressionKind::MessageExpressions, invocation.limits().budget);
+            let messages = messages.get_or_insert_with(begin);
             match messages.evaluate(expression) {
                 Err(Stop::Unanswered) => return Err(Unanswered),
                 Ok(Evaluated::Value(Value::String(text))) => message = text,
@@ -163,7 +172,7 @@ impl<'a> PolicyInputs<'a> {
             let record: &'a celgate_cel::record::Record<'a> = ctx.arena.alloc(param.record());
             record.root(0).unwrap_or(Value::Null)
         });
-        let authorizer = invocation.program.reads.intersects(Reads::AUTHORIZER).then(|| {
+        let authorizer = invocation.reads().intersects(Reads::AUTHORIZER).then(|| {
             let Key { resource, subresource, .. } = &invocation.matched.plan.kind.key;
             let request = invocation.matched.request;
             let resource = RequestResource {
@@ -188,7 +197,7 @@ impl<'p, 'a> Evaluator<'p, 'a> {
     /// Begins the evaluation of all expressions of one kind.
     fn begin(&self, kind: ExpressionKind, budget: u64) -> BudgetedEvaluation<'_, 'a> {
         let shared = self.invocation.matched.inputs(kind);
-        let reads_variables = self.invocation.program.reads.intersects(Reads::VARIABLES);
+        let reads_variables = self.invocation.reads().intersects(Reads::VARIABLES);
         if let (PolicyInputs { params: None, authorizer: None }, false) = (&self.policy_inputs, reads_variables) {
             return BudgetedEvaluation::new(self.ctx, shared, None, budget);
         }
@@ -214,7 +223,7 @@ impl<'p, 'a> Evaluator<'p, 'a> {
     }
 
     fn conditions(&self) -> Result<(match_conditions::Outcome<'a>, u64), Unanswered> {
-        let mut evaluation = self.begin(ExpressionKind::MatchConditions, match_conditions::BUDGET);
+        let mut evaluation = self.begin(ExpressionKind::MatchConditions, self.invocation.limits().conditions);
         let outcome = match_conditions::evaluate(&mut evaluation, &self.invocation.program.conditions)?;
         Ok((outcome, evaluation.spent()))
     }
@@ -259,7 +268,7 @@ impl<'p, 'a> Evaluator<'p, 'a> {
         if validations.is_empty() {
             return Ok((0, true));
         }
-        let mut evaluation = self.begin(ExpressionKind::Validations, BUDGET);
+        let mut evaluation = self.begin(ExpressionKind::Validations, self.invocation.limits().budget);
         let mut values = Vec::with_capacity_in(validations.len(), self.ctx.arena);
         for validation in validations {
             match evaluation.evaluate(&validation.expression) {
@@ -338,7 +347,7 @@ impl<'p, 'a> Evaluator<'p, 'a> {
         if self.invocation.program.annotations.is_empty() {
             return Ok(0);
         }
-        let mut evaluation = self.begin(ExpressionKind::AuditAnnotations, BUDGET);
+        let mut evaluation = self.begin(ExpressionKind::AuditAnnotations, self.invocation.limits().budget);
         match audit_annotations::evaluate(
             &mut evaluation,
             &self.invocation.program.annotations,

@@ -27,7 +27,7 @@ impl<'a, R: Rules> Machine<'a, '_, R> {
         let Some(attribute) = self.program.attributes.get(index as usize) else {
             return Value::Null;
         };
-        if !R::TRACKED && attribute.is_field_path {
+        if R::SHORTCUTS && attribute.is_field_path {
             return self.fields(attribute, SELECT_AND_IDENT);
         }
         let value = self.resolve(attribute);
@@ -46,7 +46,7 @@ impl<'a, R: Rules> Machine<'a, '_, R> {
             return self.other(Value::Null);
         };
         let found =
-            if !R::TRACKED && attribute.is_field_path { self.fields(attribute, 0) } else { self.resolve(attribute) };
+            if R::SHORTCUTS && attribute.is_field_path { self.fields(attribute, 0) } else { self.resolve(attribute) };
         if R::TRACKED {
             self.forget_attribute(attribute);
         }

@@ -28,15 +28,15 @@ impl<'a, R: Rules> Machine<'a, '_, R> {
                 self.finish(call, &args)
             }
             (&[a, b], Shape::Fixed) => {
-                if !R::TRACKED && matches!(call.operation, Operation::Add) {
+                if R::SHORTCUTS && matches!(call.operation, Operation::Add) {
                     return self.add(call, a, b);
                 }
                 let left = self.operand(a);
                 if matches!(left, Value::Halt) || Self::ends_call(call, left) {
                     return left;
                 }
-                if let (Operation::Append(place, Some(element)), Value::Accumulator, false) =
-                    (&call.operation, left, R::TRACKED)
+                if let (Operation::Append(place, Some(element)), Value::Accumulator, true) =
+                    (&call.operation, left, R::SHORTCUTS)
                 {
                     return self.push(*place, *element);
                 }

@@ -20,7 +20,7 @@ struct Parts<'a> {
 }
 
 impl<'a, R: Rules> Machine<'a, '_, R> {
-    /// Evaluates a call of [`Operation::Add`]. The program must not be tracked.
+    /// Evaluates a call of [`Operation::Add`]. This is a shortcut.
     pub(super) fn add(&mut self, call: &'a Call, a: u32, b: u32) -> Value<'a> {
         let mut text = Parts { parts: [""; MOST], len: 0, code_points: 0 };
         match self.add_to(&mut text, call, a, b) {

@@ -47,7 +47,7 @@ impl<'a, R: Rules> Machine<'a, '_, R> {
 
     fn fold_over(&mut self, fold: &'a Fold, range: Value<'a>) -> Value<'a> {
         let first = match fold.quantifier {
-            Some((_, all)) if !R::TRACKED => Value::Bool(all),
+            Some((_, all)) if R::SHORTCUTS => Value::Bool(all),
             _ => Value::Halt,
         };
         self.set_local(fold.accumulator, first);
@@ -165,7 +165,7 @@ impl<'a, R: Rules> Machine<'a, '_, R> {
 
     #[inline(always)]
     fn step(&mut self, fold: &'a Fold) -> Next {
-        if !R::TRACKED
+        if R::SHORTCUTS
             && let Some((predicate, all)) = fold.quantifier
         {
             return self.quantify(fold, predicate, all);

@@ -273,7 +273,7 @@ impl<'a, R: Rules> Machine<'a, '_, R> {
     /// The two arguments of a call, or its result if they need no further evaluation.
     #[inline(always)]
     fn two(&mut self, call: u32, first: u32, second: u32) -> Result<(Value<'a>, Value<'a>), Truth> {
-        if R::TRACKED {
+        if !R::SHORTCUTS {
             let value = self.call(call);
             return Err(self.truth_of(value));
         }

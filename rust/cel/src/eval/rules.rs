@@ -5,6 +5,9 @@
 pub(super) trait Rules {
     /// Whether to simulate the stack of cel-go's cost tracker. Otherwise each node is charged when it is evaluated.
     const TRACKED: bool = false;
+    /// Whether to take shortcuts: invariants, fused steps of `all`, `exists`, `map` and `+`, and cached field paths. The
+    /// tracker must see each node, so it allows none.
+    const SHORTCUTS: bool = !Self::TRACKED;
     /// Whether evaluation stops at the first operand that is an error, and charges only the operands before it.
     /// Otherwise most calls evaluate all operands, and errors cost as much as other values.
     const STOPS_AT_ERRORS: bool = false;
@@ -42,9 +45,10 @@ impl<const TRACKED: bool> Rules for V29<TRACKED> {
 }
 
 /// cel-go 0.33. It has no such stack any more.
-pub(super) struct V33;
+pub(super) struct V33<const SHORTCUTS: bool>;
 
-impl Rules for V33 {
+impl<const SHORTCUTS: bool> Rules for V33<SHORTCUTS> {
+    const SHORTCUTS: bool = SHORTCUTS;
     const STOPS_AT_ERRORS: bool = true;
     const SKIPS_EMPTY_RANGES: bool = true;
     const ORDERS_NAN: bool = true;

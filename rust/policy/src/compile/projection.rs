@@ -152,7 +152,7 @@ pub(crate) struct Packed(pub(super) Box<[u8]>);
 
 impl Packed {
     /// Both objects and the request as a whole.
-    pub(super) fn whole() -> Packed {
+    pub(crate) fn whole() -> Packed {
         let mut packer = Packer::default();
         (0..3).for_each(|_| packer.number(WHOLE));
         Packed(packer.finish())

@@ -54,6 +54,7 @@ impl<'a> Dispatcher<'_, 'a> {
     /// Whether one evaluation without a result decides all bindings of a policy.
     fn are_interchangeable(&self, planned: &PlannedPolicy) -> bool {
         planned.bindings_are_interchangeable
+            && self.plan.shortcuts
             && !self.plan.traces
             && (!planned.bindings_read_namespace || self.request.has_namespace_labels())
     }
@@ -122,6 +123,9 @@ impl<'a> Dispatcher<'_, 'a> {
             self.results.write(entry, subject, matched.number, param, &mut Report(&mut self.findings.report));
             if mutates {
                 self.add_checkpoints(planned, entry)?;
+            }
+            if !self.plan.shortcuts {
+                self.results.clear();
             }
             self.progress.next_param();
             if *self.cost >= STEP_BUDGET {

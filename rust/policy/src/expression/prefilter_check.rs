@@ -6,7 +6,9 @@ use celgate_cel::prefilter::{CompiledPredicate, Prefilter, SlotCache};
 use celgate_cel::record::Record;
 use celgate_cel::value::Value;
 
-use crate::compile::COST_LIMIT;
+use crate::limits::CostLimits;
+
+const COST_LIMIT: u64 = CostLimits::UPSTREAM.expression;
 
 /// The prefilter of one expression.
 pub(super) struct PrefilterCheck(Prefilter, CompiledPredicate);

@@ -7,10 +7,6 @@ use super::budget::{BudgetedEvaluation, Evaluated, OUT_OF_BUDGET, Stop};
 use crate::compile::Expression;
 use crate::request::Unanswered;
 
-/// The cost budget of all conditions of a policy or webhook (apiserver `pkg/apis/cel/config.go`,
-/// `RuntimeCELCostBudgetMatchConditions`).
-pub(crate) const BUDGET: u64 = 2_500_000;
-
 /// The outcome of the conditions.
 #[derive(Debug, PartialEq, Eq)]
 pub(crate) enum Outcome<'a> {

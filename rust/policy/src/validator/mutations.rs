@@ -7,10 +7,10 @@ use std::sync::OnceLock;
 
 use celgate_cel::message::open::UNSUPPORTED;
 
+use super::Evaluator;
 use super::activation::ExpressionKind;
 use super::budget::{Evaluated, OUT_OF_BUDGET, Stop};
 use super::results::Unfinished;
-use super::{BUDGET, Evaluator};
 use crate::compile::{self, Mutation};
 use crate::report::{Fallback, Patch};
 use crate::request::Unanswered;
@@ -21,9 +21,11 @@ impl<'a> Evaluator<'_, 'a> {
         let reads_plain = self.invocation.reads_plain;
         let kind = if reads_plain { ExpressionKind::PlainMutations } else { ExpressionKind::Mutations };
         let (first, count) = self.invocation.only_mutation.map_or((0, usize::MAX), |only| (only, 1));
+        let limit = self.invocation.limits().expression;
         let mut cost = 0;
         for (number, mutation) in self.invocation.program.mutations.iter().enumerate().skip(first).take(count) {
-            if let Some(patch) = mutation.constant.as_ref().and_then(OnceLock::get) {
+            let constant = mutation.constant.as_ref().filter(|_| self.invocation.matched.plan.shortcuts);
+            if let Some(patch) = constant.and_then(OnceLock::get).filter(|patch| patch.cost <= limit) {
                 cost += patch.cost;
                 results.mutation(number as u32, reads_plain, &Patch::Json(&patch.json));
                 continue;
@@ -31,7 +33,7 @@ impl<'a> Evaluator<'_, 'a> {
             let (patch, spent) = self.mutation(mutation, kind)?;
             cost += spent;
             results.mutation(number as u32, reads_plain, &patch.map(String::as_str));
-            if let (Some(constant), Patch::Json(json)) = (&mutation.constant, patch) {
+            if let (Some(constant), Patch::Json(json)) = (constant, patch) {
                 constant.get_or_init(|| compile::Patch { json: json.into(), cost: spent });
             }
         }
@@ -42,7 +44,7 @@ impl<'a> Evaluator<'_, 'a> {
     fn mutation(&self, mutation: &'a Mutation, kind: ExpressionKind) -> Result<(Patch<String>, u64), Unanswered> {
         // Earlier expressions may have reached a limit, too.
         self.ctx.take_limit();
-        let mut evaluation = self.begin(kind, BUDGET);
+        let mut evaluation = self.begin(kind, self.invocation.limits().budget);
         let patch = match evaluation.evaluate(&mutation.expression) {
             Err(Stop::Unanswered) => return Err(Unanswered),
             Err(Stop::Budget) => Patch::Failed(OUT_OF_BUDGET.to_owned()),

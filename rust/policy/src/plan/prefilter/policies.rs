@@ -68,16 +68,24 @@ pub(super) struct NamedParam<P> {
 }
 
 impl PolicyPrefilter {
-    /// `None` if it could not decide any policy. With `shares`, a condition that several policies have is tested only
-    /// once.
-    pub(crate) fn new(kind: &RequestKind, policies: &[PlannedPolicy], shares: bool) -> Option<PolicyPrefilter> {
+    /// `None` if it could not decide any policy. `limit` is the cost limit of an expression. With `shares`, a condition that
+    /// several policies have is tested only once.
+    pub(crate) fn new(
+        kind: &RequestKind,
+        policies: &[PlannedPolicy],
+        limit: u64,
+        shares: bool,
+    ) -> Option<PolicyPrefilter> {
         let mut builder = Builder::default();
-        let indices: Vec<_> = policies.iter().map(|policy| Predicates::new(&mut builder, kind, policy)).collect();
+        let indices: Vec<_> =
+            policies.iter().map(|policy| Predicates::new(&mut builder, kind, policy, limit)).collect();
         if indices.iter().all(Option::is_none) {
             return None;
         }
         let mut conditions: Vec<_> = (policies.iter().zip(&indices))
-            .map(|(policy, predicates)| predicates.as_ref().and_then(|_| only_conditions(&mut builder, kind, policy)))
+            .map(|(policy, predicates)| {
+                predicates.as_ref().and_then(|_| only_conditions(&mut builder, kind, policy, limit))
+            })
             .collect();
         if conditions.iter().all(Option::is_none) {
             conditions.clear();
@@ -151,7 +159,12 @@ impl PolicyPrefilter {
 }
 
 /// The match conditions of a policy that has one evaluation; `None` if it has none.
-fn only_conditions(builder: &mut Builder, kind: &RequestKind, planned: &PlannedPolicy) -> Option<Conditions<usize>> {
+fn only_conditions(
+    builder: &mut Builder,
+    kind: &RequestKind,
+    planned: &PlannedPolicy,
+    limit: u64,
+) -> Option<Conditions<usize>> {
     let program = planned.policy.program();
     let [binding] = &*planned.bindings else { return None };
     if program.conditions.is_empty() || program.has_repeated_variables || !planned.bindings_are_interchangeable {
@@ -163,7 +176,7 @@ fn only_conditions(builder: &mut Builder, kind: &RequestKind, planned: &PlannedP
         counter: planned.policy.counter().number(),
         version: kind.matches.get(constraints.only_match()? as usize)?.version,
     };
-    Some(Conditions { hold: conditions(builder, kind, program, constraints)?, exclusion })
+    Some(Conditions { hold: conditions(builder, kind, program, constraints, limit)?, exclusion })
 }
 
 impl Predicates<usize> {

@@ -7,7 +7,7 @@ use celgate_cel::prefilter::{self, Builder, ComputedVariables, CostFormula, Pred
 
 use super::inputs::{ExpressionInputs, VARIABLES, program_of};
 use super::policies::{NamedParam, NamedParams, Predicates};
-use crate::compile::{COST_LIMIT, Program, Variable};
+use crate::compile::{Program, Variable};
 use crate::matching::constraints::PlannedConstraints;
 use crate::plan::policies::{PlannedBinding, PlannedPolicy};
 use crate::plan::request_kind::RequestKind;
@@ -18,7 +18,12 @@ const VARIABLE_EVALUATIONS: u64 = 3;
 
 impl Predicates<usize> {
     /// Adds the predicates of a policy; `None` if a prefilter cannot decide the policy.
-    pub(super) fn new(builder: &mut Builder, kind: &RequestKind, planned: &PlannedPolicy) -> Option<Predicates<usize>> {
+    pub(super) fn new(
+        builder: &mut Builder,
+        kind: &RequestKind,
+        planned: &PlannedPolicy,
+        limit: u64,
+    ) -> Option<Predicates<usize>> {
         if planned.error.is_some() {
             return None;
         }
@@ -30,7 +35,7 @@ impl Predicates<usize> {
         } else {
             Some(Box::new(NamedParams { set: planned.params?, params: named_params(builder, planned)? }))
         };
-        let mut validations = validations(builder, kind, planned, params.is_some())?.into_iter();
+        let mut validations = validations(builder, kind, planned, params.is_some(), limit)?.into_iter();
         Some(Predicates {
             matches: builder.add_predicate(matches)?,
             first: validations.next()?,
@@ -96,6 +101,7 @@ fn validations<'p>(
     kind: &'p RequestKind,
     planned: &'p PlannedPolicy,
     has_param: bool,
+    limit: u64,
 ) -> Option<Vec<usize>> {
     let program = planned.policy.program();
     let matched = kind.matches.get(planned.constraints.as_ref()?.only_match()? as usize)?;
@@ -124,8 +130,8 @@ fn validations<'p>(
     // Match conditions see nothing in the record that validations do not see.
     let cost = CostFormula::new(variables, all, &validations)?;
     let (first, others) = expressions.split_at(expressions.len().min(program.conditions.len() + 1));
-    // The limit is less than any of the budgets that several expressions share.
-    let add = |expressions: &[_]| builder.add_expressions_within(expressions.to_vec(), cost.clone(), COST_LIMIT);
+    // The limit is not above any of the budgets that several expressions share.
+    let add = |expressions: &[_]| builder.add_expressions_within(expressions.to_vec(), cost.clone(), limit);
     std::iter::once(first).chain(others.chunks(1)).map(add).collect()
 }
 
@@ -136,6 +142,7 @@ pub(super) fn conditions(
     kind: &RequestKind,
     program: &Program,
     constraints: &PlannedConstraints,
+    limit: u64,
 ) -> Option<usize> {
     let matched = kind.matches.get(constraints.only_match()? as usize)?;
     let inputs = ExpressionInputs { program, kind, matched, has_param: false, conditions: true };
@@ -144,7 +151,7 @@ pub(super) fn conditions(
     let variables = ComputedVariables { slot: VARIABLES, programs: &variables, times: VARIABLE_EVALUATIONS };
     let cost = CostFormula::new(variables, conditions.iter().copied(), &inputs)?;
     let inputs: &dyn prefilter::Inputs<'_> = &inputs;
-    builder.add_expressions_within(conditions.into_iter().map(|condition| (condition, inputs)), cost, COST_LIMIT)
+    builder.add_expressions_within(conditions.into_iter().map(|condition| (condition, inputs)), cost, limit)
 }
 
 /// The variables of a policy that compile.

@@ -17,10 +17,10 @@ pub(crate) struct WebhookPrefilter {
 }
 
 impl WebhookPrefilter {
-    /// `None` if it could not decide any webhook.
-    pub(crate) fn new(kind: &RequestKind, webhooks: &[PlannedWebhook]) -> Option<WebhookPrefilter> {
+    /// `None` if it could not decide any webhook. `limit` is the cost limit of an expression.
+    pub(crate) fn new(kind: &RequestKind, webhooks: &[PlannedWebhook], limit: u64) -> Option<WebhookPrefilter> {
         let mut builder = Builder::default();
-        let indices: Vec<_> = webhooks.iter().map(|webhook| add(&mut builder, kind, webhook)).collect();
+        let indices: Vec<_> = webhooks.iter().map(|webhook| add(&mut builder, kind, webhook, limit)).collect();
         if indices.iter().all(Option::is_none) {
             return None;
         }
@@ -55,6 +55,6 @@ impl WebhookSession<'_> {
     }
 }
 
-fn add(builder: &mut Builder, kind: &RequestKind, webhook: &PlannedWebhook) -> Option<usize> {
-    conditions(builder, kind, webhook.program()?, &webhook.constraints)
+fn add(builder: &mut Builder, kind: &RequestKind, webhook: &PlannedWebhook, limit: u64) -> Option<usize> {
+    conditions(builder, kind, webhook.program()?, &webhook.constraints, limit)
 }
