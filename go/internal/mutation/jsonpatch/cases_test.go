@@ -1,10 +1,12 @@
 package jsonpatch
 
 import (
+	"strings"
 	"testing"
 
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime"
 )
 
@@ -204,6 +206,12 @@ func TestResultsShareNoValues(t *testing.T) {
 	if second := apply(); second.Env[0] != want.Env[0] || *second.SecurityContext.RunAsUser != 1000 || len(second.Resources.Limits) != 2 ||
 		second.LivenessProbe.HTTPGet.Path != "/" {
 		t.Errorf("%v, want %v", second, want)
+	}
+}
+
+func TestPathsNearUpstreamsDepthLimitDoNotFit(t *testing.T) {
+	if Compile(&unstructured.Unstructured{}, []Operation{op("add", strings.Repeat("/a", 9999), list{list{}})}) != nil {
+		t.Error("the patch compiles, although upstream cannot encode its result")
 	}
 }
 

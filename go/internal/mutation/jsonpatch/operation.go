@@ -6,6 +6,8 @@ import (
 	"reflect"
 	"strings"
 	"unicode/utf8"
+
+	"github.com/celgate/celgate/go/internal/mutation/roundtrip"
 )
 
 type action uint8
@@ -60,6 +62,9 @@ func parse(given *Operation) (operation, bool) {
 	return o, ok
 }
 
+// maxTokens keeps a patched object far from the 10,000 levels at which upstream fails to encode it.
+const maxTokens = 1000
+
 // split returns a path's reference tokens. It reports false for the whole document and for kind and apiVersion, which determine
 // the object's type.
 func split(path string) ([]string, bool) {
@@ -78,7 +83,7 @@ func split(path string) ([]string, bool) {
 			tokens[i] = Unescape(tokens[i])
 		}
 	}
-	return tokens, tokens[0] != "kind" && tokens[0] != "apiVersion"
+	return tokens, !roundtrip.IsTypeField(tokens[0]) && len(tokens) <= maxTokens
 }
 
 // maxExact is the largest integer that upstream passes on as a number. CEL converts larger ones to strings.

@@ -39,7 +39,7 @@ const maxDepth = 16
 func (s Selection) AddPointer(pointer string) bool {
 	// Like json-patch, ignore anything before the first slash.
 	tokens := strings.SplitN(pointer, "/", maxDepth+2)[1:]
-	if len(tokens) == 0 || tokens[0] == "kind" || tokens[0] == "apiVersion" {
+	if len(tokens) == 0 || roundtrip.IsTypeField(tokens[0]) {
 		return false
 	}
 	tokens = tokens[:min(len(tokens), maxDepth)]

@@ -3,6 +3,7 @@ package roundtrip
 import (
 	"reflect"
 	"slices"
+	"strings"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime"
@@ -40,13 +41,28 @@ func (t Trip) IsNoOp(object runtime.Object) bool {
 
 func (t Trip) run(w *walk, object runtime.Object) {
 	if custom, ok := object.(*unstructured.Unstructured); ok {
-		w.require(t == Structured || survivesJSON(custom.Object))
+		w.require(t == Structured || survivesJSON(custom.Object) && !hasMisspelledTypeField(custom.Object))
 		return
 	}
 	v := reflect.ValueOf(object)
 	if w.require(v.Kind() == reflect.Pointer && !v.IsNil()) {
 		t.planOf(v.Type().Elem())(w, v.Elem())
 	}
+}
+
+// IsTypeField reports whether upstream reads a top-level field of patched JSON as the object's kind or apiVersion. Its
+// SimpleMetaFactory uses encoding/json, which ignores case, although the rest of the object is decoded case-sensitively.
+func IsTypeField(name string) bool {
+	return strings.EqualFold(name, "kind") || strings.EqualFold(name, "apiVersion")
+}
+
+func hasMisspelledTypeField(content map[string]any) bool {
+	for name := range content {
+		if name != "kind" && name != "apiVersion" && IsTypeField(name) {
+			return true
+		}
+	}
+	return false
 }
 
 // walk is the state of one traversal of an object.
