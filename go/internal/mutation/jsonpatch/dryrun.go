@@ -173,11 +173,12 @@ func equal(v, wanted any) (result, certain bool) {
 func equalMembers(v, wanted map[string]any) (result, certain bool) {
 	for k, member := range v {
 		other, ok := wanted[k]
-		if !ok || (member == nil) != (other == nil) {
-			return false, true
+		if ok && member == nil {
+			// Upstream distinguishes null in a document from null that an earlier operation has written.
+			return false, false
 		}
-		if member == nil {
-			continue
+		if other == nil {
+			return false, true
 		}
 		if result, certain := equal(member, other); !result || !certain {
 			return result, certain
