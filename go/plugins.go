@@ -6,6 +6,8 @@
 //	options := genericoptions.NewRecommendedOptions(prefix, codec)
 //	options.Admission.Plugins = celgate.NewPlugins()
 //
+// With CELGATE_MODE=plain in the server's environment, the plugins switch their optimizations off. This is a way around a suspected bug.
+//
 // The module's releases contain the Rust library for Linux on amd64 and arm64. Programs need cgo.
 package celgate
 

@@ -3,6 +3,7 @@ package celgate_test
 import (
 	"fmt"
 	"slices"
+	"strings"
 	"testing"
 
 	"k8s.io/apimachinery/pkg/runtime"
@@ -36,6 +37,16 @@ func TestEveryPluginOfUpstream(t *testing.T) {
 			if theirs, ours := typeOf(upstream, name), typeOf(plugins, name); theirs != ours && !slices.Contains(replaced, name) {
 				t.Errorf("%s is a %s, upstream's is a %s", name, ours, theirs)
 			}
+		}
+	}
+}
+
+func TestUnknownModeIsAnError(t *testing.T) {
+	t.Setenv("CELGATE_MODE", "plane")
+	for _, name := range append(replaced, "MutatingAdmissionWebhook") {
+		_, err := celgate.NewPlugins().InitPlugin(name, nil, &observed{})
+		if !strings.Contains(fmt.Sprint(err), `unknown mode "plane" in the environment variable CELGATE_MODE: use normal or plain`) {
+			t.Errorf("%s: %v", name, err)
 		}
 	}
 }

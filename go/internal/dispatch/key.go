@@ -92,10 +92,11 @@ type keyRef struct {
 	Answers     []string        `json:"answers"`
 	Trace       bool            `json:"trace,omitempty"`
 	Costs       bool            `json:"costs,omitempty"`
+	PlainMode   bool            `json:"plain,omitempty"`
 }
 
 // ref returns the key as the core reads it, with the equivalent resources in the mapper's order.
-func (k *Key) ref() keyRef {
+func (k *Key) ref(plainMode bool) keyRef {
 	ref := keyRef{
 		Resource:    resourceRef(k.Resource),
 		Kind:        kindRef(k.Kind),
@@ -106,6 +107,7 @@ func (k *Key) ref() keyRef {
 		Answers:     answers,
 		Trace:       k.Traced,
 		Costs:       k.Traced,
+		PlainMode:   plainMode,
 	}
 	if k.Mapper == nil {
 		return ref

@@ -15,6 +15,8 @@ type Plan struct {
 	*cabi.Plan
 	// Empty says that nothing can match.
 	Empty bool
+	// PlainMode says that neither the core nor the plugin may take a shortcut (package plainmode).
+	PlainMode bool
 	// Params are the indexes of the param sets that it uses.
 	Params []uint32
 	Needs  Needs
@@ -43,8 +45,8 @@ type Match struct {
 }
 
 // MakePlan makes the plan for one kind of request.
-func MakePlan(engine *cabi.Engine, key *Key) (Plan, error) {
-	encoded, err := json.Marshal(key.ref())
+func MakePlan(engine *cabi.Engine, key *Key, plainMode bool) (Plan, error) {
+	encoded, err := json.Marshal(key.ref(plainMode))
 	if err != nil {
 		return Plan{}, err
 	}
@@ -66,7 +68,7 @@ func MakePlan(engine *cabi.Engine, key *Key) (Plan, error) {
 	if err := json.Unmarshal(data, &info); err != nil {
 		return Plan{}, fmt.Errorf("celgate: plan: %w", err)
 	}
-	plan := Plan{Plan: handle, Empty: info.Empty, Params: info.Params, Needs: info.Needs}
+	plan := Plan{Plan: handle, Empty: info.Empty, PlainMode: plainMode, Params: info.Params, Needs: info.Needs}
 	if plan.read, err = wire.ParseProjections(info.Projections); err != nil {
 		return Plan{}, fmt.Errorf("celgate: plan: projections: %w", err)
 	}

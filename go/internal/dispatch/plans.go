@@ -11,14 +11,14 @@ type Plans struct{ cache Cache[Plan] }
 
 // For returns the plan for a request, and makes it for the first request of a kind. engine is then called for the engine
 // that the plan belongs to, which is nil if nothing can match.
-func (p *Plans) For(a admission.Attributes, o admission.ObjectInterfaces, engine func() *cabi.Engine) (*Plan, error) {
+func (p *Plans) For(a admission.Attributes, o admission.ObjectInterfaces, plainMode bool, engine func() *cabi.Engine) (*Plan, error) {
 	key, cacheable := KeyOf(a, o)
 	create := func() (*Plan, error) {
 		from := engine()
 		if from == nil {
 			return &Plan{Empty: true}, nil
 		}
-		plan, err := MakePlan(from, &key)
+		plan, err := MakePlan(from, &key, plainMode)
 		if err != nil {
 			return nil, err
 		}

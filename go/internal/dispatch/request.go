@@ -65,14 +65,14 @@ func (plan *Plan) encodeVersion(e *wire.Encoder, i int, a admission.Attributes, 
 	if plan.Needs.Object {
 		object = a.GetObject()
 	}
-	oldObject, oldTarget, err := version.convert(oldObject, o)
+	oldObject, oldTarget, err := plan.convert(version, oldObject, o)
 	switch {
 	case err != nil:
 	case current != nil && plan.Needs.Object: // in the version already, whatever kind a policy may have written into it
 		encodeObject(e, wire.RootObject(i), current, plan.read.Object)
 	default:
 		var target *target
-		if object, target, err = version.convert(object, o); err == nil {
+		if object, target, err = plan.convert(version, object, o); err == nil {
 			encodeObject(e, wire.RootObject(i), object, plan.read.Object)
 			version.release(target)
 		}
@@ -88,6 +88,15 @@ func (plan *Plan) encodeVersion(e *wire.Encoder, i int, a admission.Attributes, 
 	}
 	encodeObject(e, wire.RootOldObject(i), oldObject, plan.read.OldObject)
 	version.release(oldTarget)
+}
+
+// convert is version.convert, or upstream's conversion in plain mode.
+func (plan *Plan) convert(v *version, object runtime.Object, o admission.ObjectInterfaces) (runtime.Object, *target, error) {
+	if !plan.PlainMode || object == nil {
+		return v.convert(object, o)
+	}
+	converted, err := admission.ConvertToGVK(object, v.kind, o)
+	return converted, nil, err
 }
 
 func encodeObject(e *wire.Encoder, root int, object runtime.Object, projection *wire.Projection) {

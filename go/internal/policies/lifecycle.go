@@ -16,6 +16,7 @@ import (
 	corelisters "k8s.io/client-go/listers/core/v1"
 
 	"github.com/celgate/celgate/go/internal/dispatch"
+	"github.com/celgate/celgate/go/internal/plainmode"
 )
 
 // Lifecycle is what the plugins of all kinds of policies embed. It has the initializers and the life cycle of upstream's
@@ -33,8 +34,15 @@ type DispatcherFactory[P, B Object] func(dispatch.Evaluator, generic.PolicyMatch
 
 // NewLifecycle makes the common part of a plugin that reads static policies from the directory manifests, which may be "".
 // newDispatcher is called once the server's initializers are through.
-func NewLifecycle[P, B Object](kind *Kind[P, B], operations *admission.Handler, manifests string, newDispatcher DispatcherFactory[P, B]) *Lifecycle[P, B] {
+func NewLifecycle[P, B Object](
+	kind *Kind[P, B], operations *admission.Handler, manifests string, newDispatcher DispatcherFactory[P, B],
+) (*Lifecycle[P, B], error) {
+	plainMode, err := plainmode.Enabled()
+	if err != nil {
+		return nil, err
+	}
 	publisher := NewPublisher(kind)
+	publisher.plainMode = plainMode
 	l := &Lifecycle[P, B]{}
 	var namespaces corelisters.NamespaceLister
 	l.Plugin = generic.NewPlugin(operations,
@@ -50,7 +58,7 @@ func NewLifecycle[P, B Object](kind *Kind[P, B], operations *admission.Handler, 
 	)
 	l.gate = NewGate(publisher, l.WaitForReady)
 	l.SetStaticManifestsDir(manifests)
-	return l
+	return l, nil
 }
 
 // SetEnabled switches the plugin on or off.

@@ -70,7 +70,7 @@ func (s *Snapshot[P, B]) newPlan(key dispatch.Key) (*Plan[P, B], error) {
 	if view == nil || view.engine == nil {
 		return nothing[P, B](), nil
 	}
-	plan, err := dispatch.MakePlan(view.engine, &key)
+	plan, err := dispatch.MakePlan(view.engine, &key, s.plainMode)
 	if err != nil {
 		return nil, err
 	}

@@ -17,7 +17,8 @@ type Publisher[P, B Object] struct {
 	// Exempt are the resources that the policies must not intercept.
 	Exempt Exemptions
 
-	kind *Kind[P, B]
+	kind      *Kind[P, B]
+	plainMode bool
 	// statics returns the hooks of the static policies, in a new slice after each change. It is nil if there are no
 	// manifests.
 	statics func() []Hook[P, B]
@@ -115,7 +116,7 @@ func (p *Publisher[P, B]) rebuild() error {
 	p.bindings.sweep()
 	next.api, next.static = p.api, static
 	previous := p.current.Load()
-	if previous != nil {
+	if previous != nil && !p.plainMode {
 		if err := next.takeOverPlans(previous); err != nil {
 			utilruntime.HandleError(fmt.Errorf("plans will be built on demand: %w", err))
 		}
@@ -173,8 +174,4 @@ func (p *Publisher[P, B]) SnapshotOf(hooks []Hook[P, B]) (*Snapshot[P, B], error
 	p.otherBindings.sweep()
 	p.other = s
 	return s, nil
-}
-
-func (p *Publisher[P, B]) newSnapshot(hooks []Hook[P, B], cache *bindingCache[B]) (*Snapshot[P, B], error) {
-	return newSnapshot(p.kind, &p.Exempt, hooks, cache)
 }

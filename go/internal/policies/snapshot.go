@@ -27,8 +27,9 @@ type Snapshot[P, B Object] struct {
 	static *Snapshot[P, B]
 	plans  dispatch.Cache[Plan[P, B]]
 
-	kind   *Kind[P, B]
-	exempt *Exemptions
+	kind      *Kind[P, B]
+	exempt    *Exemptions
+	plainMode bool
 }
 
 // Numbers are the objects that an engine refers to by index.
@@ -61,8 +62,8 @@ func (n *Numbers[P, B]) Param(w *Work, policy uint32, param types.NamespacedName
 type bindingCache[B Object] = compiled[B, *cabi.Binding]
 
 // newSnapshot builds the engine. A binding that the engine cannot read becomes a configuration error of its policy.
-func newSnapshot[P, B Object](kind *Kind[P, B], exempt *Exemptions, hooks []Hook[P, B], cache *bindingCache[B]) (*Snapshot[P, B], error) {
-	s := &Snapshot[P, B]{Hooks: hooks, kind: kind, exempt: exempt}
+func (p *Publisher[P, B]) newSnapshot(hooks []Hook[P, B], cache *bindingCache[B]) (*Snapshot[P, B], error) {
+	s := &Snapshot[P, B]{Hooks: hooks, kind: p.kind, exempt: &p.Exempt, plainMode: p.plainMode}
 	if len(hooks) == 0 {
 		return s, nil
 	}
@@ -74,7 +75,7 @@ func newSnapshot[P, B Object](kind *Kind[P, B], exempt *Exemptions, hooks []Hook
 		raw := cabi.Hook{FirstBinding: uint32(len(s.Bindings)), Params: cabi.None}
 		err := s.addParams(&raw, &hooks[i])
 		for _, binding := range hooks[i].Bindings {
-			rawBinding, bindingErr := cache.get(binding, kind.newBinding)
+			rawBinding, bindingErr := cache.get(binding, p.kind.newBinding)
 			if bindingErr != nil {
 				err = fmt.Errorf("failed to read binding %q: %w", binding.GetName(), bindingErr)
 				continue

@@ -62,7 +62,7 @@ func (d *dispatcher) admit(ctx context.Context, a admission.Attributes, o admiss
 	if err != nil {
 		return d.applyFailurePolicy(a, o, s, err)
 	}
-	if plan.Empty || canSkipPass(a, plan) {
+	if plan.Empty || !plan.PlainMode && canSkipPass(a, plan) {
 		return nil
 	}
 	state := d.statePool.Get().(*requestState)
@@ -81,7 +81,7 @@ func (d *dispatcher) admit(ctx context.Context, a admission.Attributes, o admiss
 	if err := p.evaluate(); err != nil {
 		return d.applyFailurePolicy(a, o, plan.View, err)
 	}
-	if p.isExcluded() {
+	if !plan.PlainMode && p.isExcluded() {
 		return nil
 	}
 	if err := p.parsed.read(p.report, plan); err != nil {

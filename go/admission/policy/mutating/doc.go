@@ -24,4 +24,6 @@
 //     a JSON patch targets the whole object or its kind.
 //  4. The fallback to upstream's evaluator (fallback.go), if the core reports neither a patch nor an error, or if the patch
 //     contains U+FFFD. trace.Fallback lists the reasons.
+//
+// The plain mode (package plainmode) starts at the third way.
 package mutating

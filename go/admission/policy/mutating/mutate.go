@@ -40,14 +40,21 @@ func (p *pass) mutate(m *wire.Entry, object *object) (changed bool, err error) {
 	if !m.Patched {
 		reason := trace.Fallback(m.Text)
 		if strings.HasPrefix(m.Text, "{") {
-			if err := rejection(m.Text, object); err != nil {
-				return false, err
-			}
 			reason = trace.FallbackValue
+			if !p.plan.PlainMode {
+				if err := rejection(m.Text, object); err != nil {
+					return false, err
+				}
+			}
 		}
 		return true, p.mutateWithFallback(m, object, reason)
 	}
-	prepared := evaluatorOf(p.plan, m).patches[m.Mutation].prepare(m.Text, object)
+	var prepared *preparedPatch
+	if cache := &evaluatorOf(p.plan, m).patches[m.Mutation]; p.plan.PlainMode {
+		prepared = &preparedPatch{general: parsePatch(cache.patchType, m.Text)}
+	} else {
+		prepared = cache.prepare(m.Text, object)
+	}
 	if prepared.general == nil {
 		return true, p.mutateWithFallback(m, object, trace.FallbackValue)
 	}
@@ -56,12 +63,12 @@ func (p *pass) mutate(m *wire.Entry, object *object) (changed bool, err error) {
 			return false, fmt.Errorf("error applying patch: failed to convert original object to typed object: %w", err)
 		}
 	}
-	if object.convertible {
+	if !p.plan.PlainMode {
 		if changed, supported, err := object.apply(prepared); supported {
 			return changed, err
 		}
+		p.noteFallback(m, trace.FallbackObject)
 	}
-	p.noteFallback(m, trace.FallbackObject)
 	result, err := prepared.general.patch(object, object.VersionedObject.Object())
 	if err != nil {
 		return false, err
@@ -69,10 +76,13 @@ func (p *pass) mutate(m *wire.Entry, object *object) (changed bool, err error) {
 	return true, object.replace(result)
 }
 
-// noteFallback makes a fallback visible in the metrics, the log and the trace.
+// noteFallback makes a fallback visible in the metrics, the log and the trace. The plain mode has fallbacks that the normal mode
+// avoids, so only the trace shows them.
 func (p *pass) noteFallback(m *wire.Entry, reason trace.Fallback) {
 	p.fallback = reason
-	evaluatorOf(p.plan, m).noteFallback(p.ctx, int(m.Mutation), reason)
+	if !p.plan.PlainMode {
+		evaluatorOf(p.plan, m).noteFallback(p.ctx, int(m.Mutation), reason)
+	}
 }
 
 // mutateWithFallback evaluates and applies a mutation with upstream's evaluator.

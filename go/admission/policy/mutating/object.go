@@ -90,13 +90,13 @@ func (o *objects) current(kind schema.GroupVersionKind) (object, oldObject runti
 }
 
 // finish writes the last mutated version back to the request's object. It reports whether there was one.
-func (o *objects) finish() (bool, error) {
+func (o *objects) finish(plainMode bool) (bool, error) {
 	if o.last == nil || o.last.VersionedObject.Object() == nil || !o.last.Dirty {
 		return false, nil
 	}
 	result, target := o.last.VersionedObject.Object(), o.attributes.GetObject()
 	// Converting a custom resource to its own version only copies it.
-	if from, ok := result.(*unstructured.Unstructured); ok {
+	if from, ok := result.(*unstructured.Unstructured); ok && !plainMode {
 		if to, ok := target.(*unstructured.Unstructured); ok && from.GroupVersionKind() == to.GroupVersionKind() {
 			to.Object = from.Object
 			return true, nil
@@ -126,6 +126,9 @@ func (o *object) isConvertible() bool {
 // For each mutation, upstream round-trips the whole object, patches it and applies defaults. apply skips the steps that are
 // known to have no effect.
 func (o *object) apply(p *preparedPatch) (changed, supported bool, err error) {
+	if !o.convertible {
+		return false, false, nil
+	}
 	trip := p.general.trip()
 	prepared, supported := o.normalize(trip)
 	if !supported {

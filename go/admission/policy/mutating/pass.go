@@ -85,7 +85,7 @@ func (p *pass) run() error {
 		if err != nil {
 			return err
 		}
-		changed, err := p.objects.finish()
+		changed, err := p.objects.finish(p.plan.PlainMode)
 		if changed {
 			reinvocations.changed()
 		}
@@ -144,7 +144,7 @@ func (p *pass) invoke(step *wire.Entry, reinvocations *reinvocations) error {
 		return apierrors.NewInternalError(err)
 	}
 	var before runtime.Object
-	if p.hasMultipleVersions() && object.VersionedObject.Object() != nil {
+	if (p.plan.PlainMode || p.hasMultipleVersions()) && object.VersionedObject.Object() != nil {
 		before = object.VersionedObject.Object().DeepCopyObject()
 	}
 	err = p.mutateAll(step, object)

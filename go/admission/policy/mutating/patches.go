@@ -88,16 +88,27 @@ func (c *patchCache) prepare(text string, o *object) *preparedPatch {
 	if prepared != nil && prepared.text == text && prepared.kind == o.VersionedKind && prepared.converter == o.converter {
 		return prepared
 	}
-	prepared = &preparedPatch{text: strings.Clone(text), kind: o.VersionedKind, converter: o.converter}
-	if c.patchType == v1.PatchTypeApplyConfiguration {
-		if parsed, ok := parseConfiguration(text); ok {
-			prepared.general, prepared.change = parsed, newConfigurationChange(parsed, o.VersionedObject.Object(), o.converter)
-		}
-	} else if parsed, ok := parseOperations(text); ok {
-		prepared.general, prepared.change = parsed, newJSONChange(parsed, o.VersionedObject.Object())
+	prepared = &preparedPatch{text: strings.Clone(text), kind: o.VersionedKind, converter: o.converter, general: parsePatch(c.patchType, text)}
+	switch parsed := prepared.general.(type) {
+	case configuration:
+		prepared.change = newConfigurationChange(parsed, o.VersionedObject.Object(), o.converter)
+	case operations:
+		prepared.change = newJSONChange(parsed, o.VersionedObject.Object())
 	}
 	place.Store(prepared)
 	return prepared
+}
+
+// parsePatch returns nil if the mutation needs upstream's evaluator.
+func parsePatch(patchType v1.PatchType, text string) generalPatch {
+	if patchType == v1.PatchTypeApplyConfiguration {
+		if parsed, ok := parseConfiguration(text); ok {
+			return parsed
+		}
+	} else if parsed, ok := parseOperations(text); ok {
+		return parsed
+	}
+	return nil
 }
 
 // parse reads a patch. It rejects U+FFFD, which may stand for invalid UTF-8 in the object that upstream would keep.

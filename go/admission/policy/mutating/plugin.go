@@ -55,11 +55,14 @@ func NewPlugin(configFile io.Reader) (*Plugin, error) {
 	p := &Plugin{}
 	// Like upstream, skip deletions: they have no object to mutate.
 	operations := admission.NewHandler(admission.Create, admission.Update, admission.Connect)
-	p.lifecycle = policies.NewLifecycle(policyKind, operations, cfg.StaticManifestsDir,
+	p.lifecycle, err = policies.NewLifecycle(policyKind, operations, cfg.StaticManifestsDir,
 		func(evaluator dispatch.Evaluator, matcher generic.PolicyMatcher, publisher *publisher) generic.Dispatcher[PolicyHook] {
 			p.dispatcher = newDispatcher(evaluator, matcher, publisher)
 			return p.dispatcher
 		})
+	if err != nil {
+		return nil, err
+	}
 	return p, nil
 }
 

@@ -67,7 +67,8 @@ func (p *pass) next() (*wire.Entry, error) {
 	return step, nil
 }
 
-// updateRecord re-encodes a stale record and reports whether anything that policies read has changed.
+// updateRecord re-encodes a stale record and reports whether anything that policies read has changed. The plain
+// mode assumes that it has.
 func (p *pass) updateRecord() bool {
 	if !p.stale || !p.plan.Needs.Object && !p.plan.Needs.OldObject {
 		return false
@@ -75,7 +76,7 @@ func (p *pass) updateRecord() bool {
 	before := p.record
 	p.record, p.stale = p.encode(), false
 	defer before.Put()
-	return !bytes.Equal(before.Bytes(), p.record.Bytes())
+	return p.plan.PlainMode || !bytes.Equal(before.Bytes(), p.record.Bytes())
 }
 
 // rewind makes the core resume after the last consumed mutation.

@@ -55,11 +55,14 @@ func NewPlugin(configFile io.Reader) (*Plugin, error) {
 	registerMetrics()
 	p := &Plugin{}
 	operations := admission.NewHandler(admission.Connect, admission.Create, admission.Delete, admission.Update)
-	p.lifecycle = policies.NewLifecycle(policyKind, operations, cfg.StaticManifestsDir,
+	p.lifecycle, err = policies.NewLifecycle(policyKind, operations, cfg.StaticManifestsDir,
 		func(evaluator dispatch.Evaluator, matcher generic.PolicyMatcher, publisher *publisher) generic.Dispatcher[PolicyHook] {
 			p.dispatcher = newDispatcher(evaluator, matcher, publisher)
 			return p.dispatcher
 		})
+	if err != nil {
+		return nil, err
+	}
 	p.SetEnabled(true)
 	return p, nil
 }

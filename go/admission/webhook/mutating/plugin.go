@@ -15,6 +15,8 @@ import (
 	upstream "k8s.io/apiserver/pkg/admission/plugin/webhook/mutating"
 	"k8s.io/client-go/informers"
 	admissionlisters "k8s.io/client-go/listers/admissionregistration/v1"
+
+	"github.com/celgate/celgate/go/internal/plainmode"
 )
 
 // PluginName is the plugin's name. It replaces upstream's plugin of the same name.
@@ -35,6 +37,7 @@ type Plugin struct {
 	hasSynced func() bool
 	// hasManifests says that there may be webhooks besides the API's.
 	hasManifests bool
+	plainMode    bool
 }
 
 var (
@@ -46,7 +49,11 @@ var (
 
 // NewMutatingWebhook makes the plugin from its configuration, which may be nil.
 func NewMutatingWebhook(configFile io.Reader) (*Plugin, error) {
-	p := &Plugin{}
+	plainMode, err := plainmode.Enabled()
+	if err != nil {
+		return nil, err
+	}
+	p := &Plugin{plainMode: plainMode}
 	if configFile != nil {
 		content, err := io.ReadAll(configFile)
 		if err != nil {
@@ -59,7 +66,6 @@ func NewMutatingWebhook(configFile io.Reader) (*Plugin, error) {
 		p.hasManifests = known.StaticManifestsDir != ""
 		configFile = bytes.NewReader(content)
 	}
-	var err error
 	p.Plugin, err = upstream.NewMutatingWebhook(configFile)
 	return p, err
 }
@@ -75,7 +81,7 @@ func (p *Plugin) SetExternalKubeInformerFactory(factory informers.SharedInformer
 
 // Admit changes a request by the webhooks that match it.
 func (p *Plugin) Admit(ctx context.Context, a admission.Attributes, o admission.ObjectInterfaces) error {
-	if !p.hasManifests && p.hasSynced() {
+	if !p.plainMode && !p.hasManifests && p.hasSynced() {
 		if all, err := p.configurations.List(labels.Everything()); err == nil && len(all) == 0 {
 			return nil
 		}

@@ -17,6 +17,8 @@ import (
 	"k8s.io/client-go/kubernetes/fake"
 	"k8s.io/client-go/kubernetes/scheme"
 	"k8s.io/utils/ptr"
+
+	"github.com/celgate/celgate/go/internal/plainmode"
 )
 
 // newPlugin returns a plugin whose informers have not been started.
@@ -60,6 +62,24 @@ func TestWaitsAsUpstream(t *testing.T) {
 				t.Errorf("%s: celgate: %s, upstream: %s", kind, ours, theirs)
 			}
 		})
+	}
+}
+
+func TestOnlyPlainModeAsksUpstreamWithoutWebhooks(t *testing.T) {
+	for _, mode := range []string{plainmode.Normal, plainmode.Plain} {
+		t.Setenv(plainmode.Variable, mode)
+		p, factory := newPlugin(t, fake.NewClientset())
+		factory.Start(t.Context().Done())
+		factory.WaitForCacheSync(t.Context().Done())
+		version := corev1.SchemeGroupVersion
+		a := admission.NewAttributesRecord(nil, nil, version.WithKind("Node"), "", "a", version.WithResource("nodes"), "", admission.Delete, nil, false, nil)
+		if err := p.Admit(t.Context(), a, nil); err != nil {
+			t.Fatal(err)
+		}
+		// Upstream's dispatcher leaves its state in each request.
+		if asked := a.GetReinvocationContext().Value(PluginName) != nil; asked != (mode == plainmode.Plain) {
+			t.Errorf("%s mode: upstream's plugin was asked: %v", mode, asked)
+		}
 	}
 }
 

@@ -27,6 +27,7 @@ import (
 
 	"github.com/celgate/celgate/go/internal/cabi"
 	"github.com/celgate/celgate/go/internal/dispatch"
+	"github.com/celgate/celgate/go/internal/plainmode"
 )
 
 // PluginName is the plugin's name. It replaces upstream's plugin of the same name.
@@ -46,6 +47,7 @@ type Plugin struct {
 
 	clients   *webhookutil.ClientManager
 	evaluator dispatch.Evaluator
+	plainMode bool
 	// api and static are the sources of webhooks. static is nil if there are no manifests.
 	api, static generic.Source
 
@@ -87,13 +89,17 @@ func NewValidatingAdmissionWebhook(configFile io.Reader) (*Plugin, error) {
 		}
 		configFile = bytes.NewReader(content)
 	}
+	plainMode, err := plainmode.Enabled()
+	if err != nil {
+		return nil, err
+	}
 	registerMetrics()
 	p := &Plugin{
 		evaluator: dispatch.Evaluator{Namespaces: dispatch.Namespaces{Detached: true}},
+		plainMode: plainMode,
 		excluded:  sets.New[schema.GroupResource](),
 	}
 	p.works.New = func() any { work := dispatch.NewWork(); return &work }
-	var err error
 	p.Webhook, err = generic.NewWebhook(
 		admission.NewHandler(admission.Connect, admission.Create, admission.Delete, admission.Update),
 		configFile,

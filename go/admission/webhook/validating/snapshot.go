@@ -137,7 +137,7 @@ func compile(hook webhook.WebhookAccessor) (*cabi.Webhook, error) {
 
 // plan returns the plan for a request.
 func (p *Plugin) plan(s *snapshot, a admission.Attributes, o admission.ObjectInterfaces) (*dispatch.Plan, error) {
-	return s.plans.For(a, o, func() *cabi.Engine {
+	return s.plans.For(a, o, p.plainMode, func() *cabi.Engine {
 		switch p.exemption(a) {
 		case exemptFromAll:
 			return nil
