@@ -237,6 +237,7 @@ differential-frontend: prerequisites
 test-examples: server demo-program
 	$(BIN)/demo --without-server
 	$(BIN)/demo
+	$(BIN)/demo --admission-engine=plain
 	$(BIN)/demo --admission-engine=upstream
 	$(BIN)/demo --admission-engine=verify
 	@! $(BIN)/demo --without-policies >build/demo-without-policies.log || { echo "bin/demo --without-policies must fail, but did not"; exit 1; }

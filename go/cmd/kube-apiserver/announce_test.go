@@ -49,6 +49,7 @@ func TestAnnouncement(t *testing.T) {
 			`The default user is admin (system:masters). Others (select one with --context): $'\033[2J' (a, 'b c'), carol` + "\n",
 			"Data: '/a b' (delete",
 		}},
+		{text(enginePlain, "/d"), []string{"Admission engine: celgate in plain mode\n"}},
 		{text(engineVerify, "/d"), []string{"Admission engine: upstream, with celgate's answers compared\n", "  export KUBECONFIG=/d/kubeconfig\n"}},
 		// In KUBECONFIG, this path would be two files.
 		{text(engineUpstream, "/a:b"),

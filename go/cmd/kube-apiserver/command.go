@@ -86,6 +86,9 @@ func (s *server) run(ctx context.Context, fs *pflag.FlagSet) (err error) {
 	if err := logsapi.ValidateAndApply(s.upstream.Logs, gates); err != nil {
 		return err
 	}
+	if err := s.engine.syncMode(); err != nil {
+		return err
+	}
 	if err := s.engine.check(); err != nil {
 		return err
 	}

@@ -175,7 +175,7 @@ func lines(a *examples.Answer) []string {
 func (d *demo) finish(before, after metrics) int {
 	evaluated := int(after.evaluated - before.evaluated)
 	fmt.Printf("\n%d requests, %d of them with mutating policies", d.sent, d.sent-d.counted)
-	if d.options.engine == "celgate" && !d.options.withoutPolicies {
+	if (d.options.engine == "celgate" || d.options.engine == "plain") && !d.options.withoutPolicies {
 		// Webhooks also match requests of other scenarios.
 		matched := int(after.matched - before.matched)
 		fmt.Printf("; %d of the others decided by the Rust core, %d exempt; it matched webhooks for %d", evaluated, d.exempt, matched)

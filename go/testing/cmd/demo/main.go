@@ -40,7 +40,7 @@ func main() {
 	flag.StringVar(&o.etcd, "etcd", "", "start this etcd for a server that has only upstream's flags, such as one that is built in a Kubernetes tree")
 	flag.StringVar(&o.examples, "examples", "examples", "the directory of scenarios")
 	flag.StringVar(&o.engine, "admission-engine", "celgate",
-		"the server's engine: celgate, upstream, or verify (upstream's decides, and celgate's answers are compared)")
+		"the server's engine: celgate, plain (celgate's without its optimizations), upstream, or verify (upstream's decides, and celgate's answers are compared)")
 	flag.StringVar(&o.dir, "dir", "build/demo", "the directory for the server's data and logs, which is deleted first")
 	flag.StringVar(&o.port, "secure-port", "16443", "the port that the server listens on")
 	flag.BoolVar(&o.record, "record", false, "write the answers to expected.json instead of comparing them; needs --admission-engine=upstream")

@@ -64,7 +64,7 @@ func TestRefusedFlags(t *testing.T) {
 		flags []string
 		text  string
 	}{
-		"engine": {[]string{"--admission-engine=other"}, "unknown engine: use celgate, upstream or verify"},
+		"engine": {[]string{"--admission-engine=other"}, "unknown engine: use celgate, plain, upstream or verify"},
 		"none":   {nil, "--embedded-etcd"},
 		"etcd": {[]string{"--embedded-etcd", "--data-dir=" + t.TempDir(), "--etcd-servers=http://127.0.0.1:1"},
 			"--etcd-servers and --embedded-etcd cannot be used together"},
