@@ -1,8 +1,11 @@
 //! The interface between function libraries and the evaluator: implementations and their costs.
 
+mod definition;
 mod guard;
 mod table;
 
+pub use definition::{Definition, Output};
+pub(crate) use definition::{Inspects, Properties};
 pub use table::FunctionTable;
 pub(crate) use table::{Binding, Shape};
 

@@ -61,6 +61,7 @@ pub mod parser;
 pub mod path_cache;
 pub mod plan;
 pub mod prefilter;
+pub mod reads;
 pub mod record;
 pub mod regex;
 pub mod release;

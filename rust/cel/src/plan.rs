@@ -7,6 +7,7 @@ mod attributes;
 mod calls;
 mod constant;
 mod fold;
+mod inputs;
 mod invariants;
 mod names;
 mod optimize;
@@ -16,6 +17,7 @@ mod set;
 mod tracking;
 
 pub(crate) use constant::Constant;
+pub use inputs::{Input, Inputs};
 pub(crate) use names::{Name, Names};
 use program::ColdData;
 pub use program::Program;

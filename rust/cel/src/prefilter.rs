@@ -33,8 +33,9 @@ mod tests;
 
 pub use cost_bound::{ComputedVariables, CostBound, CostFormula};
 pub use exec::{Session, SlotCache};
-pub use lower::{Input, Inputs};
 pub use predicate::PredicateId;
+
+pub use crate::plan::{Input, Inputs};
 
 use crate::plan::Program;
 use codegen::{Code, Codegen, EntryPoint};

@@ -112,7 +112,7 @@ pub struct Record<'a> {
     heap: &'a str,
     shapes: &'a Shapes,
     roots: u32,
-    /// Elements or entries of the longest list or map. Structs do not count.
+    /// Elements or entries of the longest list, map or struct. Values with a shape do not count: nothing loops over them.
     longest: u32,
     /// The most bytes, elements or entries of any value.
     largest: u32,
@@ -194,7 +194,7 @@ impl<'a> Record<'a> {
         if index < self.roots { self.tag(index).unwrap_or(Tag::Absent) } else { Tag::Absent }
     }
 
-    /// Elements or entries of the longest list or map. Structs do not count.
+    /// Elements or entries of the longest list, map or struct. Values with a shape do not count: nothing loops over them.
     #[inline]
     pub(crate) fn longest(&self) -> u32 {
         self.longest

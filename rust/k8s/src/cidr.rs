@@ -1,8 +1,9 @@
 //! `kubernetes.net.cidr`: IP networks in CEL (`pkg/cel/library/cidr.go`, `pkg/cel/cidr.go`).
 
 use celgate_cel::context::EvalContext;
+use celgate_cel::cost::Cost;
 use celgate_cel::decls::{FunctionDecl, OverloadDecl};
-use celgate_cel::function::{Implementation, Library};
+use celgate_cel::function::{Definition, Implementation, Library, Output};
 use celgate_cel::types::Type;
 use celgate_cel::value::{GoKey, Native, Opaque, OpaqueType, Value};
 
@@ -32,22 +33,20 @@ pub static LIBRARY_0: Library = Library { name: NAME, functions: functions_0, im
 
 const NAME: &str = "kubernetes.net.cidr";
 
-static IMPLEMENTATIONS: &[Implementation] = &[
-    Implementation { id: "string_to_cidr", eval: string_to_cidr, cost: Some(cost::first_argument) },
-    Implementation { id: "cidr_contains_ip_string", eval: contains_ip_string, cost: Some(contains_ip_string_cost) },
-    Implementation { id: "cidr_contains_ip_ip", eval: contains_ip, cost: Some(contains_ip_cost) },
-    Implementation {
-        id: "cidr_contains_cidr_string",
-        eval: contains_cidr_string,
-        cost: Some(contains_cidr_string_cost),
-    },
-    Implementation { id: "cidr_contains_cidr", eval: contains_cidr, cost: Some(contains_cidr_cost) },
-    Implementation { id: "cidr_ip", eval: to_ip, cost: None },
-    Implementation { id: "cidr_prefix_length", eval: prefix_length, cost: None },
-    Implementation { id: "cidr_masked", eval: masked, cost: None },
-    Implementation { id: "cidr_is_mask", eval: is_mask, cost: None },
-    Implementation { id: "is_cidr", eval: is_cidr, cost: Some(cost::first_argument) },
-    Implementation { id: "cidr_to_string", eval: to_string, cost: None },
+const IMPLEMENTATIONS: &[Implementation] = &Definition::implementations(&DEFINITIONS);
+
+pub(crate) const DEFINITIONS: [Definition; 11] = [
+    Definition::new("string_to_cidr", string_to_cidr).cost(Cost::Receiver),
+    Definition::new("cidr_contains_ip_string", contains_ip_string).cost(Cost::Custom(contains_ip_string_cost)),
+    Definition::new("cidr_contains_ip_ip", contains_ip).cost(Cost::Custom(contains_ip_cost)),
+    Definition::new("cidr_contains_cidr_string", contains_cidr_string).cost(Cost::Custom(contains_cidr_string_cost)),
+    Definition::new("cidr_contains_cidr", contains_cidr).cost(Cost::Custom(contains_cidr_cost)),
+    Definition::new("cidr_ip", to_ip),
+    Definition::new("cidr_prefix_length", prefix_length),
+    Definition::new("cidr_masked", masked),
+    Definition::new("cidr_is_mask", is_mask),
+    Definition::new("is_cidr", is_cidr).cost(Cost::Receiver),
+    Definition::new("cidr_to_string", to_string).pure(Output::Formatted),
 ];
 
 fn functions_1() -> Vec<FunctionDecl> {

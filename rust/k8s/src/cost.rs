@@ -4,10 +4,7 @@ use celgate_cel::context::EvalContext;
 use celgate_cel::ops::size::{size, walk};
 use celgate_cel::value::Value;
 
-pub(crate) use celgate_cel::cost::{regex, traversal};
-
-/// cel-go's `StringTraversalCostFactor`.
-const STRING_TRAVERSAL: f64 = 0.1;
+pub(crate) use celgate_cel::cost::{double_traversal, regex, traversal};
 
 /// Upstream's `actualSize`: the size of a value that has one, otherwise 1. Optionals have no size here, unlike in
 /// cel-go's own function.
@@ -18,11 +15,6 @@ pub(crate) fn actual_size(value: &Value<'_>) -> u64 {
 /// The size of the argument at `index`, or 1 if there is none.
 pub(crate) fn size_at(args: &[Value<'_>], index: usize) -> u64 {
     args.get(index).map_or(1, actual_size)
-}
-
-/// The cost of reading a string of `size` characters twice. As upstream, it rounds up once, after the multiplication.
-pub(crate) fn double_traversal(size: u64) -> u64 {
-    (size as f64 * 2.0 * STRING_TRAVERSAL).ceil() as u64
 }
 
 /// The cost of functions that read their first argument once (`quantity`, `url`, `cidr`, `isIP`, ...).

@@ -1,15 +1,19 @@
 //! The environments of expressions: which libraries they see (`k8s.io/apiserver/pkg/cel/environment/base.go`).
 
 use celgate_cel::env::EnvBuilder;
-use celgate_cel::function::{FunctionTable, Library};
+use celgate_cel::function::{Definition, FunctionTable, Library};
 use celgate_cel::parser::ParseOptions;
 use celgate_cel::release::Release;
 use celgate_cel::types::Type;
 
-use crate::mutation;
 use crate::version::{Feature, features};
+use crate::{cidr, ip, mutation, quantity, regex, semver};
 
 pub use crate::version::Version;
+
+/// Of the libraries whose functions have definitions.
+const DEFINITIONS: [&[Definition]; 5] =
+    [&cidr::DEFINITIONS, &ip::DEFINITIONS, &quantity::DEFINITIONS, &regex::DEFINITIONS, &semver::DEFINITIONS];
 
 /// The libraries that a version has, in upstream's order.
 pub fn libraries(version: Version) -> impl Iterator<Item = &'static Library> {
@@ -30,7 +34,8 @@ pub fn release(server: Version) -> Release {
 
 /// The functions of a version's libraries and those of mutations, for the planner.
 pub fn function_table(version: Version) -> FunctionTable {
-    let table = FunctionTable::new(libraries(version).chain([&mutation::LIBRARY]));
+    let mut table = FunctionTable::new(libraries(version).chain([&mutation::LIBRARY]));
+    DEFINITIONS.into_iter().for_each(|definitions| table.define(definitions));
     table.in_release(release(version)).constructing(mutation::is_constructed).checking_fields(mutation::accepts)
 }
 

@@ -1,8 +1,9 @@
 //! `kubernetes.net.ip`: IP addresses in CEL (`pkg/cel/library/ip.go`, `pkg/cel/ip.go`).
 
 use celgate_cel::context::EvalContext;
+use celgate_cel::cost::Cost;
 use celgate_cel::decls::{FunctionDecl, OverloadDecl};
-use celgate_cel::function::{Implementation, Library};
+use celgate_cel::function::{Definition, Library, Output};
 use celgate_cel::types::Type;
 use celgate_cel::value::{GoKey, Native, Opaque, OpaqueType, Value};
 
@@ -25,22 +26,21 @@ static IP: OpaqueType = OpaqueType {
 };
 
 /// The IP library.
-pub static LIBRARY: Library = Library {
-    name: "kubernetes.net.ip",
-    functions,
-    implementations: &[
-        Implementation { id: "string_to_ip", eval: string_to_ip, cost: Some(cost::first_argument) },
-        Implementation { id: "ip_family", eval: family, cost: None },
-        Implementation { id: "ip_is_canonical", eval: is_canonical, cost: Some(is_canonical_cost) },
-        Implementation { id: "ip_is_unspecified", eval: is_unspecified, cost: None },
-        Implementation { id: "ip_is_loopback", eval: is_loopback, cost: None },
-        Implementation { id: "ip_is_link_local_multicast", eval: is_link_local_multicast, cost: None },
-        Implementation { id: "ip_is_link_local_unicast", eval: is_link_local_unicast, cost: None },
-        Implementation { id: "ip_is_global_unicast", eval: is_global_unicast, cost: None },
-        Implementation { id: "is_ip", eval: is_ip, cost: Some(cost::first_argument) },
-        Implementation { id: "ip_to_string", eval: to_string, cost: None },
-    ],
-};
+pub static LIBRARY: Library =
+    Library { name: "kubernetes.net.ip", functions, implementations: &Definition::implementations(&DEFINITIONS) };
+
+pub(crate) const DEFINITIONS: [Definition; 10] = [
+    Definition::new("string_to_ip", string_to_ip).cost(Cost::Receiver),
+    Definition::new("ip_family", family),
+    Definition::new("ip_is_canonical", is_canonical).cost(Cost::Custom(is_canonical_cost)),
+    Definition::new("ip_is_unspecified", is_unspecified),
+    Definition::new("ip_is_loopback", is_loopback),
+    Definition::new("ip_is_link_local_multicast", is_link_local_multicast),
+    Definition::new("ip_is_link_local_unicast", is_link_local_unicast),
+    Definition::new("ip_is_global_unicast", is_global_unicast),
+    Definition::new("is_ip", is_ip).cost(Cost::Receiver),
+    Definition::new("ip_to_string", to_string).pure(Output::Formatted),
+];
 
 fn functions() -> Vec<FunctionDecl> {
     let ip = || Type::opaque(TYPE_NAME);

@@ -16,13 +16,13 @@ mod rounded;
 mod tests;
 
 use celgate_cel::context::EvalContext;
+use celgate_cel::cost::Cost;
 use celgate_cel::decls::{FunctionDecl, OverloadDecl};
-use celgate_cel::function::{Implementation, Library};
+use celgate_cel::function::{Definition, Library, Output};
 use celgate_cel::types::Type;
 use celgate_cel::value::{GoKey, Native, Opaque, OpaqueType, Value};
 
 use crate::args::{fields, mismatch, no_such_overload, opaque};
-use crate::cost;
 use amount::Amount;
 use arithmetic::Arithmetic;
 use decimal::{Decimal, Limb, Limbs};
@@ -53,28 +53,33 @@ static QUANTITY_POINTER: OpaqueType = OpaqueType {
 };
 
 /// The quantity library.
-pub static LIBRARY: Library = Library { name: NAME, functions, implementations: &implementations::<Rounded>() };
+pub static LIBRARY: Library =
+    Library { name: NAME, functions, implementations: &Definition::implementations(&DEFINITIONS) };
 
 /// The library until Kubernetes 1.37, which calculates exactly.
-pub static LIBRARY_0: Library = Library { name: NAME, functions, implementations: &implementations::<Exact>() };
+pub static LIBRARY_0: Library =
+    Library { name: NAME, functions, implementations: &Definition::implementations(&definitions::<Exact>()) };
 
 const NAME: &str = "kubernetes.quantity";
 
-const fn implementations<A: Arithmetic>() -> [Implementation; 13] {
+/// Those of [`LIBRARY_0`] have the same properties.
+pub(crate) const DEFINITIONS: [Definition; 13] = definitions::<Rounded>();
+
+const fn definitions<A: Arithmetic>() -> [Definition; 13] {
     [
-        Implementation { id: "string_to_quantity", eval: string_to_quantity::<A>, cost: Some(cost::first_argument) },
-        Implementation { id: "is_quantity_string", eval: is_quantity::<A>, cost: Some(cost::first_argument) },
-        Implementation { id: "quantity_sign", eval: sign, cost: None },
-        Implementation { id: "quantity_is_greater_than", eval: is_greater_than, cost: None },
-        Implementation { id: "quantity_is_less_than", eval: is_less_than, cost: None },
-        Implementation { id: "quantity_compare_to", eval: compare_to, cost: None },
-        Implementation { id: "quantity_get_float", eval: as_approximate_float::<A>, cost: None },
-        Implementation { id: "quantity_get_int", eval: as_integer, cost: None },
-        Implementation { id: "quantity_is_integer", eval: is_integer, cost: None },
-        Implementation { id: "quantity_add", eval: add::<A>, cost: None },
-        Implementation { id: "quantity_add_int", eval: add_int::<A>, cost: None },
-        Implementation { id: "quantity_sub", eval: sub::<A>, cost: None },
-        Implementation { id: "quantity_sub_int", eval: sub_int::<A>, cost: None },
+        Definition::new("string_to_quantity", string_to_quantity::<A>).cost(Cost::Receiver).pure(Output::Scalar),
+        Definition::new("is_quantity_string", is_quantity::<A>).cost(Cost::Receiver).pure(Output::Scalar),
+        Definition::new("quantity_sign", sign),
+        Definition::new("quantity_is_greater_than", is_greater_than).pure(Output::Scalar),
+        Definition::new("quantity_is_less_than", is_less_than).pure(Output::Scalar),
+        Definition::new("quantity_compare_to", compare_to).pure(Output::Scalar),
+        Definition::new("quantity_get_float", as_approximate_float::<A>),
+        Definition::new("quantity_get_int", as_integer).pure(Output::Scalar),
+        Definition::new("quantity_is_integer", is_integer).pure(Output::Scalar),
+        Definition::new("quantity_add", add::<A>),
+        Definition::new("quantity_add_int", add_int::<A>),
+        Definition::new("quantity_sub", sub::<A>),
+        Definition::new("quantity_sub_int", sub_int::<A>),
     ]
 }
 

@@ -1,28 +1,27 @@
 //! `kubernetes.regex`: `find` and `findAll` (`pkg/cel/library/regex.go`).
 
 use celgate_cel::context::EvalContext;
+use celgate_cel::cost::Cost;
 use celgate_cel::decls::{FunctionDecl, OverloadDecl};
-use celgate_cel::function::{Implementation, Library};
+use celgate_cel::function::{Definition, Library, Output};
 use celgate_cel::regex;
 use celgate_cel::types::Type;
 use celgate_cel::value::Value;
 
 use crate::args::no_such_overload;
-use crate::cost;
 
 /// In a longer text, in bytes, the matches are counted before they are collected.
 const LONG_TEXT: usize = 64 << 10;
 
 /// The regex library.
-pub static LIBRARY: Library = Library {
-    name: "kubernetes.regex",
-    functions,
-    implementations: &[
-        Implementation { id: "string_find_string", eval: find, cost: Some(match_cost) },
-        Implementation { id: "string_find_all_string", eval: find_all, cost: Some(match_cost) },
-        Implementation { id: "string_find_all_string_int", eval: find_all, cost: Some(match_cost) },
-    ],
-};
+pub static LIBRARY: Library =
+    Library { name: "kubernetes.regex", functions, implementations: &Definition::implementations(&DEFINITIONS) };
+
+pub(crate) const DEFINITIONS: [Definition; 3] = [
+    Definition::new("string_find_string", find).cost(Cost::Find).pure(Output::Substring),
+    Definition::new("string_find_all_string", find_all).cost(Cost::Find).pure(Output::Substrings),
+    Definition::new("string_find_all_string_int", find_all).cost(Cost::Find).pure(Output::Substrings),
+];
 
 fn functions() -> Vec<FunctionDecl> {
     let strings = || vec![Type::String, Type::String];
@@ -88,10 +87,6 @@ fn strings<'a>(ctx: &EvalContext<'a>, args: &[Value<'a>]) -> Result<(&'a str, &'
         value.go_string().ok_or_else(|| no_such_overload(ctx, value))
     };
     Ok((string(0)?, string(1)?))
-}
-
-fn match_cost<'a>(_: &EvalContext<'a>, args: &[Value<'a>], _: Value<'a>) -> u64 {
-    cost::regex(cost::size_at(args, 0), cost::size_at(args, 1))
 }
 
 #[cfg(test)]

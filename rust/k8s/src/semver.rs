@@ -5,13 +5,13 @@ mod version;
 use std::borrow::Cow;
 
 use celgate_cel::context::EvalContext;
+use celgate_cel::cost::Cost;
 use celgate_cel::decls::{FunctionDecl, OverloadDecl};
-use celgate_cel::function::{Implementation, Library};
+use celgate_cel::function::{Definition, Library, Output};
 use celgate_cel::types::Type;
 use celgate_cel::value::{GoKey, Native, Opaque, OpaqueType, Value};
 
 use crate::args::{fields, mismatch, no_such_overload, opaque, string};
-use crate::cost;
 use version::{Version, normalize, parse};
 
 /// The type's name.
@@ -31,22 +31,21 @@ static SEMVER: OpaqueType = OpaqueType {
 };
 
 /// The semver library.
-pub static LIBRARY: Library = Library {
-    name: "kubernetes.Semver",
-    functions,
-    implementations: &[
-        Implementation { id: "string_to_semver", eval: string_to_semver, cost: Some(cost::first_argument) },
-        Implementation { id: "string_bool_to_semver", eval: string_to_semver, cost: Some(cost::first_argument) },
-        Implementation { id: "is_semver_string", eval: is_semver, cost: Some(cost::first_argument) },
-        Implementation { id: "is_semver_string_bool", eval: is_semver, cost: Some(cost::first_argument) },
-        Implementation { id: "semver_is_greater_than", eval: is_greater_than, cost: None },
-        Implementation { id: "semver_is_less_than", eval: is_less_than, cost: None },
-        Implementation { id: "semver_compare_to", eval: compare_to, cost: None },
-        Implementation { id: "semver_major", eval: major, cost: None },
-        Implementation { id: "semver_minor", eval: minor, cost: None },
-        Implementation { id: "semver_patch", eval: patch, cost: None },
-    ],
-};
+pub static LIBRARY: Library =
+    Library { name: "kubernetes.Semver", functions, implementations: &Definition::implementations(&DEFINITIONS) };
+
+pub(crate) const DEFINITIONS: [Definition; 10] = [
+    Definition::new("string_to_semver", string_to_semver).cost(Cost::Receiver),
+    Definition::new("string_bool_to_semver", string_to_semver).cost(Cost::Receiver),
+    Definition::new("is_semver_string", is_semver).cost(Cost::Receiver),
+    Definition::new("is_semver_string_bool", is_semver).cost(Cost::Receiver),
+    Definition::new("semver_is_greater_than", is_greater_than).pure(Output::Scalar),
+    Definition::new("semver_is_less_than", is_less_than).pure(Output::Scalar),
+    Definition::new("semver_compare_to", compare_to).pure(Output::Scalar),
+    Definition::new("semver_major", major),
+    Definition::new("semver_minor", minor),
+    Definition::new("semver_patch", patch),
+];
 
 fn functions() -> Vec<FunctionDecl> {
     let semver = || Type::object(TYPE_NAME);

@@ -9,6 +9,7 @@ mod mutation;
 pub(crate) mod projection;
 pub(crate) mod reads;
 mod structs;
+mod variables;
 
 use std::sync::OnceLock;
 
@@ -16,18 +17,19 @@ use celgate_cel::check::{Checked, check};
 use celgate_cel::env::Env;
 use celgate_cel::function::FunctionTable;
 use celgate_cel::parser::{ParseOptions, parse};
+use celgate_cel::plan;
 use celgate_cel::types::Type;
 use celgate_k8s::environment::Version;
-use celgate_k8s::escaping::unescape;
 use celgate_k8s::types::{OptionalVariables, variable_type};
 
 use crate::api::{self, NamedExpression, PatchType, PolicySpec};
-use analysis::Analysis;
 use environment::Environments;
+use inputs::Input;
 use projection::Packed;
 use reads::Reads;
 
 pub(crate) use compiled::Compiled;
+pub(crate) use variables::Variables;
 
 /// cel-go's error for an expression that exceeds the limit.
 pub(crate) const COST_LIMIT_EXCEEDED: &str = "operation cancelled: actual cost limit exceeded";
@@ -39,14 +41,14 @@ const PATTERN_BYTES: usize = 64 << 20;
 /// upstream's error.
 #[derive(Debug)]
 pub(crate) struct Program {
-    /// In the order of their declaration, each name once.
-    pub(crate) variables: Box<[Variable]>,
+    pub(crate) variables: Variables,
     pub(crate) conditions: Box<[Expression]>,
     pub(crate) validations: Box<[Validation]>,
     pub(crate) annotations: Box<[Annotation]>,
     pub(crate) mutations: Box<[Mutation]>,
-    /// Whether a name is declared twice. Variables can then read themselves or later ones.
-    pub(crate) has_repeated_variables: bool,
+    /// Whether variables can read each other in a circle, by a repeated or computed name. Their values then depend on the
+    /// order in which they are read.
+    pub(crate) may_have_cycles: bool,
     /// Whether any validation has a messageExpression.
     pub(crate) has_messages: bool,
     pub(crate) reads: Reads,
@@ -57,15 +59,6 @@ pub(crate) struct Program {
 #[derive(Debug)]
 pub(crate) struct Expression {
     pub(crate) text: Box<str>,
-    pub(crate) program: Result<Compiled, Box<str>>,
-}
-
-#[derive(Debug)]
-pub(crate) struct Variable {
-    pub(crate) name: Box<str>,
-    /// Whether `variables.<name>` finds the variable. Upstream unescapes the name in the expression, so a variable
-    /// whose own name looks escaped is never found.
-    pub(crate) reachable: bool,
     pub(crate) program: Result<Compiled, Box<str>>,
 }
 
@@ -111,19 +104,11 @@ struct Compiler {
     without_authorizer: Env,
     /// For mutations. `None` if there are none.
     with_patches: Option<Env>,
-    analysis: Analysis,
     /// Bytes of compiled patterns that the program may still keep.
     pattern_bytes_left: usize,
 }
 
 impl Program {
-    /// The variable that `variables.<name>` reads, with its index.
-    pub(crate) fn variable(&self, name: &str) -> Option<(usize, &Variable)> {
-        let unescaped = unescape(name)?;
-        let found = |(_, variable): &(usize, &Variable)| variable.reachable && *variable.name == *unescaped;
-        self.variables.iter().enumerate().find(found)
-    }
-
     /// The fields of a policy whose expressions do not compile, each with its error.
     pub(crate) fn errors(&self) -> impl Iterator<Item = (String, &str)> {
         let mut all = Vec::new();
@@ -165,19 +150,8 @@ impl Program {
         let env = |authorizer| environments.policy(OptionalVariables { params: has_params, authorizer });
         let mut compiler = Compiler::new(environments, env);
         compiler.with_patches = (!mutations.is_empty()).then(|| environments.mutations(has_params));
-        let mut variables: Vec<Variable> = Vec::with_capacity(spec.variables.len());
-        for variable in &spec.variables {
-            let program = compiler.variable(&variable.name, &variable.expression);
-            match variables.iter_mut().find(|known| *known.name == *variable.name) {
-                // Upstream keeps variables by name, so the last one wins.
-                Some(known) => known.program = program,
-                None => variables.push(Variable {
-                    reachable: unescape(&variable.name).is_some_and(|name| name == variable.name),
-                    name: variable.name.as_str().into(),
-                    program,
-                }),
-            }
-        }
+        let declared = spec.variables.iter().map(|it| (&*it.name, compiler.variable(&it.name, &it.expression)));
+        let variables = Variables::new(declared);
         let conditions = compiler.conditions(&spec.match_conditions);
         let validations = spec.validations.iter().map(|validation| Validation {
             expression: compiler.expression(&validation.expression, &[Type::Bool], true),
@@ -193,40 +167,52 @@ impl Program {
         });
         let annotations = annotations.collect();
         let mutations = mutations.iter().map(|mutation| compiler.mutation(mutation, &spec.variables)).collect();
-        let (reads, projections) = compiler.analysis.finish();
-        Program {
-            has_repeated_variables: variables.len() < spec.variables.len(),
-            variables: variables.into(),
-            conditions,
-            has_messages: validations.iter().any(|validation| validation.message_expression.is_some()),
-            validations,
-            annotations,
-            mutations,
-            reads,
-            projections,
-        }
+        Program::new(variables, conditions, validations, annotations, mutations)
     }
-}
 
-impl Program {
     /// Compiles the match conditions of a webhook.
     pub(crate) fn of_webhook(conditions: &[NamedExpression], version: Version) -> Program {
         let environments = Environments::of(version);
         let env = |authorizer| environments.without_variables(OptionalVariables { params: false, authorizer });
         let mut compiler = Compiler::new(environments, env);
         let conditions = compiler.conditions(conditions);
-        let (reads, projections) = compiler.analysis.finish();
+        Program::new(Variables::default(), conditions, Box::default(), Box::default(), Box::default())
+    }
+
+    fn new(
+        variables: Variables,
+        conditions: Box<[Expression]>,
+        validations: Box<[Validation]>,
+        annotations: Box<[Annotation]>,
+        mutations: Box<[Mutation]>,
+    ) -> Program {
+        let expressions = (conditions.iter())
+            .chain(validations.iter().map(|validation| &validation.expression))
+            .chain(validations.iter().filter_map(|validation| validation.message_expression.as_deref()))
+            .chain(annotations.iter().map(|annotation| &annotation.expression))
+            .chain(mutations.iter().map(|mutation| &mutation.expression));
+        let analysis = analysis::analyze(&Input::NAMES, &variables, expressions.filter_map(Expression::planned));
+        let may_have_cycles = analysis.is_none() && !variables.is_empty();
+        let (reads, projections) = analysis.unwrap_or_else(|| (Reads::ALL, Packed::whole()));
+        let has_messages = validations.iter().any(|validation| validation.message_expression.is_some());
         Program {
-            variables: Box::default(),
+            variables,
             conditions,
-            validations: Box::default(),
-            annotations: Box::default(),
-            mutations: Box::default(),
-            has_repeated_variables: false,
-            has_messages: false,
+            validations,
+            annotations,
+            mutations,
+            may_have_cycles,
+            has_messages,
             reads,
             projections,
         }
+    }
+}
+
+impl Expression {
+    /// `None` if it does not compile.
+    pub(crate) fn planned(&self) -> Option<&plan::Program> {
+        self.program.as_ref().ok().map(Compiled::program)
     }
 }
 
@@ -237,17 +223,13 @@ impl Compiler {
             with_authorizer: env(true),
             without_authorizer: env(false),
             with_patches: None,
-            analysis: Analysis::new(),
             pattern_bytes_left: PATTERN_BYTES,
         }
     }
 
     fn variable(&mut self, name: &str, text: &str) -> Result<Compiled, Box<str>> {
         let (program, ty) = match self.compile(text, None, true) {
-            Ok((program, checked)) => {
-                self.analysis.variable(name, &checked.ast.expr);
-                (Ok(program), variable_type(&checked.output))
-            }
+            Ok((program, checked)) => (Ok(program), variable_type(&checked.output)),
             Err(error) => (Err(error), Type::Dyn),
         };
         self.with_authorizer = environment::with_variable(&self.with_authorizer, name, &ty);
@@ -261,10 +243,7 @@ impl Compiler {
     }
 
     fn expression(&mut self, text: &str, accepted: &[Type], authorizer: bool) -> Expression {
-        let program = self.compile(text, Some(accepted), authorizer).map(|(program, checked)| {
-            self.analysis.expression(&checked.ast.expr);
-            program
-        });
+        let program = self.compile(text, Some(accepted), authorizer).map(|(program, _)| program);
         Expression { text: text.into(), program }
     }
 

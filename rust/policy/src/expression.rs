@@ -23,10 +23,10 @@ use celgate_k8s::authz::{RequestResource, authorizer_value, request_resource_val
 use celgate_k8s::environment::{parse_options, release};
 use celgate_k8s::types::{OptionalVariables, variables};
 
-use crate::compile::COST_LIMIT_EXCEEDED;
-use crate::compile::analysis::Analysis;
+use crate::compile::analysis::analyze;
 use crate::compile::environment::{self, Environments};
-use crate::compile::projection::Projections;
+use crate::compile::projection::{Packed, Projections};
+use crate::compile::{COST_LIMIT_EXCEEDED, Variables};
 use crate::dispatcher::Outcome;
 use crate::error::InvalidRequest;
 use crate::request::answers;
@@ -108,10 +108,8 @@ impl Environment {
         let variables: Vec<&str> = self.names.iter().map(String::as_str).collect();
         let program = plan(&checked, &PlanOptions { variables: &variables, functions: self.functions })
             .map_err(|error| format!("program instantiation failed: {error}"))?;
-        let mut analysis = Analysis::new();
-        analysis.expression(&checked.ast.expr);
-        let (_, projections) = analysis.finish();
-        let mut projections = projections.unpack();
+        let analysis = analyze(&variables, &Variables::default(), [&program]);
+        let mut projections = analysis.map_or_else(Packed::whole, |(_, projections)| projections).unpack();
         let authorizer_names = if self.request_resource.is_some() { AUTHORIZER.len() } else { 0 };
         Ok(Expression {
             prefilter_check: PrefilterCheck::new(&program),

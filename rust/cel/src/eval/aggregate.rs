@@ -138,9 +138,3 @@ impl<'a, R: Rules> Machine<'a, '_, R> {
         self.charged(cost, value)
     }
 }
-
-impl Aggregate {
-    fn is_optional(&self, part: usize) -> bool {
-        self.optional.get(part).copied().unwrap_or(false)
-    }
-}

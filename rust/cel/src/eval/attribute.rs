@@ -50,9 +50,8 @@ impl<'a, R: Rules> Machine<'a, '_, R> {
         if R::TRACKED {
             self.forget_attribute(attribute);
         }
-        // cel-go refunds the cost of an attribute node. It does so for a conditional, too, which never had that cost.
         if !R::STOPS_AT_ERRORS
-            && let Base::Conditional(..) = attribute.base
+            && attribute.test_refunds_cost()
             && !matches!(found, Value::Halt)
             && !self.ctx.uncharge(SELECT_AND_IDENT)
         {
@@ -366,7 +365,9 @@ fn enter(place: &mut Place<'_>, name: &str, hint: &Hint) -> bool {
 
 fn lazy_field<'a>(ctx: &EvalContext<'a>, map: &'a dyn LazyMap<'a>, qualifier: &Qualifier, name: &str) -> Found<'a> {
     let known = qualifier.hint.get() as usize;
-    let index = if known < map.len() && map.key(known) == name { Some(known) } else { map.index_of(name) };
+    // The key of an entry that no name finds is empty.
+    let is_known = known < map.len() && map.key(known) == name && !name.is_empty();
+    let index = if is_known { Some(known) } else { map.index_of(name) };
     let Some(index) = index else {
         return Found::Missing(None);
     };

@@ -129,8 +129,8 @@ impl<'a, R: Rules> Machine<'a, '_, R> {
     /// Counting the cost can stop the evaluation, as Go's code panics on some arguments.
     #[inline]
     fn charge_count(&self, call: &Call, args: &[Value<'a>], value: Value<'a>) -> Value<'a> {
-        let cost = call.cost.count(self.ctx, args, value);
-        if matches!(call.cost, Cost::Custom(_)) && self.ctx.halted() {
+        let cost = call.properties.cost.count(self.ctx, args, value);
+        if matches!(call.properties.cost, Cost::Custom(_)) && self.ctx.halted() {
             return Value::Halt;
         }
         self.charged(cost, value)

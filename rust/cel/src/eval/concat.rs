@@ -77,7 +77,7 @@ impl<'a, R: Rules> Machine<'a, '_, R> {
             }
         }
         text.push(part);
-        let cost = if let Cost::One = call.cost { 1 } else { traversal(text.code_points) };
+        let cost = if let Cost::One = call.properties.cost { 1 } else { traversal(text.code_points) };
         if self.ctx.charge(cost) { None } else { Some(Value::Halt) }
     }
 

@@ -4,8 +4,9 @@ use std::collections::HashMap;
 use std::sync::Arc;
 
 use super::guard::Guard;
-use super::{CostFn, EvalFn, Implementation, Library};
+use super::{Definition, EvalFn, Implementation, Library, Properties};
 use crate::context::EvalContext;
+use crate::cost::Cost;
 use crate::message::open::FieldCheck;
 use crate::release::Release;
 use crate::value::{Traits, Value};
@@ -27,7 +28,6 @@ pub(crate) struct Overload {
     pub(crate) eval: EvalFn,
     pub(crate) shape: Shape,
     pub(crate) non_strict: bool,
-    cost: Option<CostFn>,
     /// The checks of the arguments, or `None` if the implementation checks them itself.
     guards: Option<Box<[Guard]>>,
     arity: usize,
@@ -103,6 +103,8 @@ const NON_STRICT: [&str; 1] = ["not_strictly_false"];
 /// The functions of an environment, for the planner.
 pub struct FunctionTable {
     functions: HashMap<&'static str, Function>,
+    /// By the ID of an overload, or by the name of a function with one implementation for all overloads.
+    properties: HashMap<&'static str, Properties>,
     pub(crate) release: Release,
     /// Whether a program can construct the caller's structs with this type name.
     structs: fn(&str) -> bool,
@@ -121,6 +123,7 @@ impl FunctionTable {
     pub fn new<'l>(libraries: impl IntoIterator<Item = &'l Library>) -> FunctionTable {
         let mut table = FunctionTable {
             functions: HashMap::new(),
+            properties: HashMap::new(),
             release: Release::default(),
             structs: |_| false,
             fields: |_, _, _| true,
@@ -138,6 +141,8 @@ impl FunctionTable {
                 let Some(implementation) = bound.get(declared.id) else {
                     continue;
                 };
+                let cost = implementation.cost.map_or(Cost::One, Cost::Custom);
+                self.properties.insert(declared.id, Properties { cost, ..Properties::UNKNOWN });
                 let overload = Arc::new(overload(decl.name, declared, implementation));
                 match function.overloads.iter_mut().find(|known| known.id == declared.id) {
                     Some(known) => *known = overload,
@@ -150,6 +155,16 @@ impl FunctionTable {
                 function.singleton = eval.map(|eval| (eval, *traits)).or(function.singleton);
             }
         }
+        self.define(crate::library::definitions(library));
+    }
+
+    /// Adds what is known of the functions of a library that is not in this crate. Its implementations must be those of
+    /// these definitions.
+    pub fn define(&mut self, definitions: &[Definition]) {
+        for Definition { id, properties, overload_costs, .. } in definitions {
+            self.properties.insert(id, *properties);
+            self.properties.extend(overload_costs.iter().map(|&(id, cost)| (id, Properties { cost, ..*properties })));
+        }
     }
 
     /// Lets programs that call these functions behave as a release of cel-go.
@@ -157,6 +172,7 @@ impl FunctionTable {
     pub fn in_release(mut self, release: Release) -> FunctionTable {
         if let Some(library) = crate::library::standard::only_in(release) {
             self.add(library);
+            self.define(&crate::library::standard::DEFINITIONS_V26);
         }
         FunctionTable { release, ..self }
     }
@@ -197,17 +213,25 @@ impl FunctionTable {
         }
     }
 
-    /// The cost function of such a call, if an implementation has one.
-    pub(crate) fn cost(&self, function: &str, overload: &str) -> Option<CostFn> {
-        let known = self.functions.get(function)?;
-        if overload.is_empty() {
-            // cel-go's cost trackers are registered by overload, so they do not apply here.
-            if known.singleton.is_some() {
-                return None;
+    /// What is known of such a call.
+    pub(crate) fn properties(&self, function: &str, overload: &str) -> Properties {
+        let of = |id: &str| self.properties.get(id).copied().unwrap_or(Properties::UNKNOWN);
+        let mut cost = of(overload).cost;
+        let properties = match self.binding(function, overload) {
+            Binding::None => Properties::UNKNOWN,
+            Binding::Singleton { .. } => of(function),
+            Binding::Overload(only) if only.id == overload => of(overload),
+            Binding::Overload(_) | Binding::Dispatch(_) => {
+                let overloads = self.functions.get(function).into_iter().flat_map(|known| &known.overloads);
+                let candidates = overloads.map(|candidate| of(candidate.id));
+                if overload.is_empty() {
+                    let mut costs = candidates.clone().map(|candidate| candidate.cost);
+                    cost = costs.rfind(|cost| cost.by_function().is_some()).unwrap_or(Cost::One);
+                }
+                candidates.reduce(Properties::common).unwrap_or(Properties::UNKNOWN)
             }
-            return known.overloads.iter().rev().find_map(|candidate| candidate.cost);
-        }
-        known.overloads.iter().find(|candidate| candidate.id == overload)?.cost
+        };
+        Properties { cost, ..properties }
     }
 }
 
@@ -219,7 +243,6 @@ fn overload(function: &str, declared: &crate::decls::OverloadDecl, implementatio
         eval: implementation.eval,
         shape: if variadic { Shape::Variadic } else { Shape::Fixed },
         non_strict: NON_STRICT.contains(&declared.id),
-        cost: implementation.cost,
         guards: guarded.then(|| declared.args.iter().map(Guard::new).collect()),
         arity: declared.args.len(),
     }

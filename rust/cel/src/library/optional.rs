@@ -2,7 +2,7 @@
 //! `orValue`.
 
 use crate::context::EvalContext;
-use crate::function::{EvalFn, Implementation, Library};
+use crate::function::{Definition, Inspects, Library, Output};
 use crate::message::object;
 use crate::value::{ListView, MapView, Value};
 
@@ -10,22 +10,20 @@ use crate::value::{ListView, MapView, Value};
 pub static LIBRARY: Library = Library {
     name: "cel.lib.optional",
     functions: super::standard::decls::optional_functions,
-    implementations: &[
-        implementation("optional_of", of),
-        implementation("optional_ofNonZeroValue", of_non_zero),
-        implementation("optional_none", |_, _| Value::Optional(None)),
-        implementation("optional_value", value),
-        implementation("optional_hasValue", has_value),
-        implementation("list_first", first),
-        implementation("list_last", last),
-        implementation("optional_unwrap", unwrap),
-        implementation("optional_unwrapOpt", unwrap),
-    ],
+    implementations: &Definition::implementations(&DEFINITIONS),
 };
 
-const fn implementation(id: &'static str, eval: EvalFn) -> Implementation {
-    Implementation { id, eval, cost: None }
-}
+pub(super) const DEFINITIONS: [Definition; 9] = [
+    Definition::new("optional_of", of).inspects(Inspects::Types).output(Output::Argument),
+    Definition::new("optional_ofNonZeroValue", of_non_zero),
+    Definition::new("optional_none", |_, _| Value::Optional(None)),
+    Definition::new("optional_value", value).inspects(Inspects::Types).output(Output::Argument),
+    Definition::new("optional_hasValue", has_value).inspects(Inspects::Types).output(Output::Scalar),
+    Definition::new("list_first", first),
+    Definition::new("list_last", last),
+    Definition::new("optional_unwrap", unwrap),
+    Definition::new("optional_unwrapOpt", unwrap),
+];
 
 /// An optional that contains `value`.
 pub(crate) fn some<'a>(ctx: &EvalContext<'a>, value: Value<'a>) -> Value<'a> {

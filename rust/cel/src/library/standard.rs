@@ -5,8 +5,10 @@ pub mod decls;
 pub(crate) mod operators;
 mod timestamps;
 
+pub(crate) use conversions::DEFINITIONS_V26;
+
 use crate::decls::{FunctionDecl, OverloadDecl};
-use crate::function::{Implementation, Library};
+use crate::function::{Definition, Implementation, Library};
 use crate::release::Release;
 use crate::types::Type;
 
@@ -22,15 +24,17 @@ pub(crate) fn only_in(release: Release) -> Option<&'static Library> {
             let overload = OverloadDecl::global("int64_to_duration", vec![Type::Int], Type::Duration);
             vec![FunctionDecl::new("duration", vec![overload])]
         },
-        implementations: &[conversions::INT_TO_DURATION],
+        implementations: &[conversions::INT_TO_DURATION.implementation()],
     };
     (release == Release::V26).then_some(&V26)
 }
 
-static IMPLEMENTATIONS: [Implementation; 77] = {
-    let parts: [&[Implementation]; 4] =
-        [&operators::IMPLEMENTATIONS, &conversions::IMPLEMENTATIONS, &timestamps::TIMESTAMPS, &timestamps::DURATIONS];
-    let mut all = [operators::IMPLEMENTATIONS[0]; 77];
+static IMPLEMENTATIONS: [Implementation; 77] = Definition::implementations(&DEFINITIONS);
+
+pub(super) static DEFINITIONS: [Definition; 77] = {
+    let parts: [&[Definition]; 4] =
+        [&operators::DEFINITIONS, &conversions::DEFINITIONS, &timestamps::TIMESTAMPS, &timestamps::DURATIONS];
+    let mut all = [operators::DEFINITIONS[0]; 77];
     let (mut part, mut next) = (0, 0);
     while part < parts.len() {
         let mut i = 0;

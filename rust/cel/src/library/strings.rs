@@ -12,10 +12,11 @@ mod tests;
 use bumpalo::collections::{String as ArenaString, Vec as ArenaVec};
 
 use crate::context::EvalContext;
+use crate::cost::{Cost, double_traversal};
 use crate::decls::{FunctionDecl, OverloadDecl};
-use crate::function::{CostFn, EvalFn, Implementation, Library};
+use crate::function::{Definition, Implementation, Library, Output};
 use crate::gotext::escape;
-use crate::ops::size::{code_points, size, walk};
+use crate::ops::size::{code_points, walk};
 use crate::types::Type;
 use crate::value::{ListView, Value};
 
@@ -32,30 +33,28 @@ const NAME: &str = "cel.lib.ext.strings";
 /// result.
 const MAX_RESULT_BYTES: usize = 64 << 20;
 
-const IMPLEMENTATIONS: &[Implementation] = &[
-    implementation("string_char_at_int", search::char_at, None),
-    implementation("string_index_of_string", search::index_of, Some(receiver_bytes_cost)),
-    implementation("string_index_of_string_int", search::index_of, Some(receiver_bytes_cost)),
-    implementation("string_last_index_of_string", search::last_index_of, Some(receiver_bytes_cost)),
-    implementation("string_last_index_of_string_int", search::last_index_of, Some(receiver_bytes_cost)),
-    implementation("string_lower_ascii", lower_ascii, Some(receiver_cost)),
-    implementation("string_replace_string_string", replace, Some(double_receiver_cost)),
-    implementation("string_replace_string_string_int", replace, Some(double_receiver_cost)),
-    implementation("string_split_string", split, Some(double_receiver_cost)),
-    implementation("string_split_string_int", split, Some(double_receiver_cost)),
-    implementation("string_substring_int", search::substring, Some(receiver_cost)),
-    implementation("string_substring_int_int", search::substring, Some(receiver_cost)),
-    implementation("string_trim", trim, Some(receiver_cost)),
-    implementation("string_upper_ascii", upper_ascii, Some(receiver_cost)),
-    implementation("string_format", format::format, None),
-    implementation("strings_quote", quote, None),
-    implementation("list_join", join, Some(result_cost)),
-    implementation("list_join_string", join, Some(result_cost)),
-];
+const IMPLEMENTATIONS: &[Implementation] = &Definition::implementations(&DEFINITIONS);
 
-const fn implementation(id: &'static str, eval: EvalFn, cost: Option<CostFn>) -> Implementation {
-    Implementation { id, eval, cost }
-}
+pub(super) const DEFINITIONS: [Definition; 18] = [
+    Definition::new("string_char_at_int", search::char_at),
+    Definition::new("string_index_of_string", search::index_of).cost(Cost::Custom(receiver_bytes_cost)),
+    Definition::new("string_index_of_string_int", search::index_of).cost(Cost::Custom(receiver_bytes_cost)),
+    Definition::new("string_last_index_of_string", search::last_index_of).cost(Cost::Custom(receiver_bytes_cost)),
+    Definition::new("string_last_index_of_string_int", search::last_index_of).cost(Cost::Custom(receiver_bytes_cost)),
+    Definition::new("string_lower_ascii", lower_ascii).cost(Cost::Receiver).pure(Output::Substring),
+    Definition::new("string_replace_string_string", replace).cost(Cost::ReceiverTwice).pure(Output::Replaced),
+    Definition::new("string_replace_string_string_int", replace).cost(Cost::ReceiverTwice).pure(Output::Replaced),
+    Definition::new("string_split_string", split).cost(Cost::ReceiverTwice).pure(Output::Substrings),
+    Definition::new("string_split_string_int", split).cost(Cost::ReceiverTwice).pure(Output::Substrings),
+    Definition::new("string_substring_int", search::substring).cost(Cost::Receiver).pure(Output::Substring),
+    Definition::new("string_substring_int_int", search::substring).cost(Cost::Receiver).pure(Output::Substring),
+    Definition::new("string_trim", trim).cost(Cost::Receiver).pure(Output::Substring),
+    Definition::new("string_upper_ascii", upper_ascii).cost(Cost::Receiver).pure(Output::Substring),
+    Definition::new("string_format", format::format).cost(Cost::Traversal(0)),
+    Definition::new("strings_quote", quote).cost(Cost::Traversal(0)),
+    Definition::new("list_join", join).cost(Cost::ResultTwice).output(Output::Joined),
+    Definition::new("list_join_string", join).cost(Cost::ResultTwice).output(Output::Joined),
+];
 
 /// Declares a method of strings.
 fn member(id: &'static str, rest: &[Type], result: Type) -> OverloadDecl {
@@ -289,30 +288,6 @@ fn quote<'a>(ctx: &EvalContext<'a>, args: &[Value<'a>]) -> Value<'a> {
     }
     out.push('"');
     Value::String(out.into_bump_str())
-}
-
-/// Upstream's `actualSize` of an argument or result: 1 if it has no size.
-fn size_of(value: Option<&Value<'_>>) -> u64 {
-    value.and_then(|value| size(*value)).unwrap_or(1)
-}
-
-fn double_traversal(size: u64) -> u64 {
-    (size as f64 * 2.0 * 0.1).ceil() as u64
-}
-
-/// The cost `⌈0.1 · size⌉` of the receiver.
-fn receiver_cost<'a>(_: &EvalContext<'a>, args: &[Value<'a>], _: Value<'a>) -> u64 {
-    (size_of(args.first()) as f64 * 0.1).ceil() as u64
-}
-
-/// The cost `⌈0.2 · size⌉` of the receiver.
-fn double_receiver_cost<'a>(_: &EvalContext<'a>, args: &[Value<'a>], _: Value<'a>) -> u64 {
-    double_traversal(size_of(args.first()))
-}
-
-/// The cost `⌈0.2 · size⌉` of the result.
-fn result_cost<'a>(_: &EvalContext<'a>, _: &[Value<'a>], result: Value<'a>) -> u64 {
-    double_traversal(size_of(Some(&result)))
 }
 
 /// The cost `⌊0.1 · bytes⌋` of the receiver. Lists have functions with the same names. If the overload is known only at

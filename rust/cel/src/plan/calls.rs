@@ -51,7 +51,8 @@ impl<'e> Planner<'e, '_> {
         if let Some(node) = self.optimize(id, name, overload, nodes, &binding)? {
             return Ok(node);
         }
-        let cost = Cost::of(functions, name, overload);
+        let properties = functions.properties(name, overload);
+        let cost = properties.cost;
         match (name, nodes, Comparison::of(name), cost) {
             ("!_", &[a], _, Cost::One) => return Ok(self.push(id, Node::Not(a))),
             (_, &[a, b], Some(comparison), Cost::One | Cost::Smaller) => {
@@ -67,13 +68,13 @@ impl<'e> Planner<'e, '_> {
             _ => Operation::Bound(binding),
         };
         let (function, number) = (self.names.add(name), self.id(id));
-        self.calls.push(Call { id: number, function, operation, args, shape, cost, non_strict, regex: None });
+        self.calls.push(Call { id: number, function, operation, args, shape, properties, non_strict, regex: None });
         let call = self.calls.len() as u32 - 1;
         let node = match (name, Search::of(overload), nodes, cost) {
             _ if shape != Shape::Fixed => Node::Call(call),
             ("@in", _, &[a, b], Cost::One) => Node::In(false, call, a, b),
             ("@in", _, &[a, b], Cost::SizeOfSecond) => Node::In(true, call, a, b),
-            (_, _, _, Cost::Custom(_)) => Node::Call(call),
+            _ if cost.by_function().is_some() => Node::Call(call),
             (_, Some(search), &[a, b], _) => Node::Search(search, call, a, b),
             _ => Node::Call(call),
         };

@@ -153,7 +153,7 @@ impl<'e> Planner<'e, '_> {
                     return false;
                 }
                 let operation = match self.names.text(call.function) {
-                    "_+_" if matches!(call.cost, Cost::One) => {
+                    "_+_" if matches!(call.properties.cost, Cost::One) => {
                         Operation::Append(accumulator, args.get(1).and_then(|list| self.only_element(*list)))
                     }
                     "_+_" => Operation::Append(accumulator, None),

@@ -1,7 +1,7 @@
 //! Finds the operands in a comprehension's step that are the same in every iteration, such as `name.lowerAscii()` in
 //! `words.exists(w, name.lowerAscii().contains(w))`. The evaluator computes them once, and charges their cost each time.
 
-use super::{Base, Node, Program, QualifierKind};
+use super::{Attribute, Base, Node, Program, QualifierKind};
 
 /// Wraps the invariant attributes and calls of all comprehensions in [`Node::Invariant`].
 pub(super) fn mark(program: &mut Program) {
@@ -52,10 +52,10 @@ impl Search<'_> {
             Node::Bool(_) | Node::Int(_) | Node::Text(_) | Node::Constant(_) | Node::ConstantList(_) => true,
             Node::Local(place) => place < self.first_variable,
             Node::Attribute(attribute) => self.attribute(attribute),
-            // cel-go refunds a unit for `has()` of a conditional, so this can pass the limit although its sum does not.
+            // With a refund, the cost can pass the limit although its sum does not.
             Node::Test(attribute) => {
-                let base = program.attributes.get(attribute as usize).map(|attribute| attribute.base);
-                self.attribute(attribute) && !matches!(base, Some(Base::Conditional(..)))
+                let refunds = program.attributes.get(attribute as usize).is_some_and(Attribute::test_refunds_cost);
+                self.attribute(attribute) && !refunds
             }
             Node::Not(a) | Node::InSet(a, _) | Node::Invariant(a, _) => self.node(a),
             Node::Or(a, b)

@@ -8,7 +8,6 @@ use bumpalo::Bump;
 use super::{Call, Constant, Node, Operation, PlanError, Planner, Set};
 use crate::ast::ExprId;
 use crate::context::{EvalContext, NoHost};
-use crate::cost::Cost;
 use crate::function::{Binding, Shape};
 use crate::regex::Regex;
 use crate::value::{MapValue, Value};
@@ -111,7 +110,7 @@ impl Planner<'_, '_> {
             operation: Operation::Direct(eval),
             args: self.operands(nodes),
             shape: Shape::Variadic,
-            cost: Cost::of(self.options.functions, function, overload),
+            properties: self.options.functions.properties(function, overload),
             non_strict: false,
             regex: prepared,
         };

@@ -6,8 +6,7 @@ use std::sync::atomic::{AtomicU32, Ordering};
 use super::constant::Constant;
 use super::names::Name;
 use super::path_id::PathId;
-use crate::cost::Cost;
-use crate::function::{Binding, EvalFn, Shape};
+use crate::function::{Binding, EvalFn, Properties, Shape};
 use crate::message::Message;
 use crate::ops::{contains_bytes, same_bytes};
 use crate::regex::Regex;
@@ -273,6 +272,13 @@ pub(crate) struct Aggregate {
     pub(crate) optional: Box<[bool]>,
 }
 
+impl Aggregate {
+    /// Whether an element or entry is written with `?`.
+    pub(crate) fn is_optional(&self, entry: usize) -> bool {
+        self.optional.get(entry).copied().unwrap_or(false)
+    }
+}
+
 /// The type and fields of a message literal.
 pub(crate) struct MessageLiteral {
     /// The name of the type.
@@ -299,6 +305,15 @@ pub(crate) struct Attribute {
     pub(crate) is_field_path: bool,
     /// Whether this is the operand of `has()`.
     pub(crate) is_test: bool,
+}
+
+impl Attribute {
+    /// Whether `has()` of this attribute lowers the cost, until cel-go 0.33. cel-go refunds the cost of an attribute node,
+    /// also for a conditional, which never had that cost. Below 0 the cost wraps around.
+    #[inline]
+    pub(crate) fn test_refunds_cost(&self) -> bool {
+        matches!(self.base, Base::Conditional(..))
+    }
 }
 
 #[derive(Debug, Clone, Copy)]
@@ -341,6 +356,13 @@ pub(crate) enum QualifierKind {
     Test(Name),
 }
 
+impl QualifierKind {
+    /// The field, if the program names it.
+    pub(crate) fn name(self) -> Option<Name> {
+        if let QualifierKind::String(name) | QualifierKind::Test(name) = self { Some(name) } else { None }
+    }
+}
+
 /// An inline cache for the position of a field. Threads share it. It is only a hint, so that any value is correct.
 #[derive(Debug, Default)]
 pub(crate) struct Hint(AtomicU32);
@@ -364,7 +386,7 @@ pub(crate) struct Call {
     /// In `operands`. The receiver comes first.
     pub(crate) args: Span,
     pub(crate) shape: Shape,
-    pub(crate) cost: Cost,
+    pub(crate) properties: Properties,
     /// Whether the function accepts errors as arguments.
     pub(crate) non_strict: bool,
     /// The constant pattern, in `regexes`.

@@ -11,34 +11,6 @@ use crate::regex::Regex;
 use crate::release::Release;
 use crate::value::{ListView, MapView, Traits, Value};
 
-/// The functions that a prefilter calls. Their results depend on nothing but their arguments, and their costs have a
-/// [bound](super::cost_bound). No result makes Go panic in another operation, so that the operands of `&&` and `||` can
-/// be tested in any order.
-const FUNCTIONS: [&str; 22] = [
-    "_-_",
-    "_*_",
-    "_/_",
-    "_%_",
-    "int",
-    "string",
-    "lowerAscii",
-    "upperAscii",
-    "trim",
-    "substring",
-    "split",
-    "replace",
-    "matches",
-    "find",
-    "findAll",
-    "quantity",
-    "isQuantity",
-    "compareTo",
-    "isLessThan",
-    "isGreaterThan",
-    "isInteger",
-    "asInteger",
-];
-
 /// Maximum arguments of a function.
 pub(super) const MAX_ARGUMENTS: usize = 3;
 
@@ -50,7 +22,7 @@ pub(super) enum Function {
     /// `a[b]`
     Index,
     /// A function of a library, in a release of cel-go.
-    Library(&'static str, Implementation, Release),
+    Library(Arc<str>, Implementation, Release),
 }
 
 #[derive(Clone)]
@@ -61,9 +33,9 @@ pub(super) enum Implementation {
 }
 
 impl Function {
-    /// `None` if a prefilter does not call this function.
+    /// `None` if a prefilter must not call this function.
     pub(super) fn of(program: &Program, call: &Call) -> Option<Function> {
-        let name = FUNCTIONS.into_iter().find(|name| *name == program.text(call.function))?;
+        let name = call.properties.is_pure.then(|| program.text(call.function).into())?;
         let implementation = match &call.operation {
             Operation::Bound(binding) => Implementation::Bound(binding.clone()),
             Operation::Direct(eval) => {
@@ -78,15 +50,15 @@ impl Function {
     /// Equal for functions that have the same results.
     pub(super) fn key(&self) -> FunctionKey {
         match self {
-            Function::Add => ("_+_", "", None),
-            Function::Index => ("_[_]", "", None),
+            Function::Add => ("_+_".into(), "", None),
+            Function::Index => ("_[_]".into(), "", None),
             Function::Library(name, implementation, release) => {
                 let overload = match implementation {
                     Implementation::Bound(Binding::Overload(overload)) => overload.id,
                     Implementation::Bound(_) => "",
                     Implementation::WithPattern(..) => "with a pattern",
                 };
-                (name, overload, Some(*release))
+                (Arc::clone(name), overload, Some(*release))
             }
         }
     }
@@ -114,7 +86,7 @@ impl Function {
 }
 
 /// See [`Function::key`].
-pub(super) type FunctionKey = (&'static str, &'static str, Option<Release>);
+pub(super) type FunctionKey = (Arc<str>, &'static str, Option<Release>);
 
 #[derive(Debug, Clone, PartialEq, Eq, Hash)]
 pub(super) enum Argument {

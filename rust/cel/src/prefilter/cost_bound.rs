@@ -16,22 +16,25 @@ pub(super) use measure::{FormulaPool, Formulas, Measurements};
 use super::{Input, Inputs};
 use crate::plan::Program;
 use crate::record::Record;
-use amount::Term;
+use amount::{Path, Term};
 
 /// Maximum size of an input that is not in a record, such as the name of a request's resource.
-const MAX_SIZE_BESIDE_RECORD: u32 = 512;
+const MAX_SIZE_BESIDE_RECORD: u64 = 512;
+
+/// Maximum entries of a map that is not in a record, and that the caller adds to one: those of `request.kind`.
+const MAX_LEN_BESIDE_RECORD: u64 = 3;
 
 /// The size of a record up to which the cost of some expressions certainly stays within their limit.
 #[derive(Debug, Clone, Copy)]
 pub struct CostBound {
-    /// Maximum elements or entries of each list and map. Structs do not count, as a prefilter cannot loop over them.
+    /// Maximum elements or entries of each value that a loop can be over.
     max_len: u32,
     /// Maximum bytes, elements or entries of each value.
     max_size: u32,
 }
 
 /// The bounds to choose from, the widest first.
-const CANDIDATES: [CostBound; 10] = [
+const CANDIDATES: [CostBound; 13] = [
     CostBound { max_len: 4096, max_size: 1 << 20 },
     CostBound { max_len: 1024, max_size: 64 << 10 },
     CostBound { max_len: 256, max_size: 32 << 10 },
@@ -41,6 +44,9 @@ const CANDIDATES: [CostBound; 10] = [
     CostBound { max_len: 32, max_size: 2 << 10 },
     CostBound { max_len: 32, max_size: 512 },
     CostBound { max_len: 16, max_size: 512 },
+    CostBound { max_len: 8, max_size: 128 },
+    CostBound { max_len: 4, max_size: 32 },
+    CostBound { max_len: 2, max_size: 16 },
     CostBound::EMPTY,
 ];
 
@@ -55,16 +61,14 @@ pub struct ComputedVariables<'c, 'p> {
     pub times: u64,
 }
 
-/// Variables that can be any value of the record.
-struct UnknownInputs;
-
-impl<'p> Inputs<'p> for UnknownInputs {
+/// All other variables can be any value of the record.
+impl<'p> Inputs<'p> for ComputedVariables<'_, 'p> {
     fn variable(&self, _: u32) -> Input<'p> {
         Input::Unknown
     }
 
-    fn field(&self, _: u32, _: &str) -> Input<'p> {
-        Input::Unknown
+    fn field(&self, _: u32, name: &str) -> Input<'p> {
+        self.programs.iter().find(|(known, _)| *known == name).map_or(Input::Unknown, |it| Input::Program(it.1))
     }
 }
 
@@ -82,7 +86,7 @@ impl CostBound {
         expressions: impl Iterator<Item = &'p Program> + Clone,
         limit: u64,
     ) -> Option<CostBound> {
-        CostBound::of(&CostFormula::new(variables, expressions, &UnknownInputs)?, limit)
+        CostBound::of(&CostFormula::new(variables, expressions, &variables)?, limit)
     }
 
     /// The widest bound within which a formula gives at most `limit`.
@@ -91,9 +95,14 @@ impl CostBound {
     }
 
     /// The most that a [`Term::Len`] or [`Term::Size`] can be in the records that it admits.
-    fn most(self, term: Term) -> u64 {
-        let size = self.max_size.max(self.max_len).max(MAX_SIZE_BESIDE_RECORD);
-        if let Term::Len(_) = term { self.max_len.into() } else { size.into() }
+    fn most(self, term: Term, path: Option<&Path>) -> u64 {
+        let (len, size) = (u64::from(self.max_len), u64::from(self.max_size));
+        match (term, path) {
+            (Term::Len(_), Some(Path::Any)) => len + MAX_LEN_BESIDE_RECORD,
+            (_, Some(Path::Any)) => size.max(len + MAX_LEN_BESIDE_RECORD).max(MAX_SIZE_BESIDE_RECORD),
+            (Term::Len(_), _) => len,
+            _ => size,
+        }
     }
 
     /// Whether it admits nearly every record, so that measuring the others does not pay for keeping a formula.

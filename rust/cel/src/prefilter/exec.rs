@@ -264,7 +264,7 @@ impl<'s> Session<'s> {
                     // The keys and values of a map take turns.
                     let states = (FIRST_CELL + record_offset + first_cell..).step_by(if over_map { 2 } else { 1 });
                     for (start, state) in starts.zip(states) {
-                        *self.slots.get_mut(start)? = state;
+                        *self.slots.get_mut(start)? = self.checked_state(state);
                     }
                 }
                 *self.slots.get_mut(frames)? = start as u32;

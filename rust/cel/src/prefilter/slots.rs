@@ -15,7 +15,7 @@ pub(super) const LEVELS: usize = 5;
 /// The level of the param record.
 pub(super) const PARAM_LEVEL: u8 = 4;
 
-/// A slot as a predicate refers to it.
+/// A slot as a predicate refers to it. Each has one level, so its index alone tells it from all others.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
 pub(super) struct Slot {
     pub(super) index: u16,
@@ -88,14 +88,22 @@ impl InlineCache {
     }
 }
 
+/// The identity of a loop's variable. Loops within each other have different levels, so their variables have different
+/// slots even if they are over one list, and so has everything that is read from them.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
+struct Binding {
+    range: Slot,
+    level: u8,
+}
+
 /// Identifies a slot while the table is built, so that each value has one slot.
 #[derive(Debug, PartialEq, Eq, Hash)]
 enum SlotKey {
     Root(u32),
     ParamRoot,
-    Field(u16, StringRef),
-    Element(u16),
-    MapValue(u16),
+    Field(Slot, StringRef),
+    Element(Binding),
+    MapValue(Binding),
     Computed(Box<(FunctionKey, Box<[Argument]>)>),
 }
 
@@ -142,7 +150,7 @@ impl SlotTable {
     }
 
     pub(super) fn field(&mut self, parent: Slot, name: StringRef) -> Slot {
-        let index = self.intern(SlotKey::Field(parent.index, name), |table| {
+        let index = self.intern(SlotKey::Field(parent, name), |table| {
             (table.frame(parent.index), SlotSource::Field(parent.index, name, InlineCache::default()))
         });
         Slot { index, ..parent }
@@ -150,7 +158,7 @@ impl SlotTable {
 
     /// The element of a list in a loop at `level`.
     pub(super) fn element(&mut self, list: Slot, level: u8) -> Slot {
-        let index = self.intern(SlotKey::Element(list.index), |table| {
+        let index = self.intern(SlotKey::Element(Binding { range: list, level }), |table| {
             let frames = table.cache(Frame::Of(list)).index;
             table.element_frames = table.element_frames.saturating_add(1);
             let frame = table.element_frames.saturating_add(PARAM_FRAME);
@@ -161,11 +169,12 @@ impl SlotTable {
 
     /// `map[key]`. `None` unless `key` is the variable of a loop over that map.
     pub(super) fn map_value(&mut self, map: Slot, key: Slot) -> Option<Slot> {
-        if self.indexes.get(&SlotKey::Element(map.index)) != Some(&key.index) {
+        let binding = Binding { range: map, level: key.level };
+        if self.indexes.get(&SlotKey::Element(binding)) != Some(&key.index) {
             return None;
         }
-        let index = self
-            .intern(SlotKey::MapValue(key.index), |table| (table.frame(key.index), SlotSource::MapValue(key.index)));
+        let index =
+            self.intern(SlotKey::MapValue(binding), |table| (table.frame(key.index), SlotSource::MapValue(key.index)));
         Some(Slot { index, ..key })
     }
 

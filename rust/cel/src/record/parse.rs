@@ -58,7 +58,7 @@ impl<'a> Record<'a> {
                 }
                 Tag::LIST | Tag::MAP | Tag::STRUCT => {
                     record.check_children(index, cell).ok_or(RecordError::Cell)?;
-                    if cell.tag != Tag::STRUCT {
+                    if !cell.is_shaped() {
                         record.longest = record.longest.max(cell.len);
                     }
                 }

@@ -43,7 +43,6 @@ impl Compiler {
             return Err(UNSUPPORTED.into());
         }
         let program = self.program(&checked)?;
-        self.analysis.expression(&checked.ast.expr);
         Ok((program, is_literal(&checked.ast.expr)))
     }
 }

@@ -3,17 +3,21 @@
 //!
 //! An expression has the same value, error and cost on a projected object as on the whole object.
 
+use celgate_cel::reads::Part;
 use celgate_cel::record::Shapes;
 use serde::ser::{Serialize, SerializeMap, Serializer};
 
 use crate::encoding::varint::{Packer, Unpacker};
 
-pub(super) const WHOLE: usize = 1;
-pub(super) const NONEMPTY: usize = 2;
-pub(super) const ELEMENTS: usize = 4;
-pub(super) const ENTRIES: usize = 8;
+const WHOLE: usize = 1;
+const NONEMPTY: usize = 2;
+const ELEMENTS: usize = 4;
+const ENTRIES: usize = 8;
 /// The number of fields is stored above these four bits.
-pub(super) const FIELDS: usize = 16;
+const FIELDS: usize = 16;
+
+/// Values deeper than this in an object are read as a whole, because all readers of projections are recursive.
+pub(super) const MAX_DEPTH: u32 = 100;
 
 /// The parts of a value that are written. A projection may contain more than is read, but never less.
 ///
@@ -148,9 +152,15 @@ impl Projections {
 
 /// Projections in the compact form in which policies keep them: first `object`, then `oldObject`, then `request`.
 #[derive(Debug)]
-pub(crate) struct Packed(pub(super) Box<[u8]>);
+pub(crate) struct Packed(Box<[u8]>);
 
 impl Packed {
+    pub(super) fn new(roots: [Part<'_>; 3]) -> Packed {
+        let mut packer = Packer::default();
+        roots.into_iter().for_each(|root| pack(root, 0, &mut packer));
+        Packed(packer.finish())
+    }
+
     /// Both objects and the request as a whole.
     pub(crate) fn whole() -> Packed {
         let mut packer = Packer::default();
@@ -162,5 +172,22 @@ impl Packed {
         let mut projections = Projections::default();
         projections.merge(self);
         projections
+    }
+}
+
+fn pack(part: Part<'_>, depth: u32, packer: &mut Packer) {
+    if part.is_whole() || depth >= MAX_DEPTH {
+        return packer.number(WHOLE);
+    }
+    let nonempty = if part.reads_emptiness() { NONEMPTY } else { 0 };
+    let elements = if part.elements().is_some() { ELEMENTS } else { 0 };
+    let entries = if part.reads_entries() { ENTRIES } else { 0 };
+    packer.number(nonempty + elements + entries + FIELDS * part.fields().len());
+    for (name, field) in part.fields() {
+        packer.text(name);
+        pack(field, depth + 1, packer);
+    }
+    if let Some(elements) = part.elements() {
+        pack(elements, depth + 1, packer);
     }
 }

@@ -19,6 +19,19 @@ impl Reads {
     pub(crate) const VARIABLES: Reads = Reads(1 << 7);
     pub(crate) const ALL: Reads = Reads((1 << 8) - 1);
 
+    /// The input that a variable of expressions stands for. Params need no preparation.
+    pub(super) fn of_variable(name: &str) -> Reads {
+        match name {
+            "object" => Reads::OBJECT,
+            "oldObject" => Reads::OLD_OBJECT,
+            "request" => Reads::REQUEST,
+            "namespaceObject" => Reads::NAMESPACE_OBJECT,
+            "authorizer" | "authorizer.requestResource" => Reads::AUTHORIZER,
+            "variables" => Reads::VARIABLES,
+            _ => Reads::default(),
+        }
+    }
+
     /// Whether any of these inputs is read.
     pub(crate) fn intersects(self, any: Reads) -> bool {
         self.0 & any.0 != 0

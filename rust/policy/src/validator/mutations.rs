@@ -27,6 +27,9 @@ impl<'a> Evaluator<'_, 'a> {
             let constant = mutation.constant.as_ref().filter(|_| self.invocation.matched.plan.shortcuts);
             if let Some(patch) = constant.and_then(OnceLock::get).filter(|patch| patch.cost <= limit) {
                 cost += patch.cost;
+                // A trace has the cost of the most expensive expression.
+                self.ctx.charge(patch.cost);
+                self.ctx.leave(0);
                 results.mutation(number as u32, reads_plain, &Patch::Json(&patch.json));
                 continue;
             }

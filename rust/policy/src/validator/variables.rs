@@ -102,7 +102,7 @@ impl<'a> LazyMap<'a> for Variables<'a> {
     }
 
     fn index_of(&self, key: &str) -> Option<usize> {
-        self.program.variable(key).map(|(index, _)| index)
+        self.program.variables.resolve(key)
     }
 
     fn get(&self, ctx: &EvalContext<'a>, index: usize) -> Value<'a> {

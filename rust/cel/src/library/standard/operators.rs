@@ -3,33 +3,39 @@
 use std::cmp::Ordering;
 
 use crate::context::EvalContext;
-use crate::function::Implementation;
+use crate::cost::Cost;
+use crate::function::{Definition, Inspects, Output};
 use crate::ops::{self, arithmetic, compare};
 use crate::value::{ListView, MapView, Value};
 
-/// The implementations, by function name. Each serves all overloads of its function.
-pub(super) const IMPLEMENTATIONS: [Implementation; 16] = [
-    implementation("!_", not),
-    implementation("_+_", |ctx, args| binary(ctx, args, arithmetic::add)),
-    implementation("_-_", |ctx, args| binary(ctx, args, arithmetic::subtract)),
-    implementation("_*_", |ctx, args| binary(ctx, args, arithmetic::multiply)),
-    implementation("_/_", |ctx, args| binary(ctx, args, arithmetic::divide)),
-    implementation("_%_", |ctx, args| binary(ctx, args, arithmetic::modulo)),
-    implementation("-_", |ctx, args| unary(ctx, args, arithmetic::negate)),
-    implementation("_<_", |ctx, args| ordered(ctx, args, Ordering::is_lt)),
-    implementation("_<=_", |ctx, args| ordered(ctx, args, Ordering::is_le)),
-    implementation("_>_", |ctx, args| ordered(ctx, args, Ordering::is_gt)),
-    implementation("_>=_", |ctx, args| ordered(ctx, args, Ordering::is_ge)),
-    implementation("@in", |ctx, args| binary(ctx, args, is_in)),
-    implementation("size", |ctx, args| unary(ctx, args, size)),
-    implementation("type", |ctx, args| unary(ctx, args, |_, value| ops::convert::to_type(value))),
-    implementation("dyn", |ctx, args| unary(ctx, args, |_, value| value)),
-    implementation("not_strictly_false", |ctx, args| unary(ctx, args, |_, value| not_strictly_false(value))),
+/// The definitions, by function name. Each serves all overloads of its function.
+pub(super) const DEFINITIONS: [Definition; 16] = [
+    Definition::new("!_", not),
+    Definition::new("_+_", |ctx, args| binary(ctx, args, arithmetic::add))
+        .overload_costs(&[("add_string", Cost::Sum), ("add_bytes", Cost::Sum)])
+        .inspects(Inspects::Sizes)
+        .pure(Output::Concatenation),
+    Definition::new("_-_", |ctx, args| binary(ctx, args, arithmetic::subtract)).pure(Output::Scalar),
+    Definition::new("_*_", |ctx, args| binary(ctx, args, arithmetic::multiply)).pure(Output::Scalar),
+    Definition::new("_/_", |ctx, args| binary(ctx, args, arithmetic::divide)).pure(Output::Scalar),
+    Definition::new("_%_", |ctx, args| binary(ctx, args, arithmetic::modulo)).pure(Output::Scalar),
+    Definition::new("-_", |ctx, args| unary(ctx, args, arithmetic::negate)),
+    Definition::new("_<_", |ctx, args| ordered(ctx, args, Ordering::is_lt))
+        .overload_costs(&[("less_string", Cost::Smaller), ("less_bytes", Cost::Smaller)]),
+    Definition::new("_<=_", |ctx, args| ordered(ctx, args, Ordering::is_le))
+        .overload_costs(&[("less_equals_string", Cost::Smaller), ("less_equals_bytes", Cost::Smaller)]),
+    Definition::new("_>_", |ctx, args| ordered(ctx, args, Ordering::is_gt))
+        .overload_costs(&[("greater_string", Cost::Smaller), ("greater_bytes", Cost::Smaller)]),
+    Definition::new("_>=_", |ctx, args| ordered(ctx, args, Ordering::is_ge))
+        .overload_costs(&[("greater_equals_string", Cost::Smaller), ("greater_equals_bytes", Cost::Smaller)]),
+    Definition::new("@in", |ctx, args| binary(ctx, args, is_in)).overload_costs(&[("in_list", Cost::SizeOfSecond)]),
+    Definition::new("size", |ctx, args| unary(ctx, args, size)).inspects(Inspects::Sizes).output(Output::Scalar),
+    Definition::new("type", |ctx, args| unary(ctx, args, |_, value| ops::convert::to_type(value))),
+    Definition::new("dyn", |ctx, args| unary(ctx, args, |_, value| value))
+        .inspects(Inspects::Types)
+        .output(Output::Argument),
+    Definition::new("not_strictly_false", |ctx, args| unary(ctx, args, |_, value| not_strictly_false(value))),
 ];
-
-const fn implementation(id: &'static str, eval: crate::function::EvalFn) -> Implementation {
-    Implementation { id, eval, cost: None }
-}
 
 fn unary<'a>(ctx: &EvalContext<'a>, args: &[Value<'a>], op: fn(&EvalContext<'a>, Value<'a>) -> Value<'a>) -> Value<'a> {
     match args {

@@ -1,21 +1,21 @@
 //! Accessors of timestamps and durations (cel-go's `common/stdlib/standard.go` and `common/types/duration.go`).
 
 use crate::context::EvalContext;
-use crate::function::{EvalFn, Implementation};
+use crate::function::Definition;
 use crate::time::{Civil, duration, zone};
 use crate::value::{Timestamp, Value};
 
 macro_rules! parts {
     ($($id:literal, $zoned:literal, $part:expr;)*) => {
         [$(
-            part($id, |ctx, args| utc(ctx, args, $part)),
-            part($zoned, |ctx, args| in_zone(ctx, args, $part)),
+            Definition::new($id, |ctx, args| utc(ctx, args, $part)),
+            Definition::new($zoned, |ctx, args| in_zone(ctx, args, $part)),
         )*]
     };
 }
 
-/// The implementations for timestamps, by overload ID.
-pub(super) const TIMESTAMPS: [Implementation; 20] = parts! {
+/// The definitions for timestamps, by overload ID.
+pub(super) const TIMESTAMPS: [Definition; 20] = parts! {
     "timestamp_to_year", "timestamp_to_year_with_tz", |_, civil| civil.year;
     "timestamp_to_month", "timestamp_to_month_with_tz", |_, civil| civil.month - 1;
     "timestamp_to_day_of_year", "timestamp_to_day_of_year_with_tz", |_, civil| civil.year_day - 1;
@@ -28,20 +28,20 @@ pub(super) const TIMESTAMPS: [Implementation; 20] = parts! {
     "timestamp_to_milliseconds", "timestamp_to_milliseconds_with_tz", |time, _| i64::from(time.nanos / 1_000_000);
 };
 
-/// The implementations for durations, by overload ID.
-pub(super) const DURATIONS: [Implementation; 4] = [
-    part("duration_to_hours", |ctx, args| of_duration(ctx, args, |nanos| duration::in_unit(nanos, HOUR) as i64)),
-    part("duration_to_minutes", |ctx, args| of_duration(ctx, args, |nanos| duration::in_unit(nanos, MINUTE) as i64)),
-    part("duration_to_seconds", |ctx, args| of_duration(ctx, args, |nanos| duration::seconds(nanos) as i64)),
-    part("duration_to_milliseconds", |ctx, args| of_duration(ctx, args, |nanos| nanos / 1_000_000)),
+/// The definitions for durations, by overload ID.
+pub(super) const DURATIONS: [Definition; 4] = [
+    Definition::new("duration_to_hours", |ctx, args| {
+        of_duration(ctx, args, |nanos| duration::in_unit(nanos, HOUR) as i64)
+    }),
+    Definition::new("duration_to_minutes", |ctx, args| {
+        of_duration(ctx, args, |nanos| duration::in_unit(nanos, MINUTE) as i64)
+    }),
+    Definition::new("duration_to_seconds", |ctx, args| of_duration(ctx, args, |nanos| duration::seconds(nanos) as i64)),
+    Definition::new("duration_to_milliseconds", |ctx, args| of_duration(ctx, args, |nanos| nanos / 1_000_000)),
 ];
 
 const MINUTE: i64 = 60_000_000_000;
 const HOUR: i64 = 60 * MINUTE;
-
-const fn part(id: &'static str, eval: EvalFn) -> Implementation {
-    Implementation { id, eval, cost: None }
-}
 
 fn utc<'a>(ctx: &EvalContext<'a>, args: &[Value<'a>], part: fn(Timestamp, Civil) -> i64) -> Value<'a> {
     match args {

@@ -17,8 +17,6 @@ pub(super) enum Term {
     /// As `Len`, but also the most bytes of a string.
     Size(PathId),
     Binary(Operator, Amount, Amount),
-    /// `⌊size / 10⌋`
-    Tenth(Amount),
 }
 
 impl Term {
@@ -28,7 +26,6 @@ impl Term {
             Term::Len(path) => Term::Len(renumber(path, paths)),
             Term::Size(path) => Term::Size(renumber(path, paths)),
             Term::Binary(operator, a, b) => Term::Binary(operator, a.renumbered(terms), b.renumbered(terms)),
-            Term::Tenth(a) => Term::Tenth(a.renumbered(terms)),
         }
     }
 }
@@ -41,6 +38,7 @@ fn renumber(index: u32, indexes: &[u32]) -> u32 {
 pub(super) enum Operator {
     Sum,
     Product,
+    Quotient,
     Min,
     Max,
 }
@@ -50,6 +48,7 @@ impl Operator {
         match self {
             Operator::Sum => a.saturating_add(b),
             Operator::Product => a.saturating_mul(b),
+            Operator::Quotient => a.checked_div(b).filter(|_| a < u64::MAX).unwrap_or(u64::MAX),
             Operator::Min => a.min(b),
             Operator::Max => a.max(b),
         }
@@ -186,12 +185,12 @@ impl Amounts {
         }
     }
 
-    /// `⌈0.1 · size⌉` as Go computes it: in floating point, where `0.1 · 30` is more than 3.
-    pub(super) fn tenth(&mut self, size: Amount) -> Amount {
+    /// `⌈size / divisor⌉` as Go computes it: in floating point, where `0.1 · 30` is more than 3.
+    pub(super) fn fraction(&mut self, size: Amount, divisor: u64) -> Amount {
         match size.term {
             _ if size.is_unbounded() => size,
-            None => Amount::of(size.constant / 10 + 1),
-            Some(_) => self.of_term(Term::Tenth(size)).plus(1),
+            None => Amount::of(size.constant / divisor + 1),
+            Some(_) => self.of_term(Term::Binary(Operator::Quotient, size, Amount::of(divisor))).plus(1),
         }
     }
 }

@@ -1,14 +1,10 @@
 //! Estimates the maximum cost of programs, by the rules of [`crate::cost`].
 
 use super::amount::{Amount, Amounts, Path};
-use super::size::Size;
+use super::size::{AnyCall, Size};
 use crate::cost::{Cost, LIST_CREATE, MAP_CREATE};
-use crate::plan::{Base, Call, Node, Program, Qualifier, QualifierKind};
+use crate::plan::{Base, Call, Input, Inputs, Node, Program, Qualifier, QualifierKind};
 use crate::prefilter::macros::Macro;
-use crate::prefilter::{Input, Inputs};
-
-/// Maximum bytes of `string(x)` where `x` is a scalar but no string.
-const MAX_SCALAR_BYTES: u64 = 512;
 
 /// Maximum visits of a program's nodes and attributes. The branches of a conditional share its path, which can multiply them.
 const MAX_VISITS: u32 = 20_000;
@@ -36,7 +32,7 @@ pub(super) struct Estimator<'e, 'p> {
     inputs: &'e dyn Inputs<'p>,
     variables_slot: u32,
     /// The [computed variables](super::ComputedVariables) so far.
-    variables: Vec<(&'p str, Size)>,
+    variables: Vec<(&'p Program, Size)>,
     /// The variables of the current program's comprehensions.
     locals: Vec<Size>,
 }
@@ -47,11 +43,11 @@ impl<'e, 'p> Estimator<'e, 'p> {
         Estimator { amounts, total, visits: 0, inputs, variables_slot, variables: Vec::new(), locals: Vec::new() }
     }
 
-    pub(super) fn add_variable(&mut self, name: &'p str, program: &Program, times: u64) {
+    pub(super) fn add_variable(&mut self, program: &'p Program, times: u64) {
         let Estimate { cost, size } = self.program(program);
         let cost = self.amounts.product(cost, Amount::of(times));
         self.total = self.amounts.sum(self.total, cost);
-        self.variables.push((name, size));
+        self.variables.push((program, size));
     }
 
     pub(super) fn add_expression(&mut self, program: &Program) {
@@ -105,7 +101,9 @@ impl<'e, 'p> Estimator<'e, 'p> {
             }
             Node::Local(local) => Estimate { cost: Amount::of(1), size: self.locals.get(local as usize)?.clone() },
             Node::Invariant(node, _) => self.node(program, node),
-            Node::Attribute(attribute) | Node::Test(attribute) => self.attribute(program, attribute)?,
+            Node::Attribute(attribute) => self.attribute(program, attribute)?,
+            Node::Test(attribute) if program.attributes.get(attribute as usize)?.test_refunds_cost() => return None,
+            Node::Test(attribute) => Estimate::of_scalar(self.attribute(program, attribute)?.cost),
             Node::Or(a, b) | Node::And(a, b) => Estimate::of_scalar(self.nodes(program, &[a, b]).0),
             Node::Not(a) => Estimate::of_scalar(self.node(program, a).cost.plus(1)),
             Node::InSet(element, _) => Estimate::of_scalar(self.node(program, element).cost),
@@ -115,7 +113,11 @@ impl<'e, 'p> Estimator<'e, 'p> {
             }
             Node::Equal(a, b) | Node::NotEqual(a, b) | Node::Compare(_, _, a, b) => {
                 let (operands, sizes) = self.nodes(program, &[a, b]);
-                let comparison = self.cost_of_call(Cost::Smaller, "", &sizes, &Size::default());
+                let comparison = Cost::Smaller.formula(&mut AnyCall {
+                    amounts: &mut self.amounts,
+                    args: &sizes,
+                    result: &Size::default(),
+                });
                 Estimate::of_scalar(self.amounts.sum(operands, comparison))
             }
             Node::In(_, call, ..) | Node::Search(_, call, ..) => {
@@ -158,76 +160,11 @@ impl<'e, 'p> Estimator<'e, 'p> {
     }
 
     fn call(&mut self, program: &Program, call: &Call) -> Estimate {
-        let function = program.text(call.function);
         let (operands, args) = self.nodes(program, call.args.of(&program.operands));
-        let size = self.size_of_result(function, &args);
-        let cost = self.cost_of_call(call.cost, function, &args, &size);
+        let size = self.amounts.of_output(call.properties.output, &args);
+        let cost =
+            call.properties.cost.formula(&mut AnyCall { amounts: &mut self.amounts, args: &args, result: &size });
         Estimate { cost: self.amounts.sum(operands, cost), size }
-    }
-
-    fn size_of_result(&mut self, function: &str, args: &[Size]) -> Size {
-        let amounts = &mut self.amounts;
-        match (function, args) {
-            ("_+_", [a, b]) => amounts.concat(a, b),
-            ("dyn" | "optional.of", [a]) => a.clone(),
-            ("string", [a]) => Size::of_string(amounts.size(a).plus(MAX_SCALAR_BYTES)),
-            ("lowerAscii" | "upperAscii" | "trim" | "substring" | "find", [text, ..]) => {
-                Size::of_string(amounts.size(text))
-            }
-            ("split" | "findAll", [text, ..]) => {
-                let size = amounts.size(text);
-                Size::of_list(size.plus(1), Size::of_string(size))
-            }
-            // The empty string is found before each character, and at the end.
-            ("replace", [text, _, new, ..]) => {
-                let (text, new) = (amounts.size(text), amounts.size(new));
-                let inserted = amounts.product(text.plus(1), new);
-                Size::of_string(amounts.sum(text, inserted))
-            }
-            ("join", [list, separator @ ..]) => {
-                let element = amounts.part(list, None);
-                let each = separator.iter().fold(element, |element, separator| amounts.concat(&element, separator));
-                let (len, each) = (amounts.len(list), amounts.size(&each));
-                Size::of_string(amounts.product(len, each))
-            }
-            ("size" | "int" | "quantity" | "compareTo" | "asInteger" | "_-_" | "_*_" | "_/_" | "_%_", _) => {
-                Size::default()
-            }
-            _ => Size::UNBOUNDED,
-        }
-    }
-
-    /// The cost of a call without its arguments. Functions with a cost of their own have the one of Kubernetes.
-    fn cost_of_call(&mut self, cost: Cost, function: &str, args: &[Size], result: &Size) -> Amount {
-        let amounts = &mut self.amounts;
-        // A value without a size has the size 1.
-        let mut size = |value: Option<&Size>| value.map_or(Amount::UNBOUNDED, |value| amounts.size(value).plus(1));
-        let (walked, times) = match (cost, function) {
-            (Cost::One, _) => return Amount::of(1),
-            (Cost::SizeOfSecond, _) => return size(args.get(1)),
-            (Cost::Traversal(arg), _) => (size(args.get(usize::from(arg))), Amount::of(1)),
-            (Cost::Custom(_), "lowerAscii" | "upperAscii" | "trim" | "substring" | "quantity" | "isQuantity") => {
-                (size(args.first()), Amount::of(1))
-            }
-            (Cost::Custom(_), "split" | "replace") => (size(args.first()), Amount::of(2)),
-            (Cost::Custom(_), "join") => (size(Some(result)), Amount::of(2)),
-            _ => {
-                let (first, second) = (size(args.first()), size(args.get(1)));
-                match (cost, function) {
-                    (Cost::Smaller, _) => (amounts.min(first, second), Amount::of(1)),
-                    (Cost::Sum, _) => (amounts.sum(first, second), Amount::of(1)),
-                    (Cost::Contains, _) => (first, amounts.tenth(second)),
-                    (Cost::Matches, _) | (Cost::Custom(_), "find" | "findAll") => {
-                        // A quarter of the pattern is less than three tenths.
-                        let pattern = amounts.product(second, Amount::of(3));
-                        (first.plus(1), amounts.tenth(pattern))
-                    }
-                    _ => return Amount::UNBOUNDED,
-                }
-            }
-        };
-        let walked = amounts.tenth(walked);
-        amounts.product(walked, times)
     }
 
     fn attribute(&mut self, program: &Program, attribute: u32) -> Option<Estimate> {
@@ -252,8 +189,10 @@ impl<'e, 'p> Estimator<'e, 'p> {
         };
         for qualifier in path {
             size = match qualifier.kind {
-                QualifierKind::String(name) => self.amounts.part(&size, Some(program.text(name))),
-                QualifierKind::Test(_) => Size::default(),
+                // After an optional, the last selection of `has()` gives the field itself.
+                QualifierKind::String(name) | QualifierKind::Test(name) => {
+                    self.amounts.part(&size, Some(program.text(name)))
+                }
                 QualifierKind::Constant(_) => self.amounts.part(&size, None),
                 QualifierKind::Attribute(key) | QualifierKind::Computed(key) => {
                     let key = self.attribute(program, key)?.cost;
@@ -267,15 +206,13 @@ impl<'e, 'p> Estimator<'e, 'p> {
 
     /// The size of a variable. If its fields are different inputs, the first one is removed from the path.
     fn input(&mut self, program: &Program, slot: u32, path: &mut &[Qualifier]) -> Size {
-        let field = match path.first().map(|qualifier| qualifier.kind) {
-            Some(QualifierKind::String(name)) => Some(program.text(name)),
-            _ => None,
-        };
-        let rest = path.get(1..).unwrap_or_default();
+        let field = path.first().and_then(|qualifier| qualifier.kind.name()).map(|name| program.text(name));
         if slot == self.variables_slot {
-            let Some(name) = field else { return Size::UNBOUNDED };
-            *path = rest;
-            let variable = self.variables.iter().find(|(variable, _)| *variable == name);
+            let Some(Input::Program(read)) = field.map(|name| self.inputs.field(slot, name)) else {
+                return Size::UNBOUNDED;
+            };
+            *path = path.get(1..).unwrap_or_default();
+            let variable = self.variables.iter().find(|(variable, _)| std::ptr::eq(*variable, read));
             return variable.map_or(Size::UNBOUNDED, |(_, size)| size.clone());
         }
         let root = match self.inputs.variable(slot) {

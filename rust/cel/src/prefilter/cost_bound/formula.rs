@@ -15,15 +15,16 @@ pub struct CostFormula {
 }
 
 impl CostFormula {
-    /// The cost of all `expressions` together, with the variables that they read. `None` if it has no bound.
+    /// The cost of all `expressions` together, with the variables that they read. `inputs` says which of these a name
+    /// stands for. `None` if the cost has no bound.
     pub fn new<'p>(
         variables: ComputedVariables<'_, 'p>,
         expressions: impl IntoIterator<Item = &'p Program>,
         inputs: &dyn Inputs<'p>,
     ) -> Option<CostFormula> {
         let mut estimator = Estimator::new(inputs, variables.slot);
-        for (name, program) in variables.programs {
-            estimator.add_variable(name, program, variables.times);
+        for (_, program) in variables.programs {
+            estimator.add_variable(program, variables.times);
         }
         expressions.into_iter().for_each(|program| estimator.add_expression(program));
         let (amounts, cost) = estimator.finish()?;
@@ -45,7 +46,6 @@ impl CostFormula {
             match *term {
                 _ if !*used_terms.get(index)? => {}
                 Term::Len(path) | Term::Size(path) => *used_paths.get_mut(path as usize)? = true,
-                Term::Tenth(a) => mark(&mut used_terms, &[a])?,
                 Term::Binary(_, a, b) => mark(&mut used_terms, &[a, b])?,
             }
         }
@@ -72,9 +72,8 @@ impl CostFormula {
         };
         for term in &self.terms {
             results.push(match *term {
-                Term::Len(_) | Term::Size(_) => bound.most(*term),
+                Term::Len(path) | Term::Size(path) => bound.most(*term, self.paths.get(path as usize)),
                 Term::Binary(operator, a, b) => operator.apply(of(a, &results), of(b, &results)),
-                Term::Tenth(a) => of(a, &results) / 10,
             });
         }
         of(self.cost, &results)

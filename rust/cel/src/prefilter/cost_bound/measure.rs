@@ -119,11 +119,10 @@ impl Measuring<'_> {
     fn compute(&mut self, id: TermId) -> Option<u64> {
         let result = match *self.formulas.terms.get(id as usize)? {
             term @ (Term::Len(path) | Term::Size(path)) => match self.formulas.paths.get(path as usize)? {
-                Path::Any => self.bound_of_any().most(term),
+                any @ Path::Any => self.bound_of_any().most(term, Some(any)),
                 _ => self.path(path)?.largest.into(),
             },
             Term::Binary(operator, a, b) => operator.apply(self.amount(a)?, self.amount(b)?),
-            Term::Tenth(a) => self.amount(a)? / 10,
         };
         *self.known.terms.get_mut(id as usize)? = (self.known.generation, result);
         Some(result)

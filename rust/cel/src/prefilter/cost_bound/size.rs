@@ -3,10 +3,15 @@
 use std::rc::Rc;
 
 use super::amount::{Amount, Amounts, Path, PathId, Term};
+use crate::cost::{Arithmetic, Fraction, Operand};
+use crate::function::{CostFn, Output};
 use crate::plan::Constant;
 
 /// Maximum paths of a value. With more, it counts as any value of the record.
 const MAX_PATHS: usize = 32;
+
+/// Maximum bytes of `string(x)` where `x` is a scalar but no string.
+const MAX_SCALAR_BYTES: u64 = 512;
 
 /// Maximum nesting of computed lists.
 const MAX_DEPTH: u8 = 8;
@@ -117,10 +122,81 @@ impl Amounts {
         Size { paths, len: self.max(a.len, b.len), size: self.max(a.size, b.size), inner, depth: a.depth.max(b.depth) }
     }
 
+    /// The result of a function.
+    pub(super) fn of_output(&mut self, output: Output, args: &[Size]) -> Size {
+        match (output, args) {
+            (Output::Scalar, _) => Size::default(),
+            (Output::Argument, [a]) => a.clone(),
+            (Output::Concatenation, [a, b]) => self.concat(a, b),
+            (Output::Formatted, [a]) => Size::of_string(self.size(a).plus(MAX_SCALAR_BYTES)),
+            (Output::Substring, [text, ..]) => Size::of_string(self.size(text)),
+            (Output::Substrings, [text, ..]) => {
+                let size = self.size(text);
+                Size::of_list(size.plus(1), Size::of_string(size))
+            }
+            (Output::Replaced, [text, _, new, ..]) => {
+                let (text, new) = (self.size(text), self.size(new));
+                let inserted = self.product(text.plus(1), new);
+                Size::of_string(self.sum(text, inserted))
+            }
+            (Output::Joined, [list, separator @ ..]) => {
+                let element = self.part(list, None);
+                let each = separator.iter().fold(element, |element, separator| self.concat(&element, separator));
+                let (len, each) = (self.len(list), self.size(&each));
+                Size::of_string(self.product(len, each))
+            }
+            _ => Size::UNBOUNDED,
+        }
+    }
+
     /// `a + b`, for strings or lists.
-    pub(super) fn concat(&mut self, a: &Size, b: &Size) -> Size {
+    fn concat(&mut self, a: &Size, b: &Size) -> Size {
         let (lens, sizes) = ([self.len(a), self.len(b)], [self.size(a), self.size(b)]);
         let parts = [self.part(a, None), self.part(b, None)];
         Size::with_inner(self.sum(lens[0], lens[1]), self.sum(sizes[0], sizes[1]), self.either(&parts[0], &parts[1]))
+    }
+}
+
+/// Computes the formula of a cost for all calls with arguments and results of at most these sizes.
+pub(super) struct AnyCall<'c> {
+    pub(super) amounts: &'c mut Amounts,
+    pub(super) args: &'c [Size],
+    pub(super) result: &'c Size,
+}
+
+impl Arithmetic for AnyCall<'_> {
+    type Number = Amount;
+
+    fn one(&mut self) -> Amount {
+        Amount::of(1)
+    }
+
+    fn size(&mut self, operand: Operand) -> Amount {
+        let value = match operand {
+            Operand::CelGo(index) | Operand::Kubernetes(index) => self.args.get(usize::from(index)),
+            Operand::Result => Some(self.result),
+        };
+        // A value without a size has the size 1.
+        value.map_or(Amount::UNBOUNDED, |value| self.amounts.size(value).plus(1))
+    }
+
+    fn sum(&mut self, a: Amount, b: Amount) -> Amount {
+        self.amounts.sum(a, b)
+    }
+
+    fn product(&mut self, a: Amount, b: Amount) -> Amount {
+        self.amounts.product(a, b)
+    }
+
+    fn min(&mut self, a: Amount, b: Amount) -> Amount {
+        self.amounts.min(a, b)
+    }
+
+    fn fraction(&mut self, number: Amount, fraction: Fraction) -> Amount {
+        self.amounts.fraction(number, fraction as u64)
+    }
+
+    fn custom(&mut self, _: CostFn) -> Amount {
+        Amount::UNBOUNDED
     }
 }

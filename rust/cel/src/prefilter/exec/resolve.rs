@@ -43,11 +43,8 @@ impl Session<'_> {
     #[inline(never)]
     fn resolve_slowly(&mut self, slot: Slot) -> u32 {
         match self.prefilter.slots.sources.get(usize::from(slot.index)) {
-            Some(SlotSource::Root(root)) => state_of_value(self.record.root_tag(*root), FIRST_CELL.wrapping_add(*root)),
-            Some(SlotSource::ParamRoot) => {
-                let tag = self.param_record.as_ref().map_or(Tag::Absent, |param| param.root_tag(0));
-                state_of_value(tag, FIRST_CELL + PARAM_CELLS)
-            }
+            Some(SlotSource::Root(root)) if *root < self.record.roots() => self.checked_state(FIRST_CELL + root),
+            Some(SlotSource::ParamRoot) => self.checked_state(FIRST_CELL + PARAM_CELLS),
             Some(SlotSource::Field(parent, name, cache)) => match self.state(Slot { index: *parent, ..slot }) {
                 UNRESOLVED | MISSING | ERROR => ERROR,
                 parent => self.resolve_by_shape(slot).unwrap_or_else(|| self.find_field(parent, *name, cache)),
@@ -57,12 +54,18 @@ impl Session<'_> {
             {
                 // A value follows its key.
                 let value = self.state(Slot { index: *key, ..slot }) + 1;
-                let tag = self.locate(value).and_then(|(record, index)| record.tag(index));
-                state_of_value(tag.unwrap_or(Tag::Absent), value)
+                self.checked_state(value)
             }
             Some(SlotSource::Computed(computation)) => self.compute(computation).unwrap_or(ERROR),
             _ => ERROR,
         }
+    }
+
+    /// The state of a slot with the cell that `state` stands for. The cell can be an error.
+    #[inline]
+    pub(super) fn checked_state(&self, state: u32) -> u32 {
+        let cell = self.locate(state).and_then(|(record, index)| record.cell(index));
+        if cell.is_some_and(|cell| cell.tag != Tag::ABSENT && cell.tag != Tag::ERROR) { state } else { ERROR }
     }
 
     /// Finds a field by its name, and caches its position.
@@ -94,9 +97,4 @@ fn state_of_field(tag: u8, state: u32) -> u32 {
         Tag::ERROR => ERROR,
         _ => state,
     }
-}
-
-/// As [`state_of_field`], for values that are an error when absent.
-fn state_of_value(tag: Tag, state: u32) -> u32 {
-    if matches!(tag, Tag::Absent | Tag::Error) { ERROR } else { state }
 }

@@ -3,6 +3,7 @@
 use super::super::computation::{Argument, Function, MAX_ARGUMENTS};
 use super::super::predicate::{Number, Test};
 use super::{AbstractValue, Lowering, Scope};
+use crate::function::Binding;
 use crate::ops::size::code_points;
 use crate::plan::Operation;
 
@@ -16,7 +17,10 @@ impl<'p> Lowering<'_, 'p> {
             ("_+_", [AbstractValue::Int(a), AbstractValue::Int(b)], _) => AbstractValue::Int(a.checked_add(*b)?),
             ("_+_", [a, b], Operation::Add) => AbstractValue::Concat(Box::new([a.clone(), b.clone()])),
             ("size", [a], _) => self.size(a.clone())?,
-            ("int", [AbstractValue::Slot(slot)], _) => AbstractValue::Number(Number::Parsed, *slot),
+            // An overload that the checker has chosen accepts only one of the two types.
+            ("int", [AbstractValue::Slot(slot)], Operation::Bound(Binding::Dispatch(_))) => {
+                AbstractValue::Number(Number::Parsed, *slot)
+            }
             ("matches", [AbstractValue::Slot(text), AbstractValue::Slot(pattern)], _)
                 if !self.predicates.is_volatile(*pattern) =>
             {

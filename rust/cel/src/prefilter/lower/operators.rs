@@ -18,7 +18,8 @@ impl<'p> Lowering<'_, 'p> {
                 let sum = self.whole(sum.clone())?;
                 self.equals(&sum, other)?
             }
-            (Optional(has_a, a), Optional(has_b, b)) => {
+            // Only `==` itself compares everything with null. Within optionals, that is an error for a Go struct.
+            (Optional(has_a, a), Optional(has_b, b)) if !a.may_be_null() && !b.may_be_null() => {
                 let (equal, lacks_b) = (self.equals(a, b)?, self.predicates.not(*has_b));
                 let has_equal_b = self.predicates.and(*has_b, equal);
                 self.predicates.conditional(*has_a, has_equal_b, lacks_b)

@@ -48,6 +48,14 @@ pub(super) struct Collected<'p> {
 }
 
 impl<'p> AbstractValue<'p> {
+    /// Whether it is the constant `null` in any branch.
+    pub(super) fn may_be_null(&self) -> bool {
+        match self {
+            AbstractValue::Conditional(_, branches) => branches.iter().any(AbstractValue::may_be_null),
+            other => matches!(other, AbstractValue::Null),
+        }
+    }
+
     /// `None` if no predicate supports constants of this type.
     pub(super) fn constant(constant: &'p Constant) -> Option<AbstractValue<'p>> {
         Some(match constant {

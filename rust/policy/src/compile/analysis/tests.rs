@@ -1,18 +1,27 @@
-use celgate_cel::parser::{ParseOptions, parse};
+use celgate_k8s::environment::Version;
+use celgate_k8s::types::OptionalVariables;
 use serde_json::{Value, json};
 
 use super::*;
+use crate::compile::Compiler;
+use crate::compile::environment::Environments;
+use crate::compile::inputs::Input;
+use crate::compile::projection::MAX_DEPTH;
 
-fn ast(text: &str) -> Expr {
-    parse(text, &ParseOptions::kubernetes()).unwrap().expr
+fn analysis(variables: &[(&str, &str)], expressions: &[&str]) -> (Reads, Packed) {
+    let environments = Environments::of(Version::STORED);
+    let env = |authorizer| environments.policy(OptionalVariables { params: false, authorizer });
+    let mut compiler = Compiler::new(environments, env);
+    let declared = variables.iter().map(|(name, text)| (*name, Ok(compiler.variable(name, text).unwrap())));
+    let variables = Variables::new(declared);
+    let compiled: Vec<_> = expressions.iter().map(|text| compiler.compile(text, None, true).unwrap().0).collect();
+    let programs = compiled.iter().map(|compiled| compiled.program());
+    analyze(&Input::NAMES, &variables, programs).unwrap_or_else(|| (Reads::ALL, Packed::whole()))
 }
 
 /// The projection of `object`, as JSON.
 fn projection_of_object(variables: &[(&str, &str)], expressions: &[&str]) -> Value {
-    let mut analysis = Analysis::new();
-    variables.iter().for_each(|(name, text)| analysis.variable(name, &ast(text)));
-    expressions.iter().for_each(|text| analysis.expression(&ast(text)));
-    serde_json::to_value(analysis.finish().1.unpack().object).unwrap()
+    serde_json::to_value(analysis(variables, expressions).1.unpack().object).unwrap()
 }
 
 fn fields(value: Value) -> Value {
@@ -64,13 +73,16 @@ fn elements_of_lists() {
         "object.spec.containers[0].image == 'a'",
         "object.spec.containers.exists(i, c, i > 0 && c.image == 'a')",
         "(object.spec.containers + object.spec.containers).all(c, c.image == 'a')",
-        "[object.spec.containers, []].all(l, l.all(c, c.image == 'a'))",
+        "[object.spec.containers, dyn([])].all(l, l.all(c, c.image == 'a'))",
         "{'a': object.spec.containers}.a.all(c, c.image == 'a')",
         "(true ? object.spec.containers : []).all(c, c.image == 'a')",
-        "object.spec.?containers.optMap(l, l.all(c, c.image == 'a')).orValue(true)",
     ] {
         assert_eq!(projection_of_object(&[], &[text]), images, "{text}");
     }
+    assert_eq!(
+        projection_of_object(&[], &["object.?l.optMap(l, l.all(c, c.image == 'a')).orValue(true)"]),
+        fields(json!({"l": {"nonempty": true, "elements": fields(json!({"image": true}))}}))
+    );
     assert_eq!(
         projection_of_object(&[], &["size(object.spec.containers) > 1"]),
         fields(json!({"spec": fields(json!({"containers": {"elements": {}}}))}))
@@ -88,18 +100,23 @@ fn variables_are_read_as_far_as_expressions_read_them() {
     );
     assert_eq!(projection_of_object(&[("spec", "object.spec")], &["true"]), fields(json!({"spec": {}})));
     assert_eq!(
-        projection_of_object(&[("spec", "object.spec")], &["variables.exists(k, true)"]),
+        projection_of_object(&[("spec", "object.spec")], &["dyn(variables).exists(k, true)"]),
         fields(json!({"spec": true}))
     );
     assert_eq!(
-        projection_of_object(&[("a", "variables.b.c"), ("b", "object.spec")], &["true"]),
+        projection_of_object(&[("a", "dyn(variables).b.c"), ("b", "object.spec")], &["true"]),
         json!(true),
         "not known yet"
     );
     assert_eq!(
         projection_of_object(&[("a", "object.a"), ("a", "object.b")], &["variables.a == 1"]),
-        fields(json!({"a": true, "b": true}))
+        fields(json!({"b": true})),
+        "the last one of a name counts"
     );
+    let between = [("a", "object.a"), ("b", "variables.a.x"), ("a", "object.b")];
+    assert_eq!(projection_of_object(&between, &["variables.b == 1"]), fields(json!({"b": fields(json!({"x": true}))})));
+    let escaped = [("if", "object.a"), ("__if__", "object.b")];
+    assert_eq!(projection_of_object(&escaped, &["variables.__if__ == 1"]), fields(json!({"a": true, "b": {}})));
 }
 
 #[test]
@@ -115,16 +132,12 @@ fn nested_loops_end() {
     let projection = projection_of_object(&[], &[&format!("{nest} == []")]);
     assert!(projection == json!(true) || projection == fields(json!({"a": true})), "{projection}");
     let growing = (0..8).fold("object.a".to_owned(), |inner, _| format!("[{inner}]"));
-    assert_eq!(projection_of_object(&[], &[&format!("{growing}.all(x, x == 1)")]), fields(json!({"a": true})));
+    assert_eq!(projection_of_object(&[], &[&format!("{growing}.all(x, dyn(x) == 1)")]), fields(json!({"a": true})));
 }
 
 #[test]
 fn projections_merge() {
-    let of = |text: &str| {
-        let mut analysis = Analysis::new();
-        analysis.expression(&ast(text));
-        analysis.finish().1
-    };
+    let of = |text: &str| analysis(&[], &[text]).1;
     let mut merged = of("object.a.b == 1").unpack();
     merged.merge(&of("object.a.c == 1 && object.z.all(x, x.y == 1) && object.d == null"));
     assert_eq!(
@@ -168,10 +181,7 @@ fn deep_values_are_read_whole() {
 }
 
 fn reads(text: &str) -> Reads {
-    let mut analysis = Analysis::new();
-    analysis.variable("a", &ast("1"));
-    analysis.expression(&ast(text));
-    analysis.finish().0
+    analysis(&[("a", "1")], &[text]).0
 }
 
 #[test]
@@ -181,7 +191,7 @@ fn fields_of_the_request() {
     }
     for text in [
         "request.kind.kind == 'Pod'",
-        "dyn(request)[string(1)] == null",
+        "dyn(request)[request.name] == null",
         "request.resource.group == ''",
         "[request] == []",
     ] {
@@ -211,12 +221,13 @@ fn variables_are_an_input() {
     for text in ["variables.a == 1", "dyn(variables).size() == 1", "[1].all(i, .variables.a == i)"] {
         assert_eq!(reads(text), Reads::VARIABLES, "{text}");
     }
-    assert_eq!(reads("variables.later == 1"), Reads::ALL);
+    assert_eq!(analysis(&[("a", "1"), ("b", "2"), ("a", "variables.b")], &[]).0, Reads::ALL);
 }
 
 #[test]
 fn inputs_inside_macros_are_read() {
-    let all = reads("object.spec.containers.all(c, oldObject.x.exists(o, o == c)) ? {authorizer.path('/'): 1} : [2]");
+    let all =
+        reads("object.spec.containers.all(c, oldObject.x.exists(o, o == c)) ? dyn({authorizer.path('/'): 1}) : [2]");
     assert_eq!(all, Reads::OBJECT | Reads::OLD_OBJECT | Reads::AUTHORIZER);
-    assert_eq!(reads("['a'].all(request, request.kind == 'a')"), Reads::default());
+    assert_eq!(reads("['a'].all(request, request == 'a')"), Reads::default());
 }

@@ -1,11 +1,10 @@
 //! Maps the variables of expressions to the roots of the request record, for prefilters.
 
-use celgate_cel::plan;
 use celgate_cel::prefilter;
 
+use crate::compile::Program;
 use crate::compile::inputs::Input;
 use crate::compile::reads::Reads;
-use crate::compile::{Expression, Program};
 use crate::matching::constraints::Match;
 use crate::plan::request_kind::RequestKind;
 use crate::request::{ATTRIBUTES, NAMESPACE, VERSIONS};
@@ -17,10 +16,6 @@ const PARAMS: u32 = Input::PARAMS as u32;
 const REQUEST: u32 = Input::REQUEST as u32;
 const NAMESPACE_OBJECT: u32 = Input::NAMESPACE_OBJECT as u32;
 pub(super) const VARIABLES: u32 = Input::VARIABLES as u32;
-
-pub(super) fn program_of(expression: &Expression) -> Option<&plan::Program> {
-    expression.program.as_ref().ok().map(|compiled| compiled.program())
-}
 
 /// The inputs of a policy's expressions. They must have the same values as the activations of the validator.
 #[derive(Clone, Copy)]
@@ -66,12 +61,7 @@ impl<'p> prefilter::Inputs<'p> for ExpressionInputs<'p> {
                 ("resource", &resource.resource),
             ]),
             (REQUEST, _) => prefilter::Input::Field(ATTRIBUTES),
-            (VARIABLES, _) => {
-                match self.program.variable(name).and_then(|(_, variable)| variable.program.as_ref().ok()) {
-                    Some(compiled) => prefilter::Input::Program(compiled.program()),
-                    None => prefilter::Input::Unknown,
-                }
-            }
+            (VARIABLES, _) => self.program.variables.input(name),
             _ => prefilter::Input::Unknown,
         }
     }

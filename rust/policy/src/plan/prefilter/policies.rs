@@ -167,7 +167,7 @@ fn only_conditions(
 ) -> Option<Conditions<usize>> {
     let program = planned.policy.program();
     let [binding] = &*planned.bindings else { return None };
-    if program.conditions.is_empty() || program.has_repeated_variables || !planned.bindings_are_interchangeable {
+    if program.conditions.is_empty() || program.may_have_cycles || !planned.bindings_are_interchangeable {
         return None;
     }
     let constraints = planned.constraints.as_ref()?;

@@ -5,9 +5,9 @@ use std::collections::BTreeMap;
 use celgate_cel::plan;
 use celgate_cel::prefilter::{self, Builder, ComputedVariables, CostFormula, PredicateId};
 
-use super::inputs::{ExpressionInputs, VARIABLES, program_of};
+use super::inputs::{ExpressionInputs, VARIABLES};
 use super::policies::{NamedParam, NamedParams, Predicates};
-use crate::compile::{Program, Variable};
+use crate::compile::{Expression, Program};
 use crate::matching::constraints::PlannedConstraints;
 use crate::plan::policies::{PlannedBinding, PlannedPolicy};
 use crate::plan::request_kind::RequestKind;
@@ -105,7 +105,7 @@ fn validations<'p>(
 ) -> Option<Vec<usize>> {
     let program = planned.policy.program();
     let matched = kind.matches.get(planned.constraints.as_ref()?.only_match()? as usize)?;
-    if !program.annotations.is_empty() || program.has_repeated_variables {
+    if !program.annotations.is_empty() || program.may_have_cycles {
         return None;
     }
     let conditions = ExpressionInputs { program, kind, matched, has_param, conditions: true };
@@ -116,15 +116,15 @@ fn validations<'p>(
     }
     let mut expressions: Vec<(&plan::Program, &dyn prefilter::Inputs<'_>)> = Vec::new();
     for condition in &program.conditions {
-        expressions.push((program_of(condition)?, &conditions));
+        expressions.push((condition.planned()?, &conditions));
     }
     for validation in &program.validations {
-        expressions.push((program_of(&validation.expression)?, &validations));
+        expressions.push((validation.expression.planned()?, &validations));
     }
     // Upstream evaluates messageExpressions even if all validations are true. Then only their cost matters.
     let messages =
-        program.validations.iter().filter_map(|validation| program_of(validation.message_expression.as_deref()?));
-    let variables = variables(program);
+        program.validations.iter().filter_map(|validation| validation.message_expression.as_deref()?.planned());
+    let variables: Vec<_> = program.variables.programs().collect();
     let variables = ComputedVariables { slot: VARIABLES, programs: &variables, times: VARIABLE_EVALUATIONS };
     let all = expressions.iter().map(|(program, _)| *program).chain(messages);
     // Match conditions see nothing in the record that validations do not see.
@@ -146,15 +146,10 @@ pub(super) fn conditions(
 ) -> Option<usize> {
     let matched = kind.matches.get(constraints.only_match()? as usize)?;
     let inputs = ExpressionInputs { program, kind, matched, has_param: false, conditions: true };
-    let conditions = program.conditions.iter().map(program_of).collect::<Option<Vec<_>>>()?;
-    let variables = variables(program);
+    let conditions = program.conditions.iter().map(Expression::planned).collect::<Option<Vec<_>>>()?;
+    let variables: Vec<_> = program.variables.programs().collect();
     let variables = ComputedVariables { slot: VARIABLES, programs: &variables, times: VARIABLE_EVALUATIONS };
     let cost = CostFormula::new(variables, conditions.iter().copied(), &inputs)?;
     let inputs: &dyn prefilter::Inputs<'_> = &inputs;
     builder.add_expressions_within(conditions.into_iter().map(|condition| (condition, inputs)), cost, limit)
-}
-
-/// The variables of a policy that compile.
-fn variables(program: &Program) -> Vec<(&str, &plan::Program)> {
-    program.variables.iter().filter_map(|v: &Variable| Some((&*v.name, v.program.as_ref().ok()?.program()))).collect()
 }
