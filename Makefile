@@ -31,6 +31,7 @@ Search for differences from upstream (SEED=1)
   make differential-admission   generated clusters with validating policies: CLUSTERS=20000 REQUESTS=50
   make differential-mutating    the same with mutating policies: CLUSTERS=60
   make differential-webhooks    the same with webhooks: CLUSTERS=4000
+  make test-shortcuts           all small policies with and without the shortcuts of the core: SIZE=5
   make test-two-servers         a real server with each engine: SERVER_REQUESTS=5000
   make test-verify-mode         verify mode under load: TIME=30s
   make test-celgate             the command beside kubectl and a real server: CELGATE_PAIRS=2000

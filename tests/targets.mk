@@ -70,6 +70,11 @@ test-rust-quick:
 test-fuzz:
 	$(CARGO) test --workspace --locked --test replay
 
+# Decides all policies up to SIZE for all small objects, with and without the core's shortcuts. See tests/shortcuts/README.md.
+.PHONY: test-shortcuts
+test-shortcuts:
+	$(CARGO) run --profile differential --locked --package celgate-shortcuts -- $(if $(SIZE),--size=$(SIZE)) $(SHORTCUTS_FLAGS)
+
 # Fuzzes every target for TIME (60s, 10m), one target per core at a time. See tests/fuzz/README.md.
 .PHONY: fuzz
 fuzz: prerequisites

@@ -2,8 +2,18 @@
 
 /// Returns each entry of a report as a line, such as `decision 0/1 expression 0 deny denied Invalid: text`.
 pub fn lines(report: &[u8]) -> Vec<String> {
+    decode(report).0
+}
+
+/// Returns the costs of each evaluation of a trace: of its most expensive expression, of its match conditions, and of all
+/// other expressions.
+pub fn costs(trace: &[u8]) -> Vec<[u32; 3]> {
+    decode(trace).1
+}
+
+fn decode(report: &[u8]) -> (Vec<String>, Vec<[u32; 3]>) {
     let mut reader = Reader(report);
-    let mut lines = Vec::new();
+    let (mut lines, mut costs) = (Vec::new(), Vec::new());
     while !reader.0.is_empty() {
         let kind = reader.number();
         let (hook, binding) = (reader.number(), reader.number());
@@ -39,10 +49,15 @@ pub fn lines(report: &[u8]) -> Vec<String> {
                 format!("evaluation {at} param {}/{}{excluded}", reader.text(), reader.text())
             }
             11 => format!("skipped {at}: {}", reader.text()),
+            12 => {
+                let of_evaluation = std::array::from_fn(|_| reader.number());
+                costs.push(of_evaluation);
+                format!("costs {at}: {of_evaluation:?}")
+            }
             other => panic!("unknown entry {other}"),
         });
     }
-    lines
+    (lines, costs)
 }
 
 struct Reader<'a>(&'a [u8]);

@@ -2,7 +2,7 @@
 
 use serde_json::{Value, json};
 
-use crate::record::{Root, encode};
+use crate::record::{Root, WHOLE, encode, encode_projected};
 
 /// The parts of a request. [`Request::create`] makes the creation of a Pod in namespace `default`.
 #[derive(Debug, Clone)]
@@ -68,5 +68,25 @@ impl Request {
             roots.push(old.clone());
         }
         encode(&roots)
+    }
+
+    /// Encodes only what a plan needs. `info` is the plan's description of itself (docs/abi.md, "Plan").
+    pub fn encode_for(&self, info: &Value) -> Vec<u8> {
+        let (attributes, null) = (Root::Typed(self.attributes.clone()), Root::Plain(Value::Null));
+        let needed = |name: &str, root, otherwise| {
+            let projection = info["projections"].get(name).unwrap_or(&WHOLE);
+            (if info["needs"][name] == true { root } else { otherwise }, projection)
+        };
+        let mut roots = vec![
+            needed("request", &attributes, &Root::Absent),
+            needed("namespaceObject", &self.namespace, &null),
+            needed("objectLabels", &self.labels, &Root::Absent),
+            needed("objectLabels", &self.old_labels, &Root::Absent),
+            needed("namespaceLabels", &self.namespace_labels, &Root::Absent),
+        ];
+        for (object, old) in &self.versions {
+            roots.extend([needed("object", object, &Root::Absent), needed("oldObject", old, &Root::Absent)]);
+        }
+        encode_projected(&roots)
     }
 }

@@ -20,6 +20,7 @@ pub mod record;
 pub mod regex;
 pub mod seeds;
 pub mod semver;
+pub mod shortcuts;
 mod show;
 pub mod typecheck;
 pub mod url;
@@ -38,6 +39,7 @@ pub const TARGETS: &[Target] = &[
     Target { name: "checker", run: checker::run },
     Target { name: "evaluator", run: evaluator::run },
     Target { name: "expressions", run: expressions::run },
+    Target { name: "shortcuts", run: shortcuts::run },
     Target { name: "regex", run: regex::run },
     Target { name: "quantity", run: quantity::run },
     Target { name: "url", run: url::run },

@@ -45,6 +45,7 @@ pub fn of(target: &str) -> Vec<Vec<u8>> {
         "evaluator" => seeds.extend(expressions(&tests.join("cases/expressions"))),
         "record" => seeds.push(environment::values()),
         "expressions" => seeds.extend((0..64).map(|n| noise(n, 24))),
+        "shortcuts" => seeds.extend((0..256).map(|n| noise(n, 64))),
         _ => {}
     }
     seeds
