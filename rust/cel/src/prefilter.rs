@@ -14,7 +14,7 @@
 //! | --- | --- |
 //! | `cost_bound` | bounds the cost by the sizes of the values in a record |
 //! | `lower` | lowers the program to a [predicate](predicate::Predicate) over [slots](slots::Slot), some of which are [computed](computation) |
-//! | `cse` | shares the work of similar predicates |
+//! | `cse` | caches the results of predicates that several expressions have |
 //! | `codegen` | generates branching code |
 //! | `exec` | runs the code for a record |
 
@@ -233,9 +233,6 @@ impl Builder {
     /// predicates that several expressions have in common only once, which changes no result.
     pub fn build(mut self, share: bool) -> Option<(Prefilter, Vec<Option<CompiledPredicate>>)> {
         let roots = self.outputs.iter().map(|output| output.predicate);
-        if share {
-            cse::share_loop_guards(&mut self.predicates, roots.clone());
-        }
         let caches = cse::cache_slots(&self.predicates, roots, share, &mut self.slots);
         let (slots, final_indexes) = self.slots.finish()?;
         let mut codegen = Codegen::new(&self.predicates, &final_indexes, &caches);

@@ -104,7 +104,8 @@ impl<'v> Writer<'v> {
     fn entries(&mut self, entries: &'v Map<String, Value>, pending: &Pending<'v>, container: Cell) -> Cell {
         let projection = pending.projection;
         if *projection == WHOLE || !projection["elements"].is_null() && projection["keyed"] != true {
-            for (name, value) in entries {
+            // Go writes the entries of a map in any order.
+            for (name, value) in entries.iter().rev() {
                 let key = self.text(6, name);
                 self.cells.push(key);
                 self.defer(value, &WHOLE, pending.typed, name);
@@ -173,7 +174,7 @@ mod tests {
     fn children_follow_their_parents() {
         let record = encode(&[Root::Absent, Root::Plain(serde_json::json!({"a": [1, "xy"], "b": null}))]);
         assert_eq!(&record[..4], b"CGR1");
-        // 8 cells: 2 roots, 4 for the map, 2 for the list. The heap holds "a", "b" and "xy".
+        // 8 cells: 2 roots, 4 for the map, 2 for the list. The heap holds "b", "a" and "xy".
         assert_eq!(record[4..16], [8, 0, 0, 0, 4, 0, 0, 0, 2, 0, 0, 0]);
         assert_eq!(record.len(), 16 + 8 * 16 + 4);
         // The cell of the map: tag 8, 2 entries, the first one at cell 2.

@@ -80,7 +80,9 @@ impl Grammar {
     pub fn parse(texts: impl IntoIterator<Item = &'static str>) -> Grammar {
         let mut grammar = Grammar::default();
         let mut nonterminal = "";
-        for line in texts.into_iter().flat_map(str::lines).filter(|line| !line.is_empty() && !line.starts_with('#')) {
+        for line in
+            texts.into_iter().flat_map(str::lines).filter(|line| !line.is_empty() && !line.trim().starts_with('#'))
+        {
             match line.strip_prefix("  ").map(Rule::parse) {
                 Some(rule) => {
                     let rules = grammar.0.entry(nonterminal).or_default();

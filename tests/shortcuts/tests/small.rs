@@ -18,7 +18,7 @@ fn no_shortcut_changes_the_answer_of_a_small_policy() {
             total += enumeration.compare(size, NonZero::<u64>::MIN).unwrap_or_else(|found| panic!("{name}: {found}"));
         }
         let Coverage { policies, compiled, counts } = total;
-        assert!(compiled * 2 > policies, "most policies of {name} do not compile: {total:?}");
+        assert!(compiled * 4 > policies, "few policies of {name} compile: {total:?}");
         assert!(counts.allowed * 100 > counts.reports, "{name} allows hardly any request: {total:?}");
         assert!(counts.limited * 10 > counts.reports, "{name} hardly reaches the cost limit: {total:?}");
     }

@@ -101,7 +101,7 @@ impl Definition {
     }
 
     /// Lets a prefilter call the function. Its result must depend on nothing but its arguments. Neither the call nor an
-    /// operation on its result may make Go panic, so that the operands of `&&` and `||` can be tested in any order.
+    /// operation on its result may make Go panic, so that the entries of a map can be tested in any order.
     #[must_use]
     pub const fn pure(mut self, output: Output) -> Definition {
         self.properties.is_pure = true;

@@ -62,12 +62,6 @@ impl Set {
         (self.doubles.is_empty() && self.bools == [false; 2]).then(|| strings.collect())
     }
 
-    /// The elements, if all are equal to an int.
-    pub(crate) fn only_ints(&self) -> Option<&[i64]> {
-        let only_numbers = self.strings.is_empty() && self.hashed.is_empty() && self.bools == [false; 2];
-        (only_numbers && self.ints.len() == self.doubles.len()).then_some(&self.ints)
-    }
-
     /// Whether the set contains a value. Go panics on values that are not hashable.
     pub(crate) fn contains<'a>(&self, ctx: &EvalContext<'a>, value: Value<'a>) -> Value<'a> {
         Value::Bool(match value {

@@ -20,8 +20,6 @@ pub(super) struct Instruction {
     pub(super) operation: Operation,
     slot_index: u16,
     slot_level: u8,
-    /// The result if the slot has no value. `None` if it is unknown, as for every test but `has()`.
-    pub(super) if_missing: Option<bool>,
     /// The next instruction if the result is true.
     pub(super) if_true: u16,
     /// The next instruction if the result is false.
@@ -32,7 +30,7 @@ const _: () = assert!(size_of::<Instruction>() <= 16, "four instructions fit in 
 
 impl Instruction {
     fn new(operation: Operation, slot: Slot, if_true: u16, if_false: u16) -> Instruction {
-        Instruction { operation, slot_index: slot.index, slot_level: slot.level, if_missing: None, if_true, if_false }
+        Instruction { operation, slot_index: slot.index, slot_level: slot.level, if_true, if_false }
     }
 
     /// If this compares a loop's element with a value from outside the loop: the result that leads to `next` at once.
@@ -157,24 +155,8 @@ impl<'p> Codegen<'p> {
                     return push(code, Instruction::new(operation, self.slots.slot(slot), if_true, if_false));
                 }
                 Predicate::Not(a) => (a, if_false, if_true),
-                Predicate::And(a, b) => {
-                    let before = code.len();
-                    let next = self.emit(code, b, if_true, if_false)?;
-                    if self.implies_presence(code.get_mut(before..), a, if_false) {
-                        return Some(next);
-                    }
-                    (a, next, if_false)
-                }
-                Predicate::Or(a, b) => {
-                    let before = code.len();
-                    let next = self.emit(code, b, if_true, if_false)?;
-                    if let Predicate::Not(a) = self.predicates.get(a)
-                        && self.implies_presence(code.get_mut(before..), a, if_true)
-                    {
-                        return Some(next);
-                    }
-                    (a, if_true, next)
-                }
+                Predicate::And(a, b) => (a, self.emit(code, b, if_true, if_false)?, if_false),
+                Predicate::Or(a, b) => (a, if_true, self.emit(code, b, if_true, if_false)?),
                 Predicate::Conditional(condition, a, b) => {
                     (condition, self.emit(code, a, if_true, if_false)?, self.emit(code, b, if_true, if_false)?)
                 }
@@ -208,25 +190,6 @@ impl<'p> Codegen<'p> {
         };
         code.get_mut(usize::from(next))?.if_true = body;
         push(code, Instruction::new(Operation::BeginLoop(element), self.slots.slot(list), body, if_empty))
-    }
-
-    /// Whether `has(x)`, before code that begins with another test of `x`, needs no instruction: that test then continues
-    /// at `if_missing` by itself.
-    fn implies_presence(&self, code: Option<&mut [Instruction]>, has: PredicateId, if_missing: u16) -> bool {
-        let Predicate::Test(slot, Test::IsPresent) = self.predicates.get(has) else { return false };
-        // The first instruction is emitted last.
-        let Some(first) = code.and_then(<[Instruction]>::last_mut) else { return false };
-        let reads = matches!(first.operation, Operation::BeginLoop(_) | Operation::Test(_))
-            && !matches!(first.operation, Operation::Test(Test::IsPresent));
-        if !reads || first.slot() != self.slots.slot(slot) || first.if_missing.is_some() {
-            return false;
-        }
-        first.if_missing = match if_missing {
-            target if target == first.if_false => Some(false),
-            target if target == first.if_true => Some(true),
-            _ => None,
-        };
-        first.if_missing.is_some()
     }
 
     fn subroutine(&mut self, id: PredicateId) -> Option<u32> {

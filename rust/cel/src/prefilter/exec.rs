@@ -65,8 +65,6 @@ struct LoopState {
     frame_len: u16,
     /// Elements left, including the current one.
     remaining: u32,
-    /// Whether the loop is over the keys of a map.
-    over_map: bool,
     /// Elements that `exists_one` has counted.
     counted: u8,
 }
@@ -176,11 +174,7 @@ impl<'s> Session<'s> {
                 Operation::NextElement => self.next_element(slot),
                 Operation::CallCached(subroutine) => self.call_cached(slot, subroutine),
                 _ => self.control(instruction, code),
-            };
-            let result = match result {
-                Some(result) => result,
-                None => instruction.if_missing.filter(|_| self.state(slot) == MISSING)?,
-            };
+            }?;
             // `black_box` forces a branch instead of a conditional move: the processor then runs ahead with the
             // predicted instruction while it still waits for the value that this one tests.
             next = if result { instruction.if_true } else { black_box(instruction.if_false) };
@@ -276,7 +270,6 @@ impl<'s> Session<'s> {
             offset: first_frame.wrapping_sub(element.index.into()),
             frame_len: *frame_len,
             remaining: len,
-            over_map,
             counted: 0,
         };
         self.spend(len.into()).map(|()| true)

@@ -78,8 +78,6 @@ pub(super) enum Number {
     Int,
     /// `size()` of the list, map or string in the slot.
     Size,
-    /// `int()` of the string or int in the slot.
-    Parsed,
 }
 
 /// No predicate fails: its result is unknown if that of an operand that it needs is.
@@ -130,7 +128,7 @@ pub(super) struct Properties {
     pub(super) work: u32,
     has_loop: bool,
     /// Whether it contains [`Predicate::Unknown`]. That may make Go panic, which no other operand of `&&` or `||` absorbs. So
-    /// the order of such operands must not change.
+    /// the elements of a loop with such a body must be tested in the evaluator's order.
     pub(super) has_unknown: bool,
     /// Nested predicates, including this one. A chain of `&&` or `||` counts once.
     pub(super) depth: u32,
@@ -284,17 +282,6 @@ impl PredicatePool {
 
     pub(super) fn is_hoisted(&self, id: PredicateId) -> bool {
         self.hoisted.contains(&id)
-    }
-
-    /// Copies a predicate under a new id, which keeps its meaning when the original is replaced.
-    pub(super) fn duplicate(&mut self, id: PredicateId) -> PredicateId {
-        self.predicates.extend_from_within(id.0 as usize..=id.0 as usize);
-        PredicateId(self.predicates.len() as u32 - 1)
-    }
-
-    /// Replaces a predicate in all that use it. `replacement` must have the same results.
-    pub(super) fn replace(&mut self, id: PredicateId, replacement: PredicateId) {
-        self.predicates.copy_within(replacement.0 as usize..=replacement.0 as usize, id.0 as usize);
     }
 
     fn intern(&mut self, predicate: Predicate) -> PredicateId {

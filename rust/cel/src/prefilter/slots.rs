@@ -47,8 +47,6 @@ pub(super) enum SlotSource {
     },
     /// A field of the value in another slot.
     Field(u16, StringRef, InlineCache),
-    /// The map value whose key is in another slot.
-    MapValue(u16),
     Computed(Box<Computation>),
     /// Not a value of the record: room for the result of a predicate, or for where the frames of elements begin.
     Cache,
@@ -103,7 +101,6 @@ enum SlotKey {
     ParamRoot,
     Field(Slot, StringRef),
     Element(Binding),
-    MapValue(Binding),
     Computed(Box<(FunctionKey, Box<[Argument]>)>),
 }
 
@@ -165,17 +162,6 @@ impl SlotTable {
             (frame, SlotSource::Element { frames, frame_len: 0 })
         });
         Slot { index, level }
-    }
-
-    /// `map[key]`. `None` unless `key` is the variable of a loop over that map.
-    pub(super) fn map_value(&mut self, map: Slot, key: Slot) -> Option<Slot> {
-        let binding = Binding { range: map, level: key.level };
-        if self.indexes.get(&SlotKey::Element(binding)) != Some(&key.index) {
-            return None;
-        }
-        let index =
-            self.intern(SlotKey::MapValue(binding), |table| (table.frame(key.index), SlotSource::MapValue(key.index)));
-        Some(Slot { index, ..key })
     }
 
     /// The result of a function. Without a frame, the slot is [volatile](Computation::volatile).
@@ -244,7 +230,6 @@ impl SlotTable {
         }
         let with_final_indexes = |(frame, source)| match source {
             SlotSource::Field(parent, name, cache) => SlotSource::Field(indexes.index(parent), name, cache),
-            SlotSource::MapValue(key) => SlotSource::MapValue(indexes.index(key)),
             SlotSource::Element { frames, .. } => SlotSource::Element {
                 frames: indexes.index(frames),
                 frame_len: frame_lens.get(usize::from(frame)).copied().unwrap_or_default(),

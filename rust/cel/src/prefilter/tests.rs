@@ -105,7 +105,6 @@ fn pod() -> Json {
     })
 }
 
-/// `has(x)` before another test of `x`, which then takes no instruction.
 #[test]
 fn tests_of_missing_fields_follow_has() {
     let expressions = [
@@ -193,7 +192,6 @@ fn known_results_are_those_of_the_evaluator() {
         ("x.spec.containers.all(c, c.image.matches('^r[.]io/[a-z]+:') && c.image.matches(c.name))", true),
         ("'a:1' in x.spec.containers[0].image.split('/') && size(x.spec.os) == 5 && size(x.metadata.labels) > 1", true),
         ("size(x.spec.containers + x.spec.init) == 3 && size(v.all) <= 3 && x.spec.replicas * 2 - 1 == 5", true),
-        ("x.spec.replicas in [2, 3] && !(x.spec.replicas in [4]) && !(x.spec.os in [1, 2])", true),
         ("x.spec.containers.all(c, x.spec.containers.exists_one(d, d.name == c.name))", true),
         ("x.spec.containers[0].ports.all(p, x.spec.containers[0].ports.exists_one(q, q.port == p.port))", true),
         ("x.spec.containers.all(c, x.spec.containers.exists_one(d, c.image.contains(d.name)))", false),
@@ -209,8 +207,6 @@ fn known_results_are_those_of_the_evaluator() {
         ("size(v.all.filter(c, c.name == 'z')) == 0 && v.all.filter(c, c.security.privileged).size() >= 1", true),
         ("x.spec.containers.all(c, c.?security.?privileged == optional.of(false) && c.?a == c.?b)", true),
         ("x.spec.?os == x.spec.?missing || x.spec.?missing == x.spec.?os", false),
-        ("x.spec.containers.all(c, c.ports.all(p, p.port > 1) || !has(c.ports))", true),
-        ("x.spec.missing == 1 && has(x.spec.missing)", false),
         ("[x.spec.init.all(i, has(i.name))].all(b, x.spec.containers.all(c, b && c.name == 'a'))", false),
         ("x.spec.init.all(i, has(i.name)) in x.spec.containers.map(c, c.name == 'b')", true),
         ("has(v.nothing.os) || v.nothing != null || [x.spec.os, x.metadata.name][1] != 'web'", false),
@@ -254,6 +250,8 @@ fn failing_and_unsupported_expressions_are_unknown() {
         "x.spec.all(k, k != '')",
         "x.metadata.labels.all(k, x.metadata.labels[x.metadata.name] == 'd')",
         "x.spec.containers.all(k, x.spec.containers[k].name == 'd')",
+        "x.spec.missing == 1 && has(x.spec.missing)",
+        "x.metadata.labels.exists(k, k == 'app' || {bytes(k): 1}.size() == 1)",
         "(x.metadata.name == 'other' ? x.spec : {}).os == 'Linux'",
         "[x.spec.missing, 1].exists(i, true)",
         "(x.spec.containers + x.spec.replicas).exists(c, c.name == 'a')",
@@ -408,24 +406,12 @@ fn the_param_record_can_be_replaced() {
     }
 }
 
-/// Loops that differ only in a constant share a guard.
+/// A loop that several expressions have runs once.
 #[test]
-fn similar_loops_share_a_guard() {
-    let texts = [1, 5, 9].map(|most| {
-        format!("x.all(e, e.name != 'n{most}' && (!has(e.l) || e.l.all(i, !has(i.port) || i.port < {most})))")
-    });
-    let texts = texts.each_ref().map(String::as_str);
-    let without = json!([{"name": "a", "l": [{}, {}]}, {"name": "b"}]);
-    let with = json!([{"name": "n9", "l": [{}, {"port": 3}]}, {"name": "b", "l": []}]);
-    for (x, expected) in [(without, [Some(true); 3]), (with, [Some(false), Some(true), Some(false)])] {
-        let bytes = encode(&[Root::Typed(x), Root::Absent]);
-        let record = Record::parse(&bytes).unwrap();
-        assert_eq!(results(&[], &texts, &record), expected);
-    }
-
-    let bytes = encode(&[Root::Typed(json!([{"name": "a", "l": [{}, {}]}])), Root::Absent]);
+fn equal_loops_are_shared() {
+    let bytes = encode(&[Root::Typed(json!([{"name": "a"}, {"name": "b"}])), Root::Absent]);
     let record = Record::parse(&bytes).unwrap();
-    let programs = texts.map(program);
+    let programs = [1, 5, 9].map(|most| program(&format!("x.all(e, has(e.name)) && size(x) != {most}")));
     let [shared, unshared] = [true, false].map(|share| {
         let (prefilter, predicates) = compile(&programs, &TestInputs(&[]), NO_VARIABLES, share);
         let mut cache = SlotCache::default();
@@ -433,45 +419,10 @@ fn similar_loops_share_a_guard() {
         predicates.iter().for_each(|predicate| assert_eq!(session.eval(&predicate.unwrap()), Some(true)));
         session.iterations()
     });
-    // Each expression loops over `x` for the name. The nested loops, of three iterations, run once or for each
-    // expression.
-    assert_eq!((shared, unshared), (3 + 3, 3 * 3));
+    assert_eq!((shared, unshared), (2, 3 * 2));
 }
 
-/// A guard does not contain parts of a computed variable, as that has loops of its own at the same levels.
-#[test]
-fn guards_do_not_split_computed_variables() {
-    let variables = [
-        ("w1", "x.b.all(e, has(e.n) || e.s == 's1')"),
-        ("w2", "x.b.all(e, has(e.n) || e.s == 's2')"),
-        ("w3", "x.b.all(e, has(e.n) || e.s == 's3')"),
-    ];
-    let texts = [1, 2, 3].map(|i| format!("x.a.all(e, has(e.n) && v.w{i} && e.n == 1 || e.n == 7{i})"));
-    let texts = texts.each_ref().map(String::as_str);
-    for (a, expected) in [
-        (json!([{"n": 1}, {"n": 2}, {"n": 1}]), false),
-        (json!([{"n": 1}, {"n": 1}]), true),
-        (json!([{"n": 2}]), false),
-    ] {
-        let bytes = encode(&[Root::Typed(json!({"a": a, "b": [{"n": 1}, {"n": 1}]})), Root::Absent]);
-        let record = Record::parse(&bytes).unwrap();
-        assert_eq!(results(&variables, &texts, &record), [Some(expected); 3]);
-    }
-}
-
-/// Guards of nested loops would fill all slots.
-#[test]
-fn nested_loops_leave_slots_for_others() {
-    let family = |i| format!("x.all(e, !has(e.l) || e.l.all(f, f.s != 't{}' || f.n < {i}))", i / 2);
-    let texts: Vec<String> = (0..460).map(family).chain(["x.all(e, has(e.n))".to_owned()]).collect();
-    let x: Vec<Json> = (0..300).map(|n| json!({"n": n, "l": [{"s": "a", "n": 1}]})).collect();
-    let bytes = encode(&[Root::Typed(json!(x)), Root::Absent]);
-    let record = Record::parse(&bytes).unwrap();
-    let texts: Vec<&str> = texts.iter().map(String::as_str).collect();
-    assert_eq!(results(&[], &texts, &record).last(), Some(&Some(true)));
-}
-
-/// The names of the first release still compile.
+/// The former names still compile.
 #[test]
 #[allow(deprecated, reason = "these are the old names")]
 fn former_names_work() {

@@ -77,8 +77,7 @@ impl<'s> Session<'s> {
 
     pub(super) fn computed_number(&self, state: u32, number: Number) -> Option<i64> {
         match (number, self.computed_value(state)?) {
-            (Number::Int | Number::Parsed, Value::Int(int)) => Some(int),
-            (Number::Parsed, Value::String(string)) => string.parse().ok(),
+            (Number::Int, Value::Int(int)) => Some(int),
             (Number::Size, Value::String(string)) => Some(code_points(string) as i64),
             (Number::Size, list) => Some(ListView::of(list)?.len() as i64),
             _ => None,

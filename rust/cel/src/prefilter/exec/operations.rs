@@ -102,11 +102,10 @@ impl<'s> Session<'s> {
         let Some((record, index)) = self.locate(state) else { return self.computed_number(state, number) };
         let cell = record.cell(index)?;
         match (number, cell.tag) {
-            (Number::Int | Number::Parsed, Tag::INT) => Some(cell.payload as i64),
+            (Number::Int, Tag::INT) => Some(cell.payload as i64),
             (Number::Size, Tag::LIST) => Some(cell.len.into()),
             (Number::Size, Tag::MAP) if cell.shape().is_none() => Some(cell.len.into()),
             (Number::Size, Tag::STRING) => Some(code_points(record.text(cell)) as i64),
-            (Number::Parsed, Tag::STRING) => record.text(cell).parse().ok(),
             _ => None,
         }
     }

@@ -49,13 +49,6 @@ impl Session<'_> {
                 UNRESOLVED | MISSING | ERROR => ERROR,
                 parent => self.resolve_by_shape(slot).unwrap_or_else(|| self.find_field(parent, *name, cache)),
             },
-            Some(SlotSource::MapValue(key))
-                if self.loops.get(usize::from(slot.level)).is_some_and(|state| state.over_map) =>
-            {
-                // A value follows its key.
-                let value = self.state(Slot { index: *key, ..slot }) + 1;
-                self.checked_state(value)
-            }
             Some(SlotSource::Computed(computation)) => self.compute(computation).unwrap_or(ERROR),
             _ => ERROR,
         }

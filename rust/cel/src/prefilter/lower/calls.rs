@@ -3,7 +3,6 @@
 use super::super::computation::{Argument, Function, MAX_ARGUMENTS};
 use super::super::predicate::{Number, Test};
 use super::{AbstractValue, Lowering, Scope};
-use crate::function::Binding;
 use crate::ops::size::code_points;
 use crate::plan::Operation;
 
@@ -14,13 +13,8 @@ impl<'p> Lowering<'_, 'p> {
         let args = call.args.of(&program.operands).iter().map(|arg| self.value(scope, *arg));
         let args = args.collect::<Option<Vec<_>>>()?;
         Some(match (program.text(call.function), args.as_slice(), &call.operation) {
-            ("_+_", [AbstractValue::Int(a), AbstractValue::Int(b)], _) => AbstractValue::Int(a.checked_add(*b)?),
             ("_+_", [a, b], Operation::Add) => AbstractValue::Concat(Box::new([a.clone(), b.clone()])),
             ("size", [a], _) => self.size(a.clone())?,
-            // An overload that the checker has chosen accepts only one of the two types.
-            ("int", [AbstractValue::Slot(slot)], Operation::Bound(Binding::Dispatch(_))) => {
-                AbstractValue::Number(Number::Parsed, *slot)
-            }
             ("matches", [AbstractValue::Slot(text), AbstractValue::Slot(pattern)], _)
                 if !self.predicates.is_volatile(*pattern) =>
             {

@@ -58,7 +58,12 @@ impl<'l, 'p> Lowering<'l, 'p> {
                 let (element, body) = self.loop_body(*list, body)?;
                 // `exists(e, p)` is `!all(e, !p)`.
                 let body = if is_all { body } else { self.predicates.not(body) };
-                let all = self.predicates.all(*list, element, body);
+                let mut all = self.predicates.all(*list, element, body);
+                if self.predicates.properties(body).has_unknown {
+                    // The evaluator sorts the keys of a map, and a prefilter does not.
+                    let is_list = self.predicates.test(*list, Test::IsList);
+                    all = self.predicates.and(is_list, all);
+                }
                 return Some(if is_all { all } else { self.predicates.not(all) });
             }
             AbstractValue::Conditional(condition, branches) => {

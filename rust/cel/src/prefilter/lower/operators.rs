@@ -148,20 +148,7 @@ impl<'p> Lowering<'_, 'p> {
                 });
                 self.is_one_of(element, &strings.collect::<Option<Vec<_>>>()?)?
             }
-            (_, AbstractValue::List(elements)) => {
-                let mut result = self.predicates.constant(false);
-                for other in elements {
-                    let equal = self.equals(element, other)?;
-                    result = self.predicates.or(result, equal);
-                }
-                result
-            }
             (AbstractValue::String(_), AbstractValue::EmptyMap) => self.predicates.constant(false),
-            (_, AbstractValue::Concat(lists)) => {
-                let [a, b] = &**lists;
-                let (a, b) = (self.contains(a, element)?, self.contains(b, element)?);
-                self.predicates.or(a, b)
-            }
             (_, AbstractValue::Conditional(condition, branches)) => {
                 self.test_branches(*condition, branches, |lowering, container| lowering.contains(container, element))?
             }
