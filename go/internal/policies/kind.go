@@ -29,6 +29,10 @@ type Kind[P, B Object] struct {
 	Policies func(informers.SharedInformerFactory) (cache.SharedIndexInformer, Lister[P])
 	Bindings func(informers.SharedInformerFactory) (cache.SharedIndexInformer, Lister[B])
 
+	// BareParams says that expressions read params as their informer delivers them. Otherwise built-in params are converted to
+	// maps with apiVersion and kind, as by upstream's validating dispatcher.
+	BareParams bool
+
 	// IsFirst says which of the API's policies are evaluated before the others. It may be nil.
 	IsFirst func(P) bool
 	// NewState makes what the plugin keeps for each version of a policy. It may be nil.

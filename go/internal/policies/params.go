@@ -28,6 +28,8 @@ type paramRegistry struct {
 	factory    informers.SharedInformerFactory
 	client     dynamic.Interface
 	restMapper meta.RESTMapper
+	// bare is Kind.BareParams.
+	bare bool
 
 	lock sync.Mutex
 	sets map[schema.GroupVersionKind]*paramSet
@@ -43,9 +45,9 @@ type paramRegistry struct {
 // every 30 seconds.
 const maxLooks = 30
 
-func newParamRegistry(factory informers.SharedInformerFactory, client dynamic.Interface, restMapper meta.RESTMapper) *paramRegistry {
+func newParamRegistry(factory informers.SharedInformerFactory, client dynamic.Interface, restMapper meta.RESTMapper, bare bool) *paramRegistry {
 	return &paramRegistry{
-		factory: factory, client: client, restMapper: restMapper, sets: map[schema.GroupVersionKind]*paramSet{},
+		factory: factory, client: client, restMapper: restMapper, bare: bare, sets: map[schema.GroupVersionKind]*paramSet{},
 		lookedFor: map[schema.GroupVersionKind]int{}, missing: map[schema.GroupVersionKind]error{},
 	}
 }
@@ -99,6 +101,7 @@ func (r *paramRegistry) get(ctx context.Context, kind schema.GroupVersionKind) (
 		scope:      mapping.Scope,
 		client:     r.client,
 		restMapper: r.restMapper,
+		bare:       r.bare,
 		cancel:     cancel,
 		ready:      make(chan struct{}),
 		wake:       make(chan struct{}, 1),

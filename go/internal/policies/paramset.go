@@ -28,6 +28,8 @@ type paramSet struct {
 	scope      meta.RESTScope
 	client     dynamic.Interface
 	restMapper meta.RESTMapper
+	// bare is Kind.BareParams.
+	bare bool
 
 	// current is what evaluations use. It is nil until the set has synced.
 	current atomic.Pointer[paramVersion]
@@ -251,7 +253,10 @@ func (s *paramSet) stored() []paramChange {
 	return changes
 }
 
-// encode appends a param's record to dst. Typed objects lack apiVersion and kind, so the paramKind's are used.
+// encode appends a param's record to dst.
 func (s *paramSet) encode(dst []byte, param runtime.Object) ([]byte, error) {
+	if s.bare {
+		return wire.EncodeBareParam(dst, param), nil
+	}
 	return wire.EncodeParam(dst, param, s.kind.GroupVersion().String(), s.kind.Kind)
 }

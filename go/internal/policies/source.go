@@ -62,7 +62,7 @@ func NewSource[P, B Object](
 ) *Source[P, B] {
 	s := &Source[P, B]{
 		kind:          kind,
-		params:        newParamRegistry(factory, client, restMapper),
+		params:        newParamRegistry(factory, client, restMapper, kind.BareParams),
 		dynamicClient: client,
 		restMapper:    restMapper,
 		publish:       publish,

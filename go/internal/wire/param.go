@@ -7,27 +7,40 @@ import (
 	"sigs.k8s.io/structured-merge-diff/v6/value"
 )
 
-// EncodeParam appends the record of a param, with the value that upstream's dispatcher
-// (k8s.io/apiserver/pkg/admission/plugin/policy/validating) gives it; apiVersion and kind are those of the policy's
-// paramKind.
+// EncodeParam appends the record of a param, with the value that upstream's validating dispatcher gives it. apiVersion and kind
+// are those of the policy's paramKind.
 //
-//   - An object that does not know its own kind, as typed informers deliver built-in ones, is converted to unstructured and given
-//     apiVersion and kind; its value is plain.
-//   - Unstructured objects go through JSON and back, so whole doubles become ints; their values are plain too. Until Kubernetes
-//     1.36 they stay as they are.
-//   - A typed object that has its kind is a typed value, like an admitted object.
+// Typed informers deliver built-in objects without their kind. Such an object is converted to unstructured and given apiVersion
+// and kind, so its value is plain. Other objects are as in EncodeBareParam.
 func EncodeParam(dst []byte, obj runtime.Object, apiVersion, kind string) ([]byte, error) {
+	if isNil(obj) || !obj.GetObjectKind().GroupVersionKind().Empty() {
+		return EncodeBareParam(dst, obj), nil
+	}
 	e := Get(1)
 	defer e.Put()
-	switch {
-	case obj == nil || reflect.ValueOf(obj).Kind() == reflect.Pointer && reflect.ValueOf(obj).IsNil():
+	e.setWrappedParam(obj, apiVersion, kind)
+	return append(dst, e.Bytes()...), nil
+}
+
+// EncodeBareParam appends the record of a param, with the value that upstream's mutating dispatcher gives it.
+//
+//   - A typed object is a typed value, like an admitted object. It gets no apiVersion and kind.
+//   - An unstructured object goes through JSON and back, so whole doubles become ints. Its value is plain.
+//
+// Until Kubernetes 1.36 both are plain, and doubles stay doubles.
+func EncodeBareParam(dst []byte, obj runtime.Object) []byte {
+	e := Get(1)
+	defer e.Put()
+	if isNil(obj) {
 		e.SetNull(0)
-	case obj.GetObjectKind().GroupVersionKind().Empty():
-		e.setWrappedParam(obj, apiVersion, kind)
-	default:
+	} else {
 		e.setRoot(0, e.param(obj))
 	}
-	return append(dst, e.Bytes()...), nil
+	return append(dst, e.Bytes()...)
+}
+
+func isNil(obj runtime.Object) bool {
+	return obj == nil || reflect.ValueOf(obj).Kind() == reflect.Pointer && reflect.ValueOf(obj).IsNil()
 }
 
 // setWrappedParam follows upstream's wrappedParam.ToUnstructured: what cannot be converted is null.

@@ -65,6 +65,9 @@ func TestParamsAreUpstreamsValues(t *testing.T) {
 		if d := difference("", decodeRecord(t, record)[0], fromCEL(celgo.ValueOf(celgo.Input(p)))); d != "" {
 			t.Error(d)
 		}
+		if d := difference("", decodeRecord(t, EncodeBareParam(nil, obj))[0], fromCEL(celgo.ValueOf(celgo.Input(obj)))); d != "" {
+			t.Error("bare:", d)
+		}
 	}
 }
 

@@ -7,7 +7,7 @@ import (
 
 // Both engines change requests alike in each case of testdata/mutating.
 func TestMutatingCases(t *testing.T) {
-	files, err := filepath.Glob(filepath.Join("testdata", "mutating", "*.json"))
+	files, err := filepath.Glob(filepath.Join("testdata", "mutating", "*"))
 	if err != nil {
 		t.Fatal(err)
 	}

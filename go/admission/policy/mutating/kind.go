@@ -27,8 +27,9 @@ var policyKind = &policies.Kind[*Policy, *PolicyBinding]{
 		informer := factory.Admissionregistration().V1().MutatingAdmissionPolicyBindings()
 		return informer.Informer(), informer.Lister()
 	},
-	IsFirst:  ordered.IsFirst,
-	NewState: newEvaluator,
+	BareParams: true,
+	IsFirst:    ordered.IsFirst,
+	NewState:   newEvaluator,
 
 	Published: observeSnapshot,
 }
