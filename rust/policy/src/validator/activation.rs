@@ -26,7 +26,7 @@ pub(crate) enum ExpressionKind {
     MessageExpressions,
     /// auditAnnotations see the whole namespace. They have no authorizer.
     AuditAnnotations,
-    /// Mutations see what validations see.
+    /// Mutations see the whole namespace.
     Mutations,
     /// The same, but `object` and `oldObject` are plain values ([`Record::plain`]). Upstream reads them in this way until
     /// the first evaluation of match conditions.
@@ -95,8 +95,12 @@ impl<'a> MatchedRequest<'a> {
         let authorizer = if kind.has_authorizer() { null } else { None };
         let (request, namespace) = match kind {
             ExpressionKind::MatchConditions => (self.request_as(&self.plan.kind.key.resource), Value::Null),
-            ExpressionKind::AuditAnnotations => (self.matched_request(), self.namespace),
-            _ => (self.matched_request(), self.visible_namespace()),
+            ExpressionKind::Validations | ExpressionKind::MessageExpressions => {
+                (self.matched_request(), self.visible_namespace())
+            }
+            ExpressionKind::AuditAnnotations | ExpressionKind::Mutations | ExpressionKind::PlainMutations => {
+                (self.matched_request(), self.namespace)
+            }
         };
         // In the order of `Input::NAMES`.
         let (object, old_object) = match kind {
