@@ -14,7 +14,8 @@ pub enum Edit<'e> {
     Drop(&'e str),
     /// Leaves out inner fields of the field of this name. There can be one such edit for each field.
     DropInner(&'e str, &'e [&'e str]),
-    /// Adds a typed struct with these string fields. There must be no field of this name yet.
+    /// Adds a value with these string fields: a typed struct to a typed struct, and a plain map to a plain map. There must
+    /// be no field of this name yet.
     Add(&'e str, &'e [(&'e str, &'e str)]),
 }
 
@@ -74,15 +75,15 @@ impl<'a> Copy<'a> {
             }
         }
         for edit in edits {
-            if let Edit::Add(name, fields) = edit {
-                self.added(name, fields);
+            if let Edit::Add(name, _) = edit {
+                self.added(name);
             }
         }
         // The fields of added structs come after all fields of this struct.
         let pairs = (self.cells.len() - first) / 2;
-        let flags = source.flags & !(flags::SORTED | flags::SHAPED);
-        self.set(0, Cell { len: pairs as u32, payload: first as u64, flags, ..source });
-        self.children_of_added(first, edits);
+        let root = container(Cell { flags: source.flags & !flags::SORTED, ..source }, pairs, first);
+        self.set(0, root);
+        self.children_of_added(root, edits);
         while let Some(next) = pending.pop() {
             self.copy(next, &mut pending);
         }
@@ -96,30 +97,23 @@ impl<'a> Copy<'a> {
         self.cells.push([0; CELL]);
     }
 
-    fn added(&mut self, name: &str, fields: &[(&str, &str)]) {
+    /// Adds a key, and a cell that [`Self::children_of_added`] fills.
+    fn added(&mut self, name: &str) {
         let key = self.string(Tag::String, 0, name);
         self.cells.push(encode(key));
-        self.cells.push(encode(Cell {
-            tag: Tag::Struct as u8,
-            flags: flags::TYPED,
-            number: 0,
-            len: fields.len() as u32,
-            payload: 0,
-        }));
+        self.cells.push([0; CELL]);
     }
 
-    fn children_of_added(&mut self, first: usize, edits: &[Edit<'_>]) {
+    fn children_of_added(&mut self, root: Cell, edits: &[Edit<'_>]) {
         let added = edits.iter().filter_map(|edit| match edit {
             Edit::Add(_, fields) => Some(*fields),
             _ => None,
         });
         // The added structs are the last fields.
         let count = added.clone().count();
-        let mut at = (self.cells.len().saturating_sub(2 * count)).max(first) + 1;
+        let mut at = (self.cells.len().saturating_sub(2 * count)).max(root.payload as usize) + 1;
         for fields in added {
-            let children = self.cells.len() as u64;
-            let len = fields.len() as u32;
-            self.set(at, Cell { tag: Tag::Struct as u8, flags: flags::TYPED, number: 0, len, payload: children });
+            self.set(at, container(Cell { number: 0, ..root }, fields.len(), self.cells.len()));
             for (name, value) in fields {
                 for text in [name, value] {
                     let cell = self.string(Tag::String, 0, text);
@@ -148,7 +142,7 @@ impl<'a> Copy<'a> {
                     });
                     self.cells.push([0; CELL]);
                 }
-                Cell { payload: start as u64, ..cell }
+                container(cell, cell.len as usize, start)
             }
             Some(Tag::Map | Tag::Struct) => {
                 let start = self.cells.len();
@@ -157,10 +151,9 @@ impl<'a> Copy<'a> {
                         self.pair(name, pending, value, &[]);
                     }
                 }
-                let len = ((self.cells.len() - start) / 2) as u32;
-                Cell { len, payload: start as u64, flags: cell.flags & !flags::SHAPED, ..cell }
+                container(cell, (self.cells.len() - start) / 2, start)
             }
-            _ => cell,
+            _ => Cell { number: 0, ..cell },
         };
         self.set(next.to, copied);
     }
@@ -188,9 +181,15 @@ fn entries<'a>(record: &'a Record<'a>, parent: Cell) -> impl Iterator<Item = (&'
     (0..parent.len).filter_map(set)
 }
 
-/// Leaves out the number, as the copy has neither the shape nor the Go type of the original.
+/// A list, map or struct of the copy. It has no shape. Of the numbers only that of a Go type is valid in another record.
+fn container(source: Cell, len: usize, first: usize) -> Cell {
+    let number = if source.tag == Tag::STRUCT && !source.is_shaped() { source.number } else { 0 };
+    Cell { tag: source.tag, flags: source.flags & !flags::SHAPED, number, len: len as u32, payload: first as u64 }
+}
+
 fn encode(cell: Cell) -> [u8; CELL] {
+    let [n0, n1] = cell.number.to_le_bytes();
     let [l0, l1, l2, l3] = cell.len.to_le_bytes();
     let [p0, p1, p2, p3, p4, p5, p6, p7] = cell.payload.to_le_bytes();
-    [cell.tag, cell.flags, 0, 0, l0, l1, l2, l3, p0, p1, p2, p3, p4, p5, p6, p7]
+    [cell.tag, cell.flags, n0, n1, l0, l1, l2, l3, p0, p1, p2, p3, p4, p5, p6, p7]
 }
