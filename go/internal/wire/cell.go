@@ -38,6 +38,7 @@ const (
 	flagSorted   = 8
 	flagBytes    = 16
 	flagShaped   = 32
+	flagRawHash  = 64
 )
 
 // cell is 16 bytes of a record. head has the tag in its lowest byte, then flags, the number of a struct's Go type, of

@@ -1,6 +1,7 @@
 package wire
 
 import (
+	"hash/maphash"
 	"math"
 	"reflect"
 	"unsafe"
@@ -80,4 +81,23 @@ func (e *Encoder) numberOfRaw(raw []byte) uint16 {
 	number := uint16(min(len(e.raws)+1, math.MaxUint16))
 	e.raws[text] = number
 	return number
+}
+
+// rawSeed is the same for all records of the process.
+var rawSeed = maphash.MakeSeed()
+
+// appendRawHashes ends the record with a hash of each numbered text of raw JSON. Numbers are valid only within a record, but
+// expressions also compare structs of the request with those of a param.
+func (e *Encoder) appendRawHashes() {
+	if len(e.raws) == 0 {
+		return
+	}
+	for range min(len(e.raws), math.MaxUint16) {
+		e.cells = append(e.cells, nullCell)
+	}
+	for text, number := range e.raws {
+		if number < math.MaxUint16 {
+			e.cells[len(e.cells)-int(number)] = cell{head(tagUint, flagRawHash, 0), maphash.String(rawSeed, text)}
+		}
+	}
 }

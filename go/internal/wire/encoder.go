@@ -163,6 +163,7 @@ func (e *Encoder) Bytes() []byte {
 		return e.out
 	}
 	e.repairUTF8()
+	e.appendRawHashes()
 	if uint64(len(e.cells)) > math.MaxUint32 || uint64(len(e.heap)) > math.MaxUint32 {
 		e.tooLarge()
 	}

@@ -103,6 +103,8 @@ pub mod flags {
     pub const BYTES: u8 = 16;
     /// The map or struct has a [shape](super::Shapes): its children are values without keys.
     pub const SHAPED: u8 = 32;
+    /// The uint is no value, but the hash of a text of raw JSON. Equality of whole structs compares it between records.
+    pub(crate) const RAW_HASH: u8 = 64;
 }
 
 /// A record whose bytes [`Record::parse`] has checked.

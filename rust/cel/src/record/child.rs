@@ -1,6 +1,6 @@
 //! What a record knows about a Go value besides its CEL value. Only the equality of whole structs reads it.
 
-use super::{Cell, Place, Record, RecordRef, Tag};
+use super::{Cell, Place, Record, RecordRef, Tag, flags};
 use crate::value::Value;
 
 /// An element of a list, or a value in a map or struct.
@@ -53,7 +53,16 @@ impl<'a> Child<'a> {
         let number = |cell: Cell| if cell.tag == Tag::STRUCT || cell.is_shaped() { 0 } else { cell.number };
         match (number(self.cell), number(other.cell)) {
             (0, 0) | (u16::MAX, u16::MAX) => None,
-            (a, b) => std::ptr::eq(self.record.cells, other.record.cells).then_some(a == b),
+            (a, b) if a == 0 || b == 0 || std::ptr::eq(self.record.cells, other.record.cells) => Some(a == b),
+            (a, b) => Some(self.record.raw_hash(a)? == other.record.raw_hash(b)?),
         }
+    }
+}
+
+impl Record<'_> {
+    /// The hash of the raw JSON with this number, if the record ends with hashes.
+    fn raw_hash(&self, number: u16) -> Option<u64> {
+        let cell = self.cell((self.cells.len() as u32).checked_sub(number.into())?)?;
+        (cell.flags & flags::RAW_HASH != 0).then_some(cell.payload)
     }
 }
