@@ -37,6 +37,23 @@ func (f *filler) copying() string {
 	return fmt.Sprintf("%s != null && %s.?%s.hasValue() ? %s : %s", root, root, strings.Join(escaped, ".?"), value, otherwise)
 }
 
+// readingInput returns a mutation that shows the form of params or namespaceObject, which differs from that in validations.
+func (f *filler) readingInput() string {
+	input := "dyn(namespaceObject)"
+	if f.policy.ParamKind != nil {
+		input = pick(f.Generator, "params", "params", input)
+	}
+	annotation := func(condition string) string {
+		return "Object{metadata: Object.metadata{annotations: {'input': string(" + condition + ")}}}"
+	}
+	return strings.ReplaceAll(pick(f.Generator,
+		"[JSONPatch{op: 'add', path: '/metadata/annotations', value: $.metadata.labels}]",
+		annotation("has($.kind)"),
+		annotation("has($.metadata.ownerReferences)"),
+		annotation("$.metadata != 1"),
+	), "$", input)
+}
+
 // fieldPath walks down through structs, mostly to fields that objects have.
 func (f *filler) fieldPath() (path []string, at *spec.Schema) {
 	at = f.root

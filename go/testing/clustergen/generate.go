@@ -142,7 +142,7 @@ func (g *Generator) Resume(cluster *harness.ClusterSpec) {
 func namespace(name string, labels map[string]string) *corev1.Namespace {
 	return &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{
 		Name: name, UID: "uid-of-namespace", Labels: labels,
-		// Expressions cannot see these fields of a namespace.
+		// Validations cannot see these fields of a namespace.
 		ManagedFields:   []metav1.ManagedFieldsEntry{{Manager: "m", Operation: metav1.ManagedFieldsOperationUpdate}},
 		OwnerReferences: []metav1.OwnerReference{{APIVersion: "v1", Kind: "Node", Name: "n", UID: "u"}},
 	}}

@@ -26,7 +26,9 @@ func (g *Generator) Mutations(kind schema.GroupVersionKind) []v1.Mutation {
 func (g *Generator) mutations(policy *v1.MutatingAdmissionPolicySpec, kind schema.GroupVersionKind) (all []v1.Mutation) {
 	for range pick(g, 1, 1, 1, 2, 3) {
 		f := &filler{Generator: g, kindSchema: kindSchemas()[kind], mutation: true, policy: policy}
-		switch g.random.IntN(6) {
+		switch g.random.IntN(7) {
+		case 6:
+			all = append(all, NewMutation(f.readingInput()))
 		case 5:
 			all = append(all, NewMutation(f.copying()))
 		case 0:
@@ -36,6 +38,10 @@ func (g *Generator) mutations(policy *v1.MutatingAdmissionPolicySpec, kind schem
 		default:
 			all = append(all, NewMutation(f.configuration()))
 		}
+	}
+	// Few evaluations have a param, so these policies get one more chance to read it.
+	if policy.ParamKind != nil && g.oneIn(2) {
+		all = append(all, NewMutation((&filler{Generator: g, policy: policy}).readingInput()))
 	}
 	return all
 }
