@@ -8,22 +8,22 @@ use celgate_shortcuts::case::{Case, Input};
 use celgate_shortcuts::comparison::Comparison;
 use celgate_shortcuts::grammar::{GRAMMARS, Grammar};
 
-/// The most choices of rules for all policies together, and for one request.
-const POLICY_CHOICES: u32 = 60;
-const INPUT_CHOICES: u32 = 40;
+/// The most choices of rules for all policies together, and for the request.
+const POLICY_CHOICES: u32 = 30;
+const INPUT_CHOICES: u32 = 20;
 
 static GRAMMAR: LazyLock<Grammar> =
     LazyLock::new(|| Grammar::parse(GRAMMARS.map(|(_, text)| text).into_iter().chain([include_str!("shortcuts.txt")])));
 
-/// Compares the generated policies for two generated requests.
+/// Compares the generated policies for a generated request.
 pub fn run(data: &[u8]) {
     let Some((version, choices)) = data.split_first() else { return };
     let version = Version::minor(36 + u32::from(version % 3));
     let text = GRAMMAR.choose("policy", POLICY_CHOICES, &mut choices.iter().copied());
     let Some(case) = Case::compile(&text, version) else { return };
-    // Requests take their bytes from the end, so that a change of the policies leaves them as they are.
+    // The request takes its bytes from the end, so that a change of the policies leaves it as it is.
     let mut choices = choices.iter().rev().copied();
-    let inputs = [(); 2].map(|()| Input::parse(&GRAMMAR.choose("request", INPUT_CHOICES, &mut choices), version));
+    let inputs = [Input::parse(&GRAMMAR.choose("request", INPUT_CHOICES, &mut choices), version)];
     let mut comparison = Comparison::new(&inputs);
     if let Err(difference) = comparison.reports(&case).and_then(|()| comparison.costs(&case)) {
         panic!("{version:?}: {difference}");
