@@ -14,7 +14,7 @@ test test-all: export GOGC ?= 400
 # `make lint` runs vet, which first analyses all of Kubernetes. Many tests wait, so more run at once than there are cores.
 test_inputs = $(shell find $(CURDIR)/go $(CURDIR)/examples $(CURDIR)/tests/cases $(wildcard $(CELGATE_CORPUS)/.) $(addprefix $(CURDIR)/,$(1)) \
 	-type f ! -name '*.go' -exec cksum {} + | sort | cksum | tr -d ' ')
-go_test = $(GO) test -vet=off -timeout=30m -parallel=8 -skip=inputs-$(call test_inputs,$(1))
+go_test = $(GO) test -vet=off -timeout=30m -parallel=8 -skip='inputs-$(call test_inputs,$(1))$(skipped_tests)'
 
 .PHONY: test
 test: server demo-program celgate-module
@@ -257,6 +257,9 @@ race = -race $(foreach generated,applyconfigurations informers kubernetes lister
 asan = -asan '-gcflags=all=-dwarf=false -asan=false -l' -gcflags=std=-dwarf=false -gcflags=github.com/celgate/...=-dwarf=false
 .PHONY: check-memory check-races check-addresses
 check-memory: check-races check-addresses
+
+# These repeat the same calls for thousands of inputs. The other Kubernetes versions run them, although with -short.
+check-races check-addresses: skipped_tests = |TestVariablesAsUpstream|TestSmallPatchesAsInPlainMode
 
 check-races: lib
 	cd go && $(go_test) $(race) -short ./internal/... ./admission/...
