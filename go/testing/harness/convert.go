@@ -16,7 +16,7 @@ import (
 	clientgoscheme "k8s.io/client-go/kubernetes/scheme"
 )
 
-// WidgetKind is a custom kind with the versions v1, v2 and v3. Conversion to v3 always fails.
+// WidgetKind is a custom kind with the versions v1, v2 and v3. Conversion to v3 always fails, and to v2 if spec.onlyV1 is true.
 const WidgetKind = "Widget"
 
 // Objects returns the object interfaces of a small API server with client-go's types, and Widgets of example.com in
@@ -92,7 +92,8 @@ func (c convertor) Convert(in, out, context any) error {
 		return c.Scheme.Convert(in, out, context)
 	}
 	kind := to.GroupVersionKind()
-	if kind.Version == "v3" {
+	onlyV1, _, _ := unstructured.NestedBool(from.Object, "spec", "onlyV1")
+	if kind.Version == "v3" || kind.Version == "v2" && onlyV1 {
 		return fmt.Errorf("conversion webhook for %s failed: no", kind)
 	}
 	same := from.GroupVersionKind() == kind

@@ -7,6 +7,8 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apiserver/pkg/admission"
+
+	"github.com/celgate/celgate/go/internal/dispatch"
 )
 
 // reinvocations tracks the policies to reinvoke when other plugins or policies change the object after them. It mirrors
@@ -36,14 +38,17 @@ func reinvocationsOf(a admission.Attributes) *reinvocations {
 	return r
 }
 
-// canSkipPass reports whether a pass has nothing to do: no policy needs reinvocation, and no match condition or param lookup
-// can fail.
+// canSkipPass reports whether a pass has nothing to do: no policy needs reinvocation, and no match condition, param lookup
+// or conversion of the changed object can fail.
 func canSkipPass(a admission.Attributes, plan *plan) bool {
 	context := a.GetReinvocationContext()
 	if !context.IsReinvoke() {
 		return false
 	}
 	if known, ok := context.Value(PluginName).(*reinvocations); ok && len(known.due)+len(known.waiting) > 0 {
+		return false
+	}
+	if slices.ContainsFunc(plan.Matches, func(match dispatch.Match) bool { return match.Kind != a.GetKind() }) {
 		return false
 	}
 	return !slices.ContainsFunc(plan.States, func(state any) bool { return state.(*evaluator).canFailOnReinvocation })
