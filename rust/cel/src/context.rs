@@ -66,6 +66,9 @@ pub struct EvalContext<'a> {
     limited: Cell<bool>,
     /// The release of cel-go that the running program follows.
     pub(crate) release: Cell<Release>,
+    /// Whether the current call costs 1. It does, whatever its function's cost is, if that belongs to an overload and the
+    /// checker has found several.
+    pub(crate) call_costs_one: Cell<bool>,
     /// See [`Self::without_shortcuts`].
     pub(crate) takes_no_shortcuts: bool,
     interrupt: Interrupt<'a>,
@@ -92,6 +95,7 @@ impl<'a> EvalContext<'a> {
             halt: Cell::new(None),
             limited: Cell::new(false),
             release: Cell::new(Release::default()),
+            call_costs_one: Cell::new(false),
             takes_no_shortcuts: false,
             interrupt: Interrupt::default(),
             caches: Caches::default(),

@@ -157,6 +157,7 @@ impl<'a, R: Rules> Machine<'a, '_, R> {
                 ctx.checked(value)
             }
             (Operation::Bound(binding), _) => {
+                ctx.call_costs_one.set(matches!(call.properties.cost, Cost::One));
                 let value = binding.call(ctx, self.program.text(call.function), call.id, args);
                 ctx.checked(value)
             }

@@ -324,7 +324,11 @@ fn sort_list<'a>(ctx: &EvalContext<'a>, list: ListView<'a>, keys: ListView<'a>) 
     if keys.iter().any(|key| key.type_name() != first.type_name()) {
         return ctx.error("list elements must have the same type");
     }
-    if let Some(halt) = ctx.unaffordable(cost::self_compare(keys)).or_else(|| no_room(ctx, list.len() * 3)) {
+    let refusal = match ctx.call_costs_one.get() {
+        true => (!ctx.step(sorting_steps(keys))).then_some(Value::Halt),
+        false => ctx.unaffordable(cost::self_compare(keys)),
+    };
+    if let Some(halt) = refusal.or_else(|| no_room(ctx, list.len() * 3)) {
         return halt;
     }
     let mut order = ArenaVec::with_capacity_in(list.len(), ctx.arena);
@@ -333,4 +337,15 @@ fn sort_list<'a>(ctx: &EvalContext<'a>, list: ListView<'a>, keys: ListView<'a>) 
     let mut sorted = ArenaVec::with_capacity_in(list.len(), ctx.arena);
     sorted.extend(order.iter().filter_map(|(_, index)| list.get(*index)));
     Value::List(sorted.into_bump_slice())
+}
+
+/// Each key takes part in about log n comparisons.
+fn sorting_steps(keys: ListView<'_>) -> u64 {
+    const BYTES_PER_STEP: usize = 256;
+    let steps = keys.iter().map(|key| match key {
+        Value::String(text) => 1 + text.len() / BYTES_PER_STEP,
+        Value::Bytes(bytes) => 1 + bytes.len() / BYTES_PER_STEP,
+        _ => 1,
+    });
+    (steps.fold(0, usize::saturating_add) as u64).saturating_mul(u64::from(keys.len().max(2).ilog2()))
 }
