@@ -12,6 +12,9 @@ use celgate_shortcuts::grammar::{GRAMMARS, Grammar};
 const POLICY_CHOICES: u32 = 30;
 const INPUT_CHOICES: u32 = 20;
 
+/// Each of these calls can multiply the length of a string. With more of them, a comparison takes seconds.
+const MAX_MULTIPLYING_CALLS: usize = 2;
+
 static GRAMMAR: LazyLock<Grammar> =
     LazyLock::new(|| Grammar::parse(GRAMMARS.map(|(_, text)| text).into_iter().chain([include_str!("shortcuts.txt")])));
 
@@ -20,6 +23,9 @@ pub fn run(data: &[u8]) {
     let Some((version, choices)) = data.split_first() else { return };
     let version = Version::minor(36 + u32::from(version % 3));
     let text = GRAMMAR.choose("policy", POLICY_CHOICES, &mut choices.iter().copied());
+    if text.matches("replace(").count() + text.matches("join(").count() > MAX_MULTIPLYING_CALLS {
+        return;
+    }
     let Some(case) = Case::compile(&text, version) else { return };
     // The request takes its bytes from the end, so that a change of the policies leaves it as it is.
     let mut choices = choices.iter().rev().copied();
