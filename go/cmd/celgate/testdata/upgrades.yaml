@@ -48,6 +48,14 @@
   to: "1.37"
   validation: "object.spec.containers[0].resources == object.spec.containers[1].resources"
   pod: {spec: {containers: [{name: a, image: a, resources: {limits: {memory: 64Mi}}}, {name: b, image: b, resources: {limits: {memory: "67108864"}}}]}}
+- cause: patch-values
+  to: "1.37"
+  mutation: replaced by the JSON patch
+  spec:
+    paramKind: {apiVersion: v1, kind: ConfigMap}
+    mutations: [{patchType: JSONPatch, jsonPatch: {expression: "[JSONPatch{op: 'add', path: '/metadata/labels', value: params.data}]"}}]
+  binding: {paramRef: {name: labels, namespace: default, parameterNotFoundAction: Deny}}
+  more: [{apiVersion: v1, kind: ConfigMap, metadata: {name: labels, namespace: default}, data: {team: a}}]
 - cause: mutation-values
   to: "1.37"
   mutation: "Object{spec: Object.spec{containers: object.spec.containers.filter(c, true)}}"
