@@ -228,12 +228,13 @@ impl<'p, 'a> Evaluator<'p, 'a> {
         Ok((outcome, evaluation.spent()))
     }
 
-    /// Evaluates the match conditions and, if they hold, all other expressions. Returns the cost.
+    /// Evaluates the match conditions and, if they hold, all other expressions. Returns the cost. Sums saturate, because
+    /// the cost of an expression can wrap around below 0.
     fn policy(&self, results: &mut Unfinished<'_>) -> Result<u64, Unanswered> {
         let mut cost = 0;
         if !self.invocation.program.conditions.is_empty() && matches!(self.invocation.only_mutation, None | Some(0)) {
             let (outcome, spent) = self.conditions()?;
-            cost += spent;
+            cost = spent;
             results.conditions_cost = spent;
             match (outcome, self.invocation.on_error) {
                 (match_conditions::Outcome::Match, _) => {}
@@ -253,12 +254,11 @@ impl<'p, 'a> Evaluator<'p, 'a> {
             }
         }
         let (validations, go_on) = self.validations(results)?;
-        cost += validations;
+        cost = cost.saturating_add(validations);
         if go_on {
-            cost += self.annotations(results)?;
+            cost = cost.saturating_add(self.annotations(results)?);
         }
-        cost += self.mutations(results)?;
-        Ok(cost)
+        Ok(cost.saturating_add(self.mutations(results)?))
     }
 
     /// Evaluates validations and messageExpressions. Returns their cost, and whether auditAnnotations are evaluated
@@ -285,7 +285,7 @@ impl<'p, 'a> Evaluator<'p, 'a> {
         if self.invocation.program.has_messages {
             let mut evaluation = self.begin(ExpressionKind::MessageExpressions, evaluation.remaining());
             messages = self.messages(&mut evaluation)?;
-            cost += evaluation.spent();
+            cost = cost.saturating_add(evaluation.spent());
         }
         for (index, (validation, value)) in validations.iter().zip(values).enumerate() {
             self.decide(results, index, validation, value, &messages);

@@ -42,7 +42,7 @@ pub(crate) struct BudgetedEvaluation<'p, 'a> {
     inputs: &'p Activation<'a>,
     /// `None` if no expression of the policy reads variables.
     variables: Option<&'a Variables<'a>>,
-    remaining: u64,
+    remaining: i64,
     spent: u64,
 }
 
@@ -54,12 +54,12 @@ impl<'p, 'a> BudgetedEvaluation<'p, 'a> {
         variables: Option<&'a Variables<'a>>,
         budget: u64,
     ) -> BudgetedEvaluation<'p, 'a> {
-        BudgetedEvaluation { ctx, inputs, variables, remaining: budget, spent: 0 }
+        BudgetedEvaluation { ctx, inputs, variables, remaining: i64::try_from(budget).unwrap_or(i64::MAX), spent: 0 }
     }
 
     /// The rest of the budget.
     pub(crate) fn remaining(&self) -> u64 {
-        self.remaining
+        u64::try_from(self.remaining).unwrap_or(0)
     }
 
     /// The cost of all expressions so far.
@@ -86,8 +86,10 @@ impl<'p, 'a> BudgetedEvaluation<'p, 'a> {
             return Err(Stop::Unanswered);
         }
         // Upstream charges variables first, then the expression.
-        self.charge(self.variables.map_or(0, Variables::take_cost))?;
-        self.charge(cost)?;
+        if let Some(variables) = self.variables {
+            self.charge(variables.take_cost())?;
+        }
+        self.charge(i64::try_from(cost).unwrap_or(i64::MAX))?;
         let message = match (halt, value) {
             (Some(Halt::Panic(message)), _) => message,
             (Some(_), _) => COST_LIMIT_EXCEEDED,
@@ -101,11 +103,14 @@ impl<'p, 'a> BudgetedEvaluation<'p, 'a> {
         Ok(self.error(format_args!("expression '{}' resulted in error: {message}", expression.text)))
     }
 
-    /// Takes a cost from the budget.
+    /// Takes a cost from the budget, in upstream's arithmetic: a sum that has wrapped around is negative.
     #[inline]
-    pub(crate) fn charge(&mut self, cost: u64) -> Result<(), Stop> {
-        self.spent = self.spent.saturating_add(cost);
-        self.remaining = self.remaining.checked_sub(cost).ok_or(Stop::Budget)?;
+    fn charge(&mut self, cost: i64) -> Result<(), Stop> {
+        self.spent = self.spent.saturating_add(cost.cast_unsigned());
+        if cost > self.remaining {
+            return Err(Stop::Budget);
+        }
+        self.remaining = self.remaining.wrapping_sub(cost);
         Ok(())
     }
 

@@ -22,11 +22,11 @@ impl<'a> Evaluator<'_, 'a> {
         let kind = if reads_plain { ExpressionKind::PlainMutations } else { ExpressionKind::Mutations };
         let (first, count) = self.invocation.only_mutation.map_or((0, usize::MAX), |only| (only, 1));
         let limit = self.invocation.limits().expression;
-        let mut cost = 0;
+        let mut cost = 0u64;
         for (number, mutation) in self.invocation.program.mutations.iter().enumerate().skip(first).take(count) {
             let constant = mutation.constant.as_ref().filter(|_| self.invocation.matched.plan.shortcuts);
             if let Some(patch) = constant.and_then(OnceLock::get).filter(|patch| patch.cost <= limit) {
-                cost += patch.cost;
+                cost = cost.saturating_add(patch.cost);
                 // A trace has the cost of the most expensive expression.
                 self.ctx.charge(patch.cost);
                 self.ctx.leave(0);
@@ -34,7 +34,7 @@ impl<'a> Evaluator<'_, 'a> {
                 continue;
             }
             let (patch, spent) = self.mutation(mutation, kind)?;
-            cost += spent;
+            cost = cost.saturating_add(spent);
             results.mutation(number as u32, reads_plain, &patch.map(String::as_str));
             if let (Some(constant), Patch::Json(json)) = (constant, patch) {
                 constant.get_or_init(|| compile::Patch { json: json.into(), cost: spent });

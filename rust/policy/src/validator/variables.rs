@@ -21,8 +21,9 @@ pub(crate) struct Variables<'a> {
     values: &'a [Cell<Slot<'a>>],
     inputs: Cell<Option<&'a Activation<'a>>>,
     depth: Cell<u32>,
-    /// The cost of the variables evaluated since [`Self::take_cost`] was last called.
-    cost: Cell<u64>,
+    /// The cost of the variables evaluated since [`Self::take_cost`] was last called. As upstream, each adds at
+    /// most `i64::MAX`, and the sum wraps around.
+    cost: Cell<i64>,
 }
 
 #[derive(Clone, Copy)]
@@ -44,7 +45,7 @@ impl<'a> Variables<'a> {
     }
 
     /// The cost since the last call (upstream's `GetAndResetCost`).
-    pub(crate) fn take_cost(&self) -> u64 {
+    pub(crate) fn take_cost(&self) -> i64 {
         self.cost.replace(0)
     }
 
@@ -78,7 +79,7 @@ impl<'a> Variables<'a> {
         if ctx.halt() == Some(Halt::NeedsInput) {
             return Value::Halt;
         }
-        self.cost.set(self.cost.get().saturating_add(cost));
+        self.cost.set(self.cost.get().wrapping_add(i64::try_from(cost).unwrap_or(i64::MAX)));
         match (ctx.clear_halt(), value) {
             (Some(Halt::Panic(message)), _) => failed(message),
             (Some(_), _) => failed(COST_LIMIT_EXCEEDED),
