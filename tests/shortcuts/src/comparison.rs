@@ -49,6 +49,8 @@ pub struct Comparison<'i> {
     records: HashMap<String, Rc<[Vec<u8>]>>,
     /// For the plan with shortcuts, and for the plain one.
     scratches: [Scratch; 2],
+    /// Lowers the cost limits of all plans.
+    max_cost: Option<u64>,
     /// What has been compared so far.
     pub counts: Counts,
 }
@@ -62,13 +64,20 @@ struct Plans {
 impl<'i> Comparison<'i> {
     /// A comparison over these inputs.
     pub fn new(inputs: &'i [Input]) -> Comparison<'i> {
-        Comparison { inputs, records: HashMap::new(), scratches: Default::default(), counts: Counts::default() }
+        let scratches = Default::default();
+        Comparison { inputs, records: HashMap::new(), scratches, max_cost: None, counts: Counts::default() }
     }
 
-    /// Compares the reports under upstream's cost limits.
+    /// The same comparison, but no cost limit is above `max_cost`. This bounds its time.
+    #[must_use]
+    pub fn with_max_cost(self, max_cost: u64) -> Comparison<'i> {
+        Comparison { max_cost: Some(max_cost), ..self }
+    }
+
+    /// Compares the reports under the highest cost limits.
     pub fn reports(&mut self, case: &Case) -> Result<(), Box<Difference>> {
         let plans = self.plans(&Arc::new(case.engine()), false);
-        (0..self.inputs.len()).try_for_each(|input| self.compare(case, &plans, input, &"under upstream's limits"))
+        (0..self.inputs.len()).try_for_each(|input| self.compare(case, &plans, input, &"under the highest cost limits"))
     }
 
     /// Compares the costs. Then compares the reports of each input under a cost limit that it just exceeds, so that a
@@ -89,7 +98,8 @@ impl<'i> Comparison<'i> {
         }
         let mut plans = self.plans(&engine, false);
         for (limit, inputs) in inputs_by_limit {
-            plans.plans = plans.plans.map(|plan| plan.with_cost_limit(limit.into()));
+            let limit = u64::from(limit).min(self.max_cost.unwrap_or(u64::MAX));
+            plans.plans = plans.plans.map(|plan| plan.with_cost_limit(limit));
             for input in inputs {
                 self.compare(case, &plans, input, &format_args!("under the cost limit {limit}"))?;
                 self.counts.limited += u64::from(!self.scratches[1].output().is_empty());
@@ -103,7 +113,11 @@ impl<'i> Comparison<'i> {
             let kind = r#""resource": {"version": "v1", "resource": "pods"}, "kind": {"version": "v1", "kind": "Pod"}"#;
             let options = format!(r#""plain": {plain}, "trace": {trace}, "costs": {trace}"#);
             let key = format!(r#"{{"operation": "CREATE", "namespaced": true, {kind}, {options}}}"#);
-            Plan::new(Arc::clone(engine), key.as_bytes()).unwrap()
+            let plan = Plan::new(Arc::clone(engine), key.as_bytes()).unwrap();
+            match self.max_cost {
+                Some(max_cost) => plan.with_cost_limit(max_cost),
+                None => plan,
+            }
         });
         if self.records.len() > MAX_KEPT_RECORDS {
             self.records.clear();

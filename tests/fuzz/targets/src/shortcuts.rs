@@ -15,6 +15,9 @@ const INPUT_CHOICES: u32 = 20;
 /// Each of these calls can multiply the length of a string. With more of them, a comparison takes seconds.
 const MAX_MULTIPLYING_CALLS: usize = 2;
 
+/// Under upstream's cost limit, the many evaluations of an expensive policy take seconds, too.
+const MAX_COST: u64 = 20_000;
+
 static GRAMMAR: LazyLock<Grammar> =
     LazyLock::new(|| Grammar::parse(GRAMMARS.map(|(_, text)| text).into_iter().chain([include_str!("shortcuts.txt")])));
 
@@ -30,7 +33,7 @@ pub fn run(data: &[u8]) {
     // The request takes its bytes from the end, so that a change of the policies leaves it as it is.
     let mut choices = choices.iter().rev().copied();
     let inputs = [Input::parse(&GRAMMAR.choose("request", INPUT_CHOICES, &mut choices), version)];
-    let mut comparison = Comparison::new(&inputs);
+    let mut comparison = Comparison::new(&inputs).with_max_cost(MAX_COST);
     if let Err(difference) = comparison.reports(&case).and_then(|()| comparison.costs(&case)) {
         panic!("{version:?}: {difference}");
     }
