@@ -41,6 +41,7 @@ var alphabets = []alphabet{
 	{"type", false, `/kind /Kind /apiversion`, `null 5 "ConfigMap" "v2"`, `{"kind":%} {"Kind":%}`},
 	{"maps", true, `/spec /spec/a /spec/a/a /spec/~0`, `none null 1.5 {} {"a":null} {"a":{}}`, `{"spec":%} {"spec":{"a":%}} {"spec":{"a":{"a":%}}}`},
 	{"lists", true, `/items /items/0 /items/- /items/-1/name`, `null "b" [] {"name":"a"} [null]`, `{"items":%} {"items":[%]} {"items":[{"name":%}]}`},
+	{"zeros", true, `/spec/a /spec/b`, `0.0 -0.0 [0.0] [-0.0]`, `{"spec":{"a":%}}`},
 	// Go's JSON decoder matches the Kelvin sign with k, and the long s with s.
 	{"type", true, "/kind /Kind /apiversion /\u212aind /apiVer\u017fion", `null 5 "a/b/c"`, `{"kind":%} {"Kind":%} {"apiversion":%}`},
 	{"metadata", true, `/metadata /metadata/managedFields/0 /api_version x/metadata/name`, `null 5 {}`, `{"metadata":%} {"metadata":{"managedFields":%}}`},
@@ -96,11 +97,7 @@ func TestSmallPatchesAsInPlainMode(t *testing.T) {
 			firsts := map[string]string{}
 			for _, patch := range slices.Backward(patches) {
 				result := c.compare(patch)
-				content, err := json.Marshal(result.VersionedObject.Object())
-				if err != nil {
-					t.Fatal(err)
-				}
-				firsts[fmt.Sprint(string(content), result.trips)] = patch
+				firsts[fmt.Sprint(c.json(result), result.trips)] = patch
 			}
 			for _, first := range firsts {
 				for _, second := range patches {
@@ -199,6 +196,10 @@ func (c *modeComparison) compare(patches ...string) *object {
 	got, gotErrors := c.apply(&c.normal, patches)
 	want, wantErrors := c.apply(&c.plainMode, patches)
 	diff := objecttest.Diff(got.VersionedObject.Object(), want.VersionedObject.Object())
+	// Only JSON tells 0 from -0.
+	if diff == "" && c.json(got) != c.json(want) {
+		diff = fmt.Sprintf("got %s, want %s", c.json(got), c.json(want))
+	}
 	if diff != "" || got.Dirty != want.Dirty || !slices.Equal(gotErrors, wantErrors) {
 		c.t.Errorf("%s: %s\nnormal mode: %v\nplain mode:  %v", patches, diff, gotErrors, wantErrors)
 		if c.failures++; c.failures == 10 {
@@ -206,6 +207,14 @@ func (c *modeComparison) compare(patches ...string) *object {
 		}
 	}
 	return got
+}
+
+func (c *modeComparison) json(o *object) string {
+	content, err := json.Marshal(o.VersionedObject.Object())
+	if err != nil {
+		c.t.Fatal(err)
+	}
+	return string(content)
 }
 
 func (c *modeComparison) apply(p *pass, patches []string) (result *object, errs []string) {

@@ -3,6 +3,7 @@ package applyconfiguration
 import (
 	"bytes"
 	"encoding/base64"
+	"math"
 	"reflect"
 
 	"sigs.k8s.io/structured-merge-diff/v6/schema"
@@ -91,9 +92,14 @@ func equal(a, b reflect.Value) bool {
 		return a.IsNil() == b.IsNil() && bytes.Equal(a.Bytes(), b.Bytes())
 	case reflect.Struct:
 		return a.Equal(b) || reflect.DeepEqual(a.Interface(), b.Interface())
+	case reflect.Float64:
+		return sameFloat(a.Float(), b.Float())
 	}
 	return a.Equal(b)
 }
+
+// sameFloat tells 0 from -0, as expressions can.
+func sameFloat(a, b float64) bool { return math.Float64bits(a) == math.Float64bits(b) }
 
 // as returns v as a T. It does not allocate if v is addressable.
 func as[T any](v reflect.Value) T {

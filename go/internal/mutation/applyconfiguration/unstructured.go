@@ -97,7 +97,7 @@ func (k *kind) merge(ref schema.TypeRef, value, configuration any) (any, effect)
 		}
 		return k.mergeList(atom.List, values, configuration)
 	}
-	if value == configuration {
+	if sameJSON(value, configuration) {
 		return value, noChange
 	}
 	return configuration, hasChange
@@ -154,6 +154,9 @@ func sameJSON(a, b any) bool {
 			}
 		}
 		return true
+	case float64:
+		b, ok := b.(float64)
+		return ok && sameFloat(a, b)
 	}
 	switch b.(type) {
 	case map[string]any, []any:

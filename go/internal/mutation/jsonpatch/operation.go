@@ -40,7 +40,7 @@ func Unescape(token string) string { return unescaper.Replace(token) }
 var unescaper = strings.NewReplacer("~1", "/", "~0", "~")
 
 // RecoverAsError, when deferred, makes a panic an error, about which the policy's failurePolicy decides. json-patch panics if an
-// operation tests a list with null in it.
+// operation tests a list with null in it, or adds a member to a null that the same patch added.
 func RecoverAsError(err *error) {
 	if reason := recover(); reason != nil {
 		*err = fmt.Errorf("mutation panicked: %v", reason)
