@@ -3,7 +3,7 @@
 use celgate_cel::context::{EvalContext, Halt};
 use celgate_cel::value::Value;
 
-use super::variables::Variables;
+use super::variables::{Variables, signed};
 use crate::compile::inputs::Activation;
 use crate::compile::{COST_LIMIT_EXCEEDED, Expression};
 use crate::request::Unanswered;
@@ -54,7 +54,7 @@ impl<'p, 'a> BudgetedEvaluation<'p, 'a> {
         variables: Option<&'a Variables<'a>>,
         budget: u64,
     ) -> BudgetedEvaluation<'p, 'a> {
-        BudgetedEvaluation { ctx, inputs, variables, remaining: i64::try_from(budget).unwrap_or(i64::MAX), spent: 0 }
+        BudgetedEvaluation { ctx, inputs, variables, remaining: signed(budget), spent: 0 }
     }
 
     /// The rest of the budget.
@@ -89,7 +89,7 @@ impl<'p, 'a> BudgetedEvaluation<'p, 'a> {
         if let Some(variables) = self.variables {
             self.charge(variables.take_cost())?;
         }
-        self.charge(i64::try_from(cost).unwrap_or(i64::MAX))?;
+        self.charge(signed(cost))?;
         let message = match (halt, value) {
             (Some(Halt::Panic(message)), _) => message,
             (Some(_), _) => COST_LIMIT_EXCEEDED,

@@ -15,6 +15,11 @@ use crate::compile::{COST_LIMIT_EXCEEDED, Program};
 /// reads itself overflows its stack. Only a duplicate name or `dyn(variables)` makes that possible.
 const MAX_DEPTH: u32 = 2_500;
 
+/// A cost in the type of upstream's budgets.
+pub(super) fn signed(cost: u64) -> i64 {
+    i64::try_from(cost).unwrap_or(i64::MAX)
+}
+
 /// The variables for expressions that share a budget.
 pub(crate) struct Variables<'a> {
     program: &'a Program,
@@ -79,7 +84,7 @@ impl<'a> Variables<'a> {
         if ctx.halt() == Some(Halt::NeedsInput) {
             return Value::Halt;
         }
-        self.cost.set(self.cost.get().wrapping_add(i64::try_from(cost).unwrap_or(i64::MAX)));
+        self.cost.set(self.cost.get().wrapping_add(signed(cost)));
         match (ctx.clear_halt(), value) {
             (Some(Halt::Panic(message)), _) => failed(message),
             (Some(_), _) => failed(COST_LIMIT_EXCEEDED),
