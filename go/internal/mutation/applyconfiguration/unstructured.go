@@ -97,10 +97,7 @@ func (k *kind) merge(ref schema.TypeRef, value, configuration any) (any, effect)
 		}
 		return k.mergeList(atom.List, values, configuration)
 	}
-	if sameJSON(value, configuration) {
-		return value, noChange
-	}
-	return configuration, hasChange
+	return replace(value, configuration)
 }
 
 // mergeNull keeps maps and lists that are not empty, unless they are atomic. Null may be of any type that the schema
