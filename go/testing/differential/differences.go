@@ -53,8 +53,8 @@ func (c *Compiled) isKnown(upstream, ours string) bool {
 	if unconverted.MatchString(ours) {
 		return unconverted.ReplaceAllString(upstream, "$1") == unconverted.ReplaceAllString(ours, "$1")
 	}
-	if at := libraryType.FindStringIndex(ours); at != nil && strings.HasPrefix(ours, "error\t") {
-		return strings.HasPrefix(upstream, ours[:at[0]])
+	if at := libraryType.FindStringIndex(ours); at != nil && strings.HasPrefix(ours, "error\t") && strings.HasPrefix(upstream, ours[:at[0]]) {
+		return true
 	}
 	// Error texts print parts of built-in objects as CEL values, while Go prints maps and addresses.
 	if at := goValue.FindStringIndex(upstream); at != nil && strings.HasPrefix(upstream, "error\t") {

@@ -113,6 +113,9 @@ func (g *generator) make(want *cel.Type, size int) *tree {
 			return other
 		}
 		return form("dyn($)", other)
+	case g.oneIn(50):
+		// The checker takes this for the wanted type, and selects overloads for it.
+		return form("(dyn([$]) + [$])[0]", g.make(g.anyType(1), size), g.simple(want))
 	case want.Kind() == types.DynKind && size > 1 && g.oneIn(2):
 		return form("dyn($)", g.make(g.anyType(2), size-1))
 	case size <= 1 || g.oneIn(12):
