@@ -9,7 +9,7 @@ pub(crate) struct Findings {
     pub(crate) report: Vec<u8>,
     /// The evaluations of the current call.
     pub(crate) evaluations: u64,
-    /// The versions of the plan, as bits, in which match conditions have read the object.
+    /// The versions of the plan, as bits, in which match conditions of mutating policies have read the object.
     pub(crate) read_by_conditions: u64,
     pub(crate) counter: ShardCounter,
 }
@@ -19,8 +19,8 @@ pub(crate) struct Findings {
 pub(crate) struct Exclusion {
     pub(crate) subject: Subject,
     pub(crate) counter: PolicyNumber,
-    /// The version of the plan in which the match conditions read the object.
-    pub(crate) version: u32,
+    /// The version of the plan in which the match conditions read the object; `None` for a validating policy.
+    pub(crate) version: Option<u32>,
 }
 
 impl Findings {
@@ -41,11 +41,14 @@ impl Findings {
     #[inline]
     pub(crate) fn exclude(&mut self, exclusion: &Exclusion) {
         self.count(exclusion.counter, 1);
-        self.conditions_read(exclusion.version);
+        if let Some(version) = exclusion.version {
+            self.conditions_read(version);
+        }
         Report(&mut self.report).conditions(exclusion.subject, Conditions::Excluded, 0);
     }
 
-    /// Notes that match conditions read the object in this version of the plan.
+    /// Notes that the match conditions of a mutating policy read the object in this version of the plan. Those of
+    /// validating policies do not count: upstream converts the object anew for each plugin.
     #[inline]
     pub(crate) fn conditions_read(&mut self, version: u32) {
         self.read_by_conditions |= bit(version);

@@ -2,16 +2,21 @@
 
 /// Returns each entry of a report as a line, such as `decision 0/1 expression 0 deny denied Invalid: text`.
 pub fn lines(report: &[u8]) -> Vec<String> {
-    decode(report).0
+    decode(report, false).0
+}
+
+/// As [`lines`], with the fields that those leave out. Reports are equal if these lines are.
+pub fn complete_lines(report: &[u8]) -> Vec<String> {
+    decode(report, true).0
 }
 
 /// Returns the costs of each evaluation of a trace: of its most expensive expression, of its match conditions, and of all
 /// other expressions.
 pub fn costs(trace: &[u8]) -> Vec<[u32; 3]> {
-    decode(trace).1
+    decode(trace, false).1
 }
 
-fn decode(report: &[u8]) -> (Vec<String>, Vec<[u32; 3]>) {
+fn decode(report: &[u8], complete: bool) -> (Vec<String>, Vec<[u32; 3]>) {
     let mut reader = Reader(report);
     let (mut lines, mut costs) = (Vec::new(), Vec::new());
     while !reader.0.is_empty() {
@@ -37,13 +42,15 @@ fn decode(report: &[u8]) -> (Vec<String>, Vec<[u32; 3]>) {
             7 => format!("call {at} match {}", reader.number()),
             8 => format!("not converted {at} match {}", reader.number()),
             9 => {
-                let [_match, mutation, result, _plain] = std::array::from_fn(|_| reader.number());
+                let [matched, mutation, result, plain] = std::array::from_fn(|_| reader.number());
+                let at = if complete { format!("{at} match {matched} plain {plain}") } else { at };
                 let (namespace, name, text) = (reader.text(), reader.text(), reader.text());
                 let patch = ["fallback: ", "", "failed: "][result as usize].to_owned() + text;
                 format!("mutation {at} number {mutation} param {namespace}/{name}: {patch}")
             }
             10 => {
-                let (_match, condition) = (reader.number(), reader.number());
+                let (matched, condition) = (reader.number(), reader.number());
+                let at = if complete { format!("{at} match {matched}") } else { at };
                 let excluded =
                     if condition == u32::MAX { String::new() } else { format!(", condition {condition} is false") };
                 format!("evaluation {at} param {}/{}{excluded}", reader.text(), reader.text())

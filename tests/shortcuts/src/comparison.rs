@@ -156,8 +156,8 @@ impl<'i> Comparison<'i> {
             case: case.text.clone(),
             input: self.inputs[input].text.clone(),
             setting: setting.to_string(),
-            with_shortcuts: report::lines(with_shortcuts),
-            plain: report::lines(plain),
+            with_shortcuts: report::complete_lines(with_shortcuts),
+            plain: report::complete_lines(plain),
         }))
     }
 }

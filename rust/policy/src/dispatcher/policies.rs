@@ -205,7 +205,7 @@ impl<'a> Dispatcher<'_, 'a> {
         let policy = &*planned.policy;
         self.findings.count(policy.counter().number(), (self.progress.mutation == 0).into());
         let on_error = policy.on_error();
-        if !policy.program().conditions.is_empty() {
+        if !policy.program().conditions.is_empty() && !policy.program().mutations.is_empty() {
             self.findings.conditions_read(matched.version);
         }
         let reads_plain = !self.findings.have_conditions_read(matched.version);

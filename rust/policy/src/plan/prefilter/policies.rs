@@ -171,10 +171,11 @@ fn only_conditions(
         return None;
     }
     let constraints = planned.constraints.as_ref()?;
+    let version = kind.matches.get(constraints.only_match()? as usize)?.version;
     let exclusion = Exclusion {
         subject: Subject { hook: planned.index, binding: Some(binding.index) },
         counter: planned.policy.counter().number(),
-        version: kind.matches.get(constraints.only_match()? as usize)?.version,
+        version: (!program.mutations.is_empty()).then_some(version),
     };
     Some(Conditions { hold: conditions(builder, kind, program, constraints, limit)?, exclusion })
 }
