@@ -15,7 +15,7 @@ const (
 	EntryDecision EntryKind = 1
 	// EntryAnnotation is an audit annotation to publish.
 	EntryAnnotation EntryKind = 2
-	// EntryAnnotationError is an audit annotation that failed under failurePolicy Fail.
+	// EntryAnnotationError is an audit annotation that failed under failurePolicy Fail, or whose value has a wrong type.
 	EntryAnnotationError EntryKind = 3
 	// EntryConfigurationError is a configuration error under failurePolicy Fail.
 	EntryConfigurationError EntryKind = 4

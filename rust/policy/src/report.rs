@@ -139,7 +139,7 @@ impl Report<'_> {
         self.text(value);
     }
 
-    /// An audit annotation that failed, under failurePolicy Fail.
+    /// An audit annotation that failed under failurePolicy Fail, or whose value has a wrong type.
     pub(crate) fn failed_annotation(&mut self, subject: Subject, key: &str, message: &str) {
         self.begin(3, subject);
         self.text(key);

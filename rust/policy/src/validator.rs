@@ -149,8 +149,8 @@ pub(crate) fn report_violations<'a>(
             let messages = messages.get_or_insert_with(begin);
             match messages.evaluate(expression) {
                 Err(Stop::Unanswered) => return Err(Unanswered),
-                Ok(Evaluated::Value(Value::String(text))) => message = text,
-                Ok(_) | Err(Stop::Budget) => {}
+                Ok(evaluated) => message = evaluated.message(),
+                Err(Stop::Budget) => {}
             }
         }
         evaluator.deny(results, index, validation, message);
@@ -301,9 +301,8 @@ impl<'p, 'a> Evaluator<'p, 'a> {
             messages.push(match expression.map(|expression| evaluation.evaluate(expression)) {
                 Some(Err(Stop::Unanswered)) => return Err(Unanswered),
                 Some(Err(Stop::Budget)) => return Ok(Messages::OutOfBudget),
-                Some(Ok(Evaluated::Value(Value::String(message)))) => message,
-                // Upstream only logs errors.
-                Some(Ok(_)) | None => "",
+                Some(Ok(evaluated)) => evaluated.message(),
+                None => "",
             });
         }
         Ok(Messages::Some(messages))

@@ -1,6 +1,7 @@
 //! Evaluation of expressions that share variables and a cost budget.
 
 use celgate_cel::context::{EvalContext, Halt};
+use celgate_cel::release::Release;
 use celgate_cel::value::Value;
 
 use super::variables::{Variables, signed};
@@ -15,6 +16,16 @@ pub(crate) enum Evaluated<'a> {
     Value(Value<'a>),
     /// The text of an error, as upstream reports it.
     Error(&'a str),
+}
+
+impl<'a> Evaluated<'a> {
+    /// The result as that of a messageExpression; empty if it has no text. Upstream only logs errors.
+    pub(crate) fn message(self) -> &'a str {
+        match self {
+            Evaluated::Value(value) => value.go_string().unwrap_or_default(),
+            Evaluated::Error(_) => "",
+        }
+    }
 }
 
 /// Why the remaining expressions are not evaluated.
@@ -65,6 +76,11 @@ impl<'p, 'a> BudgetedEvaluation<'p, 'a> {
     /// The cost of all expressions so far.
     pub(crate) fn spent(&self) -> u64 {
         self.spent
+    }
+
+    /// The release of cel-go that the last expression has followed.
+    pub(crate) fn release(&self) -> Release {
+        self.ctx.release()
     }
 
     pub(crate) fn arena(&self) -> &'a bumpalo::Bump {
