@@ -33,6 +33,8 @@ pub(super) struct Lowering<'l, 'p> {
     loop_level: u8,
     steps: u32,
     depth: u32,
+    /// The fields that have been selected, and `None` for each test of a field's presence.
+    selections: Vec<Option<Slot>>,
     /// The filters of comprehensions, by program, node, element and loop level. Each use of a list needs its filter.
     filters: HashMap<(*const Program, u32, Slot, u8), PredicateId>,
 }
@@ -65,7 +67,8 @@ impl<'l, 'p> Lowering<'l, 'p> {
         strings: &'l mut StringPool,
         inputs: &'l dyn Inputs<'p>,
     ) -> Self {
-        Lowering { predicates, slots, strings, inputs, loop_level: 0, steps: 0, depth: 0, filters: HashMap::new() }
+        let (selections, filters) = Default::default();
+        Lowering { predicates, slots, strings, inputs, loop_level: 0, steps: 0, depth: 0, selections, filters }
     }
 
     /// Lowers a program whose result is a bool. `None` if the result would never be known.
@@ -108,11 +111,11 @@ impl<'l, 'p> Lowering<'l, 'p> {
         Some(match *scope.program.nodes.get(node as usize)? {
             Node::Bool(value) => self.predicates.constant(value),
             Node::And(a, b) => {
-                let (a, b) = self.operands(scope, a, b, false)?;
+                let (a, b) = self.guard_first(scope, a, b, false)?;
                 self.predicates.and(a, b)
             }
             Node::Or(a, b) => {
-                let (a, b) = self.operands(scope, a, b, true)?;
+                let (a, b) = self.guard_first(scope, a, b, true)?;
                 self.predicates.or(a, b)
             }
             Node::Not(a) => {
@@ -154,17 +157,30 @@ impl<'l, 'p> Lowering<'l, 'p> {
         })
     }
 
-    /// Lowers the operands of `&&` or `||`. If the first one is the constant `decisive`, the second one is not lowered.
-    fn operands(
+    /// Lowers the operands of `&&` or `||`. Swaps them if the second one tests the presence of a field that the first one
+    /// reads, as in `x.a == 1 || !has(x.a)`: CEL absorbs the error of the first one, but a prefilter would give up.
+    ///
+    /// If the first operand is the constant `decisive`, the second one is not lowered.
+    fn guard_first(
         &mut self,
         scope: &mut Scope<'p>,
         a: u32,
         b: u32,
         decisive: bool,
     ) -> Option<(PredicateId, PredicateId)> {
+        let start = self.selections.len();
         let a = self.predicate(scope, a)?;
-        let is_decided = self.predicates.get(a) == Predicate::Constant(decisive);
-        Some((a, if is_decided { a } else { self.predicate(scope, b)? }))
+        if self.predicates.get(a) == Predicate::Constant(decisive) {
+            return Some((a, a));
+        }
+        let of_first = start..self.selections.len();
+        let b = self.predicate(scope, b)?;
+        let guard = if let Predicate::Not(negated) = self.predicates.get(b) { negated } else { b };
+        let Predicate::Test(field, Test::IsPresent) = self.predicates.get(guard) else { return Some((a, b)) };
+        // A test of presence in the first operand may guard the second one.
+        let of_first = self.selections.get(of_first)?;
+        let needs_guard = of_first.contains(&Some(field)) && !of_first.contains(&None);
+        Some(if needs_guard && !self.predicates.properties(a).has_unknown { (b, a) } else { (a, b) })
     }
 
     fn is_true(&mut self, value: &AbstractValue<'p>) -> Option<PredicateId> {
@@ -383,7 +399,9 @@ impl<'l, 'p> Lowering<'l, 'p> {
     /// `None` for a volatile parent, as the field would stay in its frame.
     fn field_slot(&mut self, parent: Slot, name: &str) -> Option<Slot> {
         let name = self.strings.add(name).filter(|_| !self.predicates.is_volatile(parent))?;
-        Some(self.slots.field(parent, name))
+        let field = self.slots.field(parent, name);
+        self.selections.push(Some(field));
+        Some(field)
     }
 
     fn field(&mut self, parent: AbstractValue<'p>, name: &str) -> Option<AbstractValue<'p>> {
@@ -405,6 +423,7 @@ impl<'l, 'p> Lowering<'l, 'p> {
     }
 
     fn has_field(&mut self, parent: &AbstractValue<'p>, name: &str) -> Option<PredicateId> {
+        self.selections.push(None);
         match parent {
             AbstractValue::Slot(_) => {}
             AbstractValue::EmptyMap | AbstractValue::Null => return Some(self.predicates.constant(false)),

@@ -128,7 +128,7 @@ pub(super) struct Properties {
     pub(super) work: u32,
     has_loop: bool,
     /// Whether it contains [`Predicate::Unknown`]. That may make Go panic, which no other operand of `&&` or `||` absorbs. So
-    /// the elements of a loop with such a body must be tested in the evaluator's order.
+    /// such operands, and the elements of a loop with such a body, must be tested in the evaluator's order.
     pub(super) has_unknown: bool,
     /// Nested predicates, including this one. A chain of `&&` or `||` counts once.
     pub(super) depth: u32,
