@@ -20,6 +20,7 @@ const COPIED: &[&str] = &[
     "tests/abi",
     "tests/fuzz/targets",
     "tests/mutants",
+    "tests/shortcuts",
 ];
 
 /// Lines at the end of a crate's root that take in a module of the copy.
@@ -107,7 +108,7 @@ mod tests {
     use std::fs;
     use std::path::{Path, PathBuf};
 
-    use super::{files, write};
+    use super::{COPIED, files, write};
     use crate::table::Table;
 
     fn root() -> PathBuf {
@@ -119,6 +120,15 @@ mod tests {
         let table = Table::load().unwrap();
         if let Err(error) = files(&root(), &table) {
             panic!("{error}\nChange the entry in tests/mutants to match the source.");
+        }
+    }
+
+    #[test]
+    fn every_member_of_the_workspace_is_copied() {
+        let manifest: toml::Table = fs::read_to_string(root().join("Cargo.toml")).unwrap().parse().unwrap();
+        for member in manifest["workspace"]["members"].as_array().unwrap() {
+            let member = Path::new(member.as_str().unwrap());
+            assert!(COPIED.iter().any(|copied| member.starts_with(copied)), "add {} to COPIED", member.display());
         }
     }
 
