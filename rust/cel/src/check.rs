@@ -16,7 +16,7 @@ use crate::issues::{Issues, Location};
 use crate::release::Release;
 use crate::types::Type;
 use crate::validate;
-use suggest::suggestion;
+use suggest::Suggestions;
 use unify::Unifier;
 
 pub use crate::checked::{Checked, Reference};
@@ -64,6 +64,7 @@ struct Checker<'e> {
     all_overloads: bool,
     /// A reusable buffer for qualified names.
     name: String,
+    suggestions: Suggestions,
     issues: Issues,
 }
 
@@ -79,6 +80,7 @@ impl<'e> Checker<'e> {
             scopes: Vec::new(),
             all_overloads: !env.filters_cross_type_comparisons(),
             name: String::new(),
+            suggestions: Suggestions::default(),
             issues: Issues::new(&source.text),
         }
     }
@@ -115,7 +117,7 @@ impl<'e> Checker<'e> {
             format!("undeclared reference to '{name}' (in container '{container}')")
         } else {
             let container = if container.is_empty() { String::new() } else { format!(" (in container '{container}')") };
-            let suggestion = suggestion(self.env, name).unwrap_or_default();
+            let suggestion = self.suggestions.get(self.env, name).unwrap_or_default();
             format!("undeclared reference to '{name}'{container}{suggestion}")
         };
         self.report(id, message);

@@ -4,7 +4,6 @@ use crate::ast::{Expr, ExprId, ExprKind, Literal};
 use crate::release::Release;
 use crate::types::Type;
 
-use super::suggest::suggestion;
 use super::unify::dyn_or_error;
 use super::{Checker, Reference};
 
@@ -133,7 +132,7 @@ impl Checker<'_> {
             return false;
         }
         let name = format!("{path}.{last}");
-        let similar = suggestion(self.env, &name).is_some();
+        let similar = self.suggestions.get(self.env, &name).is_some();
         if similar {
             self.undeclared(id, &name);
             self.set_type(id, Type::Error);

@@ -1,13 +1,25 @@
 //! Suggests declared names for undeclared ones, as cel-go does since 0.30 (`common/env/catalog.go`).
 
+use std::collections::HashMap;
+
 use crate::env::Env;
 
 /// Products of two names' lengths beyond this are not compared.
 const MAX_COMPARISONS: usize = 64 * 64;
 
-/// The end of the message about an undeclared name, such as " (did you mean 'size'?)". `None` if nothing resembles the
-/// name. The text is empty if something has exactly this name, but is of another kind.
-pub(super) fn suggestion(env: &Env, name: &str) -> Option<String> {
+/// The suggestions of one check. They are cached because a search is slow, and macros can copy a name thousands of times.
+#[derive(Default)]
+pub(super) struct Suggestions(HashMap<String, Option<String>>);
+
+impl Suggestions {
+    /// The end of the message about an undeclared name, such as " (did you mean 'size'?)". `None` if nothing resembles
+    /// the name. The text is empty if something has exactly this name, but is of another kind.
+    pub(super) fn get(&mut self, env: &Env, name: &str) -> Option<&str> {
+        self.0.entry(name.to_owned()).or_insert_with(|| suggestion(env, name)).as_deref()
+    }
+}
+
+fn suggestion(env: &Env, name: &str) -> Option<String> {
     let names = env.names();
     if names.contains(&name) {
         return Some(String::new());
