@@ -15,6 +15,9 @@ const INPUT_CHOICES: u32 = 20;
 /// Each of these calls can multiply the length of a string. With more of them, a comparison takes seconds.
 const MAX_MULTIPLYING_CALLS: usize = 2;
 
+/// Each `optMap` in a chain doubles the size of the expression.
+const MAX_OPT_MAPS: usize = 5;
+
 /// Under upstream's cost limit, the many evaluations of an expensive policy take seconds, too.
 const MAX_COST: u64 = 20_000;
 
@@ -26,7 +29,8 @@ pub fn run(data: &[u8]) {
     let Some((version, choices)) = data.split_first() else { return };
     let version = Version::minor(36 + u32::from(version % 3));
     let text = GRAMMAR.choose("policy", POLICY_CHOICES, &mut choices.iter().copied());
-    if text.matches("replace(").count() + text.matches("join(").count() > MAX_MULTIPLYING_CALLS {
+    let count = |call| text.matches(call).count();
+    if count("replace(") + count("join(") > MAX_MULTIPLYING_CALLS || count("optMap(") > MAX_OPT_MAPS {
         return;
     }
     let Some(case) = Case::compile(&text, version) else { return };
