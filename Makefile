@@ -14,6 +14,7 @@ define help
 Build and try
   make demo                     run the scenarios of examples/ on a real kube-apiserver, beside upstream's answers
   make celgate                  build the command bin/celgate
+  make server                   build bin/kube-apiserver
   make run                      start a kube-apiserver with etcd and controllers inside
   make lib                      build the library for Go and C programs; GOARCH=arm64 for another machine
   make install                  install library, header and celgate.pc: PREFIX=/usr/local DESTDIR=
