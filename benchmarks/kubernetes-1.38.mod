@@ -18,6 +18,7 @@ require (
 	k8s.io/component-base v0.38.0
 	k8s.io/klog/v2 v2.140.0
 	k8s.io/kubernetes v1.38.0-rc.0
+	sigs.k8s.io/yaml v1.6.0
 )
 
 require (
@@ -102,7 +103,6 @@ require (
 	sigs.k8s.io/randfill v1.0.0 // indirect
 	sigs.k8s.io/structured-merge-diff/v6 v6.4.2 // indirect
 	sigs.k8s.io/structured-merge-diff/v7 v7.0.1 // indirect
-	sigs.k8s.io/yaml v1.6.0 // indirect
 )
 
 replace (
