@@ -4,7 +4,8 @@
 GO ?= go
 CARGO ?= cargo
 CC ?= cc
-export CELGATE_CORPUS ?= $(abspath ../shared/corpus)
+# The public policies. `make corpus` writes build/corpus.
+export CELGATE_CORPUS ?= $(abspath $(or $(wildcard ../shared/corpus),build/corpus))
 # All programs are built here.
 BIN := bin
 
@@ -42,6 +43,7 @@ Search for differences from upstream (SEED=1)
   make fuzz                     every fuzz target: TIME=60s
 
 Maintain
+  make corpus                   download the public policies that benchmarks and tests use to build/corpus
   make bench                    measure upstream's plugins and celgate's; results go to benchmarks/results
   make bench-realistic          only realistic policies in one process, with those of CELGATE_CORPUS
   make bench-repository         measure the command on generated repositories
@@ -89,6 +91,7 @@ record: server demo-program
 
 include tests/targets.mk
 include benchmarks/targets.mk
+include benchmarks/corpus/targets.mk
 
 .PHONY: clean
 clean:
