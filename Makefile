@@ -17,6 +17,7 @@ Build and try
   make celgate                  build the command bin/celgate
   make server                   build bin/kube-apiserver
   make run                      start a kube-apiserver with etcd and controllers inside
+  make image                    build an image that replaces upstream's kube-apiserver: VERSION=$(server_k8s_version) ARCHITECTURES='amd64 arm64'
   make lib                      build the library for Go and C programs; GOARCH=arm64 for another machine
   make install                  install library, header and celgate.pc: PREFIX=/usr/local DESTDIR=
 
@@ -68,6 +69,7 @@ include versions.mk
 include packaging/targets.mk
 include go/cmd/kube-apiserver/targets.mk
 include go/cmd/celgate/targets.mk
+include packaging/image/targets.mk
 
 .PHONY: demo
 demo: progress

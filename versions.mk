@@ -9,6 +9,20 @@ all_kubernetes := $(sort $(patsubst upstream_%,%,$(filter upstream_1.%,$(.VARIAB
 default_kubernetes := $(shell sed -n 's|^	k8s.io/apiserver v0\(\.[0-9]*\).*|1\1|p' go/go.mod)
 other_kubernetes := $(filter-out $(default_kubernetes),$(all_kubernetes))
 
+# For the server's image, VERSION=v1.36.3 selects a patch version, and with it the minor version.
+image_release = $(word 2,$(upstream_$(KUBERNETES)))
+ifneq (,$(and $(VERSION),$(filter image image-programs test-control-plane,$(MAKECMDGOALS))))
+image_release := v$(VERSION:v%=%)
+image_minor := $(filter $(all_kubernetes),$(shell echo '$(image_release)' | sed -nE 's/^v(1\.[0-9]+)\.[0-9]+(-(alpha|beta|rc)\.[0-9]+)?$$/\1/p'))
+ifeq ($(image_minor),)
+$(error VERSION is $(VERSION), but must be a release of Kubernetes $(firstword $(all_kubernetes)) to $(lastword $(all_kubernetes)), such as $(word 2,$(upstream_$(default_kubernetes))))
+endif
+KUBERNETES ?= $(image_minor)
+ifneq ($(KUBERNETES),$(image_minor))
+$(error VERSION is $(VERSION), but KUBERNETES is $(KUBERNETES): set only one of them)
+endif
+endif
+
 # KUBERNETES=1.36 selects the version that all targets build, test and compare with.
 KUBERNETES ?= $(default_kubernetes)
 ifeq ($(upstream_$(KUBERNETES)),)

@@ -55,9 +55,11 @@ test-install: server test-outside-module
 
 # Makes the krew plugin and the image of this machine's command, and checks them as `make release` does.
 .PHONY: test-packages
-test-packages: celgate
+test-packages: celgate image-writer
 	rm -rf build/packages && mkdir build/packages && cp LICENSE build/packages/LICENSES.txt && cp bin/celgate build/packages/celgate-linux-$(GOARCH)
-	for script in packaging/krew packaging/image tests/install/packages; do $$script $(version) build/packages || exit; done
+	packaging/krew $(version) build/packages
+	bin/image command --version=$(version) --licenses=LICENSE --output=build/packages/celgate-$(version).oci.tar bin/celgate
+	tests/install/packages $(version) build/packages
 
 # Puts celgate into a Kubernetes tree that is made of released modules, builds kube-apiserver there, and runs the demo on
 # it. The first run compiles all of kube-apiserver. Later ones take a minute or two. TREE_VERSION=v1.37.2 chooses another

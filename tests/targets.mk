@@ -22,7 +22,7 @@ test: server demo-program celgate-module
 
 .PHONY: test-all
 test-all: test test-go test-server test-celgate test-rust test-c conformance test-differential test-examples test-restarts test-two-servers \
-	test-verify-mode test-server-nocgo test-install check-memory test-versions
+	test-verify-mode test-server-nocgo test-image test-install check-memory test-versions
 
 # Whole packages with the flags of their full targets, which then find the results in Go's cache.
 .PHONY: test-quick
@@ -43,11 +43,12 @@ lint-core:
 	$(CARGO) fmt --all --check
 	$(CARGO) fmt --all --check --manifest-path tests/fuzz/Cargo.toml
 	$(CARGO) clippy --workspace --all-targets --locked -- -D warnings
-	@unformatted=$$(gofmt -l go tests benchmarks 2>/dev/null); if [ -n "$$unformatted" ]; then echo "gofmt: $$unformatted" >&2; exit 1; fi
+	@unformatted=$$(gofmt -l go tests benchmarks packaging 2>/dev/null); if [ -n "$$unformatted" ]; then echo "gofmt: $$unformatted" >&2; exit 1; fi
 	tests/house-rules
 	for minor in $(other_kubernetes); do tests/install/overlay $$minor || exit; done
 
-# One workspace has all modules, so that the linters analyse Kubernetes once. lint-celgate is an older name.
+# One workspace has all modules, so that the linters analyse Kubernetes once. The program that writes the images stays
+# outside, as its requirements would upgrade those of Kubernetes. lint-celgate is an older name.
 go_modules := go go/testing $(server_dir) $(celgate_dir) benchmarks
 .PHONY: lint-go lint-celgate
 lint-celgate: lint-go
@@ -57,6 +58,7 @@ lint-go: patched-apiserver
 	GOBIN="$(CURDIR)/build" $(GO) install $(staticcheck)
 	GOWORK="$(CURDIR)/build/lint.work" $(GO) vet $(go_modules:%=./%/...)
 	GOWORK="$(CURDIR)/build/lint.work" build/staticcheck $(go_modules:%=./%/...)
+	cd $(image_dir) && $(GO) vet . && "$(CURDIR)/build/staticcheck" .
 
 .PHONY: test-rust test-rust-quick
 test-rust:

@@ -27,10 +27,11 @@ shared_build_flags := -trimpath -tags=$(shared_tags) -gcflags=all=-dwarf=false
 # For go in $(server_dir). The target patched-apiserver writes that go.mod file.
 server_build_flags := -modfile=../../../build/server.mod $(shared_build_flags)
 
+# Sets the variables $(1) of /version.
+version_flags = $(foreach package,k8s.io/component-base/version k8s.io/client-go/pkg/version, \
+	$(addprefix -X $(package).,gitMajor=1 gitMinor=$(server_k8s_minor) $(1)))
 # Fixed values, so that the same source gives the same binary.
-server_version_flags := $(foreach package,k8s.io/component-base/version k8s.io/client-go/pkg/version, \
-	-X $(package).gitMajor=1 -X $(package).gitMinor=$(server_k8s_minor) \
-	-X $(package).gitVersion=$(server_k8s_version)+celgate -X $(package).gitCommit=)
+server_version_flags := $(call version_flags,gitVersion=$(server_k8s_version)+celgate gitCommit=)
 
 # Go does not notice a changed C library. So the flags contain the library's checksum, which makes Go link again.
 library_flag = -X main.celgateLibrary=$(shell cksum <$(library) | tr -d ' ')
