@@ -24,7 +24,7 @@ Build and try
 Test
   make test                     unit tests, comparisons with upstream, end-to-end tests
   make go-test DIR=go/...       the tests of one Go package; ARGS='-run NAME -v'
-  make tools                    install helm, pre-commit and skopeo, without which their tests skip
+  make tools                    install helm, pre-commit, skopeo and bubblewrap, for the tests that need them
   make lint                     formatting and linters
   make test-all                 make test, long comparisons, sanitizers, installation, and the other Kubernetes versions
 
@@ -37,6 +37,7 @@ Search for differences from upstream (SEED=1)
   make test-shortcuts           all small policies with and without the shortcuts of the core: SIZE=5
   make test-two-servers         a real server with each engine: SERVER_REQUESTS=5000
   make test-verify-mode         verify mode under load: TIME=30s
+  make test-control-plane       the image in a control plane of kubeadm, with the policies of CELGATE_CORPUS: VERIFIED_REQUESTS=50000
   make test-celgate             the command beside kubectl and a real server: CELGATE_PAIRS=2000
   make test-upstream            upstream's own integration tests with celgate's plugins
   make conformance              the tests of cel-spec

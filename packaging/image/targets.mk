@@ -2,6 +2,7 @@
 #
 #   make image           build/kube-apiserver-VERSION.oci.tar, which can replace upstream's image (docs/clusters.md)
 #   make test-image      tests the program that writes the images, without building a server
+#   make test-control-plane   runs the image in a control plane that kubeadm sets up; verify mode compares VERIFIED_REQUESTS requests
 
 image_dir := packaging/image
 
@@ -55,3 +56,18 @@ image-programs: image-module static-libc lib
 release-images:
 	for release in $(foreach minor,$(all_kubernetes),$(word 2,$(upstream_$(minor)))); do \
 		$(MAKE) --no-print-directory image VERSION=$$release ARCHITECTURES='amd64 arm64' || exit; done
+
+# Upstream's programs have the image's release and flags, and so share its build cache.
+control_plane = $(CURDIR)/$(image_work)/control-plane
+.PHONY: control-plane-programs test-control-plane
+control-plane-programs: image-module
+	export CGO_ENABLED=0 && $(image_build) -o "$(control_plane)/" -ldflags "-s -w $(call image_version_flags,$(image_release))" \
+		$(addprefix k8s.io/kubernetes/cmd/,kubeadm kube-apiserver kube-controller-manager kube-scheduler)
+	export CGO_ENABLED=0 && $(image_build) -o "$(control_plane)/etcd" -ldflags "-s -w" go.etcd.io/etcd/server/v3
+
+VERIFIED_REQUESTS ?= 50000
+test-control-plane: image control-plane-programs patched-apiserver
+	cd $(server_dir) && PATH="$$PATH:$(conda)/bin" CELGATE_CONTROL_PLANE="$(control_plane)" \
+		CELGATE_IMAGE="$(CURDIR)/$(image_archive)" CELGATE_IMAGE_VERSION=$(image_version) \
+		$(GO) test -vet=off -count=1 -v -timeout=2h $(server_build_flags) -exec="$(CURDIR)/tests/control-plane/isolated" \
+		-run='^TestControlPlane$$' ./internal/e2e -verified-requests=$(VERIFIED_REQUESTS)

@@ -2,7 +2,7 @@
 #
 #   make celgate         bin/celgate: the verdicts of an API server, without a server
 #   make release-celgate bin/celgate-$GOOS-$GOARCH. Only Linux has the library; elsewhere upstream's engine evaluates policies
-#   make tools           installs helm, pre-commit and skopeo with micromamba. Without them, their tests skip
+#   make tools           installs helm, pre-commit, skopeo and bubblewrap with micromamba, for the tests that need them
 #   make test-celgate    tests it, and compares its answers with those of bin/kubectl and bin/kube-apiserver
 
 celgate_dir := go/cmd/celgate
@@ -37,8 +37,8 @@ release-celgate:
 conda := $(CURDIR)/build/tools/conda
 .PHONY: tools
 tools:
-	@command -v micromamba >/dev/null || { echo "missing: micromamba. Install it, or put helm, pre-commit and skopeo into PATH" >&2; exit 1; }
-	[ -e $(conda)/bin/helm ] || micromamba create --yes --quiet --prefix $(conda) --channel conda-forge kubernetes-helm pre-commit skopeo
+	@command -v micromamba >/dev/null || { echo "missing: micromamba. Install it, or put helm, pre-commit, skopeo and bwrap into PATH" >&2; exit 1; }
+	[ -e $(conda)/bin/bwrap ] || micromamba create --yes --quiet --prefix $(conda) --channel conda-forge kubernetes-helm pre-commit skopeo bubblewrap
 
 # CELGATE_REQUESTS requests are compared with a server's answers, from seed SEED.
 CELGATE_REQUESTS ?= 5000

@@ -69,7 +69,9 @@ func TestVerifyModeWhilePoliciesChange(t *testing.T) {
 		})
 	}
 	all.Wait()
-	checkVerifyMetrics(t, c)
+	if checkVerifyMetrics(t, c)["mutating_requests_total out_of_sync"] == 0 {
+		t.Error("no request met a change")
+	}
 }
 
 func decodeYAML(t *testing.T, document string) runtime.Object {
@@ -95,7 +97,8 @@ func (c *cluster) putOrRemove(t *testing.T, random *rand.Rand, object runtime.Ob
 
 var verifyMetric = regexp.MustCompile(`(?m)^celgate_verify_(\w*(?:requests_total|seconds_sum))\{\w+="(\w+)"\} (.*)$`)
 
-func checkVerifyMetrics(t *testing.T, c *cluster) {
+// checkVerifyMetrics checks that verify mode has found no difference. It returns the metrics by name and label.
+func checkVerifyMetrics(t *testing.T, c *cluster) map[string]float64 {
 	values := map[string]float64{}
 	for _, found := range verifyMetric.FindAllStringSubmatch(c.call(http.MethodGet, "/metrics", "", nil).body, -1) {
 		t.Log(found[0])
@@ -110,7 +113,5 @@ func checkVerifyMetrics(t *testing.T, c *cluster) {
 			t.Errorf("%s: too few requests were compared", metric)
 		}
 	}
-	if values["mutating_requests_total out_of_sync"] == 0 {
-		t.Error("no request met a change")
-	}
+	return values
 }
