@@ -30,9 +30,13 @@ bench-expressions: prerequisites
 	cd benchmarks && $(GO) build -o ../$(BIN)/bench-expressions ./expressions
 	$(BIN)/bench-expressions --out=$(bench_results) $(EXPRESSIONS_FLAGS)
 
-.PHONY: bench-server
-bench-server: server etcd
+.PHONY: bench-server-program
+bench-server-program: patched-apiserver
 	cd benchmarks && $(GO) build -modfile=../build/benchmarks.mod $(shared_build_flags) -o ../$(BIN)/bench-server ./server
+
+.PHONY: bench-server
+bench-server: server etcd bench-server-program
+	$(BIN)/bench-server --overhead --out=$(bench_results) $(SERVER_FLAGS)
 	$(BIN)/bench-server --realistic --rounds=5 --out=$(bench_results) $(SERVER_FLAGS)
 	$(BIN)/bench-server --out=$(bench_results) $(SERVER_FLAGS)
 	$(BIN)/bench-server --mutating --out=$(bench_results) $(SERVER_FLAGS)

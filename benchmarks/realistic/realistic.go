@@ -108,6 +108,20 @@ func PodMutations() (*Workload, error) {
 	return w, nil
 }
 
+// PodCreations returns a workload without policies that creates each Pod.
+func PodCreations() *Workload {
+	w := &Workload{Source: "own", Name: "creations", Setup: namespaces()}
+	for _, pod := range pods() {
+		w.Requests = append(w.Requests, Request{Object: pod})
+	}
+	return w
+}
+
+// MatchesPods reports whether one of the policies has a rule for Pods.
+func (w *Workload) MatchesPods() bool {
+	return slices.ContainsFunc(w.Policies, func(policy *Object) bool { return matches(policy, "pods") })
+}
+
 // matches reports whether a policy has a rule for a resource.
 func matches(policy *Object, resource string) bool {
 	rules, _, _ := unstructured.NestedSlice(policy.Object, "spec", "matchConstraints", "resourceRules")

@@ -12,6 +12,9 @@
 //
 // With -realistic, it instead measures the time in the plugins for the workloads of package realistic, and writes
 // server-realistic.json and server-realistic.md.
+//
+// With -overhead, it measures how much CPU time realistic policies add to a server without policies, and writes
+// server-overhead.json and server-overhead.md.
 package main
 
 import (
@@ -41,6 +44,8 @@ type options struct {
 	policies          []int
 	mutating          bool
 	realistic         bool
+	overhead          bool
+	mutations         string
 	filter            string
 	rounds            int
 	roundTime         time.Duration
@@ -51,7 +56,7 @@ type options struct {
 func main() {
 	var o options
 	flag.StringVar(&o.binary, "server", "bin/kube-apiserver", "kube-apiserver binary to measure")
-	flag.StringVar(&o.etcd, "etcd", "bin/etcd", "etcd binary for -realistic, whose servers run no controllers")
+	flag.StringVar(&o.etcd, "etcd", "bin/etcd", "etcd binary for -realistic and -overhead, whose servers run no controllers")
 	flag.StringVar(&o.dir, "dir", "build/bench-server", "directory for the data and logs of the servers; its old content is deleted")
 	flag.IntVar(&o.port, "secure-port", 16444, "port of the first server; the others use the ports after it")
 	engines := flag.String("engines", "upstream,celgate", "engines to measure: upstream, celgate, verify")
@@ -59,7 +64,9 @@ func main() {
 		"at least two numbers of policies in ascending order; the first is the baseline for the others (default 0,10,100,300,1000, with -mutating 0,20,100)")
 	flag.BoolVar(&o.mutating, "mutating", false, "measure MutatingAdmissionPolicies")
 	flag.BoolVar(&o.realistic, "realistic", false, "measure the time in the plugins for realistic policies and objects")
-	flag.StringVar(&o.filter, "filter", "", "with -realistic, measure only workloads whose names match this regular expression")
+	flag.BoolVar(&o.overhead, "overhead", false, "measure the CPU time that realistic policies add to a whole server")
+	flag.StringVar(&o.mutations, "mutations", defaultMutations, "with -overhead, measure the mutating policies whose names match this regular expression")
+	flag.StringVar(&o.filter, "filter", "", "with -realistic or -overhead, measure only workloads whose names match this regular expression")
 	flag.IntVar(&o.rounds, "rounds", 10, "number of rounds for each pair of servers")
 	flag.DurationVar(&o.roundTime, "round-time", 2500*time.Millisecond, "time that each of the two servers runs in a round")
 	flag.IntVar(&o.clients, "clients", 4, "number of concurrent clients")
@@ -85,6 +92,8 @@ func main() {
 			err = redrawReport(o.out, o.mutating)
 		case o.realistic:
 			err = runRealistic(ctx, &o)
+		case o.overhead:
+			err = runOverhead(ctx, &o)
 		default:
 			err = run(ctx, &o)
 		}
@@ -135,7 +144,7 @@ func run(ctx context.Context, o *options) error {
 		fmt.Printf("round %d of %d\n", i+1, o.rounds)
 		for engine := range slices.Chunk(servers, len(loads)) {
 			for _, c := range engine[1:] {
-				if err := measureRound(ctx, [2]*measuredServer{engine[0], c}, o.roundTime); err != nil {
+				if err := c.measureBeside(ctx, engine[0], o.roundTime); err != nil {
 					return err
 				}
 			}

@@ -5,16 +5,13 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"path/filepath"
 	"regexp"
 	"slices"
-	"strconv"
 	"strings"
 	"time"
 
 	"github.com/celgate/celgate/go/benchmarks/realistic"
 	"github.com/celgate/celgate/go/testing/measurement"
-	"github.com/celgate/celgate/go/testing/testserver"
 )
 
 // requestsPerRound is a multiple of the number of requests in most workloads.
@@ -33,16 +30,10 @@ func runRealistic(ctx context.Context, o *options) error {
 	}
 	var servers [2]*workloadServer
 	for i, engine := range []string{"upstream", "celgate"} {
-		server, err := testserver.Start(ctx, testserver.Options{
-			Binary: o.binary, Etcd: o.etcd, Engine: engine, Dir: filepath.Join(o.dir, engine), Port: strconv.Itoa(o.port + i),
-		})
-		if err != nil {
+		if servers[i], err = startWorkloadServer(ctx, o, engine, i); err != nil {
 			return err
 		}
-		defer server.Stop()
-		if servers[i], err = newWorkloadServer(server); err != nil {
-			return err
-		}
+		defer servers[i].server.Stop()
 	}
 	r := &pluginReport{Origin: measurement.NewOrigin()}
 	queue := slices.DeleteFunc(slices.Concat(rollouts, mutations), func(w *realistic.Workload) bool { return !only.MatchString(w.String()) })
@@ -55,9 +46,7 @@ func runRealistic(ctx context.Context, o *options) error {
 		fmt.Print(result.row())
 		r.Results = append(r.Results, result)
 		if slices.Contains(rollouts, w) {
-			// Upstream's metrics name only the policies that were violated.
-			counted := servers[0].metrics
-			queue = slices.Insert(queue, 1, w.Admitted(func(policy string) bool { return strings.Contains(counted, `,policy="`+policy+`"`) }))
+			queue = slices.Insert(queue, 1, w.Admitted(servers[0].wasViolated))
 		}
 	}
 	fmt.Print("\n", r.summary())
@@ -69,16 +58,12 @@ func runRealistic(ctx context.Context, o *options) error {
 
 // measurePlugins installs a workload in both servers, checks that they give the same answers, and measures them in turns.
 func measurePlugins(ctx context.Context, servers [2]*workloadServer, w *realistic.Workload, rounds int) (result pluginResult, err error) {
-	for _, s := range servers {
-		if err := s.install(ctx, w); err != nil {
-			return result, err
-		}
-	}
-	if err := errors.Join(servers[0].awaitEnforcement(ctx, true), servers[1].awaitEnforcement(ctx, true)); err != nil {
+	installed, err := install(ctx, w, servers[:]...)
+	if err != nil {
 		return result, err
 	}
 	result = pluginResult{Source: w.Source, Name: w.Name, Mutating: w.Mutating, Policies: len(w.Policies)}
-	if result.Denied, err = awaitSameAnswers(ctx, servers, w); err != nil {
+	if result.Denied, err = awaitSameAnswers(ctx, servers, w.Requests); err != nil {
 		return result, err
 	}
 	var times [2][]float64
@@ -102,28 +87,26 @@ func measurePlugins(ctx context.Context, servers [2]*workloadServer, w *realisti
 		}
 	}
 	result.UpstreamNs, result.CelgateNs = measurement.FigureOf(times[0]), measurement.FigureOf(times[1])
-	return result, errors.Join(
-		servers[0].uninstall(ctx), servers[1].uninstall(ctx), servers[0].awaitEnforcement(ctx, false), servers[1].awaitEnforcement(ctx, false),
-	)
+	return result, installed.uninstall(ctx)
 }
 
 // awaitSameAnswers returns how many requests both servers deny. Answers can differ until each has loaded params and schemas.
-func awaitSameAnswers(ctx context.Context, servers [2]*workloadServer, w *realistic.Workload) (denied int, err error) {
+func awaitSameAnswers(ctx context.Context, servers [2]*workloadServer, requests []realistic.Request) (denied int, err error) {
 	err = retry(ctx, func() error {
 		denied = 0
-		for _, request := range w.Requests {
+		for _, request := range requests {
 			theirs, theirErr := servers[0].send(ctx, request)
 			ours, ourErr := servers[1].send(ctx, request)
 			if err := errors.Join(theirErr, ourErr); err != nil {
 				return err
 			}
 			if theirs, ours := normalize(theirs), normalize(ours); theirs != ours {
-				return fmt.Errorf("the answers for %s differ:\nupstream: %s\ncelgate:  %s", request.Object.GetName(), theirs, ours)
+				return fmt.Errorf("the answers for %s differ:\n%s", request.Object.GetName(), firstDifference(theirs, ours))
 			}
 			if theirs, ours := servers[0].warnings, servers[1].warnings; !sameWarnings(theirs, ours) {
 				return fmt.Errorf("the warnings for %s differ:\nupstream: %q\ncelgate:  %q", request.Object.GetName(), theirs, ours)
 			}
-			if bytes.Contains(ours, []byte(`"status":"Failure"`)) {
+			if isDenial(ours) {
 				denied++
 			}
 		}
@@ -131,6 +114,19 @@ func awaitSameAnswers(ctx context.Context, servers [2]*workloadServer, w *realis
 	})
 	return denied, err
 }
+
+// firstDifference shows both answers around the first byte that differs.
+func firstDifference(theirs, ours string) string {
+	const context = 200
+	same := 0
+	for same < min(len(theirs), len(ours)) && theirs[same] == ours[same] {
+		same++
+	}
+	around := func(text string) string { return text[max(same-context, 0):min(same+context, len(text))] }
+	return fmt.Sprintf("upstream: %s\ncelgate:  %s", around(theirs), around(ours))
+}
+
+func isDenial(answer []byte) bool { return bytes.Contains(answer, []byte(`"status":"Failure"`)) }
 
 // sameWarnings compares warnings in any order. Beyond 4,096 characters a server truncates and drops some, depending on that order.
 func sameWarnings(a, b []string) bool {
@@ -147,7 +143,7 @@ var generated = regexp.MustCompile(`[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}|\d
 // normalize returns an answer without its generated parts. Upstream lists the errors of a patch in random order.
 func normalize(answer []byte) string {
 	text := generated.ReplaceAllString(string(answer), "…")
-	if !strings.Contains(text, `"status":"Failure"`) {
+	if !isDenial(answer) {
 		return text
 	}
 	words := strings.FieldsFunc(strings.ReplaceAll(text, `\n`, " "), func(r rune) bool { return strings.ContainsRune(` ,"`, r) })

@@ -7,7 +7,7 @@ import (
 	"fmt"
 	"net/http"
 	"path"
-	"slices"
+	"path/filepath"
 	"strconv"
 	"strings"
 
@@ -23,32 +23,43 @@ import (
 	"github.com/celgate/celgate/go/testing/testserver"
 )
 
-// workloadServer is a server that has one realistic workload after the other.
+// workloadServer is a server in which realistic workloads are installed and uninstalled.
 type workloadServer struct {
+	server *testserver.Server
 	client kubernetes.Interface
 	mapper *restmapper.DeferredDiscoveryRESTMapper
-	// installed are the current workload's policies, bindings and stored objects.
-	installed []*realistic.Object
 	// warnings are those of the last response, and metrics is the last scrape. Requests are sent one at a time.
 	warnings []string
 	metrics  string
-	// probe tells whether the current workload's policies are in force. probes counts the workloads.
-	probe  *realistic.Workload
-	probes int
 }
 
-func newWorkloadServer(server *testserver.Server) (*workloadServer, error) {
-	config, err := server.Config("")
+// startWorkloadServer starts a server without controllers. Its number selects its port and directory.
+func startWorkloadServer(ctx context.Context, o *options, engine string, number int) (*workloadServer, error) {
+	server, err := testserver.Start(ctx, testserver.Options{
+		Binary: o.binary, Etcd: o.etcd, Engine: engine, Dir: filepath.Join(o.dir, fmt.Sprintf("%d-%s", number, engine)), Port: strconv.Itoa(o.port + number),
+	})
 	if err != nil {
 		return nil, err
 	}
-	s := &workloadServer{}
-	config.WarningHandler = s
-	if s.client, err = kubernetes.NewForConfig(config); err != nil {
+	s := &workloadServer{server: server}
+	if err := s.connect(); err != nil {
+		server.Stop()
 		return nil, err
 	}
-	s.mapper = restmapper.NewDeferredDiscoveryRESTMapper(memory.NewMemCacheClient(s.client.Discovery()))
 	return s, nil
+}
+
+func (s *workloadServer) connect() error {
+	config, err := s.server.Config("")
+	if err != nil {
+		return err
+	}
+	config.WarningHandler = s
+	if s.client, err = kubernetes.NewForConfig(config); err != nil {
+		return err
+	}
+	s.mapper = restmapper.NewDeferredDiscoveryRESTMapper(memory.NewMemCacheClient(s.client.Discovery()))
+	return nil
 }
 
 // HandleWarningHeader implements rest.WarningHandler.
@@ -98,17 +109,8 @@ func (s *workloadServer) store(ctx context.Context, object *realistic.Object) er
 	})
 }
 
-// install creates a workload's objects.
-func (s *workloadServer) install(ctx context.Context, w *realistic.Workload) error {
-	for _, request := range w.Requests {
-		if request.Update != nil {
-			s.installed = append(s.installed, request.Object)
-		}
-	}
-	s.probes++
-	s.probe = newProbe(fmt.Sprintf("probe-%d", s.probes), w.Mutating)
-	s.installed = slices.Concat(s.installed, w.Policies, w.Bindings, s.probe.Policies, s.probe.Bindings)
-	for _, object := range slices.Concat(w.Setup, s.installed) {
+func (s *workloadServer) storeAll(ctx context.Context, objects []*realistic.Object) error {
+	for _, object := range objects {
 		if err := s.store(ctx, object); err != nil {
 			return fmt.Errorf("%s %s: %w", object.GetKind(), object.GetName(), err)
 		}
@@ -116,55 +118,16 @@ func (s *workloadServer) install(ctx context.Context, w *realistic.Workload) err
 	return nil
 }
 
-// awaitEnforcement waits until the policies are in force, or no longer are.
-func (s *workloadServer) awaitEnforcement(ctx context.Context, want bool) error {
-	return retry(ctx, func() error {
-		answer, err := s.send(ctx, s.probe.Requests[0])
-		if err == nil && strings.Contains(string(answer), "enforced") != want {
-			err = errors.New("the server has not loaded the change of its policies")
-		}
+func (s *workloadServer) remove(ctx context.Context, object *realistic.Object) error {
+	collection, err := s.collection(object)
+	if err != nil {
 		return err
-	})
+	}
+	return s.rest().Delete().AbsPath(collection, object.GetName()).Do(ctx).Error()
 }
 
-// newProbe returns a policy that answers one request with the word "enforced". It is created and deleted after the other policies.
-func newProbe(name string, mutating bool) *realistic.Workload {
-	kind, spec, actions := "Validating", `"validations": [{"expression": "false", "message": "enforced"}]`, `, "validationActions": ["Deny"]`
-	if mutating {
-		kind, actions = "Mutating", ""
-		spec = `"reinvocationPolicy": "Never", "mutations": [{"patchType": "JSONPatch",
-			"jsonPatch": {"expression": "[JSONPatch{op: 'add', path: '/data', value: {'enforced': ''}}]"}}]`
-	}
-	object := func(apiVersion, kind, rest string) []*realistic.Object {
-		object := &realistic.Object{}
-		if err := object.UnmarshalJSON(fmt.Appendf(nil, `{"apiVersion": %q, "kind": %q, %s}`, apiVersion, kind, rest)); err != nil {
-			panic(err)
-		}
-		object.SetName(name)
-		return []*realistic.Object{object}
-	}
-	const version = "admissionregistration.k8s.io/v1"
-	return &realistic.Workload{
-		Policies: object(version, kind+"AdmissionPolicy", fmt.Sprintf(`"spec": {%s, "matchConstraints": {"resourceRules": [{"apiGroups": [""],
-			"apiVersions": ["v1"], "operations": ["CREATE"], "resources": ["configmaps"], "resourceNames": [%q]}]}}`, spec, name)),
-		Bindings: object(version, kind+"AdmissionPolicyBinding", fmt.Sprintf(`"spec": {"policyName": %q%s}`, name, actions)),
-		Requests: []realistic.Request{{Object: object("v1", "ConfigMap", `"metadata": {"namespace": "default"}`)[0]}},
-	}
-}
-
-func (s *workloadServer) uninstall(ctx context.Context) error {
-	for _, object := range s.installed {
-		collection, err := s.collection(object)
-		if err == nil {
-			err = s.rest().Delete().AbsPath(collection, object.GetName()).Do(ctx).Error()
-		}
-		if err != nil {
-			return err
-		}
-	}
-	s.installed = nil
-	return nil
-}
+// errRefused is the error for a request that a server does not admit.
+var errRefused = errors.New("the server refuses the request")
 
 // send sends a request as a dry run, and returns the object or the denial. Other failures are errors.
 func (s *workloadServer) send(ctx context.Context, r realistic.Request) ([]byte, error) {
@@ -186,7 +149,7 @@ func (s *workloadServer) send(ctx context.Context, r realistic.Request) ([]byte,
 		if status.ErrStatus.Code < http.StatusInternalServerError && strings.Contains(string(answer), "denied request") {
 			return answer, nil
 		}
-		return nil, fmt.Errorf("%s %s: %s", r.Object.GetKind(), r.Object.GetName(), answer)
+		return nil, fmt.Errorf("%s %s: %w: %s", r.Object.GetKind(), r.Object.GetName(), errRefused, answer)
 	}
 	return answer, err
 }
@@ -219,4 +182,10 @@ func (s *workloadServer) totals(ctx context.Context, mutating bool) (totals plug
 		*sum += value
 	}
 	return totals, nil
+}
+
+// wasViolated reports whether a request has ever violated a validating policy, as of the last call of totals. Upstream's
+// metrics name only such policies.
+func (s *workloadServer) wasViolated(policy string) bool {
+	return strings.Contains(s.metrics, `,policy="`+policy+`"`)
 }
