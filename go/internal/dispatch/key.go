@@ -19,6 +19,8 @@ type Key struct {
 	Namespaced  bool
 	// Traced says that the request records a trace.
 	Traced bool
+	// Reinvocation says that only the mutations of policies that ask for reinvocation are evaluated.
+	Reinvocation bool
 	// Mapper returns the request's equivalent resources. It is a pointer or nil. Several API servers in one process
 	// have different ones.
 	Mapper runtime.EquivalentResourceMapper
@@ -93,10 +95,12 @@ type keyRef struct {
 	Trace       bool            `json:"trace,omitempty"`
 	Costs       bool            `json:"costs,omitempty"`
 	PlainMode   bool            `json:"plain,omitempty"`
+	Lazy        bool            `json:"lazy,omitempty"`
+	Mutating    []uint32        `json:"mutating,omitzero"`
 }
 
 // ref returns the key as the core reads it, with the equivalent resources in the mapper's order.
-func (k *Key) ref(plainMode bool) keyRef {
+func (k *Key) ref(options Options) keyRef {
 	ref := keyRef{
 		Resource:    resourceRef(k.Resource),
 		Kind:        kindRef(k.Kind),
@@ -107,7 +111,9 @@ func (k *Key) ref(plainMode bool) keyRef {
 		Answers:     answers,
 		Trace:       k.Traced,
 		Costs:       k.Traced,
-		PlainMode:   plainMode,
+		PlainMode:   options.PlainMode,
+		Lazy:        options.Lazy,
+		Mutating:    options.Mutating,
 	}
 	if k.Mapper == nil {
 		return ref

@@ -15,17 +15,28 @@ type Plan struct {
 	*cabi.Plan
 	// Empty says that nothing can match.
 	Empty bool
-	// PlainMode says that neither the core nor the plugin may take a shortcut (package plainmode).
-	PlainMode bool
+	Options
 	// Params are the indexes of the param sets that it uses.
 	Params []uint32
 	Needs  Needs
 	// Matches are the resources and kinds under which webhooks are called, and policies mutate or are traced.
 	Matches []Match
+	// Independent are the indexes of a lazy plan's policies whose results no mutation can make stale, in ascending order.
+	Independent []uint32
 
 	// versions are those in which the core reads object and oldObject, in its order.
 	versions []*version
 	read     wire.Projections
+}
+
+// Options say how a plan evaluates requests.
+type Options struct {
+	// PlainMode says that neither the core nor the plugin may take a shortcut (package plainmode).
+	PlainMode bool
+	// Lazy says that a report stops before evaluations that one of its patches may make stale.
+	Lazy bool
+	// Mutating are the indexes of the policies whose mutations are evaluated. nil stands for all.
+	Mutating []uint32
 }
 
 // Needs says which roots of the request record the core reads.
@@ -45,8 +56,8 @@ type Match struct {
 }
 
 // MakePlan makes the plan for one kind of request.
-func MakePlan(engine *cabi.Engine, key *Key, plainMode bool) (Plan, error) {
-	encoded, err := json.Marshal(key.ref(plainMode))
+func MakePlan(engine *cabi.Engine, key *Key, options Options) (Plan, error) {
+	encoded, err := json.Marshal(key.ref(options))
 	if err != nil {
 		return Plan{}, err
 	}
@@ -64,11 +75,12 @@ func MakePlan(engine *cabi.Engine, key *Key, plainMode bool) (Plan, error) {
 			Kind     kindRef     `json:"kind"`
 		} `json:"matches"`
 		Projections json.RawMessage `json:"projections"`
+		Independent []uint32        `json:"independent"`
 	}
 	if err := json.Unmarshal(data, &info); err != nil {
 		return Plan{}, fmt.Errorf("celgate: plan: %w", err)
 	}
-	plan := Plan{Plan: handle, Empty: info.Empty, PlainMode: plainMode, Params: info.Params, Needs: info.Needs}
+	plan := Plan{Plan: handle, Empty: info.Empty, Options: options, Params: info.Params, Needs: info.Needs, Independent: info.Independent}
 	if plan.read, err = wire.ParseProjections(info.Projections); err != nil {
 		return Plan{}, fmt.Errorf("celgate: plan: projections: %w", err)
 	}

@@ -18,7 +18,7 @@ func (p *Plans) For(a admission.Attributes, o admission.ObjectInterfaces, plainM
 		if from == nil {
 			return &Plan{Empty: true}, nil
 		}
-		plan, err := MakePlan(from, &key, plainMode)
+		plan, err := MakePlan(from, &key, Options{PlainMode: plainMode})
 		if err != nil {
 			return nil, err
 		}

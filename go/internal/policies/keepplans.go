@@ -83,7 +83,7 @@ func (c *changes) affect(key *dispatch.Key, exempt *Exemptions) (bool, error) {
 	if resource := key.Resource.GroupResource(); exempt.FromAll(resource) || exempt.FromAPI(resource) {
 		return false, nil
 	}
-	plan, err := dispatch.MakePlan(c.engine, key, false)
+	plan, err := dispatch.MakePlan(c.engine, key, dispatch.Options{})
 	if err != nil {
 		return false, err
 	}

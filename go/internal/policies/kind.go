@@ -35,6 +35,8 @@ type Kind[P, B Object] struct {
 
 	// IsFirst says which of the API's policies are evaluated before the others. It may be nil.
 	IsFirst func(P) bool
+	// IsReinvoked says which policies can mutate in a request's second pass. It is nil if policies do not mutate.
+	IsReinvoked func(P) bool
 	// NewState makes what the plugin keeps for each version of a policy. It may be nil.
 	NewState func(P) any
 

@@ -2,6 +2,7 @@ package policies
 
 import (
 	"fmt"
+	"slices"
 	"sync/atomic"
 
 	"k8s.io/apimachinery/pkg/runtime/schema"
@@ -37,7 +38,17 @@ func nothing[P, B Object]() *Plan[P, B] { return &Plan[P, B]{Plan: dispatch.Plan
 
 // Plan returns the plan for a request, and makes it for the first request of a kind.
 func (s *Snapshot[P, B]) Plan(a admission.Attributes, o admission.ObjectInterfaces) (*Plan[P, B], error) {
+	return s.plan(a, o, false)
+}
+
+// ReinvocationPlan is Plan for a request's second pass. It omits the mutations of policies that are never reinvoked.
+func (s *Snapshot[P, B]) ReinvocationPlan(a admission.Attributes, o admission.ObjectInterfaces) (*Plan[P, B], error) {
+	return s.plan(a, o, true)
+}
+
+func (s *Snapshot[P, B]) plan(a admission.Attributes, o admission.ObjectInterfaces, reinvocation bool) (*Plan[P, B], error) {
 	key, cacheable := dispatch.KeyOf(a, o)
+	key.Reinvocation = reinvocation && !s.plainMode && !key.Traced
 	if !cacheable {
 		return s.newPlan(key)
 	}
@@ -65,12 +76,31 @@ func (s *Snapshot[P, B]) viewFor(resource schema.GroupResource) *Snapshot[P, B] 
 	return s
 }
 
+func (s *Snapshot[P, B]) optionsFor(key *dispatch.Key) dispatch.Options {
+	options := dispatch.Options{PlainMode: s.plainMode}
+	if s.kind.IsReinvoked == nil || s.plainMode || key.Traced {
+		return options
+	}
+	// If match conditions can follow other policies' mutations, the plugin must know that from the first report.
+	others := slices.IndexFunc(s.Policies, func(policy P) bool { return !s.kind.IsFirst(policy) })
+	options.Lazy = others < 0 || !slices.ContainsFunc(s.Policies[others:], s.kind.IsFirst)
+	if key.Reinvocation {
+		options.Mutating = []uint32{}
+		for i, policy := range s.Policies {
+			if s.kind.IsReinvoked(policy) {
+				options.Mutating = append(options.Mutating, uint32(i))
+			}
+		}
+	}
+	return options
+}
+
 func (s *Snapshot[P, B]) newPlan(key dispatch.Key) (*Plan[P, B], error) {
 	view := s.viewFor(key.Resource.GroupResource())
 	if view == nil || view.engine == nil {
 		return nothing[P, B](), nil
 	}
-	plan, err := dispatch.MakePlan(view.engine, &key, s.plainMode)
+	plan, err := dispatch.MakePlan(view.engine, &key, view.optionsFor(&key))
 	if err != nil {
 		return nil, err
 	}

@@ -36,6 +36,8 @@ const (
 	EntrySkipped EntryKind = 11
 	// EntryCosts follows each EntryEvaluation. Entry.Costs reads it.
 	EntryCosts EntryKind = 12
+	// EntryStopped says that the report of a lazy plan leaves out evaluations.
+	EntryStopped EntryKind = 13
 )
 
 // NoBinding is the binding of an entry that has none.
@@ -127,7 +129,7 @@ func (r *Report) Next(entry *Entry) bool {
 		entry.Excluded, entry.Ignored = outcome == 0, outcome == 2
 		entry.EvaluationErrors = number(told, 1)
 		entry.Observed = observed == 1
-	case EntryNamespaceError:
+	case EntryNamespaceError, EntryStopped:
 	case EntryCall, EntryNotConverted:
 		entry.Match = r.u32()
 	case EntryMutation:

@@ -143,6 +143,17 @@ impl Program {
         errors.filter(|(_, error)| *error != celgate_cel::message::open::UNSUPPORTED)
     }
 
+    /// Whether no earlier mutation can make an evaluation stale: it reads no object, and it has no match conditions.
+    pub(crate) fn is_independent(&self) -> bool {
+        self.conditions.is_empty() && !self.reads.intersects(Reads::OBJECT)
+    }
+
+    /// What the match conditions alone read.
+    pub(crate) fn reads_of_conditions(&self) -> (Reads, Packed) {
+        let conditions = self.conditions.iter().filter_map(Expression::planned);
+        analysis::analyze(&Input::NAMES, &self.variables, conditions).unwrap_or_else(|| (Reads::ALL, Packed::whole()))
+    }
+
     /// Compiles a policy's expressions as a server of the version sees stored ones.
     pub(crate) fn compile(spec: &PolicySpec, mutations: &[api::Mutation], version: Version) -> Program {
         let environments = Environments::of(version);

@@ -56,7 +56,7 @@ pub enum Outcome {
 enum Pause {
     Unanswered,
     Yield,
-    /// An error ends the dispatch, or the next mutation of a rewound request.
+    /// An error ends the dispatch, or the report of a rewound request ends.
     End,
     /// The arena must be emptied before the dispatch continues.
     Full,

@@ -8,6 +8,7 @@ pub(crate) mod prefilter;
 pub(crate) mod request_kind;
 pub(crate) mod webhooks;
 
+use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use celgate_cel::record::Shapes;
@@ -37,6 +38,8 @@ pub struct Plan {
     pub(crate) traces_costs: bool,
     /// False in the plain mode, which reads whole objects, has no prefilter and shares no results.
     pub(crate) shortcuts: bool,
+    /// Whether a report stops before an evaluation that one of its patches may make stale (docs/abi.md, "Mutations").
+    pub(crate) is_lazy: bool,
     pub(crate) limits: CostLimits,
     pub(crate) candidates: Candidates,
     /// The inputs that any of the expressions reads. The others are not prepared.
@@ -66,6 +69,11 @@ struct Caller {
     costs: bool,
     #[serde(default)]
     plain: bool,
+    #[serde(default)]
+    lazy: bool,
+    /// The hooks whose mutations are evaluated; `None` for all.
+    #[serde(default)]
+    mutating: Option<BTreeSet<u32>>,
 }
 
 impl Plan {
@@ -76,14 +84,21 @@ impl Plan {
         let key: Key = serde_json::from_slice(key_json).map_err(malformed)?;
         let caller: Caller = serde_json::from_slice(key_json).map_err(malformed)?;
         let mut matches = Matches::default();
-        let candidates = Candidates::new(&engine, &key, &mut matches);
+        let mut candidates = Candidates::new(&engine, &key, &mut matches);
+        if let Some(mutating) = &caller.mutating {
+            candidates.omit_other_mutations(mutating);
+        }
         let Matches { matches, versions } = matches;
         let mut reads = Reads::default();
         let mut projections = Projections::default();
-        let whole = caller.plain.then(Packed::whole);
-        for program in candidates.programs() {
-            reads |= if caller.plain { Reads::ALL } else { program.reads };
-            projections.merge(whole.as_ref().unwrap_or(&program.projections));
+        for (program, omits_mutations) in candidates.evaluated() {
+            let instead = match (caller.plain, omits_mutations) {
+                (true, _) => Some((Reads::ALL, Packed::whole())),
+                (false, true) => Some(program.reads_of_conditions()),
+                (false, false) => None,
+            };
+            reads |= instead.as_ref().map_or(program.reads, |(reads, _)| *reads);
+            projections.merge(instead.as_ref().map_or(&program.projections, |(_, parts)| parts));
         }
         // Resource rules read the name, paramRefs the namespace.
         ["name", "namespace"].into_iter().for_each(|name| projections.request.add_whole(name));
@@ -93,10 +108,11 @@ impl Plan {
             policy_prefilter: None,
             webhook_prefilter: None,
             shortcuts: !caller.plain,
+            is_lazy: caller.lazy,
             limits: CostLimits::UPSTREAM,
             traces: caller.trace,
             traces_costs: caller.trace && caller.costs,
-            info: Info::new(&kind, &candidates, versions, reads, projections, caller.trace),
+            info: Info::new(&kind, &candidates, versions, reads, projections, &caller),
             asks_for_time_zones: answers::has_time_zones(&caller.answers),
             kind,
             candidates,

@@ -225,6 +225,11 @@ impl Report<'_> {
         self.text(error);
     }
 
+    /// In a lazy plan, evaluations stop before this policy and binding.
+    pub(crate) fn stopped(&mut self, subject: Subject) {
+        self.begin(13, subject);
+    }
+
     fn begin(&mut self, kind: u32, subject: Subject) {
         self.numbers([kind, subject.hook, subject.binding()]);
     }

@@ -59,8 +59,19 @@ pub(crate) struct Invocation<'a> {
     pub(crate) param: Option<&'a Param>,
     /// Whether mutations read plain objects ([`ExpressionKind::PlainMutations`]).
     pub(crate) reads_plain: bool,
-    /// The only mutation to evaluate; `None` for all. Match conditions are evaluated only with the first one.
-    pub(crate) only_mutation: Option<usize>,
+    /// The index of the first mutation to evaluate. Match conditions are evaluated only with mutation 0.
+    pub(crate) first_mutation: usize,
+    pub(crate) extent: Extent,
+}
+
+/// How many mutations are evaluated.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Extent {
+    None,
+    One,
+    /// Up to and including the first whose patch may change the object.
+    UntilChange,
+    All,
 }
 
 impl Invocation<'_> {
@@ -232,7 +243,7 @@ impl<'p, 'a> Evaluator<'p, 'a> {
     /// the cost of an expression can wrap around below 0.
     fn policy(&self, results: &mut Unfinished<'_>) -> Result<u64, Unanswered> {
         let mut cost = 0;
-        if !self.invocation.program.conditions.is_empty() && matches!(self.invocation.only_mutation, None | Some(0)) {
+        if !self.invocation.program.conditions.is_empty() && self.invocation.first_mutation == 0 {
             let (outcome, spent) = self.conditions()?;
             cost = spent;
             results.conditions_cost = spent;

@@ -61,6 +61,7 @@ fn decode(report: &[u8], complete: bool) -> (Vec<String>, Vec<[u32; 3]>) {
                 costs.push(of_evaluation);
                 format!("costs {at}: {of_evaluation:?}")
             }
+            13 => format!("stopped {at}"),
             other => panic!("unknown entry {other}"),
         });
     }

@@ -58,7 +58,7 @@ func (d *dispatcher) Dispatch(ctx context.Context, a admission.Attributes, o adm
 
 // admit applies a snapshot's policies to a request. It returns dispatch.ErrReplaced if the snapshot is no longer active.
 func (d *dispatcher) admit(ctx context.Context, a admission.Attributes, o admission.ObjectInterfaces, s *snapshot) error {
-	plan, err := s.Plan(a, o)
+	plan, err := planOfPass(s, a, o)
 	if err != nil {
 		return d.applyFailurePolicy(a, o, s, err)
 	}
@@ -87,5 +87,5 @@ func (d *dispatcher) admit(ctx context.Context, a admission.Attributes, o admiss
 	if err := p.parsed.read(p.report, plan); err != nil {
 		return d.applyFailurePolicy(a, o, plan.View, err)
 	}
-	return p.run()
+	return p.run(s)
 }

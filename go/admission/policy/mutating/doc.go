@@ -3,9 +3,9 @@
 //
 // A request goes through these steps:
 //
-//   - The core evaluates all policies in one call (dispatcher.go) and reports the mutations that apply (report.go).
+//   - The core evaluates the policies (dispatcher.go) and reports the mutations that apply (report.go).
 //   - Each patch is applied to the object in the version that its policy matches (pass.go, object.go, patches.go).
-//   - If policies can read a changed field, the core re-evaluates the rest, one mutation at a time (steps.go).
+//   - If later policies can see a change, the core continues with the changed object (steps.go).
 //
 // Policies with match conditions run first. Upstream's order is random, and its expressions see an object differently before
 // and after the first match condition is evaluated (unstructured.go).

@@ -5,7 +5,6 @@ import (
 	"sync"
 	"sync/atomic"
 
-	v1 "k8s.io/api/admissionregistration/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 	upstream "k8s.io/apiserver/pkg/admission/plugin/policy/mutating"
 	"k8s.io/apiserver/pkg/admission/plugin/policy/mutating/patch"
@@ -38,7 +37,7 @@ func newEvaluator(policy *Policy) any {
 	}
 	return &evaluator{
 		name:                  policy.Name,
-		reinvoked:             policy.Spec.ReinvocationPolicy == v1.IfNeededReinvocationPolicy,
+		reinvoked:             isReinvoked(policy),
 		patches:               patches,
 		fallback:              sync.OnceValue(func() upstream.PolicyEvaluator { return ordered.Compile(policy) }),
 		canFailOnReinvocation: len(policy.Spec.MatchConditions) > 0 || policy.Spec.ParamKind != nil,

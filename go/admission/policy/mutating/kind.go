@@ -27,9 +27,10 @@ var policyKind = &policies.Kind[*Policy, *PolicyBinding]{
 		informer := factory.Admissionregistration().V1().MutatingAdmissionPolicyBindings()
 		return informer.Informer(), informer.Lister()
 	},
-	BareParams: true,
-	IsFirst:    ordered.IsFirst,
-	NewState:   newEvaluator,
+	BareParams:  true,
+	IsFirst:     ordered.IsFirst,
+	IsReinvoked: isReinvoked,
+	NewState:    newEvaluator,
 
 	Published: observeSnapshot,
 }

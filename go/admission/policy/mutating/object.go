@@ -188,12 +188,20 @@ func (o *object) normalize(trip roundtrip.Trip) (result runtime.Object, supporte
 	if o.trips[trip] == stable {
 		return result, true
 	}
-	if o.trips[trip] == untried || !trip.IsNoOp(result) {
+	if !o.isNormalized(trip) {
 		if result = o.copy(); !trip.Apply(result) {
 			return nil, false
 		}
 	}
 	return result, trip == roundtrip.JSON || applyconfiguration.Accepts(o.converter, result)
+}
+
+// isNormalized reports whether the object is a defaulted copy that a round trip would not change.
+func (o *object) isNormalized(trip roundtrip.Trip) bool {
+	if o.trips[trip] != untried {
+		return trip.IsStillNoOp(o.VersionedObject.Object())
+	}
+	return slices.Max(o.trips[:]) != untried && trip.IsNoOp(o.VersionedObject.Object())
 }
 
 // copy returns a copy of the object that patches and defaulting may modify. It shares the FieldsV1 of managedFields, often the

@@ -6,7 +6,6 @@ import (
 	"strings"
 	"testing"
 
-	v1 "k8s.io/api/admissionregistration/v1"
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -87,11 +86,7 @@ func TestObjectsAreUpstreamsGoValues(t *testing.T) {
 			spec := &objects[0].(*Policy).Spec
 			spec.Mutations = nil
 			for _, expression := range expressions {
-				mutation := v1.Mutation{PatchType: v1.PatchTypeApplyConfiguration, ApplyConfiguration: &v1.ApplyConfiguration{Expression: expression}}
-				if expression[0] == '[' {
-					mutation = v1.Mutation{PatchType: v1.PatchTypeJSONPatch, JSONPatch: &v1.JSONPatch{Expression: expression}}
-				}
-				spec.Mutations = append(spec.Mutations, mutation)
+				spec.Mutations = append(spec.Mutations, mutationOf(expression))
 			}
 			admit := func(plugin admission.MutationInterface) *corev1.Pod {
 				object := pod()

@@ -56,7 +56,7 @@ func (p *pass) isExcluded() bool {
 }
 
 // run invokes the matching policies in order. It returns an error if the request is denied.
-func (p *pass) run() error {
+func (p *pass) run(s *snapshot) error {
 	a := p.objects.attributes
 	for i := range p.parsed.misconfigured {
 		entry := &p.parsed.misconfigured[i]
@@ -75,7 +75,7 @@ func (p *pass) run() error {
 	if len(p.parsed.steps) > 0 {
 		p.canShard = checkVectors().Serves(p.ctx)
 		p.hasLateConditions = hasLateConditions(p.parsed.steps)
-		reinvocations := reinvocationsOf(a)
+		reinvocations := reinvocationsOf(a, s)
 		reinvocations.begin(a)
 		defer reinvocations.end(a)
 		err := p.invokeAll(reinvocations)

@@ -2,6 +2,7 @@ package mutating
 
 import (
 	"hash/maphash"
+	"math/rand/v2"
 	"slices"
 	"strings"
 	"sync/atomic"
@@ -59,11 +60,12 @@ func (c jsonChange) apply(object runtime.Object) (runtime.Object, jsonpatch.Outc
 // patchCache holds patches that a mutation has evaluated to, by their hashes. Most expressions produce few different ones: they
 // differ in the number of containers, for instance.
 type patchCache struct {
-	patches   [32]atomic.Pointer[preparedPatch]
+	// sets are selected by the hash. In a full set, a new patch replaces a random one.
+	sets      [8][4]atomic.Pointer[preparedPatch]
 	patchType v1.PatchType
 }
 
-// largePatch is the size in bytes from which patches share one place in the cache, which bounds its memory.
+// largePatch is the size in bytes from which patches share one set of the cache, which bounds its memory.
 const largePatch = 1 << 10
 
 var patchSeed = maphash.MakeSeed()
@@ -80,15 +82,22 @@ type preparedPatch struct {
 
 // prepare parses and compiles a patch for objects of o's kind.
 func (c *patchCache) prepare(text string, o *object) *preparedPatch {
-	place := &c.patches[0]
+	places := c.sets[0][:]
 	if len(text) < largePatch {
-		place = &c.patches[maphash.String(patchSeed, text)%uint64(len(c.patches))]
+		places = c.sets[maphash.String(patchSeed, text)%uint64(len(c.sets))][:]
 	}
-	prepared := place.Load()
-	if prepared != nil && prepared.text == text && prepared.kind == o.VersionedKind && prepared.converter == o.converter {
-		return prepared
+	place := &places[rand.N(len(places))]
+	for i := range places {
+		known := places[i].Load()
+		if known == nil {
+			place = &places[i]
+			break
+		}
+		if known.text == text && known.kind == o.VersionedKind && known.converter == o.converter {
+			return known
+		}
 	}
-	prepared = &preparedPatch{text: strings.Clone(text), kind: o.VersionedKind, converter: o.converter, general: parsePatch(c.patchType, text)}
+	prepared := &preparedPatch{text: strings.Clone(text), kind: o.VersionedKind, converter: o.converter, general: parsePatch(c.patchType, text)}
 	switch parsed := prepared.general.(type) {
 	case configuration:
 		prepared.change = newConfigurationChange(parsed, o.VersionedObject.Object(), o.converter)

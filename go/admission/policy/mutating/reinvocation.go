@@ -3,6 +3,7 @@ package mutating
 import (
 	"slices"
 
+	v1 "k8s.io/api/admissionregistration/v1"
 	apiequality "k8s.io/apimachinery/pkg/api/equality"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/types"
@@ -15,6 +16,8 @@ import (
 // upstream's policyReinvokeContext.
 type reinvocations struct {
 	context admission.ReinvocationContext
+	// snapshot has the policies of the first pass.
+	snapshot *snapshot
 	// output is the object after the plugin's last pass. It is nil if no policy is waiting.
 	output runtime.Object
 	// waiting policies have been invoked and must be reinvoked if the object changes. due policies must be reinvoked.
@@ -27,13 +30,30 @@ type reinvocationKey struct {
 	param           types.NamespacedName
 }
 
+func isReinvoked(policy *Policy) bool {
+	return policy.Spec.ReinvocationPolicy == v1.IfNeededReinvocationPolicy
+}
+
+// planOfPass returns the plan for a request's current pass.
+func planOfPass(s *snapshot, a admission.Attributes, o admission.ObjectInterfaces) (*plan, error) {
+	context := a.GetReinvocationContext()
+	if !context.IsReinvoke() {
+		return s.Plan(a, o)
+	}
+	// A policy that was invoked with IfNeeded is still reinvoked after it has been changed to Never.
+	if known, ok := context.Value(PluginName).(*reinvocations); ok && known.snapshot != s {
+		return s.Plan(a, o)
+	}
+	return s.ReinvocationPlan(a, o)
+}
+
 // reinvocationsOf returns the state that the passes of a request share.
-func reinvocationsOf(a admission.Attributes) *reinvocations {
+func reinvocationsOf(a admission.Attributes, s *snapshot) *reinvocations {
 	context := a.GetReinvocationContext()
 	if known, ok := context.Value(PluginName).(*reinvocations); ok {
 		return known
 	}
-	r := &reinvocations{context: context}
+	r := &reinvocations{context: context, snapshot: s}
 	context.SetValue(PluginName, r)
 	return r
 }

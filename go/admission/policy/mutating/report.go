@@ -18,6 +18,8 @@ type parsedReport struct {
 	misconfigured []wire.Entry
 	// namespaceMissing is true if the lookup of the request's namespace failed.
 	namespaceMissing bool
+	// hasStopped is true if the request may have more steps. The steps then end with a mutation.
+	hasStopped bool
 }
 
 var errReport = errors.New("celgate: internal error: the report does not fit the policies")
@@ -48,7 +50,7 @@ func (r *parsedReport) read(report []byte, plan *plan) error {
 // contained all matching errors.
 func (r *parsedReport) readNext(report []byte, plan *plan) error {
 	clear(r.steps)
-	r.steps = r.steps[:0]
+	r.steps, r.hasStopped = r.steps[:0], false
 	known := r.misconfigured
 	if err := r.read(report, plan); err != nil {
 		return err
@@ -58,7 +60,21 @@ func (r *parsedReport) readNext(report []byte, plan *plan) error {
 		return errReport
 	}
 	r.misconfigured = known
+	r.hasStopped = r.hasStopped || !plan.Lazy && slices.ContainsFunc(r.steps, isMutation)
 	return nil
+}
+
+func isMutation(entry wire.Entry) bool { return entry.Kind == wire.EntryMutation }
+
+// stop removes the steps after the last mutation, because the next report repeats them.
+func (r *parsedReport) stop() error {
+	for last, step := range slices.Backward(r.steps) {
+		if isMutation(step) {
+			r.steps, r.hasStopped = slices.Delete(r.steps, last+1, len(r.steps)), true
+			return nil
+		}
+	}
+	return errReport
 }
 
 func (r *parsedReport) add(entry *wire.Entry, plan *plan) error {
@@ -67,6 +83,8 @@ func (r *parsedReport) add(entry *wire.Entry, plan *plan) error {
 		r.misconfigured = append(r.misconfigured, *entry)
 	case wire.EntryNamespaceError:
 		r.namespaceMissing = true
+	case wire.EntryStopped:
+		return r.stop()
 	case wire.EntryMatchConditions, wire.EntryEvaluation, wire.EntryCosts:
 		r.steps = append(r.steps, *entry)
 	case wire.EntryDecision:

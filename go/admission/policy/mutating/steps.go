@@ -2,6 +2,7 @@ package mutating
 
 import (
 	"bytes"
+	"slices"
 	"time"
 
 	"github.com/celgate/celgate/go/internal/wire"
@@ -9,8 +10,8 @@ import (
 
 // evaluation tracks a pass's position in the core's report.
 //
-// The core first evaluates all policies against the request's object. That result is valid until a mutation changes something
-// that policies read. From then on the core evaluates one mutation at a time.
+// A report is valid until a mutation changes something that policies read. The core then continues after that mutation, with the
+// changed object. It also stops by itself where it expects such a change.
 type evaluation struct {
 	// record is the core's most recent input, and report its output.
 	record *wire.Encoder
@@ -22,8 +23,6 @@ type evaluation struct {
 	consumed, mutations int
 	// stale is true if the object may have changed since the record was encoded.
 	stale bool
-	// rewound is true if the report ends at its first mutation.
-	rewound bool
 }
 
 // coreError is a failure of the core after an object has been changed.
@@ -48,8 +47,8 @@ func (p *pass) evaluate() error {
 func (p *pass) next() (*wire.Entry, error) {
 	parsed := p.parsed
 	hasMore := p.consumed < len(parsed.steps)
-	hasStopped := p.rewound && p.mutations > 0
-	if hasMore || hasStopped {
+	hasStopped := !hasMore && parsed.hasStopped
+	if hasStopped || hasMore && !p.isIndependent(&parsed.steps[p.consumed]) {
 		if differs := p.updateRecord(); differs || hasStopped {
 			if err := p.rewind(); err != nil {
 				return nil, &coreError{err}
@@ -65,6 +64,12 @@ func (p *pass) next() (*wire.Entry, error) {
 		p.mutations++
 	}
 	return step, nil
+}
+
+// isIndependent reports whether a step is valid whatever the object is.
+func (p *pass) isIndependent(step *wire.Entry) bool {
+	_, found := slices.BinarySearch(p.plan.Independent, step.Hook)
+	return found
 }
 
 // updateRecord re-encodes a stale record and reports whether anything that policies read has changed. The plain
@@ -84,7 +89,7 @@ func (p *pass) rewind() error {
 	if err := p.work.Scratch.Rewind(p.mutations - 1); err != nil {
 		return err
 	}
-	p.consumed, p.mutations, p.rewound = 0, 0, true
+	p.consumed, p.mutations = 0, 0
 	if err := p.evaluate(); err != nil {
 		return err
 	}

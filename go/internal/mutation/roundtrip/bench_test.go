@@ -11,8 +11,8 @@ import (
 	"github.com/celgate/celgate/go/internal/mutation/roundtrip"
 )
 
-// BenchmarkIsNoOp measures what each mutation costs that follows a change with defaults.
-func BenchmarkIsNoOp(b *testing.B) {
+// BenchmarkIsStillNoOp measures what each mutation costs that follows a change with defaults.
+func BenchmarkIsStillNoOp(b *testing.B) {
 	pod := &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Name: "web", Labels: map[string]string{"app": "web", "tier": "front"}}}
 	for range 3 {
 		limits := corev1.ResourceList{"cpu": resource.MustParse("500m"), "memory": resource.MustParse("256Mi")}
@@ -25,7 +25,7 @@ func BenchmarkIsNoOp(b *testing.B) {
 		b.Run(fmt.Sprint("trip ", trip), func(b *testing.B) {
 			b.ReportAllocs()
 			for b.Loop() {
-				if !trip.IsNoOp(pod) {
+				if !trip.IsStillNoOp(pod) {
 					b.Fatal("the trip changes the Pod")
 				}
 			}

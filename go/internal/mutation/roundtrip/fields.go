@@ -15,11 +15,11 @@ import (
 // fieldsStep normalizes a *metav1.FieldsV1. It replaces the pointer, because other objects may share the fields.
 func (t Trip) fieldsStep(w *walk, v reflect.Value) {
 	fields := at[*metav1.FieldsV1](v)
-	if !w.write || *fields == nil || isNormalized((*fields).GetRawBytes(), t == Structured) {
+	if w.skipsFields || *fields == nil || isNormalized((*fields).GetRawBytes(), t == Structured) {
 		return
 	}
 	text, err := t.marshalFields(*fields)
-	if w.require(err == nil && text[0] == '{') && w.change() {
+	if w.require(err == nil && text[0] == '{') && !bytes.Equal(text, (*fields).GetRawBytes()) && w.change() {
 		*fields = metav1.NewFieldsV1(string(text))
 	}
 }

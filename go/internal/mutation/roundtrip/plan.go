@@ -11,6 +11,8 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/structured-merge-diff/v6/value"
+
+	"github.com/celgate/celgate/go/internal/wire"
 )
 
 // step applies the effect of the round trip to an addressable value. It is nil for types that are never affected.
@@ -172,19 +174,39 @@ func (p *planner) ofFields(t reflect.Type, names map[string]bool) step {
 		step  step
 	}
 	var fields []fieldStep
+	// Most fields of most objects are nil or "".
+	skippable := wire.NewZeroProbe(t)
 	for i := range t.NumField() {
-		if s := p.ofField(t.Field(i), names); s != nil {
-			fields = append(fields, fieldStep{i, s})
+		s := p.ofField(t.Field(i), names)
+		if s == nil {
+			continue
 		}
+		if keepsZero(s, t.Field(i).Type) {
+			skippable.Add(len(fields), i)
+		}
+		fields = append(fields, fieldStep{i, s})
 	}
 	if len(fields) == 0 {
 		return nil
 	}
 	return func(w *walk, v reflect.Value) {
-		for _, f := range fields {
-			f.step(w, v.Field(f.index))
+		skipped := skippable.Zeros(v)
+		for i, f := range fields {
+			if skipped>>i&1 == 0 {
+				f.step(w, v.Field(f.index))
+			}
 		}
 	}
+}
+
+// keepsZero reports whether a step does nothing to the zero value. It does not try structs, whose steps may be unfinished.
+func keepsZero(s step, t reflect.Type) bool {
+	if t.Kind() == reflect.Struct {
+		return false
+	}
+	w := walk{write: true}
+	s(&w, reflect.New(t).Elem())
+	return !w.unsupported && w.changes == 0
 }
 
 func (p *planner) ofField(f reflect.StructField, names map[string]bool) step {

@@ -29,12 +29,18 @@ func (t Trip) Apply(object runtime.Object) bool {
 	return !w.unsupported
 }
 
-// IsNoOp reports whether the round trip would leave an object unchanged. The object must have been through Apply with its
-// current managedFields. Their FieldsV1, often the largest part of an object, are not read again.
-func (t Trip) IsNoOp(object runtime.Object) bool {
-	w := walk{}
+// IsNoOp reports whether the round trip would leave an object unchanged.
+func (t Trip) IsNoOp(object runtime.Object) bool { return t.isNoOp(object, &walk{}) }
+
+// IsStillNoOp is IsNoOp for an object whose managedFields are known to be normalized. Their FieldsV1, often the largest part of
+// an object, are not read again.
+func (t Trip) IsStillNoOp(object runtime.Object) bool {
+	return t.isNoOp(object, &walk{skipsFields: true})
+}
+
+func (t Trip) isNoOp(object runtime.Object, w *walk) bool {
 	w.maps = w.buffer[:0]
-	t.run(&w, object)
+	t.run(w, object)
 	slices.Sort(w.maps)
 	return !w.unsupported && w.changes == 0 && len(slices.Compact(w.maps)) == len(w.maps)
 }
@@ -69,6 +75,7 @@ func hasMisspelledTypeField(content map[string]any) bool {
 type walk struct {
 	// write is false if the object is only read.
 	write       bool
+	skipsFields bool
 	unsupported bool
 	changes     int
 	// maps are the addresses of the object's maps. Only a read-only walk collects them.

@@ -95,7 +95,7 @@ func TestApplyGivesTheValueOfTheRealTrip(t *testing.T) {
 	for trip := range roundtrip.Count {
 		for name, object := range cases() {
 			want := actually(t, trip, new(cases()[name]))
-			if name != "managed fields" && trip.IsNoOp(&object) {
+			if trip.IsNoOp(&object) {
 				t.Errorf("trip %d keeps %s", trip, name)
 			}
 			if d := objecttest.Diff(object, cases()[name]); d != "" {

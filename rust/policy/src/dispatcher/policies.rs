@@ -13,7 +13,7 @@ use crate::plan::prefilter::Undecided;
 use crate::report::{Evaluation, Report, Subject};
 use crate::request::Unanswered;
 use crate::validator::results::Results;
-use crate::validator::{self, Invocation};
+use crate::validator::{self, Extent, Invocation};
 
 /// The beginning of the caller's error for objects that cannot be converted. Upstream has it only for validations.
 const CONVERSION_FAILED: &str = "failed to convert object version: ";
@@ -22,7 +22,9 @@ impl<'a> Dispatcher<'_, 'a> {
     /// Decides one policy. After a pause the policy is matched again, but finished evaluations are kept.
     pub(super) fn decide_policy(&mut self, planned: &'a PlannedPolicy) -> Result<(), Pause> {
         if let Some(Undecided { exclusion: Some(exclusion), .. }) = self.undecided.get(self.progress.candidate) {
-            self.findings.exclude(exclusion);
+            if !self.checkpoints.has_stopped {
+                self.findings.exclude(exclusion);
+            }
             return Ok(());
         }
         let verdict = match &planned.constraints {
@@ -106,9 +108,15 @@ impl<'a> Dispatcher<'_, 'a> {
         if params.is_empty() {
             self.trace_skipped(subject, "");
         }
+        if self.checkpoints.has_stopped || planned.omits_mutations && planned.policy.program().conditions.is_empty() {
+            return Ok(None);
+        }
         let before = used(self.arena);
         let mut last = None;
         while let Some(&param) = params.get(self.progress.param) {
+            if self.checkpoints.has_change && !planned.policy.program().is_independent() {
+                return self.stop(subject);
+            }
             let entry = match self.results.get(param) {
                 Some(entry) => entry,
                 None => self.evaluate(planned, matched, param)?,
@@ -121,10 +129,11 @@ impl<'a> Dispatcher<'_, 'a> {
                 self.trace_evaluation(entry, subject, matched, param);
             }
             self.results.write(entry, subject, matched.number, param, &mut Report(&mut self.findings.report));
-            if mutates {
-                self.add_checkpoints(planned, entry)?;
+            if mutates && !self.add_checkpoints(planned, entry)? {
+                return self.stop(subject);
             }
-            if !self.plan.shortcuts {
+            // An evaluation that began after the first mutation is not that of another binding.
+            if !self.plan.shortcuts || self.progress.mutation > 0 {
                 self.results.clear();
             }
             self.progress.next_param();
@@ -136,9 +145,26 @@ impl<'a> Dispatcher<'_, 'a> {
         Ok(last)
     }
 
-    /// Notes where the request continues after each mutation of an evaluation. The report of a rewound request ends with
-    /// its first mutation.
-    fn add_checkpoints(&mut self, planned: &PlannedPolicy, entry: u32) -> Result<(), Pause> {
+    /// How many of a policy's mutations one evaluation covers.
+    fn extent(&self, planned: &PlannedPolicy) -> Extent {
+        match self.plan.is_lazy {
+            _ if planned.omits_mutations => Extent::None,
+            true if !planned.policy.program().is_independent() => Extent::UntilChange,
+            false if self.checkpoints.is_rewound() => Extent::One,
+            _ => Extent::All,
+        }
+    }
+
+    /// Ends the evaluations of a report. The first report still needs the errors of matching the other policies.
+    fn stop(&mut self, subject: Subject) -> Result<Option<u32>, Pause> {
+        Report(&mut self.findings.report).stopped(subject);
+        self.checkpoints.has_stopped = true;
+        if self.checkpoints.is_rewound() { Err(Pause::End) } else { Ok(None) }
+    }
+
+    /// Notes where the request continues after each mutation of an evaluation. Returns false if the evaluation has left out
+    /// later mutations. Unless the plan is lazy, the report of a rewound request ends with its first mutation.
+    fn add_checkpoints(&mut self, planned: &PlannedPolicy, entry: u32) -> Result<bool, Pause> {
         let reported = self.results.mutations(entry);
         let mut next = *self.progress;
         for _ in 0..reported {
@@ -148,7 +174,12 @@ impl<'a> Dispatcher<'_, 'a> {
             }
             self.checkpoints.add(next, self.findings);
         }
-        if reported > 0 && self.checkpoints.is_rewound() { Err(Pause::End) } else { Ok(()) }
+        if self.plan.is_lazy {
+            self.checkpoints.has_change |= self.results.may_change(entry);
+        } else if reported > 0 && self.checkpoints.is_rewound() {
+            return Err(Pause::End);
+        }
+        Ok(reported == 0 || next.mutation == 0)
     }
 
     /// The param set with this index, as the first call that had it saw it.
@@ -210,8 +241,9 @@ impl<'a> Dispatcher<'_, 'a> {
         }
         let reads_plain = !self.findings.have_conditions_read(matched.version);
         let matched = self.matched(matched)?;
-        let only_mutation = self.checkpoints.is_rewound().then_some(self.progress.mutation);
-        let invocation = Invocation { program: policy.program(), on_error, matched, param, reads_plain, only_mutation };
+        let (first_mutation, extent) = (self.progress.mutation, self.extent(planned));
+        let invocation =
+            Invocation { program: policy.program(), on_error, matched, param, reads_plain, first_mutation, extent };
         let violations = self.undecided.get(self.progress.candidate).and_then(|undecided| undecided.violations);
         let mut unfinished = self.results.begin();
         let evaluated = catch_unwind(AssertUnwindSafe(|| match violations {

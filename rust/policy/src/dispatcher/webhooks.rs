@@ -10,7 +10,7 @@ use crate::plan::webhooks::PlannedWebhook;
 use crate::report::{Action, Conditions, Evaluation, Report, Subject};
 use crate::request::Unanswered;
 use crate::validator::match_conditions::Outcome;
-use crate::validator::{self, Invocation};
+use crate::validator::{self, Extent, Invocation};
 
 impl<'a> Dispatcher<'_, 'a> {
     /// Decides one webhook. An error ends the dispatch, because upstream then rejects the request.
@@ -76,7 +76,8 @@ impl<'a> Dispatcher<'_, 'a> {
             matched,
             param: None,
             reads_plain: false,
-            only_mutation: None,
+            first_mutation: 0,
+            extent: Extent::None,
         };
         match catch_unwind(AssertUnwindSafe(|| validator::evaluate_conditions(&self.ctx, &invocation))) {
             Ok(evaluated) => {

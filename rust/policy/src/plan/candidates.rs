@@ -1,5 +1,7 @@
 //! The policies or webhooks of an engine that can match one kind of request.
 
+use std::collections::BTreeSet;
+
 use super::policies::PlannedPolicy;
 use super::webhooks::PlannedWebhook;
 use crate::compile::Program;
@@ -51,9 +53,23 @@ impl Candidates {
 
     /// The programs that are evaluated if their policy or webhook matches.
     pub(super) fn programs(&self) -> impl Iterator<Item = &Program> {
+        self.evaluated().map(|(program, _)| program)
+    }
+
+    /// As [`Self::programs`], each with whether its mutations are omitted.
+    pub(super) fn evaluated(&self) -> impl Iterator<Item = (&Program, bool)> {
         let policies = self.policies().iter().filter(|planned| !planned.bindings.is_empty() && planned.error.is_none());
-        let webhooks = self.webhooks().iter().filter_map(PlannedWebhook::program);
-        policies.map(|planned| planned.policy.program()).chain(webhooks)
+        let webhooks = self.webhooks().iter().filter_map(PlannedWebhook::program).map(|program| (program, false));
+        policies.map(|planned| (planned.policy.program(), planned.omits_mutations)).chain(webhooks)
+    }
+
+    /// Omits the mutations of all policies whose index in the engine is not in `mutating`.
+    pub(super) fn omit_other_mutations(&mut self, mutating: &BTreeSet<u32>) {
+        let Candidates::Policies(policies) = self else { return };
+        for planned in policies {
+            planned.omits_mutations =
+                !planned.policy.program().mutations.is_empty() && !mutating.contains(&planned.index);
+        }
     }
 
     pub(super) fn constraints(&self) -> impl Iterator<Item = &PlannedConstraints> {

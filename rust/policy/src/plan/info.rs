@@ -2,6 +2,7 @@
 
 use serde::Serialize;
 
+use super::Caller;
 use super::candidates::Candidates;
 use super::policies::PlannedPolicy;
 use super::request_kind::RequestKind;
@@ -20,6 +21,9 @@ pub(super) struct Info {
     /// The resources and kinds for which webhooks can be called or objects changed.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     matches: Vec<CalledFor>,
+    /// The indices of a lazy plan's policies before which it never stops.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    independent: Vec<u32>,
 }
 
 #[derive(Debug, Serialize)]
@@ -47,7 +51,7 @@ impl Info {
         versions: Vec<Kind>,
         reads: Reads,
         projections: Projections,
-        traces: bool,
+        caller: &Caller,
     ) -> Info {
         // The record must show whether the objects can be converted. Conversion to the requested version is not
         // expected to fail.
@@ -56,17 +60,19 @@ impl Info {
         let mutates = candidates.programs().any(|program| !program.mutations.is_empty());
         let called_for =
             |Match { resource, kind, .. }: &Match| CalledFor { resource: resource.clone(), kind: kind.clone() };
+        let is_independent = |planned: &&PlannedPolicy| caller.lazy && planned.policy.program().is_independent();
         Info {
             empty: candidates.len() == 0,
             versions,
             params: param_sets(candidates.policies()),
             needs: Needs::new(candidates, reads, converts),
             projections,
-            matches: if !candidates.webhooks().is_empty() || mutates || traces {
+            matches: if !candidates.webhooks().is_empty() || mutates || caller.trace {
                 kind.matches.iter().map(called_for).collect()
             } else {
                 Vec::new()
             },
+            independent: candidates.policies().iter().filter(is_independent).map(|planned| planned.index).collect(),
         }
     }
 }

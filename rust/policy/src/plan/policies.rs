@@ -25,6 +25,8 @@ pub(crate) struct PlannedPolicy {
     pub(crate) bindings_are_interchangeable: bool,
     /// Whether a namespaceSelector of any binding reads the labels of the namespace.
     pub(crate) bindings_read_namespace: bool,
+    /// Whether only the match conditions of this mutating policy are evaluated.
+    pub(crate) omits_mutations: bool,
 }
 
 /// A binding that can match.
@@ -66,6 +68,7 @@ impl PlannedPolicy {
             bindings_are_interchangeable: without_params
                 && !constrained().any(PlannedConstraints::may_fail_with_labels),
             bindings_read_namespace: constrained().any(PlannedConstraints::reads_namespace_labels),
+            omits_mutations: false,
             policy: Arc::clone(&hook.policy),
             constraints,
             error: hook.error.as_deref().map(Into::into),

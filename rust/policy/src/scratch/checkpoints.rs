@@ -12,6 +12,10 @@ const KEPT: usize = 1024;
 pub(crate) struct Checkpoints {
     after_mutations: Vec<Checkpoint>,
     rewound: bool,
+    /// Whether the report of a lazy plan has a patch that may change the object.
+    pub(crate) has_change: bool,
+    /// Whether the report of a lazy plan has stopped. Later policies are only matched.
+    pub(crate) has_stopped: bool,
 }
 
 #[derive(Debug, Clone, Copy)]
@@ -25,6 +29,8 @@ impl Checkpoints {
         self.after_mutations.clear();
         self.after_mutations.shrink_to(KEPT);
         self.rewound = false;
+        self.has_change = false;
+        self.has_stopped = false;
     }
 
     /// Adds the state after the next mutation of the report.
@@ -43,7 +49,8 @@ impl Scratch {
     /// `mutation` is its index among the mutations of the last report. The request keeps its answers.
     ///
     /// The next report ends with the next mutation that applies. The caller rewinds to that one in turn, until a report has
-    /// none. So changes of the object, however many, add at most one evaluation of each expression.
+    /// none. So changes of the object, however many, add at most one evaluation of each expression. The reports of a lazy
+    /// plan end later, and say whether anything is left (docs/abi.md, "Mutations").
     pub fn rewind(&mut self, mutation: usize) -> Result<(), InvalidRequest> {
         let checkpoint = self.checkpoints.after_mutations.get(mutation).filter(|_| self.output == Output::Report);
         let Some(&Checkpoint { progress, read_by_conditions }) = checkpoint else {
@@ -53,8 +60,8 @@ impl Scratch {
             // The prefilter has tested match conditions with the object as it was.
             self.undecided.iter_mut().for_each(|undecided| undecided.exclusion = None);
         }
+        self.checkpoints.clear();
         self.checkpoints.rewound = true;
-        self.checkpoints.after_mutations.clear();
         self.progress = progress;
         self.results.clear();
         self.findings.clear();

@@ -7,10 +7,10 @@ use std::sync::OnceLock;
 
 use celgate_cel::message::open::UNSUPPORTED;
 
-use super::Evaluator;
 use super::activation::ExpressionKind;
 use super::budget::{Evaluated, OUT_OF_BUDGET, Stop};
 use super::results::Unfinished;
+use super::{Evaluator, Extent, Invocation};
 use crate::compile::{self, Mutation};
 use crate::report::{Fallback, Patch};
 use crate::request::Unanswered;
@@ -20,10 +20,18 @@ impl<'a> Evaluator<'_, 'a> {
     pub(super) fn mutations(&self, results: &mut Unfinished<'_>) -> Result<u64, Unanswered> {
         let reads_plain = self.invocation.reads_plain;
         let kind = if reads_plain { ExpressionKind::PlainMutations } else { ExpressionKind::Mutations };
-        let (first, count) = self.invocation.only_mutation.map_or((0, usize::MAX), |only| (only, 1));
+        let Invocation { program, first_mutation, extent, .. } = *self.invocation;
+        let count = match extent {
+            Extent::None => 0,
+            Extent::One => 1,
+            Extent::UntilChange | Extent::All => usize::MAX,
+        };
         let limit = self.invocation.limits().expression;
         let mut cost = 0u64;
-        for (number, mutation) in self.invocation.program.mutations.iter().enumerate().skip(first).take(count) {
+        for (number, mutation) in program.mutations.iter().enumerate().skip(first_mutation).take(count) {
+            if extent == Extent::UntilChange && results.may_change() {
+                break;
+            }
             let constant = mutation.constant.as_ref().filter(|_| self.invocation.matched.plan.shortcuts);
             if let Some(patch) = constant.and_then(OnceLock::get).filter(|patch| patch.cost <= limit) {
                 cost = cost.saturating_add(patch.cost);

@@ -33,6 +33,8 @@ struct Entry {
     decisions: Range<u32>,
     annotations: Range<u32>,
     patches: Range<u32>,
+    /// Whether one of the patches may change the object.
+    may_change: bool,
     /// Zero unless the plan traces costs.
     costs: Costs,
 }
@@ -109,6 +111,11 @@ impl Results {
         self.entries.get(entry as usize).map_or(0, |entry| entry.patches.len())
     }
 
+    /// Whether a patch of an evaluation may change the object.
+    pub(crate) fn may_change(&self, entry: u32) -> bool {
+        self.entries.get(entry as usize).is_some_and(|entry| entry.may_change)
+    }
+
     /// Begins an evaluation. Everything added until [`Unfinished::finish`] belongs to it.
     pub(crate) fn begin(&mut self) -> Unfinished<'_> {
         let entry = Entry {
@@ -117,6 +124,7 @@ impl Results {
             decisions: self.decisions.len() as u32..0,
             annotations: self.annotations.len() as u32..0,
             patches: self.patches.len() as u32..0,
+            may_change: false,
             costs: Costs::default(),
         };
         Unfinished { results: self, entry, conditions_cost: 0 }
@@ -234,12 +242,19 @@ impl Unfinished<'_> {
         self.results.decisions.truncate(self.entry.decisions.start as usize);
         self.results.annotations.truncate(self.entry.annotations.start as usize);
         self.results.patches.truncate(self.entry.patches.start as usize);
+        self.entry.may_change = false;
     }
 
     /// Adds what a mutation has evaluated to.
     pub(crate) fn mutation(&mut self, number: u32, reads_plain: bool, patch: &Patch<&str>) {
+        self.entry.may_change |= !matches!(patch, Patch::Json("[]" | "{}") | Patch::Failed(_));
         let patch = patch.map(|text| self.results.put(text));
         self.results.patches.push(Mutation { number, reads_plain, patch });
+    }
+
+    /// Whether a patch that has been added may change the object.
+    pub(crate) fn may_change(&self) -> bool {
+        self.entry.may_change
     }
 
     /// Adds an audit annotation to publish, or the error of one that failed.

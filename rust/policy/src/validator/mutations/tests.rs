@@ -7,6 +7,11 @@ use crate::{Binding, Engine, Hook, Outcome, Plan, Policy, Scratch};
 
 /// The plan for pods that are created, with so many copies of a policy.
 fn plan(spec: Value, copies: usize) -> Plan {
+    plan_with(spec, copies, json!({}))
+}
+
+/// As [`plan`], with further fields in its key.
+fn plan_with(spec: Value, copies: usize, mut key: Value) -> Plan {
     let mut policy = json!({"apiVersion": "admissionregistration.k8s.io/v1", "kind": "MutatingAdmissionPolicy", "metadata": {"name": "p"}, "spec": spec});
     policy["spec"]["matchConstraints"] = json!({"resourceRules": [
         {"apiGroups": [""], "apiVersions": ["v1"], "operations": ["CREATE"], "resources": ["pods"]}]});
@@ -18,8 +23,10 @@ fn plan(spec: Value, copies: usize) -> Plan {
         namespaced_params: false,
     };
     let binding = Arc::new(Binding::from_json(br#"{"metadata": {"name": "b"}, "spec": {"policyName": "p"}}"#).unwrap());
-    let key = json!({"operation": "CREATE", "namespaced": true, "resource": {"version": "v1", "resource": "pods"},
-        "kind": {"version": "v1", "kind": "Pod"}});
+    key["operation"] = json!("CREATE");
+    key["namespaced"] = json!(true);
+    key["resource"] = json!({"version": "v1", "resource": "pods"});
+    key["kind"] = json!({"version": "v1", "kind": "Pod"});
     Plan::new(Arc::new(Engine::new((0..copies).map(hook).collect(), vec![binding])), key.to_string().as_bytes())
         .unwrap()
 }
@@ -151,4 +158,56 @@ fn a_rewound_request_continues_with_one_mutation_at_a_time() {
     assert!(scratch.rewind(0).is_err(), "the request is over");
 
     assert_eq!(evaluate(scratch, 1).len(), 8, "the next request is evaluated whole");
+}
+
+fn configuration(expression: &str) -> Value {
+    json!({"patchType": "ApplyConfiguration", "applyConfiguration": {"expression": expression}})
+}
+
+fn lines_for(plan: &Plan, scratch: &mut Scratch, object: Value) -> Vec<String> {
+    assert_eq!(plan.evaluate(scratch, &Request::create(object).encode(), &[], &[]).unwrap(), Outcome::Done);
+    report::lines(scratch.output())
+}
+
+#[test]
+fn a_lazy_report_stops_before_what_its_patches_may_make_stale() {
+    let spec = json!({"mutations": [configuration("Object{a: object.a}"), configuration("Object{}")]});
+    let (plan, scratch) = (plan_with(spec, 2, json!({"lazy": true})), &mut Scratch::new());
+    assert_eq!(
+        lines_for(&plan, scratch, json!({"a": 1})),
+        [r#"mutation 0/0 number 0 param /: {"a":1}"#, "stopped 0/0"]
+    );
+    scratch.rewind(0).unwrap();
+    assert_eq!(
+        lines_for(&plan, scratch, json!({"a": 2})),
+        ["mutation 0/0 number 1 param /: {}", r#"mutation 1/0 number 0 param /: {"a":2}"#, "stopped 1/0"]
+    );
+    scratch.rewind(1).unwrap();
+    assert_eq!(lines_for(&plan, scratch, json!({"a": 3})), ["mutation 1/0 number 1 param /: {}"]);
+}
+
+#[test]
+fn a_lazy_report_does_not_stop_before_independent_policies() {
+    let plan = plan_with(json!({"mutations": [configuration("Object{a: request.name}")]}), 3, json!({"lazy": true}));
+    assert_eq!(lines_for(&plan, &mut Scratch::new(), json!({})).len(), 3);
+    assert!(plan.info_json().contains(r#""independent":[0,1,2]"#));
+}
+
+#[test]
+fn omitted_mutations_are_not_evaluated_and_read_nothing() {
+    let spec = json!({"matchConditions": [{"name": "c", "expression": "object.a > 0"}],
+        "mutations": [configuration("Object{b: object.hidden}")]});
+    let plan = plan_with(spec.clone(), 2, json!({"mutating": [1]}));
+    assert_eq!(
+        lines_for(&plan, &mut Scratch::new(), json!({"a": 1, "hidden": 2})),
+        [r#"mutation 1/0 number 0 param /: {"b":2}"#]
+    );
+    assert!(plan.info_json().contains("hidden"));
+
+    let plan = plan_with(spec, 1, json!({"mutating": []}));
+    assert_eq!(
+        lines_for(&plan, &mut Scratch::new(), json!({"a": 0})),
+        ["conditions 0/0 excluded, 0 errors, observed 1"]
+    );
+    assert!(!plan.info_json().contains("hidden"));
 }

@@ -1,0 +1,198 @@
+package mutating
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	v1 "k8s.io/api/admissionregistration/v1"
+	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/apiserver/pkg/admission"
+
+	"github.com/celgate/celgate/go/internal/cabi"
+	"github.com/celgate/celgate/go/internal/objecttest"
+	"github.com/celgate/celgate/go/internal/plainmode"
+)
+
+// smallPolicy describes a policy that reads and writes a Pod's hostname, so that the result shows what each mutation has seen.
+type smallPolicy struct {
+	name      string
+	condition string
+	mutations []string
+	reinvoked bool
+	// bindings is the number of further bindings.
+	bindings int
+	// broken makes matching fail.
+	broken bool
+}
+
+const (
+	emptyPatch    = "object.kind == 'Pod' ? [] : [JSONPatch{op: 'remove', path: '/spec'}]"
+	failingPatch  = "[JSONPatch{op: 'add', path: '/spec/hostname', value: object.spec.subdomain}]"
+	constantPatch = "Object{spec: Object.spec{hostname: 'c'}}"
+)
+
+func appending(suffix string) string {
+	return fmt.Sprintf("[JSONPatch{op: 'add', path: '/spec/hostname', value: object.spec.hostname + %s}]", suffix)
+}
+
+var smallPolicies = []smallPolicy{
+	{name: "constant", mutations: []string{constantPatch}},
+	{name: "request", mutations: []string{"Object{metadata: Object.metadata{labels: {'user': request.userInfo.username}}}"}, reinvoked: true},
+	{name: "empty", mutations: []string{emptyPatch}},
+	{name: "appends", mutations: []string{appending("'a'")}},
+	{name: "reinvoked", mutations: []string{appending("'r'")}, reinvoked: true},
+	// Only the first mutation of a request applies defaults.
+	{name: "defaults", mutations: []string{emptyPatch, appending("object.spec.?restartPolicy.orValue('-')")}},
+	{name: "bound-twice", mutations: []string{appending("'1'"), emptyPatch}, bindings: 1},
+	{name: "empty-twice", mutations: []string{emptyPatch, emptyPatch}, bindings: 1},
+	{name: "fails", mutations: []string{failingPatch, appending("'f'")}},
+	{name: "falls-back", mutations: []string{appending("object.spec.hostname.replace('h', '\ufffd')")}},
+	{name: "broken", mutations: []string{constantPatch}, broken: true},
+	{name: "if-unchanged", condition: "object.spec.hostname == 'h'", mutations: []string{appending("'u'"), appending("'v'")}},
+	{name: "if-changed", condition: "object.spec.hostname != 'h'", mutations: []string{constantPatch}, reinvoked: true},
+	{name: "if-never", condition: "request.name == 'other'", mutations: []string{constantPatch}},
+	{name: "if-fails-later", condition: "{'h': true, 'hu': true}[object.spec.hostname]", mutations: []string{"Object{}"}},
+}
+
+// objects returns the policy and its bindings, for one position in a sequence.
+func (s *smallPolicy) objects(position int) []runtime.Object {
+	objects := policy(fmt.Sprint(s.name, "-", position), "", slices.DeleteFunc([]string{s.condition}, func(c string) bool { return c == "" })...)
+	spec := &objects[0].(*Policy).Spec
+	spec.Mutations = nil
+	for _, expression := range s.mutations {
+		spec.Mutations = append(spec.Mutations, mutationOf(expression))
+	}
+	if s.reinvoked {
+		spec.ReinvocationPolicy = v1.IfNeededReinvocationPolicy
+	}
+	if s.broken {
+		spec.MatchConstraints.ObjectSelector.MatchExpressions = []metav1.LabelSelectorRequirement{{Key: "a", Operator: "Unknown"}}
+	}
+	for i := range s.bindings {
+		binding := objects[1].(*PolicyBinding).DeepCopy()
+		binding.Name += fmt.Sprint("-", i)
+		objects = append(objects, binding)
+	}
+	return objects
+}
+
+func mutationOf(expression string) v1.Mutation {
+	if strings.HasPrefix(expression, "Object{") {
+		return v1.Mutation{PatchType: v1.PatchTypeApplyConfiguration, ApplyConfiguration: &v1.ApplyConfiguration{Expression: expression}}
+	}
+	return v1.Mutation{PatchType: v1.PatchTypeJSONPatch, JSONPatch: &v1.JSONPatch{Expression: expression}}
+}
+
+// sequenceRunner decides requests by any sequence of the policies that its plugin has.
+type sequenceRunner struct {
+	plugin     *Plugin
+	hooks      map[string]PolicyHook
+	interfaces admission.ObjectInterfaces
+}
+
+func newSequenceRunner(t *testing.T, mode string, objects []runtime.Object) *sequenceRunner {
+	t.Setenv(plainmode.Variable, mode)
+	r := &sequenceRunner{plugin: start(t, objects...).celgate, hooks: map[string]PolicyHook{}}
+	for _, hook := range r.plugin.dispatcher.publisher.Load().Hooks {
+		r.hooks[hook.Policy.Name] = hook
+	}
+	interfaces := *objectInterfaces.(*admission.RuntimeObjectInterfaces)
+	interfaces.ObjectDefaulter = smallPod(t).interfaces.GetObjectDefaulter()
+	r.interfaces = &interfaces
+	for apierrors.IsServiceUnavailable(r.plugin.Admit(t.Context(), create(pod(), "Pod", "pods"), r.interfaces)) {
+		time.Sleep(10 * time.Millisecond) // until the plugin has the schemas
+	}
+	return r
+}
+
+// admit runs a request as a server does: a second pass follows if the first asks for it. It uses the policies of each pass in turn.
+func (r *sequenceRunner) admit(t *testing.T, passes ...[]string) (*corev1.Pod, string) {
+	object := &corev1.Pod{TypeMeta: pod().TypeMeta, Spec: corev1.PodSpec{Hostname: "h", Containers: []corev1.Container{{Name: "a"}}}}
+	a := create(object, "Pod", "pods")
+	var hooks []PolicyHook
+	for pass := range 2 {
+		if pass < len(passes) {
+			hooks = nil
+			for _, name := range passes[pass] {
+				hooks = append(hooks, r.hooks[name])
+			}
+		}
+		if err := r.plugin.dispatcher.Dispatch(t.Context(), a, r.interfaces, hooks); err != nil {
+			return object, fmt.Sprintf("pass %d: %v", pass, err.(*apierrors.StatusError).ErrStatus.String())
+		}
+		if !a.GetReinvocationContext().ShouldReinvoke() {
+			return object, "one pass"
+		}
+		a.GetReinvocationContext().SetIsReinvoke()
+	}
+	return object, "two passes"
+}
+
+// The normal mode evaluates ahead, stops, rewinds, and omits mutations in the second pass. None of that changes the result of any
+// sequence of three small policies.
+func TestSmallSequencesAsInPlainMode(t *testing.T) {
+	const length = 3
+	var objects []runtime.Object
+	sequences := [][]string{nil}
+	for position := range length {
+		var longer [][]string
+		for _, small := range smallPolicies {
+			objects = append(objects, small.objects(position)...)
+			for _, sequence := range sequences {
+				longer = append(longer, append(slices.Clone(sequence), fmt.Sprint(small.name, "-", position)))
+			}
+		}
+		sequences = longer
+	}
+	normal, plain := newSequenceRunner(t, plainmode.Normal, objects), newSequenceRunner(t, plainmode.Plain, objects)
+	results := map[string]bool{}
+	for _, sequence := range sequences {
+		got, gotEnd := normal.admit(t, sequence)
+		want, wantEnd := plain.admit(t, sequence)
+		if diff := objecttest.Diff(got, want); diff != "" || gotEnd != wantEnd {
+			t.Fatalf("%s: %s\nnormal mode: %s\nplain mode:  %s", sequence, diff, gotEnd, wantEnd)
+		}
+		if strings.Contains(gotEnd, "internal error") {
+			t.Fatalf("%s: %s", sequence, gotEnd)
+		}
+		results[got.Spec.Hostname] = true
+	}
+	t.Logf("%d sequences give %d different hostnames", len(sequences), len(results))
+}
+
+// Upstream remembers which policies to reinvoke by name, and not their reinvocationPolicy.
+func TestPolicyThatChangesToNeverIsStillReinvoked(t *testing.T) {
+	before := smallPolicy{name: "changes", mutations: []string{appending("'a'")}, reinvoked: true}
+	after := smallPolicy{name: "changes", mutations: []string{appending("'b'")}}
+	r := newSequenceRunner(t, plainmode.Normal, before.objects(0))
+	r.hooks["after"] = newSequenceRunner(t, plainmode.Normal, after.objects(0)).hooks["changes-0"]
+	if got, end := r.admit(t, []string{"changes-0"}, []string{"after"}); got.Spec.Hostname != "hab" {
+		t.Errorf("the hostname is %q after %s", got.Spec.Hostname, end)
+	}
+}
+
+// Policies that each read the change of the one before are evaluated once, and not at all in the second pass.
+func TestChainOfChangesIsEvaluatedOnce(t *testing.T) {
+	const length = 20
+	var objects []runtime.Object
+	var names []string
+	for position := range length {
+		small := smallPolicy{name: "chain", mutations: []string{appending("'a'")}}
+		if position == 0 {
+			small.condition = "request.name == 'a'" // which keeps the second pass from being skipped
+		}
+		objects, names = append(objects, small.objects(position)...), append(names, fmt.Sprint("chain-", position))
+	}
+	r := newSequenceRunner(t, plainmode.Normal, objects)
+	before := cabi.ReadTotals().Evaluations
+	got, end := r.admit(t, names)
+	if evaluations := cabi.ReadTotals().Evaluations - before; len(got.Spec.Hostname) != length+1 || evaluations != length+1 {
+		t.Errorf("%d evaluations give the hostname %q after %s", evaluations, got.Spec.Hostname, end)
+	}
+}
