@@ -36,7 +36,7 @@ bench-server-program: patched-apiserver
 
 .PHONY: bench-server
 bench-server: server etcd bench-server-program
-	$(BIN)/bench-server --overhead --out=$(bench_results) $(SERVER_FLAGS)
+	$(BIN)/bench-server --overhead --rounds=5 --round-time=5s --out=$(bench_results) $(SERVER_FLAGS)
 	$(BIN)/bench-server --realistic --rounds=5 --out=$(bench_results) $(SERVER_FLAGS)
 	$(BIN)/bench-server --out=$(bench_results) $(SERVER_FLAGS)
 	$(BIN)/bench-server --mutating --out=$(bench_results) $(SERVER_FLAGS)

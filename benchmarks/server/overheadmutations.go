@@ -30,6 +30,10 @@ func selectMutations(pattern string) (*realistic.Workload, error) {
 	if err != nil {
 		return nil, err
 	}
+	if pattern == defaultMutations && !slices.ContainsFunc(candidates, func(w *realistic.Workload) bool { return w.Source != "own" }) {
+		fmt.Println("measuring the project's own mutating policies; run make corpus to get the public ones")
+		only = regexp.MustCompile("^own/")
+	}
 	selected := &realistic.Workload{Mutating: true}
 	for _, w := range candidates {
 		if w.MatchesPods() && only.MatchString(w.String()) {
@@ -39,7 +43,7 @@ func selectMutations(pattern string) (*realistic.Workload, error) {
 		}
 	}
 	if len(selected.Policies) == 0 {
-		return nil, fmt.Errorf("no mutating policy for Pods matches %q; run make corpus to get the public ones", pattern)
+		return nil, fmt.Errorf("no mutating policy for Pods matches %q", pattern)
 	}
 	return selected, nil
 }
