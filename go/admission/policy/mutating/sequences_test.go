@@ -2,6 +2,7 @@ package mutating
 
 import (
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 	"testing"
@@ -13,6 +14,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apiserver/pkg/admission"
+	"k8s.io/component-base/metrics/legacyregistry"
 
 	"github.com/celgate/celgate/go/internal/cabi"
 	"github.com/celgate/celgate/go/internal/objecttest"
@@ -111,8 +113,39 @@ func newSequenceRunner(t *testing.T, mode string, objects []runtime.Object) *seq
 	return r
 }
 
+// sequenceResult is a Pod after admission. end has the error, or the number of passes.
+type sequenceResult struct {
+	pod *corev1.Pod
+	end string
+}
+
+// admitAll also returns the number of events that each of upstream's metrics of admission has seen.
+func (r *sequenceRunner) admitAll(t *testing.T, sequences [][]string) (results []sequenceResult, counts map[string]float64) {
+	counts = map[string]float64{}
+	add := func(sign float64) {
+		families, err := legacyregistry.DefaultGatherer.Gather()
+		if err != nil {
+			t.Fatal(err)
+		}
+		for _, family := range families {
+			for _, series := range family.Metric {
+				if strings.Contains(family.GetName(), "admission") {
+					observations := series.Histogram.GetSampleCount() + series.Summary.GetSampleCount()
+					counts[family.GetName()] += sign * (series.Counter.GetValue() + float64(observations))
+				}
+			}
+		}
+	}
+	add(-1)
+	for _, sequence := range sequences {
+		results = append(results, r.admit(t, sequence))
+	}
+	add(1)
+	return results, counts
+}
+
 // admit runs a request as a server does: a second pass follows if the first asks for it. It uses the policies of each pass in turn.
-func (r *sequenceRunner) admit(t *testing.T, passes ...[]string) (*corev1.Pod, string) {
+func (r *sequenceRunner) admit(t *testing.T, passes ...[]string) sequenceResult {
 	object := &corev1.Pod{TypeMeta: pod().TypeMeta, Spec: corev1.PodSpec{Hostname: "h", Containers: []corev1.Container{{Name: "a"}}}}
 	a := create(object, "Pod", "pods")
 	var hooks []PolicyHook
@@ -124,14 +157,14 @@ func (r *sequenceRunner) admit(t *testing.T, passes ...[]string) (*corev1.Pod, s
 			}
 		}
 		if err := r.plugin.dispatcher.Dispatch(t.Context(), a, r.interfaces, hooks); err != nil {
-			return object, fmt.Sprintf("pass %d: %v", pass, err.(*apierrors.StatusError).ErrStatus.String())
+			return sequenceResult{object, fmt.Sprintf("pass %d: %v", pass, err.(*apierrors.StatusError).ErrStatus.String())}
 		}
 		if !a.GetReinvocationContext().ShouldReinvoke() {
-			return object, "one pass"
+			return sequenceResult{object, "one pass"}
 		}
 		a.GetReinvocationContext().SetIsReinvoke()
 	}
-	return object, "two passes"
+	return sequenceResult{object, "two passes"}
 }
 
 // The normal mode evaluates ahead, stops, rewinds, and omits mutations in the second pass. None of that changes the result of any
@@ -150,20 +183,19 @@ func TestSmallSequencesAsInPlainMode(t *testing.T) {
 		}
 		sequences = longer
 	}
-	normal, plain := newSequenceRunner(t, plainmode.Normal, objects), newSequenceRunner(t, plainmode.Plain, objects)
-	results := map[string]bool{}
-	for _, sequence := range sequences {
-		got, gotEnd := normal.admit(t, sequence)
-		want, wantEnd := plain.admit(t, sequence)
-		if diff := objecttest.Diff(got, want); diff != "" || gotEnd != wantEnd {
-			t.Fatalf("%s: %s\nnormal mode: %s\nplain mode:  %s", sequence, diff, gotEnd, wantEnd)
+	got, gotCounts := newSequenceRunner(t, plainmode.Normal, objects).admitAll(t, sequences)
+	want, wantCounts := newSequenceRunner(t, plainmode.Plain, objects).admitAll(t, sequences)
+	for i, sequence := range sequences {
+		if diff := objecttest.Diff(got[i].pod, want[i].pod); diff != "" || got[i].end != want[i].end {
+			t.Fatalf("%s: %s\nnormal mode: %s\nplain mode:  %s", sequence, diff, got[i].end, want[i].end)
 		}
-		if strings.Contains(gotEnd, "internal error") {
-			t.Fatalf("%s: %s", sequence, gotEnd)
+		if strings.Contains(got[i].end, "internal error") {
+			t.Fatalf("%s: %s", sequence, got[i].end)
 		}
-		results[got.Spec.Hostname] = true
 	}
-	t.Logf("%d sequences give %d different hostnames", len(sequences), len(results))
+	if !maps.Equal(gotCounts, wantCounts) || wantCounts["apiserver_admission_match_condition_evaluation_seconds"] == 0 {
+		t.Errorf("metrics in normal mode: %v\nin plain mode: %v", gotCounts, wantCounts)
+	}
 }
 
 // Upstream remembers which policies to reinvoke by name, and not their reinvocationPolicy.
@@ -172,8 +204,8 @@ func TestPolicyThatChangesToNeverIsStillReinvoked(t *testing.T) {
 	after := smallPolicy{name: "changes", mutations: []string{appending("'b'")}}
 	r := newSequenceRunner(t, plainmode.Normal, before.objects(0))
 	r.hooks["after"] = newSequenceRunner(t, plainmode.Normal, after.objects(0)).hooks["changes-0"]
-	if got, end := r.admit(t, []string{"changes-0"}, []string{"after"}); got.Spec.Hostname != "hab" {
-		t.Errorf("the hostname is %q after %s", got.Spec.Hostname, end)
+	if got := r.admit(t, []string{"changes-0"}, []string{"after"}); got.pod.Spec.Hostname != "hab" {
+		t.Errorf("the hostname is %q after %s", got.pod.Spec.Hostname, got.end)
 	}
 }
 
@@ -191,8 +223,8 @@ func TestChainOfChangesIsEvaluatedOnce(t *testing.T) {
 	}
 	r := newSequenceRunner(t, plainmode.Normal, objects)
 	before := cabi.ReadTotals().Evaluations
-	got, end := r.admit(t, names)
-	if evaluations := cabi.ReadTotals().Evaluations - before; len(got.Spec.Hostname) != length+1 || evaluations != length+1 {
-		t.Errorf("%d evaluations give the hostname %q after %s", evaluations, got.Spec.Hostname, end)
+	got := r.admit(t, names)
+	if evaluations := cabi.ReadTotals().Evaluations - before; len(got.pod.Spec.Hostname) != length+1 || evaluations != length+1 {
+		t.Errorf("%d evaluations give the hostname %q after %s", evaluations, got.pod.Spec.Hostname, got.end)
 	}
 }
