@@ -62,12 +62,13 @@ pub(crate) struct Invocation<'a> {
     /// The index of the first mutation to evaluate. Match conditions are evaluated only with mutation 0.
     pub(crate) first_mutation: usize,
     pub(crate) extent: Extent,
+    /// Whether mutations are reported as omitted instead of evaluated.
+    pub(crate) omits_mutations: bool,
 }
 
 /// How many mutations are evaluated.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Extent {
-    None,
     One,
     /// Up to and including the first whose patch may change the object.
     UntilChange,

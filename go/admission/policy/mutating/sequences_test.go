@@ -59,7 +59,12 @@ var smallPolicies = []smallPolicy{
 	{name: "if-unchanged", condition: "object.spec.hostname == 'h'", mutations: []string{appending("'u'"), appending("'v'")}},
 	{name: "if-changed", condition: "object.spec.hostname != 'h'", mutations: []string{constantPatch}, reinvoked: true},
 	{name: "if-never", condition: "request.name == 'other'", mutations: []string{constantPatch}},
-	{name: "if-fails-later", condition: "{'h': true, 'hu': true}[object.spec.hostname]", mutations: []string{"Object{}"}},
+	{name: "if-always", condition: "request.name == 'a'", mutations: []string{"Object{}"}, reinvoked: true},
+	// The condition holds at the start of both passes, and fails once a mutation has applied defaults.
+	{name: "if-fails-later", condition: "!has(object.spec.restartPolicy) || object.spec.subdomain == ''", mutations: []string{"Object{}"}},
+	// The same in the second pass alone.
+	{name: "if-fails-second", condition: "!has(object.spec.nodeName) || !has(object.spec.restartPolicy) || object.spec.subdomain == ''",
+		mutations: []string{"Object{}", emptyPatch}},
 }
 
 // objects returns the policy and its bindings, for one position in a sequence.
@@ -163,6 +168,9 @@ func (r *sequenceRunner) admit(t *testing.T, passes ...[]string) sequenceResult 
 			return sequenceResult{object, "one pass"}
 		}
 		a.GetReinvocationContext().SetIsReinvoke()
+		if pass == 0 { // as another plugin might
+			object.Spec.NodeName, object.Spec.RestartPolicy = "node", ""
+		}
 	}
 	return sequenceResult{object, "two passes"}
 }

@@ -148,7 +148,6 @@ impl<'a> Dispatcher<'_, 'a> {
     /// How many of a policy's mutations one evaluation covers.
     fn extent(&self, planned: &PlannedPolicy) -> Extent {
         match self.plan.is_lazy {
-            _ if planned.omits_mutations => Extent::None,
             true if !planned.policy.program().is_independent() => Extent::UntilChange,
             false if self.checkpoints.is_rewound() => Extent::One,
             _ => Extent::All,
@@ -241,9 +240,16 @@ impl<'a> Dispatcher<'_, 'a> {
         }
         let reads_plain = !self.findings.have_conditions_read(matched.version);
         let matched = self.matched(matched)?;
-        let (first_mutation, extent) = (self.progress.mutation, self.extent(planned));
-        let invocation =
-            Invocation { program: policy.program(), on_error, matched, param, reads_plain, first_mutation, extent };
+        let invocation = Invocation {
+            program: policy.program(),
+            on_error,
+            matched,
+            param,
+            reads_plain,
+            first_mutation: self.progress.mutation,
+            extent: self.extent(planned),
+            omits_mutations: planned.omits_mutations,
+        };
         let violations = self.undecided.get(self.progress.candidate).and_then(|undecided| undecided.violations);
         let mut unfinished = self.results.begin();
         let evaluated = catch_unwind(AssertUnwindSafe(|| match violations {

@@ -77,7 +77,8 @@ impl<'a> Dispatcher<'_, 'a> {
             param: None,
             reads_plain: false,
             first_mutation: 0,
-            extent: Extent::None,
+            extent: Extent::All,
+            omits_mutations: false,
         };
         match catch_unwind(AssertUnwindSafe(|| validator::evaluate_conditions(&self.ctx, &invocation))) {
             Ok(evaluated) => {

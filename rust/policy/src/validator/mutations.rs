@@ -15,22 +15,26 @@ use crate::compile::{self, Mutation};
 use crate::report::{Fallback, Patch};
 use crate::request::Unanswered;
 
+/// Stands for a mutation that the caller will skip. The entry tells the caller that match conditions have held, which an
+/// earlier patch can make stale.
+const OMITTED: &str = "internal error: the mutation was omitted";
+
 impl<'a> Evaluator<'_, 'a> {
     /// Evaluates the mutations of the invocation. Each has a budget of its own. Returns their cost.
     pub(super) fn mutations(&self, results: &mut Unfinished<'_>) -> Result<u64, Unanswered> {
         let reads_plain = self.invocation.reads_plain;
         let kind = if reads_plain { ExpressionKind::PlainMutations } else { ExpressionKind::Mutations };
-        let Invocation { program, first_mutation, extent, .. } = *self.invocation;
-        let count = match extent {
-            Extent::None => 0,
-            Extent::One => 1,
-            Extent::UntilChange | Extent::All => usize::MAX,
-        };
+        let Invocation { program, first_mutation, extent, omits_mutations, .. } = *self.invocation;
+        let count = if extent == Extent::One { 1 } else { usize::MAX };
         let limit = self.invocation.limits().expression;
         let mut cost = 0u64;
         for (number, mutation) in program.mutations.iter().enumerate().skip(first_mutation).take(count) {
             if extent == Extent::UntilChange && results.may_change() {
                 break;
+            }
+            if omits_mutations {
+                results.mutation(number as u32, reads_plain, &Patch::Failed(OMITTED));
+                continue;
             }
             let constant = mutation.constant.as_ref().filter(|_| self.invocation.matched.plan.shortcuts);
             if let Some(patch) = constant.and_then(OnceLock::get).filter(|patch| patch.cost <= limit) {

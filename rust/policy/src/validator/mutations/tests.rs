@@ -200,7 +200,10 @@ fn omitted_mutations_are_not_evaluated_and_read_nothing() {
     let plan = plan_with(spec.clone(), 2, json!({"mutating": [1]}));
     assert_eq!(
         lines_for(&plan, &mut Scratch::new(), json!({"a": 1, "hidden": 2})),
-        [r#"mutation 1/0 number 0 param /: {"b":2}"#]
+        [
+            "mutation 0/0 number 0 param /: failed: internal error: the mutation was omitted",
+            r#"mutation 1/0 number 0 param /: {"b":2}"#
+        ]
     );
     assert!(plan.info_json().contains("hidden"));
 
