@@ -18,7 +18,7 @@ import (
 )
 
 const usage = `usage: image command --version=VERSION --licenses=FILE --output=ARCHIVE PROGRAM...
-       image server --version=VERSION --licenses=FILE --output=ARCHIVE DIRECTORY...`
+       image server --version=VERSION --licenses=FILE --output=ARCHIVE DIRECTORY [DIRECTORY]`
 
 func main() {
 	if err := run(os.Args[1:]); err != nil {
