@@ -62,7 +62,7 @@ func (r *overheadRun) mutatedCreations(ctx context.Context) (mutated []realistic
 		}
 		patched, err := strategicpatch.StrategicMergePatch(original, patch, corev1.Pod{})
 		if err != nil {
-			return nil, fmt.Errorf("Pod %s: %w", request.Object.GetName(), err)
+			return nil, fmt.Errorf("patching Pod %s: %w", request.Object.GetName(), err)
 		}
 		pod := &realistic.Object{}
 		if err := pod.UnmarshalJSON(patched); err != nil {

@@ -58,11 +58,11 @@ func reinvocationsOf(a admission.Attributes, s *snapshot) *reinvocations {
 	return r
 }
 
-// canSkipPass reports whether a pass has nothing to do: no policy needs reinvocation, and no match condition, param lookup
-// or conversion of the changed object can fail.
+// canSkipPass reports whether a pass has nothing to do: no policy needs reinvocation, the same policies match as before, and no
+// match condition, param lookup or conversion of the changed object can fail.
 func canSkipPass(a admission.Attributes, plan *plan) bool {
 	context := a.GetReinvocationContext()
-	if !context.IsReinvoke() {
+	if !context.IsReinvoke() || plan.Needs.ObjectLabels || plan.Needs.NamespaceLabels {
 		return false
 	}
 	if known, ok := context.Value(PluginName).(*reinvocations); ok && len(known.due)+len(known.waiting) > 0 {

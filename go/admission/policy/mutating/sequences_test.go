@@ -29,8 +29,8 @@ type smallPolicy struct {
 	reinvoked bool
 	// bindings is the number of further bindings.
 	bindings int
-	// broken makes matching fail.
-	broken bool
+	// broken makes matching fail. With selected, it fails only for a Pod with the label "a".
+	broken, selected bool
 }
 
 const (
@@ -56,6 +56,8 @@ var smallPolicies = []smallPolicy{
 	{name: "fails", mutations: []string{failingPatch, appending("'f'")}},
 	{name: "falls-back", mutations: []string{appending("object.spec.hostname.replace('h', '\ufffd')")}},
 	{name: "broken", mutations: []string{constantPatch}, broken: true},
+	{name: "labels", mutations: []string{fmt.Sprintf(addLabel, "a")}},
+	{name: "broken-if-labelled", mutations: []string{constantPatch}, broken: true, selected: true},
 	{name: "if-unchanged", condition: "object.spec.hostname == 'h'", mutations: []string{appending("'u'"), appending("'v'")}},
 	{name: "if-changed", condition: "object.spec.hostname != 'h'", mutations: []string{constantPatch}, reinvoked: true},
 	{name: "if-never", condition: "request.name == 'other'", mutations: []string{constantPatch}},
@@ -78,8 +80,12 @@ func (s *smallPolicy) objects(position int) []runtime.Object {
 	if s.reinvoked {
 		spec.ReinvocationPolicy = v1.IfNeededReinvocationPolicy
 	}
+	if s.selected {
+		spec.MatchConstraints.ObjectSelector.MatchLabels = map[string]string{"a": "b"}
+	}
 	if s.broken {
-		spec.MatchConstraints.ObjectSelector.MatchExpressions = []metav1.LabelSelectorRequirement{{Key: "a", Operator: "Unknown"}}
+		invalid := &metav1.LabelSelector{MatchExpressions: []metav1.LabelSelectorRequirement{{Key: "a", Operator: "Unknown"}}}
+		objects[1].(*PolicyBinding).Spec.MatchResources = &v1.MatchResources{NamespaceSelector: &metav1.LabelSelector{}, ObjectSelector: invalid}
 	}
 	for i := range s.bindings {
 		binding := objects[1].(*PolicyBinding).DeepCopy()
