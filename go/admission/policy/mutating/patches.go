@@ -65,7 +65,7 @@ type patchCache struct {
 	patchType v1.PatchType
 }
 
-// largePatch is the size in bytes from which patches share one set of the cache, which bounds its memory.
+// largePatch is the size in bytes from which patches share one place in the cache, which bounds its memory.
 const largePatch = 1 << 10
 
 var patchSeed = maphash.MakeSeed()
@@ -82,11 +82,11 @@ type preparedPatch struct {
 
 // prepare parses and compiles a patch for objects of o's kind.
 func (c *patchCache) prepare(text string, o *object) *preparedPatch {
-	places := c.sets[0][:]
+	places := c.sets[0][:1]
 	if len(text) < largePatch {
 		places = c.sets[maphash.String(patchSeed, text)%uint64(len(c.sets))][:]
 	}
-	place := &places[rand.N(len(places))]
+	var place *atomic.Pointer[preparedPatch]
 	for i := range places {
 		known := places[i].Load()
 		if known == nil {
@@ -96,6 +96,9 @@ func (c *patchCache) prepare(text string, o *object) *preparedPatch {
 		if known.text == text && known.kind == o.VersionedKind && known.converter == o.converter {
 			return known
 		}
+	}
+	if place == nil {
+		place = &places[rand.N(len(places))]
 	}
 	prepared := &preparedPatch{text: strings.Clone(text), kind: o.VersionedKind, converter: o.converter, general: parsePatch(c.patchType, text)}
 	switch parsed := prepared.general.(type) {
