@@ -1,13 +1,14 @@
 //! Checks the types of arguments at run time (cel-go's `Type.IsAssignableRuntimeType`).
 
 use crate::context::EvalContext;
+use crate::release::Release;
 use crate::types::{Kind, Type};
 use crate::value::{ListView, MapView, Value};
 
 /// The values that a parameter accepts.
 #[derive(Clone, Debug)]
 pub(crate) enum Guard {
-    /// Any value.
+    /// Any value. Since cel-go 0.33, that excludes an error in a list.
     Any,
     /// A value of this kind.
     Kind(Kind),
@@ -32,15 +33,12 @@ impl Guard {
 
     pub(crate) fn passes<'a>(&self, ctx: &EvalContext<'a>, value: Value<'a>) -> bool {
         match self {
-            Guard::Any => true,
+            Guard::Any => ctx.release() < Release::V33 || !matches!(value, Value::Error(_)),
             Guard::Kind(kind) => kind_of(value) == Some(*kind),
             Guard::Named(name) => value.type_name() == &**name,
-            Guard::List(element) => match ListView::of(value) {
-                Some(list) => {
-                    matches!(**element, Guard::Any) || list.get(0).is_none_or(|first| element.passes(ctx, first))
-                }
-                None => false,
-            },
+            Guard::List(element) => {
+                ListView::of(value).is_some_and(|list| list.get(0).is_none_or(|first| element.passes(ctx, first)))
+            }
             Guard::Map(key, element) => match MapView::of(value) {
                 Some(MapView::Lazy(_)) | None => false,
                 Some(map) => {
