@@ -84,8 +84,8 @@ pub(crate) struct Mutation {
     pub(crate) expression: Expression,
     /// Keeps the patch if the expression is a literal, and so always gives the same. `None` for other expressions.
     pub(crate) constant: Option<OnceLock<Patch>>,
-    /// Whether the value can contain a list or map that a library has made, and that upstream does not convert. Values
-    /// do not tell them from literals.
+    /// Whether the value can contain a list or map that a library has made, and that upstream converts by its Go
+    /// type. Values do not tell them from literals.
     pub(crate) has_go_collections: bool,
 }
 

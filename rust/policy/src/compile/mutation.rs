@@ -14,8 +14,16 @@ use celgate_k8s::mutation::{JSON_PATCH, OBJECT};
 use super::{Compiled, Compiler, Expression, Mutation, checked, structs};
 use crate::api::{self, PatchType};
 
-/// The functions that return a Go list of strings, or a map of such lists.
-const GO_COLLECTIONS: [&str; 4] = ["split", "findAll", "getQuery", "validate"];
+/// The functions whose results upstream converts in another way than the lists and maps of literals.
+fn go_collections(release: Release) -> &'static [&'static str] {
+    match release {
+        // They return a Go list of strings, or a map of such lists, which is not converted.
+        Release::V26 => &["split", "findAll", "getQuery", "validate"],
+        // For an input's list, they return a list of the same Go type, which is converted as the input's is.
+        _ if release >= Release::V33 => &["slice", "reverse"],
+        _ => &[],
+    }
+}
 
 impl Compiler {
     pub(super) fn mutation(&mut self, mutation: &api::Mutation, variables: &[api::NamedExpression]) -> Mutation {
@@ -29,8 +37,8 @@ impl Compiler {
             Err(error) => (Err(error), None),
         };
         let mut texts = variables.iter().map(|variable| &*variable.expression).chain([text]);
-        let has_go_collections = self.with_authorizer.release() == Release::V26
-            && texts.any(|text| GO_COLLECTIONS.iter().any(|function| text.contains(function)));
+        let functions = go_collections(self.with_authorizer.release());
+        let has_go_collections = texts.any(|text| functions.iter().any(|function| text.contains(function)));
         let expression = Expression { text: text.into(), program };
         Mutation { patch_type: mutation.patch_type, expression, constant, has_go_collections }
     }

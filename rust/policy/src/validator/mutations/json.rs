@@ -139,6 +139,19 @@ impl<'a> Writer<'_, 'a> {
         self.patch_type == PatchType::ApplyConfiguration
     }
 
+    /// Whether a list or map may be a library's result that upstream converts to another value than a literal.
+    fn may_be_go_collection(&self, value: Value<'a>) -> bool {
+        if !self.has_go_collections {
+            return false;
+        }
+        match (self.ctx.release(), value) {
+            (Release::V26, Value::List(elements)) => elements.iter().all(|element| matches!(element, Value::String(_))),
+            (Release::V26, _) => MapView::of(value).is_some_and(|map| map.is_empty()),
+            (_, Value::List(elements)) => elements.iter().any(is_input),
+            _ => false,
+        }
+    }
+
     /// Writes a Go value that is not JSON. Upstream rejects it, with an error that depends on the schema.
     fn placeholder<S: Serializer>(&self, serializer: S, kind: &str) -> Result<S::Ok, S::Error> {
         if !self.is_configuration() {
@@ -200,9 +213,7 @@ impl<'a> Part<'_, 'a> {
             (Value::Concat(_), Field) if writer.ctx.release() == Release::V26 => {
                 self.members(serializer, Element, TypeName::Unchecked)
             }
-            (Value::List(_) | Value::Map(_), Field) if writer.has_go_collections && may_be_go_collection(value) => {
-                unsupported()
-            }
+            (Value::List(_) | Value::Map(_), Field) if writer.may_be_go_collection(value) => unsupported(),
             // Since cel-go 0.33, `Value()` of joined lists is that of any other list.
             (Value::Concat(_), Field) if writer.ctx.release() >= Release::V33 => {
                 self.members(serializer, Element, self.type_name)
@@ -287,14 +298,6 @@ impl<'a> Part<'_, 'a> {
 
 fn is_scalar(value: Value<'_>) -> bool {
     matches!(value, Value::Bool(_) | Value::Int(_) | Value::Double(_) | Value::String(_))
-}
-
-/// Whether a value is a list of strings or an empty map.
-fn may_be_go_collection(value: Value<'_>) -> bool {
-    match value {
-        Value::List(elements) => elements.iter().all(|element| matches!(element, Value::String(_))),
-        _ => MapView::of(value).is_some_and(|map| map.is_empty()),
-    }
 }
 
 fn is_input(value: &Value<'_>) -> bool {
