@@ -444,6 +444,12 @@ impl<'a> RecordRef<'a> {
         RecordElements { record: self.record, next: first, end: first.wrapping_add(header.len) }
     }
 
+    /// The entries of a map or struct, in the order in which they are stored.
+    pub(crate) fn entries(&self) -> RecordEntries<'a> {
+        let header = self.header();
+        RecordEntries { record: self.record, header, positions: 0..header.len }
+    }
+
     /// Key and value at a position. `None` past the end and for a field that is not set.
     pub fn entry(&self, position: usize) -> Option<(&'a str, Value<'a>)> {
         let header = self.header();
@@ -470,6 +476,29 @@ impl<'a> RecordRef<'a> {
     #[inline]
     fn entry_value(&self, header: Cell, position: u32) -> Option<Value<'a>> {
         self.record.value(header.value_index(position))
+    }
+}
+
+/// Iterates over the entries of a map or struct, without fields that are not set.
+pub(crate) struct RecordEntries<'a> {
+    record: &'a Record<'a>,
+    header: Cell,
+    positions: std::ops::Range<u32>,
+}
+
+impl<'a> Iterator for RecordEntries<'a> {
+    type Item = (&'a str, Value<'a>);
+
+    #[inline(always)]
+    fn next(&mut self) -> Option<Self::Item> {
+        loop {
+            let position = self.positions.next()?;
+            let index = self.header.value_index(position);
+            let cell = self.record.cell(index)?;
+            if cell.tag != Tag::ABSENT {
+                return Some((self.record.key(self.header, position), self.record.present(cell, index)));
+            }
+        }
     }
 }
 

@@ -1,6 +1,7 @@
 //! Sizes of values, for `size()` and for costs.
 
 use crate::context::EvalContext;
+use crate::record::RecordEntries;
 use crate::value::{ListIter, ListView, MapOrder, MapView, Value};
 
 /// cel-go's `traits.Sizer.Size`: the number of code points, bytes, elements or entries. `None` if the value has no
@@ -51,56 +52,84 @@ pub fn code_points(text: &str) -> u64 {
 /// The cost of traversing a value in Kubernetes (`traversalCost` of the apiserver): a tenth of the bytes of each
 /// string, rounded down, and 1 for every other leaf. It is the cost of functions on lists, and of searches in strings.
 pub fn walk<'a>(ctx: &EvalContext<'a>, value: Value<'a>) -> u64 {
-    let tenth = |bytes: usize| (bytes as f64 * 0.1) as u64;
-    let mut total = 0u64;
+    let mut walk = Walk { ctx, total: 0 };
     let mut open: Vec<Open<'a>> = Vec::new();
-    let mut next = Some(value);
-    while let Some(value) = next {
-        if !ctx.step(1) {
-            return u64::MAX;
+    let mut next = walk.add(value);
+    loop {
+        match next {
+            Ok(()) => drop(open.pop()),
+            Err(Pause::Collection(value)) => open.extend(Open::of(ctx, value)),
+            Err(Pause::Limit) => return u64::MAX,
         }
+        let Some(innermost) = open.last_mut() else { return walk.total };
+        next = walk.add_parts(innermost);
+    }
+}
+
+/// The sum of a traversal so far.
+struct Walk<'c, 'a> {
+    ctx: &'c EvalContext<'a>,
+    total: u64,
+}
+
+/// Why a traversal does not go on with the next part of a list or map.
+enum Pause<'a> {
+    /// The parts of this list or map come first.
+    Collection(Value<'a>),
+    Limit,
+}
+
+impl<'a> Walk<'_, 'a> {
+    #[inline(always)]
+    fn add(&mut self, value: Value<'a>) -> Result<(), Pause<'a>> {
+        if !self.ctx.step(1) {
+            return Err(Pause::Limit);
+        }
+        let tenth = |bytes: usize| (bytes as f64 * 0.1) as u64;
         let cost = match value {
             Value::String(text) => tenth(text.len()),
             Value::Bytes(bytes) => tenth(bytes.len()),
-            _ => {
-                if let Some(list) = ListView::of(value) {
-                    open.push(Open::List(list.iter()));
-                    0
-                } else if let Some(map) = MapView::of(value) {
-                    open.push(Open::Map(map.order(ctx), 0));
-                    0
-                } else {
-                    1
-                }
-            }
+            _ if ListView::of(value).is_some() || MapView::of(value).is_some() => return Err(Pause::Collection(value)),
+            _ => 1,
         };
-        total = total.saturating_add(cost);
-        next = part(ctx, &mut open);
+        self.total = self.total.saturating_add(cost);
+        Ok(())
     }
-    total
+
+    /// Adds the remaining parts of a list or map.
+    fn add_parts(&mut self, open: &mut Open<'a>) -> Result<(), Pause<'a>> {
+        match open {
+            Open::List(elements) => elements.try_for_each(|element| self.add(element)),
+            Open::Record(entries) => entries.try_for_each(|(key, value)| {
+                self.add(Value::String(key))?;
+                self.add(value)
+            }),
+            Open::Map(order, met) => {
+                while let Some((key, value)) = order.entry(self.ctx, *met / 2) {
+                    *met += 1;
+                    self.add(if *met % 2 == 1 { key } else { value })?;
+                }
+                Ok(())
+            }
+        }
+    }
 }
 
 /// A list or map that is being traversed.
 enum Open<'a> {
     List(ListIter<'a>),
+    /// A sum does not need these entries in order, which would sort them.
+    Record(RecordEntries<'a>),
     /// The entries, and the number of keys and values visited so far.
     Map(MapOrder<'a>, usize),
 }
 
-/// The next part of the innermost list or map that has one.
-fn part<'a>(ctx: &EvalContext<'a>, open: &mut Vec<Open<'a>>) -> Option<Value<'a>> {
-    loop {
-        let part = match open.last_mut()? {
-            Open::List(list) => list.next(),
-            Open::Map(order, met) => {
-                let entry = order.entry(ctx, *met / 2);
-                *met += 1;
-                entry.map(|(key, value)| if *met % 2 == 1 { key } else { value })
-            }
-        };
-        if part.is_some() {
-            return part;
-        }
-        open.pop();
+impl<'a> Open<'a> {
+    fn of(ctx: &EvalContext<'a>, value: Value<'a>) -> Option<Open<'a>> {
+        Some(match MapView::of(value) {
+            Some(MapView::Record(record)) => Open::Record(record.entries()),
+            Some(map) => Open::Map(map.order(ctx), 0),
+            None => Open::List(ListView::of(value)?.iter()),
+        })
     }
 }
