@@ -145,7 +145,9 @@ func (e *Encoder) structFields(it *item) {
 	k := 0
 	out := e.reserve(2 * len(n.fields))
 	for i := range n.fields {
-		k = e.structField(it, out, k, first, i)
+		if !n.fields[i].isUnset(it.ptr) {
+			k = e.structField(it, out, k, first, i)
+		}
 	}
 	e.cells = e.cells[:first+k]
 	tag := tagOfStruct(it.flags)
@@ -156,12 +158,9 @@ func (e *Encoder) structFields(it *item) {
 }
 
 // structField writes key and value of a struct's i-th field to out[k] and out[k+1], unless it is left out, and returns
-// the next k. The children of the container begin at position first.
+// the next k. The children of the container begin at position first. The field must not be unset.
 func (e *Encoder) structField(it *item, out []cell, k, first, i int) int {
 	f := &it.node.fields[i]
-	if f.isUnset(it.ptr) {
-		return k
-	}
 	p := f.find(it.node.typ, it.ptr)
 	if p == nil {
 		return k

@@ -13,9 +13,8 @@ import (
 )
 
 // fieldsStep normalizes a *metav1.FieldsV1. It replaces the pointer, because other objects may share the fields.
-func (t Trip) fieldsStep(w *walk, v reflect.Value) {
-	fields := at[*metav1.FieldsV1](v)
-	if w.skipsFields || *fields == nil || isNormalized((*fields).GetRawBytes(), t == Structured) {
+func (t Trip) fieldsStep(w *walk, fields **metav1.FieldsV1) {
+	if w.skipsFields || isNormalized((*fields).GetRawBytes(), t == Structured) {
 		return
 	}
 	text, err := t.marshalFields(*fields)

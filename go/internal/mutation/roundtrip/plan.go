@@ -12,11 +12,11 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/structured-merge-diff/v6/value"
 
-	"github.com/celgate/celgate/go/internal/wire"
+	"github.com/celgate/celgate/go/internal/wire/visit"
 )
 
-// step applies the effect of the round trip to an addressable value. It is nil for types that are never affected.
-type step func(w *walk, v reflect.Value)
+// step applies the effect of the round trip to a value. It is nil for types that are never affected.
+type step = *visit.Visitor[walk]
 
 func unsupported(w *walk, _ reflect.Value) { w.require(false) }
 
@@ -37,9 +37,6 @@ func (t Trip) planOf(typ reflect.Type) step {
 	}
 	p := planner{trip: t, structs: map[reflect.Type]step{}}
 	plan := p.of(typ)
-	if plan == nil {
-		plan = func(*walk, reflect.Value) {}
-	}
 	plans[t].Store(typ, plan)
 	return plan
 }
@@ -54,105 +51,78 @@ func (p *planner) of(t reflect.Type) step {
 	if known, ok := scalarSteps[t]; ok {
 		return known
 	}
-	if t.Kind() == reflect.Pointer {
-		return p.ofPointer(t)
-	}
-	if HasOwnJSON(t) {
-		return unsupported
+	if !isSupported(t) {
+		return visit.Value(t, unsupported)
 	}
 	switch t.Kind() {
-	case reflect.Bool, reflect.Int, reflect.Int8, reflect.Int16, reflect.Int32, reflect.Int64,
-		reflect.Uint, reflect.Uint8, reflect.Uint16, reflect.Uint32, reflect.Uint64:
-		return nil
 	case reflect.Float32, reflect.Float64:
-		return floatStep
+		return visit.Value(t, floatStep)
 	case reflect.String:
 		if p.trip == JSON {
-			return stringStep
+			return visit.String(t, stringStep)
 		}
-		return nil
+	case reflect.Pointer:
+		return p.ofPointer(t)
 	case reflect.Slice:
-		return p.ofSlice(t)
+		return visit.Slice(t, p.of(t.Elem()))
 	case reflect.Map:
 		return p.ofMap(t)
 	case reflect.Struct:
 		return p.ofStruct(t)
 	case reflect.Interface:
-		return supportedIfZero
+		return visit.Value(t, supportedIfZero)
 	}
-	return unsupported
+	return nil
+}
+
+func isSupported(t reflect.Type) bool {
+	switch t.Kind() {
+	case reflect.Array, reflect.Chan, reflect.Func, reflect.Complex64, reflect.Complex128, reflect.Uintptr, reflect.UnsafePointer:
+		return false
+	}
+	return !HasOwnJSON(t)
 }
 
 func (p *planner) ofPointer(t reflect.Type) step {
 	if t == reflect.TypeFor[*metav1.FieldsV1]() {
-		return p.trip.fieldsStep
+		return visit.Func(p.trip.fieldsStep)
 	}
-	elem, isNull := p.of(t.Elem()), nullTest(t.Elem())
-	if elem == nil && isNull == nil {
-		return nil
-	}
-	return func(w *walk, v reflect.Value) {
-		if !v.IsNil() && w.require(isNull == nil || !isNull(v.Elem())) && elem != nil {
-			elem(w, v.Elem())
-		}
-	}
-}
-
-func (p *planner) ofSlice(t reflect.Type) step {
-	elem := p.of(t.Elem())
-	if elem == nil {
-		return nil
-	}
-	return func(w *walk, v reflect.Value) {
-		for i := range v.Len() {
-			elem(w, v.Index(i))
-		}
-	}
+	return visit.Pointer(t, visit.Sequence(supportedUnlessNull(t.Elem()), p.of(t.Elem())))
 }
 
 func (p *planner) ofMap(t reflect.Type) step {
 	if t.Key().Kind() != reflect.String || HasOwnJSON(t.Key()) {
-		return supportedIfZero
+		return visit.Value(t, supportedIfZero)
 	}
-	entries := p.ofEntries(t)
-	return func(w *walk, v reflect.Value) {
-		if v.IsNil() {
-			return
-		}
-		if !w.write {
-			w.maps = append(w.maps, v.Pointer())
-		}
-		if entries != nil {
-			entries(w, v)
-		}
-	}
+	return visit.Sequence(visit.MapAddress(t, (*walk).noteMap), p.ofEntries(t))
 }
 
 // ofEntries specializes the most common map types, because reflection allocates for each entry.
 func (p *planner) ofEntries(t reflect.Type) step {
-	key, elem := p.of(t.Key()), p.of(t.Elem())
+	checksKeys := p.trip == JSON
+	elem := p.of(t.Elem())
 	switch {
-	case key == nil && elem == nil:
+	case !checksKeys && elem == nil:
 		return nil
 	case t == reflect.TypeFor[map[string]string]():
-		return stringMapStep
+		return visit.Func(stringMapStep)
 	case t == reflect.TypeFor[corev1.ResourceList]():
-		return resourceListStep
+		return visit.Func(resourceListStep)
 	}
-	return func(w *walk, v reflect.Value) {
+	return visit.Value(t, func(w *walk, v reflect.Value) {
 		entry := reflect.New(t.Elem()).Elem()
 		for i := v.MapRange(); i.Next(); {
-			if key != nil {
-				key(w, i.Key())
+			if checksKeys {
+				stringStep(w, i.Key().String())
 			}
-			if before := w.changes; elem != nil {
-				entry.SetIterValue(i)
-				if elem(w, entry); w.write && w.changes > before {
-					v.SetMapIndex(i.Key(), entry)
-				}
+			before := w.changes
+			entry.SetIterValue(i)
+			elem.Visit(w, entry)
+			if w.write && w.changes > before {
+				v.SetMapIndex(i.Key(), entry)
 			}
 		}
-	}
+	})
 }
 
 func (p *planner) ofStruct(t reflect.Type) step {
@@ -160,8 +130,8 @@ func (p *planner) ofStruct(t reflect.Type) step {
 		return known
 	}
 	var plan step
-	// Recursive references get this step. plan ends up non-nil in that case, because it contains this step.
-	p.structs[t] = func(w *walk, v reflect.Value) { plan(w, v) }
+	// Recursive references get this step.
+	p.structs[t] = visit.Value(t, func(w *walk, v reflect.Value) { plan.Visit(w, v) })
 	plan = p.ofFields(t, map[string]bool{})
 	p.structs[t] = plan
 	return plan
@@ -169,44 +139,11 @@ func (p *planner) ofStruct(t reflect.Type) step {
 
 // ofFields returns the step for a struct. names holds the field names of the struct that embeds it.
 func (p *planner) ofFields(t reflect.Type, names map[string]bool) step {
-	type fieldStep struct {
-		index int
-		step  step
+	fields := make([]step, t.NumField())
+	for i := range fields {
+		fields[i] = visit.Field(t, i, p.ofField(t.Field(i), names))
 	}
-	var fields []fieldStep
-	// Most fields of most objects are nil or "".
-	skippable := wire.NewZeroProbe(t)
-	for i := range t.NumField() {
-		s := p.ofField(t.Field(i), names)
-		if s == nil {
-			continue
-		}
-		if keepsZero(s, t.Field(i).Type) {
-			skippable.Add(len(fields), i)
-		}
-		fields = append(fields, fieldStep{i, s})
-	}
-	if len(fields) == 0 {
-		return nil
-	}
-	return func(w *walk, v reflect.Value) {
-		skipped := skippable.Zeros(v)
-		for i, f := range fields {
-			if skipped>>i&1 == 0 {
-				f.step(w, v.Field(f.index))
-			}
-		}
-	}
-}
-
-// keepsZero reports whether a step does nothing to the zero value. It does not try structs, whose steps may be unfinished.
-func keepsZero(s step, t reflect.Type) bool {
-	if t.Kind() == reflect.Struct {
-		return false
-	}
-	w := walk{write: true}
-	s(&w, reflect.New(t).Elem())
-	return !w.unsupported && w.changes == 0
+	return visit.Sequence(fields...)
 }
 
 func (p *planner) ofField(f reflect.StructField, names map[string]bool) step {
@@ -215,52 +152,41 @@ func (p *planner) ofField(f reflect.StructField, names map[string]bool) step {
 	name, options := options[0], options[1:]
 	switch {
 	case !f.IsExported():
-		return supportedIfZero
+		return visit.Value(f.Type, supportedIfZero)
 	case tag == "-":
-		return clearValue
+		return visit.Value(f.Type, clearValue)
 	case f.Anonymous && name == "" && f.Type.Kind() == reflect.Struct && !HasOwnJSON(f.Type):
 		return p.ofFields(f.Type, names)
 	case name == "" && f.Anonymous, slices.Contains(options, "string"):
-		return unsupported
+		return visit.Value(f.Type, unsupported)
 	case name == "":
 		name = f.Name
 	}
 	if names[name] {
-		return unsupported
+		return visit.Value(f.Type, unsupported)
 	}
 	names[name] = true
 	s := p.of(f.Type)
 	if kind := f.Type.Kind(); slices.Contains(options, "omitempty") && (kind == reflect.Slice || kind == reflect.Map) {
-		s = omittingEmpty(s)
+		s = visit.ByLength(f.Type, visit.Value(f.Type, clearValue), s)
 	}
 	if slices.Contains(options, "omitzero") {
-		s = omittingZero(value.OmitZeroFunc(f.Type), s)
+		s = omittingZero(f.Type, s)
 	}
 	return s
 }
 
-func omittingEmpty(inner step) step {
-	return func(w *walk, v reflect.Value) {
-		switch {
-		case v.IsNil():
-		case v.Len() == 0:
-			clearValue(w, v)
-		case inner != nil:
-			inner(w, v)
-		}
-	}
-}
-
-func omittingZero(isOmitted func(reflect.Value) bool, inner step) step {
-	return func(w *walk, v reflect.Value) {
+func omittingZero(t reflect.Type, inner step) step {
+	isOmitted := value.OmitZeroFunc(t)
+	return visit.Value(t, func(w *walk, v reflect.Value) {
 		switch {
 		case isOmitted(v):
 			clearValue(w, v)
 		case inner != nil:
-			inner(w, v)
+			inner.Visit(w, v)
 			w.require(!isOmitted(v))
 		}
-	}
+	})
 }
 
 var customJSONInterfaces = []reflect.Type{

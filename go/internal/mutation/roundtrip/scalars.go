@@ -11,33 +11,33 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/util/intstr"
+
+	"github.com/celgate/celgate/go/internal/wire/visit"
 )
 
 // scalarSteps handle the types with a custom JSON encoding. Both round trips convert these through JSON.
 var scalarSteps = map[reflect.Type]step{
-	reflect.TypeFor[metav1.Time]():          func(w *walk, v reflect.Value) { w.truncate(&at[metav1.Time](v).Time, time.Second) },
-	reflect.TypeFor[metav1.MicroTime]():     func(w *walk, v reflect.Value) { w.truncate(&at[metav1.MicroTime](v).Time, time.Microsecond) },
-	reflect.TypeFor[resource.Quantity]():    quantityStep,
-	reflect.TypeFor[intstr.IntOrString]():   intOrStringStep,
+	reflect.TypeFor[metav1.Time]():          visit.Func(func(w *walk, t *metav1.Time) { w.truncate(&t.Time, time.Second) }),
+	reflect.TypeFor[metav1.MicroTime]():     visit.Func(func(w *walk, t *metav1.MicroTime) { w.truncate(&t.Time, time.Microsecond) }),
+	reflect.TypeFor[resource.Quantity]():    visit.Func(quantityStep),
+	reflect.TypeFor[intstr.IntOrString]():   visit.Func(intOrStringStep),
 	reflect.TypeFor[metav1.Duration]():      nil,
-	reflect.TypeFor[runtime.RawExtension](): supportedIfZero,
+	reflect.TypeFor[runtime.RawExtension](): visit.Value(reflect.TypeFor[runtime.RawExtension](), supportedIfZero),
 }
 
-func at[T any](v reflect.Value) *T { return v.Addr().Interface().(*T) }
-
-// nullTest returns the function that reports whether a value is null in JSON, nil if no value of the type is.
-func nullTest(t reflect.Type) func(reflect.Value) bool {
+// supportedUnlessNull rejects the values of a type that are null in JSON.
+func supportedUnlessNull(t reflect.Type) step {
 	switch t {
 	case reflect.TypeFor[metav1.Time]():
-		return func(v reflect.Value) bool { return at[metav1.Time](v).IsZero() }
+		return visit.Func(func(w *walk, t *metav1.Time) { w.require(!t.IsZero()) })
 	case reflect.TypeFor[metav1.MicroTime]():
-		return func(v reflect.Value) bool { return at[metav1.MicroTime](v).IsZero() }
+		return visit.Func(func(w *walk, t *metav1.MicroTime) { w.require(!t.IsZero()) })
 	case reflect.TypeFor[runtime.RawExtension]():
-		return reflect.Value.IsZero
+		return visit.Value(t, func(w *walk, v reflect.Value) { w.require(!v.IsZero()) })
 	}
 	switch t.Kind() {
 	case reflect.Pointer, reflect.Slice, reflect.Map, reflect.Interface:
-		return reflect.Value.IsNil
+		return visit.Value(t, func(w *walk, v reflect.Value) { w.require(!v.IsNil()) })
 	}
 	return nil
 }
@@ -68,8 +68,7 @@ func (w *walk) reparse(q resource.Quantity) (parsed resource.Quantity, write boo
 	return parsed, w.require(textOf(parsed) == text) && w.change()
 }
 
-func quantityStep(w *walk, v reflect.Value) {
-	q := at[resource.Quantity](v)
+func quantityStep(w *walk, q *resource.Quantity) {
 	if parsed, write := w.reparse(*q); write {
 		*q = parsed
 	}
@@ -78,18 +77,16 @@ func quantityStep(w *walk, v reflect.Value) {
 // textOf takes its argument by value, because String caches its result in the receiver.
 func textOf(q resource.Quantity) string { return q.String() }
 
-func resourceListStep(w *walk, v reflect.Value) {
-	list := *at[corev1.ResourceList](v)
-	for name, q := range list {
+func resourceListStep(w *walk, list *corev1.ResourceList) {
+	for name, q := range *list {
 		w.require(utf8.ValidString(string(name)))
 		if parsed, write := w.reparse(q); write {
-			list[name] = parsed
+			(*list)[name] = parsed
 		}
 	}
 }
 
-func intOrStringStep(w *walk, v reflect.Value) {
-	i := at[intstr.IntOrString](v)
+func intOrStringStep(w *walk, i *intstr.IntOrString) {
 	w.require(i.Type == intstr.Int && i.StrVal == "" || i.Type == intstr.String && i.IntVal == 0 && utf8.ValidString(i.StrVal))
 }
 
@@ -100,10 +97,10 @@ func floatStep(w *walk, v reflect.Value) {
 }
 
 // stringStep rejects invalid UTF-8, which a client can send in protobuf.
-func stringStep(w *walk, v reflect.Value) { w.require(utf8.ValidString(v.String())) }
+func stringStep(w *walk, text string) { w.require(utf8.ValidString(text)) }
 
-func stringMapStep(w *walk, v reflect.Value) {
-	for key, value := range *at[map[string]string](v) {
+func stringMapStep(w *walk, entries *map[string]string) {
+	for key, value := range *entries {
 		w.require(utf8.ValidString(key) && utf8.ValidString(value))
 	}
 }

@@ -52,7 +52,7 @@ func (t Trip) run(w *walk, object runtime.Object) {
 	}
 	v := reflect.ValueOf(object)
 	if w.require(v.Kind() == reflect.Pointer && !v.IsNil()) {
-		t.planOf(v.Type().Elem())(w, v.Elem())
+		t.planOf(v.Type().Elem()).Visit(w, v.Elem())
 	}
 }
 
@@ -81,6 +81,12 @@ type walk struct {
 	// maps are the addresses of the object's maps. Only a read-only walk collects them.
 	maps   []uintptr
 	buffer [16]uintptr
+}
+
+func (w *walk) noteMap(address uintptr) {
+	if !w.write {
+		w.maps = append(w.maps, address)
+	}
 }
 
 // change counts a value that the round trip changes, and reports whether to write it.
