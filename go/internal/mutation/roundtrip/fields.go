@@ -14,13 +14,28 @@ import (
 
 // fieldsStep normalizes a *metav1.FieldsV1. It replaces the pointer, because other objects may share the fields.
 func (t Trip) fieldsStep(w *walk, fields **metav1.FieldsV1) {
-	if w.skipsFields || isNormalized((*fields).GetRawBytes(), t == Structured) {
+	if w.skipsFields || *fields == nil {
 		return
 	}
-	text, err := t.marshalFields(*fields)
-	if w.require(err == nil && text[0] == '{') && !bytes.Equal(text, (*fields).GetRawBytes()) && w.change() {
-		*fields = metav1.NewFieldsV1(string(text))
+	replacement, supported := t.cachedNormalizeFields(*fields)
+	if w.require(supported) && replacement != "" && w.change() {
+		*fields = metav1.NewFieldsV1(replacement)
 	}
+}
+
+// normalizeFields returns the text of fields after the round trip, or "" if it stays the same.
+func (t Trip) normalizeFields(fields *metav1.FieldsV1) (replacement string, supported bool) {
+	if isNormalized(fields.GetRawBytes(), t == Structured) {
+		return "", true
+	}
+	text, err := t.marshalFields(fields)
+	if err != nil || text[0] != '{' {
+		return "", false
+	}
+	if bytes.Equal(text, fields.GetRawBytes()) {
+		return "", true
+	}
+	return string(text), true
 }
 
 func (t Trip) marshalFields(fields *metav1.FieldsV1) ([]byte, error) {

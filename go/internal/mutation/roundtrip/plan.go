@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"unicode/utf8"
 
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -59,7 +60,7 @@ func (p *planner) of(t reflect.Type) step {
 		return visit.Value(t, floatStep)
 	case reflect.String:
 		if p.trip == JSON {
-			return visit.String(t, stringStep)
+			return visit.InvalidString(t, unsupported) // which a client can send in protobuf
 		}
 	case reflect.Pointer:
 		return p.ofPointer(t)
@@ -112,9 +113,7 @@ func (p *planner) ofEntries(t reflect.Type) step {
 	return visit.Value(t, func(w *walk, v reflect.Value) {
 		entry := reflect.New(t.Elem()).Elem()
 		for i := v.MapRange(); i.Next(); {
-			if checksKeys {
-				stringStep(w, i.Key().String())
-			}
+			w.require(!checksKeys || utf8.ValidString(i.Key().String()))
 			before := w.changes
 			entry.SetIterValue(i)
 			elem.Visit(w, entry)
@@ -168,7 +167,7 @@ func (p *planner) ofField(f reflect.StructField, names map[string]bool) step {
 	names[name] = true
 	s := p.of(f.Type)
 	if kind := f.Type.Kind(); slices.Contains(options, "omitempty") && (kind == reflect.Slice || kind == reflect.Map) {
-		s = visit.ByLength(f.Type, visit.Value(f.Type, clearValue), s)
+		s = visit.IfEmpty(f.Type, clearValue, s)
 	}
 	if slices.Contains(options, "omitzero") {
 		s = omittingZero(f.Type, s)

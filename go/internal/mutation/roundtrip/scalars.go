@@ -3,6 +3,7 @@ package roundtrip
 import (
 	"math"
 	"reflect"
+	"slices"
 	"time"
 	"unicode/utf8"
 
@@ -59,13 +60,33 @@ func (w *walk) truncate(t *time.Time, precision time.Duration) {
 
 // reparse formats and parses a quantity, and reports whether to write the result back.
 func (w *walk) reparse(q resource.Quantity) (parsed resource.Quantity, write bool) {
+	if slices.Contains(w.stableQuantities, q) {
+		return q, false
+	}
 	text := textOf(q)
 	parsed, err := resource.ParseQuantity(text)
+	if !w.require(err == nil) {
+		return q, false
+	}
+	if parsed == q {
+		w.noteStable(q)
+		return q, false
+	}
 	// Large and precise values are behind a pointer, so == is not enough.
-	if !w.require(err == nil) || parsed == q || reflect.DeepEqual(parsed, q) {
+	if reflect.DeepEqual(parsed, q) {
 		return q, false
 	}
 	return parsed, w.require(textOf(parsed) == text) && w.change()
+}
+
+// maxStableQuantities keeps the search for a quantity faster than formatting and parsing it.
+const maxStableQuantities = 16
+
+func (w *walk) noteStable(q resource.Quantity) {
+	if len(w.stableQuantities) == maxStableQuantities {
+		w.stableQuantities = w.stableQuantities[:0]
+	}
+	w.stableQuantities = append(w.stableQuantities, q)
 }
 
 func quantityStep(w *walk, q *resource.Quantity) {
@@ -95,9 +116,6 @@ func floatStep(w *walk, v reflect.Value) {
 	f := v.Float()
 	w.require(!math.IsNaN(f) && !math.IsInf(f, 0) && (f != 0 || !math.Signbit(f)))
 }
-
-// stringStep rejects invalid UTF-8, which a client can send in protobuf.
-func stringStep(w *walk, text string) { w.require(utf8.ValidString(text)) }
 
 func stringMapStep(w *walk, entries *map[string]string) {
 	for key, value := range *entries {

@@ -4,7 +4,9 @@ import (
 	"reflect"
 	"slices"
 	"strings"
+	"sync"
 
+	"k8s.io/apimachinery/pkg/api/resource"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime"
 )
@@ -24,22 +26,24 @@ const (
 // Apply normalizes an object in place, as the round trip would. The object must be a deep copy, except that it may share the
 // FieldsV1 of its managedFields. Apply reports false if the object is unsupported; it may then be partially modified.
 func (t Trip) Apply(object runtime.Object) bool {
-	w := walk{write: true}
-	t.run(&w, object)
+	w := newWalk()
+	defer walks.Put(w)
+	w.write = true
+	t.run(w, object)
 	return !w.unsupported
 }
 
 // IsNoOp reports whether the round trip would leave an object unchanged.
-func (t Trip) IsNoOp(object runtime.Object) bool { return t.isNoOp(object, &walk{}) }
+func (t Trip) IsNoOp(object runtime.Object) bool { return t.isNoOp(object, false) }
 
 // IsStillNoOp is IsNoOp for an object whose managedFields are known to be normalized. Their FieldsV1, often the largest part of
 // an object, are not read again.
-func (t Trip) IsStillNoOp(object runtime.Object) bool {
-	return t.isNoOp(object, &walk{skipsFields: true})
-}
+func (t Trip) IsStillNoOp(object runtime.Object) bool { return t.isNoOp(object, true) }
 
-func (t Trip) isNoOp(object runtime.Object, w *walk) bool {
-	w.maps = w.buffer[:0]
+func (t Trip) isNoOp(object runtime.Object, skipsFields bool) bool {
+	w := newWalk()
+	defer walks.Put(w)
+	w.skipsFields = skipsFields
 	t.run(w, object)
 	slices.Sort(w.maps)
 	return !w.unsupported && w.changes == 0 && len(slices.Compact(w.maps)) == len(w.maps)
@@ -79,8 +83,17 @@ type walk struct {
 	unsupported bool
 	changes     int
 	// maps are the addresses of the object's maps. Only a read-only walk collects them.
-	maps   []uintptr
-	buffer [16]uintptr
+	maps []uintptr
+	// stableQuantities are known to survive a round trip. They outlast the walk, as the next one mostly has the same object.
+	stableQuantities []resource.Quantity
+}
+
+var walks = sync.Pool{New: func() any { return new(walk) }}
+
+func newWalk() *walk {
+	w := walks.Get().(*walk)
+	*w = walk{maps: w.maps[:0], stableQuantities: w.stableQuantities}
+	return w
 }
 
 func (w *walk) noteMap(address uintptr) {

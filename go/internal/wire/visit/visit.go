@@ -16,31 +16,9 @@ type Visitor[S any] struct {
 	steps []step[S]
 }
 
-// step visits the part of a value at an offset.
-type step[S any] struct {
-	call   func(state *S, part unsafe.Pointer)
-	offset uint32
-	// skipsNil skips the call if the part's first word is nil. Most fields of most objects are.
-	skipsNil bool
-}
-
-// sliceHeader is the start of a slice's representation.
-type sliceHeader struct {
-	first  unsafe.Pointer
-	length uintptr
-}
-
 // Visit visits an addressable value.
 func (v *Visitor[S]) Visit(state *S, value reflect.Value) {
 	run(v.stepsFor(value.Type()), state, unsafe.Pointer(value.UnsafeAddr()))
-}
-
-func run[S any](steps []step[S], state *S, value unsafe.Pointer) {
-	for _, s := range steps {
-		if part := unsafe.Add(value, s.offset); !s.skipsNil || *(*unsafe.Pointer)(part) != nil {
-			s.call(state, part)
-		}
-	}
 }
 
 func (v *Visitor[S]) stepsFor(t reflect.Type) []step[S] {
@@ -53,44 +31,45 @@ func (v *Visitor[S]) stepsFor(t reflect.Type) []step[S] {
 	return v.steps
 }
 
-// single returns a visitor with one step, which skips nil. kind is the kind that t must have.
-func single[S any](t reflect.Type, kind reflect.Kind, call func(*S, unsafe.Pointer)) *Visitor[S] {
+// single returns a visitor with one step. kind is the kind that t must have.
+func single[S any](t reflect.Type, kind reflect.Kind, o op, with operands[S]) *Visitor[S] {
 	if t.Kind() != kind {
 		panic(fmt.Sprintf("visit: %v is not a %v", t, kind))
 	}
-	skipsNil := kind == reflect.Pointer || kind == reflect.Slice || kind == reflect.Map || kind == reflect.String
-	return &Visitor[S]{t, []step[S]{{call: call, skipsNil: skipsNil}}}
+	return &Visitor[S]{t, []step[S]{{op: o, operands: &with}}}
 }
 
-// Func calls f for a value, unless that is a nil pointer, slice or map. It may also skip an empty string.
+func withReflection[S any](t reflect.Type, f func(*S, reflect.Value)) func(*S, unsafe.Pointer) {
+	return func(state *S, value unsafe.Pointer) { f(state, reflect.NewAt(t, value).Elem()) }
+}
+
+// Func calls f for a value.
 func Func[S, T any](f func(*S, *T)) *Visitor[S] {
 	t := reflect.TypeFor[T]()
-	return single(t, t.Kind(), func(state *S, value unsafe.Pointer) { f(state, (*T)(value)) })
+	return single(t, t.Kind(), opAlways, operands[S]{call: func(state *S, value unsafe.Pointer) { f(state, (*T)(value)) }})
 }
 
-// Value calls f for each value, nil ones included. It is as slow as reflection.
+// Value is Func for a type that is only known at run time. It is as slow as reflection.
 func Value[S any](t reflect.Type, f func(*S, reflect.Value)) *Visitor[S] {
-	call := func(state *S, value unsafe.Pointer) { f(state, reflect.NewAt(t, value).Elem()) }
-	return &Visitor[S]{t, []step[S]{{call: call}}}
+	return single(t, t.Kind(), opAlways, operands[S]{call: withReflection(t, f)})
 }
 
-// String is Func for any string type.
-func String[S any](t reflect.Type, f func(*S, string)) *Visitor[S] {
-	return single(t, reflect.String, func(state *S, value unsafe.Pointer) { f(state, *(*string)(value)) })
+// InvalidString calls f for a string that is not UTF-8.
+func InvalidString[S any](t reflect.Type, f func(*S, reflect.Value)) *Visitor[S] {
+	return single(t, reflect.String, opInvalidString, operands[S]{call: withReflection(t, f)})
 }
 
 // MapAddress calls f with the address that identifies a map, unless the map is nil.
 func MapAddress[S any](t reflect.Type, f func(*S, uintptr)) *Visitor[S] {
-	return single(t, reflect.Map, func(state *S, value unsafe.Pointer) { f(state, *(*uintptr)(value)) })
+	return single(t, reflect.Map, opUnlessNil, operands[S]{call: func(state *S, value unsafe.Pointer) { f(state, *(*uintptr)(value)) }})
 }
 
-// Pointer visits the target of a pointer.
+// Pointer visits the target of a pointer, unless the pointer is nil.
 func Pointer[S any](t reflect.Type, target *Visitor[S]) *Visitor[S] {
 	if target == nil {
 		return nil
 	}
-	steps := target.stepsFor(t.Elem())
-	return single(t, reflect.Pointer, func(state *S, value unsafe.Pointer) { run(steps, state, *(*unsafe.Pointer)(value)) })
+	return single(t, reflect.Pointer, opPointer, operands[S]{inner: target.stepsFor(t.Elem())})
 }
 
 // Slice visits each element of a slice.
@@ -98,38 +77,16 @@ func Slice[S any](t reflect.Type, element *Visitor[S]) *Visitor[S] {
 	if element == nil {
 		return nil
 	}
-	steps := element.stepsFor(t.Elem())
-	size := t.Elem().Size()
-	return single(t, reflect.Slice, func(state *S, value unsafe.Pointer) {
-		slice := *(*sliceHeader)(value)
-		for i := range slice.length {
-			run(steps, state, unsafe.Add(slice.first, i*size))
-		}
-	})
+	return single(t, reflect.Slice, opSlice, operands[S]{inner: element.stepsFor(t.Elem()), elementSize: t.Elem().Size()})
 }
 
-// ByLength selects the visitor for a slice or map by whether it is empty. It skips a nil one.
-func ByLength[S any](t reflect.Type, empty, nonEmpty *Visitor[S]) *Visitor[S] {
-	emptySteps := empty.stepsFor(t)
-	nonEmptySteps := nonEmpty.stepsFor(t)
-	kind := reflect.Slice
+// IfEmpty calls f for an empty slice or map, and visits any other with otherwise. It skips a nil one.
+func IfEmpty[S any](t reflect.Type, f func(*S, reflect.Value), otherwise *Visitor[S]) *Visitor[S] {
+	with := operands[S]{call: withReflection(t, f), inner: otherwise.stepsFor(t)}
 	if t.Kind() == reflect.Map {
-		kind = reflect.Map
+		return single(t, reflect.Map, opEmptyMap, with)
 	}
-	return single(t, kind, func(state *S, value unsafe.Pointer) {
-		if isEmpty(kind, value) {
-			run(emptySteps, state, value)
-		} else {
-			run(nonEmptySteps, state, value)
-		}
-	})
-}
-
-func isEmpty(kind reflect.Kind, value unsafe.Pointer) bool {
-	if kind == reflect.Map {
-		return len(*(*map[string]string)(value)) == 0 // the place of a map's length does not depend on its type
-	}
-	return (*sliceHeader)(value).length == 0
+	return single(t, reflect.Slice, opEmptySlice, with)
 }
 
 // Field visits the field of a struct that has the given index.

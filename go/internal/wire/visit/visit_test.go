@@ -23,14 +23,15 @@ type sample struct {
 func TestVisitsSelectedPartsInOrder(t *testing.T) {
 	root := reflect.TypeFor[sample]()
 	items, values := root.Field(1).Type, root.Field(3).Type
-	names := Field(reflect.TypeFor[item](), 1, String(reflect.TypeFor[name](), func(seen *[]any, text string) { *seen = append(*seen, text) }))
+	invalid := InvalidString(reflect.TypeFor[name](), func(seen *[]any, v reflect.Value) { *seen = append(*seen, v.String()[1:]) })
+	names := Field(reflect.TypeFor[item](), 1, invalid)
 	empty := func(seen *[]any, v reflect.Value) { *seen = append(*seen, v.Kind()) }
 	addresses := MapAddress(values, func(seen *[]any, address uintptr) { *seen = append(*seen, address) })
 	visitor := Sequence(
 		Field(root, 0, Func(func(seen *[]any, count *int8) { *seen = append(*seen, *count) })),
-		Field(root, 1, ByLength(items, Value(items, empty), Slice(items, Pointer(items.Elem(), names)))),
+		Field(root, 1, IfEmpty(items, empty, Slice(items, Pointer(items.Elem(), names)))),
 		Field(root, 2, names),
-		Field(root, 3, Sequence(ByLength(values, Value(values, empty), nil), nil, addresses)),
+		Field(root, 3, Sequence(IfEmpty(values, empty, nil), nil, addresses)),
 	)
 	none, one := map[int]item{}, map[int]item{1: {}}
 	for _, test := range []struct {
@@ -39,7 +40,10 @@ func TestVisitsSelectedPartsInOrder(t *testing.T) {
 	}{
 		{sample{}, []any{int8(0)}},
 		{sample{Items: make([]*item, 0, 1), Values: none}, []any{int8(0), reflect.Slice, reflect.Map, reflect.ValueOf(none).Pointer()}},
-		{sample{2, []*item{{Name: "a"}, nil, {Name: "b"}}, item{Name: "c"}, one}, []any{int8(2), "a", "b", "c", reflect.ValueOf(one).Pointer()}},
+		{
+			sample{2, []*item{{Name: "\xffa"}, nil, {Name: "valid"}, {Name: "\xffb"}}, item{Name: "\xffc"}, one},
+			[]any{int8(2), "a", "b", "c", reflect.ValueOf(one).Pointer()},
+		},
 	} {
 		var seen []any
 		visitor.Visit(&seen, reflect.ValueOf(&test.value).Elem())
