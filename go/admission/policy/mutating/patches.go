@@ -1,11 +1,8 @@
 package mutating
 
 import (
-	"hash/maphash"
-	"math/rand/v2"
 	"slices"
 	"strings"
-	"sync/atomic"
 	"unicode/utf8"
 
 	v1 "k8s.io/api/admissionregistration/v1"
@@ -57,19 +54,6 @@ func (c jsonChange) apply(object runtime.Object) (runtime.Object, jsonpatch.Outc
 	return c.Apply(object)
 }
 
-// patchCache holds patches that a mutation has evaluated to, by their hashes. Most expressions produce few different ones: they
-// differ in the number of containers, for instance.
-type patchCache struct {
-	// sets are selected by the hash. In a full set, a new patch replaces a random one.
-	sets      [8][4]atomic.Pointer[preparedPatch]
-	patchType v1.PatchType
-}
-
-// largePatch is the size in bytes from which patches share one place in the cache, which bounds its memory.
-const largePatch = 1 << 10
-
-var patchSeed = maphash.MakeSeed()
-
 // preparedPatch is a patch prepared for objects of one kind.
 type preparedPatch struct {
 	text      string
@@ -80,34 +64,15 @@ type preparedPatch struct {
 	change  change
 }
 
-// prepare parses and compiles a patch for objects of o's kind.
-func (c *patchCache) prepare(text string, o *object) *preparedPatch {
-	places := c.sets[0][:1]
-	if len(text) < largePatch {
-		places = c.sets[maphash.String(patchSeed, text)%uint64(len(c.sets))][:]
-	}
-	var place *atomic.Pointer[preparedPatch]
-	for i := range places {
-		known := places[i].Load()
-		if known == nil {
-			place = &places[i]
-			break
-		}
-		if known.text == text && known.kind == o.VersionedKind && known.converter == o.converter {
-			return known
-		}
-	}
-	if place == nil {
-		place = &places[rand.N(len(places))]
-	}
-	prepared := &preparedPatch{text: strings.Clone(text), kind: o.VersionedKind, converter: o.converter, general: parsePatch(c.patchType, text)}
+// preparePatch parses and compiles a patch for objects of o's kind.
+func preparePatch(patchType v1.PatchType, text string, o *object) *preparedPatch {
+	prepared := &preparedPatch{text: strings.Clone(text), kind: o.VersionedKind, converter: o.converter, general: parsePatch(patchType, text)}
 	switch parsed := prepared.general.(type) {
 	case configuration:
 		prepared.change = newConfigurationChange(parsed, o.VersionedObject.Object(), o.converter)
 	case operations:
 		prepared.change = newJSONChange(parsed, o.VersionedObject.Object())
 	}
-	place.Store(prepared)
 	return prepared
 }
 
