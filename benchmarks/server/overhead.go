@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"regexp"
+	"slices"
 	"time"
 
 	"github.com/celgate/celgate/go/benchmarks/realistic"
@@ -42,7 +43,7 @@ func runOverhead(ctx context.Context, o *options) error {
 	}
 	pods := realistic.PodCreations()
 	for _, s := range servers {
-		if err := s.storeAll(ctx, pods.Setup); err != nil {
+		if err := s.storeAll(ctx, slices.Concat(pods.Setup, mutations.Setup)); err != nil {
 			return err
 		}
 	}
