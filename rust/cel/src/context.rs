@@ -18,6 +18,7 @@ use caches::Caches;
 use interrupt::Interrupt;
 
 pub use budget::{MEMORY_LIMIT, STEP_LIMIT, used};
+pub(crate) use caches::Traversal;
 
 /// Why an evaluation stopped. No operator absorbs a halt.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

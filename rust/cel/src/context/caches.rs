@@ -4,7 +4,7 @@ use std::cell::{Cell, OnceCell};
 
 use super::EvalContext;
 use crate::path_cache::{PathCache, RecordPaths};
-use crate::record::Record;
+use crate::record::{Record, RecordRef};
 use crate::regex::{Patterns, Regex};
 
 /// The caches of a context.
@@ -18,6 +18,16 @@ pub(crate) struct Caches<'a> {
     kept_patterns: Option<&'a Patterns>,
     /// Where paths of fields lead in the record of the request.
     pub(crate) paths: Option<RecordPaths<'a>>,
+    /// Mutations often call `list.indexOf(element)` for each element, and each call is charged for a traversal.
+    pub(crate) last_traversal: Cell<Option<Traversal<'a>>>,
+}
+
+/// A finished traversal of a list or map.
+#[derive(Clone, Copy)]
+pub(crate) struct Traversal<'a> {
+    pub(crate) of: RecordRef<'a>,
+    pub(crate) cost: u64,
+    pub(crate) steps: u64,
 }
 
 impl<'a> EvalContext<'a> {

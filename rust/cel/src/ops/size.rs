@@ -1,6 +1,6 @@
 //! Sizes of values, for `size()` and for costs.
 
-use crate::context::EvalContext;
+use crate::context::{EvalContext, Traversal};
 use crate::record::RecordEntries;
 use crate::value::{ListIter, ListView, MapOrder, MapView, Value};
 
@@ -52,24 +52,27 @@ pub fn code_points(text: &str) -> u64 {
 /// The cost of traversing a value in Kubernetes (`traversalCost` of the apiserver): a tenth of the bytes of each
 /// string, rounded down, and 1 for every other leaf. It is the cost of functions on lists, and of searches in strings.
 pub fn walk<'a>(ctx: &EvalContext<'a>, value: Value<'a>) -> u64 {
-    let mut walk = Walk { ctx, total: 0 };
-    let mut open: Vec<Open<'a>> = Vec::new();
-    let mut next = walk.add(value);
-    loop {
-        match next {
-            Ok(()) => drop(open.pop()),
-            Err(Pause::Collection(value)) => open.extend(Open::of(ctx, value)),
-            Err(Pause::Limit) => return u64::MAX,
-        }
-        let Some(innermost) = open.last_mut() else { return walk.total };
-        next = walk.add_parts(innermost);
+    let record = match value {
+        Value::Record(record) if !ctx.takes_no_shortcuts => Some(record),
+        _ => None,
+    };
+    if let Some(last) = ctx.caches.last_traversal.get()
+        && record.is_some_and(|record| record.same(&last.of))
+    {
+        return if ctx.step(last.steps) { last.cost } else { u64::MAX };
     }
+    let Some(Walk { total, steps, .. }) = Walk::through(ctx, value) else { return u64::MAX };
+    if let Some(of) = record {
+        ctx.caches.last_traversal.set(Some(Traversal { of, cost: total, steps }));
+    }
+    total
 }
 
 /// The sum of a traversal so far.
 struct Walk<'c, 'a> {
     ctx: &'c EvalContext<'a>,
     total: u64,
+    steps: u64,
 }
 
 /// Why a traversal does not go on with the next part of a list or map.
@@ -79,12 +82,29 @@ enum Pause<'a> {
     Limit,
 }
 
-impl<'a> Walk<'_, 'a> {
+impl<'c, 'a> Walk<'c, 'a> {
+    /// Traverses a value. `None` if that exceeds the limit of steps.
+    fn through(ctx: &'c EvalContext<'a>, value: Value<'a>) -> Option<Self> {
+        let mut walk = Walk { ctx, total: 0, steps: 0 };
+        let mut open: Vec<Open<'a>> = Vec::new();
+        let mut next = walk.add(value);
+        loop {
+            match next {
+                Ok(()) => drop(open.pop()),
+                Err(Pause::Collection(value)) => open.extend(Open::of(ctx, value)),
+                Err(Pause::Limit) => return None,
+            }
+            let Some(innermost) = open.last_mut() else { return Some(walk) };
+            next = walk.add_parts(innermost);
+        }
+    }
+
     #[inline(always)]
     fn add(&mut self, value: Value<'a>) -> Result<(), Pause<'a>> {
         if !self.ctx.step(1) {
             return Err(Pause::Limit);
         }
+        self.steps += 1;
         let tenth = |bytes: usize| (bytes as f64 * 0.1) as u64;
         let cost = match value {
             Value::String(text) => tenth(text.len()),
