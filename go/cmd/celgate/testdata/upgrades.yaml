@@ -123,6 +123,13 @@
   to: "1.38"
   validation: "lists.range(1000).all(i, object.missing.contains(variables.long + variables.long) || true)"
   spec: {variables: [{name: long, expression: "lists.range(2000).map(i, 'aaaaaaaaaa').join()"}]}
+- cause: sliced-lists
+  to: "1.38"
+  validation: "object.spec.containers.slice(0, 1).all(c, c.name != '')"
+- cause: sliced-lists
+  change: unknown
+  to: "1.38"
+  mutation: "[JSONPatch{op: 'add', path: '/spec', value: Object.spec{containers: object.spec.containers.slice(0, 1)}}]"
 - cause: joined-lists
   change: unknown
   to: "1.38"

@@ -27,7 +27,7 @@ type cause struct {
 }
 
 // fallbackCauses are the names of the causes for which the core falls back.
-var fallbackCauses = []string{"joined-lists", "empty-list"}
+var fallbackCauses = []string{"joined-lists", "empty-list", "sliced-lists"}
 
 // overLimit matches the errors of cost limits. It is also the message of a cost that only comes close.
 const overLimit = "cost limit exceeded|out of cost budget"
@@ -56,6 +56,9 @@ var causes = []cause{
 	{38, `\btype\b`, "compilation", "type-types", "the checker tells the types of types apart", "wrap the type in dyn()"},
 	{37, `[(,=&|!<>+]\s*\.[a-zA-Z]`, "", "hidden-name", "a name with a leading dot is never the variable of a loop", "rename the loop's variable"},
 	{37, `(?i)indexOf\s*\(.*,`, "", "index-of", "a search for '' beyond the end of a string gives its length instead of the offset", "test for '' first"},
+	{38, `\.(slice|reverse)\s*\(`, `unsupported conversion to ref\.Val|no such overload: \w+\(list|` + fallsBack, "sliced-lists",
+		"slice and reverse cannot read the structs in a built-in object's list, and a patch cannot have a null in their result",
+		"select the elements with transformList, as in list.transformList(i, e, i < 2, e)"},
 	{37, "JSONPatch", `type conversion error from .* to '\*structpb\.Value'`, "patch-values",
 		"a list, map or struct of a built-in param, of the namespace or of the request cannot be the value of a JSON patch",
 		"copy it, as in params.data.transformMap(k, v, v)"},
