@@ -46,7 +46,8 @@ Search for differences from upstream (SEED=1)
 
 Maintain
   make corpus                   download the public policies that benchmarks and tests use to build/corpus
-  make bench                    measure upstream's plugins and celgate's; results go to benchmarks/results
+  make bench                    measure celgate beside upstream, and write all of benchmarks/results
+  make bench-server             only whole servers; bench-server-realistic leaves out synthetic policies
   make bench-realistic          only realistic policies in one process, with those of CELGATE_CORPUS
   make bench-repository         measure the command on generated repositories
   make bench-expressions        measure the evaluator alone

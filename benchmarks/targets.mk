@@ -3,16 +3,21 @@
 # The directory for the results. Each version but the default has its own.
 bench_results := benchmarks/results$(if $(filter-out $(default_kubernetes),$(KUBERNETES)),/kubernetes-$(KUBERNETES))
 
-# Measures the evaluator alone beside others and in criterion, then both plugins in one binary, then whole servers with
-# each engine. Takes about half an hour once built. BENCH_FLAGS,
-# SERVER_FLAGS and EXPRESSIONS_FLAGS add flags; --help lists them. Go does not notice a changed core library, so
-# programs that are linked with it are removed first.
+# Writes all committed results, one after the other. BENCH_FLAGS, SERVER_FLAGS and EXPRESSIONS_FLAGS add flags; --help lists them.
 .PHONY: bench
-bench: server bench-expressions bench-program
-	$(CARGO) bench --locked -p celgate-cel -p celgate-policy
+bench: bench-program
+	$(MAKE) bench-server-realistic
 	$(BIN)/bench --out=$(bench_results) $(BENCH_FLAGS)
-	$(MAKE) bench-server
+	$(MAKE) bench-expressions
+ifneq ($(KUBERNETES),$(default_kubernetes))
+	@echo 'The command is not measured: it has one build for all versions.'
+else ifeq ($(wildcard $(CELGATE_CORPUS)/pod-security-standards),)
+	@echo 'The command is not measured: it needs the policies of make corpus.'
+else
+	$(MAKE) bench-repository BENCH_FLAGS=
+endif
 
+# Go does not notice a changed core library, so the program is removed first.
 .PHONY: bench-program
 bench-program: lib patched-apiserver
 	rm -f $(BIN)/bench
@@ -34,10 +39,15 @@ bench-expressions: prerequisites
 bench-server-program: patched-apiserver
 	cd benchmarks && $(GO) build -modfile=../build/benchmarks.mod $(shared_build_flags) -o ../$(BIN)/bench-server ./server
 
-.PHONY: bench-server
-bench-server: server etcd bench-server-program
+# What realistic policies add to a whole server, and their time in the plugins.
+.PHONY: bench-server-realistic
+bench-server-realistic: server etcd bench-server-program
 	$(BIN)/bench-server --overhead --rounds=5 --round-time=5s --out=$(bench_results) $(SERVER_FLAGS)
 	$(BIN)/bench-server --realistic --rounds=5 --out=$(bench_results) $(SERVER_FLAGS)
+
+# The same, and synthetic policies under load.
+.PHONY: bench-server
+bench-server: bench-server-realistic
 	$(BIN)/bench-server --out=$(bench_results) $(SERVER_FLAGS)
 	$(BIN)/bench-server --mutating --out=$(bench_results) $(SERVER_FLAGS)
 

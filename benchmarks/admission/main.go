@@ -1,9 +1,7 @@
 // Command bench compares celgate's admission plugins for policies and webhooks with upstream's. Both run in this
 // process and get the same policies and requests. All decisions are compared, and rounds are interleaved.
 //
-// A separate program measures the previous version of upstream on the same workloads.
-//
-// The command prints a line for each workload, and writes admission.json, admission.md and plots.
+// The command prints a line for each workload, and writes admission.json, admission.md and policies.svg.
 package main
 
 import (
@@ -29,7 +27,7 @@ func main() {
 	filter := flag.String("filter", "", "measure only workloads whose names match this regular expression")
 	cores := flag.Bool("cores", true, "also measure throughput with one and with several threads")
 	policies := flag.Int("memory-policies", 1000, "number of policies for the measurement of memory; with 0, memory is not measured")
-	redraw := flag.Bool("redraw", false, "do not measure, but write the table and plots again from admission.json")
+	redraw := flag.Bool("redraw", false, "do not measure, but write the table and the plot again from admission.json")
 	child := flag.String("memory-child", "", "for internal use: print the memory that this engine uses")
 	flag.Parse()
 	klog.LogToStderr(false)

@@ -16,31 +16,8 @@ var colours = map[string]color.Color{
 	"celgate":  color.RGBA{R: 0x1f, G: 0x77, B: 0xb4, A: 0xff},
 }
 
-// plotRatios draws ratio.svg and policies.svg. ratio.svg has for each workload the CPU time of upstream, divided by
-// that of celgate. policies.svg has the CPU time by number of matching policies.
-func plotRatios(r *report, dir string) error {
-	bars := plot.New()
-	bars.Title.Text = "CPU time of upstream, divided by that of celgate"
-	bars.X.Scale, bars.X.Tick.Marker = plot.LogScale{}, plot.LogTicks{Prec: -1}
-	bars.X.Min = 1
-	var names []string
-	for i, one := range r.Results {
-		if one.Engine != "celgate" {
-			continue
-		}
-		bar, err := plotter.NewLine(plotter.XYs{{X: 1, Y: float64(i / 2)}, {X: max(one.Ratio.Median, 1), Y: float64(i / 2)}})
-		if err != nil {
-			return err
-		}
-		bar.Color, bar.Width = colours["celgate"], vg.Points(8)
-		bars.Add(bar)
-		names = append(names, one.Workload)
-	}
-	bars.NominalY(names...)
-	bars.Y.Padding = vg.Points(20)
-	if err := bars.Save(7*vg.Inch, vg.Length(len(names))*vg.Points(18)+vg.Inch, filepath.Join(dir, "ratio.svg")); err != nil {
-		return err
-	}
+// plotScaling draws policies.svg, which has the CPU time by number of matching policies.
+func plotScaling(r *report, dir string) error {
 	lines := plot.New()
 	lines.Title.Text, lines.X.Label.Text, lines.Y.Label.Text = "One request", "matching policies", "CPU time, µs"
 	lines.X.Scale, lines.Y.Scale = plot.LogScale{}, plot.LogScale{}

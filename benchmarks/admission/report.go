@@ -36,10 +36,10 @@ func (r *report) write(dir string) error {
 	if err := measurement.Write(dir, "admission", r, r.markdown()); err != nil {
 		return err
 	}
-	return plotRatios(r, dir)
+	return plotScaling(r, dir)
 }
 
-// redrawReport writes admission.md and the plots again from the admission.json in dir.
+// redrawReport writes admission.md and the plot again from the admission.json in dir.
 func redrawReport(dir string) error {
 	r := &report{}
 	if err := measurement.Read(dir, "admission", r); err != nil {
