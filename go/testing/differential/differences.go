@@ -34,7 +34,7 @@ func (c *Compiled) isKnown(upstream, ours string) bool {
 		return strings.Contains(ours, "\tinternal error: ") && cost(upstream) == cost(ours)
 	}
 	// Where upstream cannot convert a part of a built-in object, its text contains the part as Go prints it.
-	if before, _, found := strings.Cut(ours, "unsupported conversion to ref.Val: (struct)"); found {
+	if before, _, found := strings.Cut(ours, unconvertedStruct); found {
 		return strings.HasPrefix(upstream, before+"unsupported conversion to ref.Val: (")
 	}
 	// If a map key is itself an error, the core returns that error.
@@ -120,6 +120,9 @@ func knownOfMessages(upstream, ours string) bool {
 	// A list of built-in objects is not bytes. Upstream panics.
 	return goPanic.MatchString(upstream) && strings.HasPrefix(ours, "error\t")
 }
+
+// unconvertedStruct is the core's error for a struct in the result of slice or reverse, in Kubernetes 1.38.
+const unconvertedStruct = "unsupported conversion to ref.Val: (struct)"
 
 var (
 	// builtInPart matches the conversion error of a part of a built-in object. If there are several such parts,

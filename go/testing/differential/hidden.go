@@ -26,9 +26,9 @@ func (c *Compiled) hidesKnown(in *input) bool {
 			return false
 		}
 		upstream, ours := EvaluateUpstream(part.Program, in.activation), part.evaluateOurs(scratch, in)
-		// No expression can read the text of an error.
+		// No expression can read the text of an error, also if the error is an element.
 		onlyText := strings.HasPrefix(upstream, "error\t") && strings.HasPrefix(ours, "error\t") && cost(upstream) == cost(ours)
-		return upstream != ours && !onlyText && part.isKnown(upstream, ours)
+		return upstream != ours && !onlyText && !strings.Contains(ours, unconvertedStruct) && part.isKnown(upstream, ours)
 	})
 }
 

@@ -1,7 +1,7 @@
 //! The interface between function libraries and the evaluator: implementations and their costs.
 
 mod definition;
-mod guard;
+pub(crate) mod guard;
 mod table;
 
 pub use definition::{Definition, Output};

@@ -10,6 +10,7 @@ use crate::ops::number;
 use crate::path_cache::PathEnd;
 use crate::plan::{Attribute, Base, Constant, Hint, Name, Qualifier, QualifierKind};
 use crate::record::{Place, RecordRef};
+use crate::release::Release;
 use crate::value::{LazyMap, ListView, MapView, Value};
 
 /// The result of a selection.
@@ -396,6 +397,13 @@ fn lookup<'a>(ctx: &EvalContext<'a>, object: Value<'a>, key: Value<'a>) -> Found
     }
     if let Some(map) = MapView::of(object) {
         return match map.find(ctx, key) {
+            // Since cel-go 0.33, its own maps have `FindStringKey` and `FindInt64Key`, which do not look at the value.
+            Some(error @ Value::Error(_))
+                if ctx.release() >= Release::V33
+                    && matches!((map, key), (MapView::Entries(_), Value::String(_) | Value::Int(_))) =>
+            {
+                Found::Value(error)
+            }
             Some(error @ (Value::Error(_) | Value::Halt)) => Found::Fail(error),
             Some(value) => Found::Value(value),
             None => Found::Missing(None),

@@ -5,11 +5,12 @@ use super::fold::Builder;
 use super::rules::Rules;
 use crate::cost::{Cost, LIST_CREATE};
 use crate::function::Shape;
+use crate::function::guard::Guard;
 use crate::library::comprehensions::{MAP_INSERT, insert_into};
 use crate::library::standard::operators::not_strictly_false;
 use crate::ops::arithmetic;
 use crate::plan::{Call, Operation};
-use crate::value::{ListView, MapView, Traits, Value};
+use crate::value::{ListView, Traits, Value};
 
 impl<'a, R: Rules> Machine<'a, '_, R> {
     pub(super) fn call(&mut self, index: u32) -> Value<'a> {
@@ -177,7 +178,7 @@ impl<'a, R: Rules> Machine<'a, '_, R> {
 
     fn insert(&mut self, place: u32, entry: &[Value<'a>]) -> Value<'a> {
         if let [update] = entry
-            && !matches!(MapView::of(*update), Some(MapView::Entries(_) | MapView::Record(_)))
+            && !Guard::passes_map(self.ctx, &Guard::Any, &Guard::Any, *update)
         {
             let ty = update.type_name();
             return self.ctx.errorf(format_args!("no such overload: {MAP_INSERT}(map, {ty})"));

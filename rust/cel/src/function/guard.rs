@@ -8,7 +8,7 @@ use crate::value::{ListView, MapView, Value};
 /// The values that a parameter accepts.
 #[derive(Clone, Debug)]
 pub(crate) enum Guard {
-    /// Any value. Since cel-go 0.33, that excludes an error in a list.
+    /// Any value. Since cel-go 0.33, that excludes an error in a list or map.
     Any,
     /// A value of this kind.
     Kind(Kind),
@@ -39,16 +39,20 @@ impl Guard {
             Guard::List(element) => {
                 ListView::of(value).is_some_and(|list| list.get(0).is_none_or(|first| element.passes(ctx, first)))
             }
-            Guard::Map(key, element) => match MapView::of(value) {
-                Some(MapView::Lazy(_)) | None => false,
-                Some(map) => {
-                    if matches!((&**key, &**element), (Guard::Any, Guard::Any)) {
-                        return true;
-                    }
-                    let first = map.order(ctx).entry(ctx, 0);
-                    first.is_none_or(|(k, v)| key.passes(ctx, k) && element.passes(ctx, v))
-                }
-            },
+            Guard::Map(key, element) => Guard::passes_map(ctx, key, element, value),
+        }
+    }
+
+    /// Whether a value passes the guard of maps with these guards for keys and values.
+    pub(crate) fn passes_map<'a>(ctx: &EvalContext<'a>, key: &Guard, element: &Guard, value: Value<'a>) -> bool {
+        match (MapView::of(value), key, element) {
+            (Some(MapView::Lazy(_)) | None, ..) => false,
+            // Its first entry would need a sort, and upstream's is a random one.
+            (Some(MapView::Record(map)), Guard::Any, Guard::Any) if map.stored_len() > 1 => true,
+            (Some(map), ..) => {
+                let first = map.order(ctx).entry(ctx, 0);
+                first.is_none_or(|(k, v)| key.passes(ctx, k) && element.passes(ctx, v))
+            }
         }
     }
 }

@@ -121,7 +121,7 @@ impl<'c, 'a> Walk<'c, 'a> {
         match open {
             Open::List(elements) => elements.try_for_each(|element| self.add(element)),
             Open::Record(entries) => entries.try_for_each(|(key, value)| {
-                self.add(Value::String(key))?;
+                self.add(Value::String(key))?; // a string pauses only at the limit
                 self.add(value)
             }),
             Open::Map(order, met) => {

@@ -80,6 +80,8 @@ pub(crate) fn is_in<'a>(ctx: &EvalContext<'a>, element: Value<'a>, container: Va
     }
     match MapView::of(container) {
         Some(map @ (MapView::Entries(_) | MapView::Record(_))) => match map.find(ctx, element) {
+            // Only Kubernetes' own maps look at the value.
+            Some(Value::Error(_)) if matches!(map, MapView::Entries(_)) => Value::Bool(true),
             Some(error @ (Value::Error(_) | Value::Halt)) => error,
             found => Value::Bool(found.is_some()),
         },
