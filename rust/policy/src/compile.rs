@@ -4,6 +4,7 @@
 pub(crate) mod analysis;
 mod compiled;
 pub(crate) mod environment;
+mod go_collections;
 pub(crate) mod inputs;
 mod mutation;
 pub(crate) mod projection;
@@ -22,6 +23,7 @@ use celgate_cel::types::Type;
 use celgate_k8s::environment::Version;
 use celgate_k8s::types::{OptionalVariables, variable_type};
 
+pub(crate) use self::go_collections::GoCollections;
 use crate::api::{self, NamedExpression, PatchType, PolicySpec};
 use environment::Environments;
 use inputs::Input;
@@ -84,9 +86,7 @@ pub(crate) struct Mutation {
     pub(crate) expression: Expression,
     /// Keeps the patch if the expression is a literal, and so always gives the same. `None` for other expressions.
     pub(crate) constant: Option<OnceLock<Patch>>,
-    /// Whether the value can contain a list or map that a library has made, and that upstream converts by its Go
-    /// type. Values do not tell them from literals.
-    pub(crate) has_go_collections: bool,
+    pub(crate) go_collections: GoCollections,
 }
 
 /// What a mutation evaluates to.
@@ -143,7 +143,7 @@ impl Program {
         errors.filter(|(_, error)| *error != celgate_cel::message::open::UNSUPPORTED)
     }
 
-    /// Whether no earlier mutation can make an evaluation stale: it reads no object, and it has no match conditions.
+    /// Whether no earlier mutation can make an evaluation stale: it does not read `object`, and has no match conditions.
     pub(crate) fn is_independent(&self) -> bool {
         self.conditions.is_empty() && !self.reads.intersects(Reads::OBJECT)
     }

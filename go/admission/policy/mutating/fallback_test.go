@@ -86,6 +86,7 @@ func TestWhichMutationsFallBack(t *testing.T) {
 		{name: "map", expression: "Object{metadata: Object.metadata{annotations: object.metadata.labels}}"},
 		{name: "typed-map", expression: "Object{metadata: Object.metadata{annotations: object.metadata.labels}}", typed: true},
 		{name: "empty-list", expression: "Object{spec: Object.spec{initContainers: [], volumes: []}}"},
+		{name: "names-in-strings", expression: "Object{spec: Object.spec{volumes: object.spec.volumes.filter(v, v.name != 'reverse-protobuf')}}"},
 		{name: "whole-double", expression: "Object{spec: Object.spec{priority: 2.0}}"},
 		{name: "quantity", expression: "Object{spec: Object.spec{overhead: {'cpu': '0.5'}}}"},
 
@@ -106,10 +107,12 @@ func TestWhichMutationsFallBack(t *testing.T) {
 	// Kubernetes 1.36 does not convert the lists of libraries, and makes a map of a struct in an optional.
 	split := mutation{name: "split", expression: "Object{metadata: Object.metadata{finalizers: 'a/b,c/d'.split(',')}}"}
 	optional := mutation{name: "optional-struct", expression: "Object{?spec: has(object.spec) ? optional.of(Object.spec{hostname: 'a'}) : optional.none()}"}
+	message := mutation{name: "message", expression: "Object{metadata: Object.metadata{labels: google.protobuf.Struct{fields: {'a': 'b'}}}}"}
 	if serverversion.Minor < 37 {
+		message.fails, message.fallback = true, trace.FallbackValue
 		split.fails, split.fallback, optional.fallback = true, trace.FallbackValue, trace.FallbackStruct
 	}
-	for _, test := range append(tests, split, optional) {
+	for _, test := range append(tests, split, optional, message) {
 		t.Run(test.name, func(t *testing.T) {
 			t.Parallel()
 			var conditions []string

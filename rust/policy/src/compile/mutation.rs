@@ -7,23 +7,11 @@ use std::sync::OnceLock;
 
 use celgate_cel::ast::{Expr, ExprKind};
 use celgate_cel::message::open::UNSUPPORTED;
-use celgate_cel::release::Release;
 use celgate_cel::types::Type;
 use celgate_k8s::mutation::{JSON_PATCH, OBJECT};
 
-use super::{Compiled, Compiler, Expression, Mutation, checked, structs};
+use super::{Compiled, Compiler, Expression, GoCollections, Mutation, checked, structs};
 use crate::api::{self, PatchType};
-
-/// The functions whose results upstream converts in another way than the lists and maps of literals.
-fn go_collections(release: Release) -> &'static [&'static str] {
-    match release {
-        // They return a Go list of strings, or a map of such lists, which is not converted.
-        Release::V26 => &["split", "findAll", "getQuery", "validate"],
-        // For an input's list, they return a list of the same Go type, which is converted as the input's is.
-        _ if release >= Release::V33 => &["slice", "reverse"],
-        _ => &[],
-    }
-}
 
 impl Compiler {
     pub(super) fn mutation(&mut self, mutation: &api::Mutation, variables: &[api::NamedExpression]) -> Mutation {
@@ -36,11 +24,10 @@ impl Compiler {
             Ok((program, is_constant)) => (Ok(program), is_constant.then(OnceLock::new)),
             Err(error) => (Err(error), None),
         };
-        let mut texts = variables.iter().map(|variable| &*variable.expression).chain([text]);
-        let functions = go_collections(self.with_authorizer.release());
-        let has_go_collections = texts.any(|text| functions.iter().any(|function| text.contains(function)));
+        let texts = variables.iter().map(|variable| &*variable.expression).chain([text]);
+        let go_collections = GoCollections::of(self.with_authorizer.release(), texts);
         let expression = Expression { text: text.into(), program };
-        Mutation { patch_type: mutation.patch_type, expression, constant, has_go_collections }
+        Mutation { patch_type: mutation.patch_type, expression, constant, go_collections }
     }
 
     /// Compiles the expression of a patch, and reports whether it always gives the same.

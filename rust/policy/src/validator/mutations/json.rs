@@ -15,7 +15,7 @@ use celgate_k8s::mutation::OBJECT;
 use serde::ser::{Error, Serialize, SerializeMap, Serializer};
 
 use crate::api::PatchType;
-use crate::compile::Mutation;
+use crate::compile::{GoCollections, Mutation};
 use crate::report::{Fallback, Patch};
 
 /// The greatest int that is a number in a JSON patch (cel-go's `maxIntJSON`).
@@ -36,9 +36,8 @@ const PLACEHOLDER: &str = "$go";
 
 /// Writes a patch.
 pub(super) fn write<'a>(ctx: &EvalContext<'a>, value: Value<'a>, mutation: &Mutation) -> Patch<String> {
-    let &Mutation { patch_type, has_go_collections, .. } = mutation;
-    let writer =
-        Writer { ctx, patch_type, has_go_collections, depth: Cell::new(0), has_placeholders: Cell::new(false) };
+    let &Mutation { patch_type, go_collections, .. } = mutation;
+    let writer = Writer { ctx, patch_type, go_collections, depth: Cell::new(0), has_placeholders: Cell::new(false) };
     let mut text = Bounded(Vec::with_capacity(128));
     let mut serializer = serde_json::Serializer::new(&mut text);
     let written = match (patch_type, ListView::of(value)) {
@@ -123,8 +122,7 @@ impl TypeName<'_> {
 struct Writer<'w, 'a> {
     ctx: &'w EvalContext<'a>,
     patch_type: PatchType,
-    /// See [`Mutation::has_go_collections`].
-    has_go_collections: bool,
+    go_collections: GoCollections,
     /// The number of values that are being written. An error leaves it as it is.
     depth: Cell<u32>,
     has_placeholders: Cell<bool>,
@@ -137,19 +135,6 @@ impl<'a> Writer<'_, 'a> {
 
     fn is_configuration(&self) -> bool {
         self.patch_type == PatchType::ApplyConfiguration
-    }
-
-    /// Whether a list or map may be a library's result that upstream converts to another value than a literal.
-    fn may_be_go_collection(&self, value: Value<'a>) -> bool {
-        if !self.has_go_collections {
-            return false;
-        }
-        match (self.ctx.release(), value) {
-            (Release::V26, Value::List(elements)) => elements.iter().all(|element| matches!(element, Value::String(_))),
-            (Release::V26, _) => MapView::of(value).is_some_and(|map| map.is_empty()),
-            (_, Value::List(elements)) => elements.iter().any(is_input),
-            _ => false,
-        }
     }
 
     /// Writes a Go value that is not JSON. Upstream rejects it, with an error that depends on the schema.
@@ -213,7 +198,7 @@ impl<'a> Part<'_, 'a> {
             (Value::Concat(_), Field) if writer.ctx.release() == Release::V26 => {
                 self.members(serializer, Element, TypeName::Unchecked)
             }
-            (Value::List(_) | Value::Map(_), Field) if writer.may_be_go_collection(value) => unsupported(),
+            (_, Field) if writer.go_collections.may_include(value) => unsupported(),
             // Since cel-go 0.33, `Value()` of joined lists is that of any other list.
             (Value::Concat(_), Field) if writer.ctx.release() >= Release::V33 => {
                 self.members(serializer, Element, self.type_name)
