@@ -62,7 +62,7 @@ func (d *dispatcher) admit(ctx context.Context, a admission.Attributes, o admiss
 	if err != nil {
 		return d.applyFailurePolicy(a, o, s, err)
 	}
-	if plan.Empty || !plan.PlainMode && canSkipPass(a, plan) {
+	if plan.Empty {
 		return nil
 	}
 	state := d.statePool.Get().(*requestState)

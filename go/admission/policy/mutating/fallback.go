@@ -26,8 +26,6 @@ type evaluator struct {
 	fallback func() upstream.PolicyEvaluator
 	// hasLoggedFallback limits the log to one line for each version of the policy.
 	hasLoggedFallback atomic.Bool
-	// canFailOnReinvocation is true if the policy can fail in a second pass even when it is not reinvoked.
-	canFailOnReinvocation bool
 }
 
 func newEvaluator(policy *Policy) any {
@@ -36,11 +34,10 @@ func newEvaluator(policy *Policy) any {
 		patches[i].patchType = policy.Spec.Mutations[i].PatchType
 	}
 	return &evaluator{
-		name:                  policy.Name,
-		reinvoked:             isReinvoked(policy),
-		patches:               patches,
-		fallback:              sync.OnceValue(func() upstream.PolicyEvaluator { return ordered.Compile(policy) }),
-		canFailOnReinvocation: len(policy.Spec.MatchConditions) > 0 || policy.Spec.ParamKind != nil,
+		name:      policy.Name,
+		reinvoked: isReinvoked(policy),
+		patches:   patches,
+		fallback:  sync.OnceValue(func() upstream.PolicyEvaluator { return ordered.Compile(policy) }),
 	}
 }
 

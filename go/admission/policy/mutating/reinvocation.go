@@ -1,15 +1,11 @@
 package mutating
 
 import (
-	"slices"
-
 	v1 "k8s.io/api/admissionregistration/v1"
 	apiequality "k8s.io/apimachinery/pkg/api/equality"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apiserver/pkg/admission"
-
-	"github.com/celgate/celgate/go/internal/dispatch"
 )
 
 // reinvocations tracks the policies to reinvoke when other plugins or policies change the object after them. It mirrors
@@ -56,22 +52,6 @@ func reinvocationsOf(a admission.Attributes, s *snapshot) *reinvocations {
 	r := &reinvocations{context: context, snapshot: s}
 	context.SetValue(PluginName, r)
 	return r
-}
-
-// canSkipPass reports whether a pass has nothing to do: no policy needs reinvocation, the same policies match as before, and no
-// match condition, param lookup or conversion of the changed object can fail.
-func canSkipPass(a admission.Attributes, plan *plan) bool {
-	context := a.GetReinvocationContext()
-	if !context.IsReinvoke() || plan.Needs.ObjectLabels || plan.Needs.NamespaceLabels {
-		return false
-	}
-	if known, ok := context.Value(PluginName).(*reinvocations); ok && len(known.due)+len(known.waiting) > 0 {
-		return false
-	}
-	if slices.ContainsFunc(plan.Matches, func(match dispatch.Match) bool { return match.Kind != a.GetKind() }) {
-		return false
-	}
-	return !slices.ContainsFunc(plan.States, func(state any) bool { return state.(*evaluator).canFailOnReinvocation })
 }
 
 // begin starts a pass. If other plugins have changed the object, the waiting policies become due.

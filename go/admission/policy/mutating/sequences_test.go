@@ -212,6 +212,27 @@ func TestSmallSequencesAsInPlainMode(t *testing.T) {
 	}
 }
 
+// A policy that is created or deleted between the passes has the same effect in both modes.
+func TestChangesBetweenPassesAsInPlainMode(t *testing.T) {
+	var objects []runtime.Object
+	for _, small := range smallPolicies {
+		objects = slices.Concat(objects, small.objects(0), small.objects(1))
+	}
+	normal := newSequenceRunner(t, plainmode.Normal, objects)
+	plain := newSequenceRunner(t, plainmode.Plain, objects)
+	for _, first := range smallPolicies {
+		for _, second := range smallPolicies {
+			a, b := first.name+"-0", second.name+"-1"
+			for _, passes := range [][][]string{{{a}, {a, b}}, {{a}, {b, a}}, {{a, b}, {b}}} {
+				got, want := normal.admit(t, passes...), plain.admit(t, passes...)
+				if diff := objecttest.Diff(got.pod, want.pod); diff != "" || got.end != want.end {
+					t.Fatalf("%s: %s\nnormal mode: %s\nplain mode:  %s", passes, diff, got.end, want.end)
+				}
+			}
+		}
+	}
+}
+
 // Upstream remembers which policies to reinvoke by name, and not their reinvocationPolicy.
 func TestPolicyThatChangesToNeverIsStillReinvoked(t *testing.T) {
 	before := smallPolicy{name: "changes", mutations: []string{appending("'a'")}, reinvoked: true}
@@ -231,7 +252,7 @@ func TestChainOfChangesIsEvaluatedOnce(t *testing.T) {
 	for position := range length {
 		small := smallPolicy{name: "chain", mutations: []string{appending("'a'")}}
 		if position == 0 {
-			small.condition = "request.name == 'a'" // which keeps the second pass from being skipped
+			small.condition = "request.name == 'a'" // which the second pass evaluates
 		}
 		objects, names = append(objects, small.objects(position)...), append(names, fmt.Sprint("chain-", position))
 	}
