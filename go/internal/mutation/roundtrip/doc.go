@@ -18,6 +18,7 @@
 //   - a pointer to a value that is null in JSON, such as the zero time
 //   - a quantity whose text changes again when it is parsed
 //   - a RawExtension with content, or another type with a custom JSON encoding that scalars.go does not handle
+//   - a Go type that the two round trips treat differently, such as uint64 or a map whose keys are not strings
 //   - for the JSON round trip: invalid UTF-8, or in a custom resource a whole float64 or a top-level field such as "Kind"
 //     (IsTypeField)
 package roundtrip

@@ -3,6 +3,7 @@ package roundtrip
 import (
 	"encoding"
 	"encoding/json"
+	"maps"
 	"reflect"
 	"slices"
 	"strings"
@@ -36,7 +37,7 @@ func (t Trip) planOf(typ reflect.Type) step {
 	if known, ok := plans[t].Load(typ); ok {
 		return known.(step)
 	}
-	p := planner{trip: t, structs: map[reflect.Type]step{}}
+	p := planner{trip: t, known: map[reflect.Type]step{}}
 	plan := p.of(typ)
 	plans[t].Store(typ, plan)
 	return plan
@@ -44,15 +45,27 @@ func (t Trip) planOf(typ reflect.Type) step {
 
 // planner builds the steps for a type and all types in it.
 type planner struct {
-	trip    Trip
-	structs map[reflect.Type]step
+	trip  Trip
+	known map[reflect.Type]step
 }
 
 func (p *planner) of(t reflect.Type) step {
+	if known, ok := p.known[t]; ok {
+		return known
+	}
+	var plan step
+	// Recursive references get this step.
+	p.known[t] = visit.Value(t, func(w *walk, v reflect.Value) { plan.Visit(w, v) })
+	plan = p.build(t)
+	p.known[t] = plan
+	return plan
+}
+
+func (p *planner) build(t reflect.Type) step {
 	if known, ok := scalarSteps[t]; ok {
 		return known
 	}
-	if !isSupported(t) {
+	if !p.supports(t) {
 		return visit.Value(t, unsupported)
 	}
 	switch t.Kind() {
@@ -76,10 +89,16 @@ func (p *planner) of(t reflect.Type) step {
 	return nil
 }
 
-func isSupported(t reflect.Type) bool {
+func (p *planner) supports(t reflect.Type) bool {
 	switch t.Kind() {
 	case reflect.Array, reflect.Chan, reflect.Func, reflect.Complex64, reflect.Complex128, reflect.Uintptr, reflect.UnsafePointer:
 		return false
+	case reflect.Uint64:
+		return p.trip == JSON && !HasOwnJSON(t) // structured-merge-diff panics
+	case reflect.Pointer:
+		return t.Elem().Kind() != reflect.Pointer
+	case reflect.Map:
+		return t.Key().Kind() == reflect.String && !HasOwnJSON(t.Key()) && !HasOwnJSON(t)
 	}
 	return !HasOwnJSON(t)
 }
@@ -92,9 +111,6 @@ func (p *planner) ofPointer(t reflect.Type) step {
 }
 
 func (p *planner) ofMap(t reflect.Type) step {
-	if t.Key().Kind() != reflect.String || HasOwnJSON(t.Key()) {
-		return visit.Value(t, supportedIfZero)
-	}
 	return visit.Sequence(visit.MapAddress(t, (*walk).noteMap), p.ofEntries(t))
 }
 
@@ -125,15 +141,18 @@ func (p *planner) ofEntries(t reflect.Type) step {
 }
 
 func (p *planner) ofStruct(t reflect.Type) step {
-	if known, ok := p.structs[t]; ok {
-		return known
+	names := map[string]bool{}
+	plan := p.ofFields(t, names)
+	if p.trip == Structured && !hasStructuredFields(t, names) {
+		return visit.Value(t, unsupported)
 	}
-	var plan step
-	// Recursive references get this step.
-	p.structs[t] = visit.Value(t, func(w *walk, v reflect.Value) { plan.Visit(w, v) })
-	plan = p.ofFields(t, map[string]bool{})
-	p.structs[t] = plan
 	return plan
+}
+
+// hasStructuredFields reports whether structured-merge-diff finds exactly these fields in a struct. Its rules for embedded
+// fields depend on its version.
+func hasStructuredFields(t reflect.Type, names map[string]bool) bool {
+	return maps.EqualFunc(names, value.TypeReflectEntryOf(t).Fields(), func(bool, *value.FieldCacheEntry) bool { return true })
 }
 
 // ofFields returns the step for a struct. names holds the field names of the struct that embeds it.
@@ -150,6 +169,8 @@ func (p *planner) ofField(f reflect.StructField, names map[string]bool) step {
 	options := strings.Split(tag, ",")
 	name, options := options[0], options[1:]
 	switch {
+	case !f.IsExported() && p.trip == Structured:
+		return visit.Value(f.Type, unsupported) // FromUnstructured panics
 	case !f.IsExported():
 		return visit.Value(f.Type, supportedIfZero)
 	case tag == "-":
@@ -195,5 +216,5 @@ var customJSONInterfaces = []reflect.Type{
 
 // HasOwnJSON reports whether a type has a custom JSON encoding, which cannot be derived from its fields.
 func HasOwnJSON(t reflect.Type) bool {
-	return slices.ContainsFunc(customJSONInterfaces, reflect.PointerTo(t).Implements)
+	return t == reflect.TypeFor[json.Number]() || slices.ContainsFunc(customJSONInterfaces, reflect.PointerTo(t).Implements)
 }

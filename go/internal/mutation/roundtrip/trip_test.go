@@ -144,6 +144,39 @@ func TestUnsupportedObjects(t *testing.T) {
 	}
 }
 
+type box[T any] struct {
+	metav1.TypeMeta `json:",inline"`
+	Value           T `json:"value"`
+}
+
+func (*box[T]) DeepCopyObject() runtime.Object { panic("round trips do not copy") }
+
+func boxed[T any](value T) runtime.Object { return &box[T]{Value: value} }
+
+// Aggregated servers can have any Go type. Where the real trip fails or panics for one, Apply must not support it.
+func TestUnusualTypesAreUnsupportedOrExact(t *testing.T) {
+	type tree map[string]tree
+	type embedding struct{ corev1.LocalObjectReference }
+	type inlining struct {
+		Named part `json:",inline"`
+	}
+	type hiding struct{ hidden int }
+	for _, object := range []runtime.Object{
+		boxed(json.Number("")), boxed(json.Number("x")), boxed(map[bool]string(nil)), boxed(uint64(1)), boxed(uint32(1)), boxed(new(new(1))),
+		boxed(tree{"a": {"b": {}}}), boxed(embedding{corev1.LocalObjectReference{Name: "a"}}), boxed(inlining{part{Names: []string{"a"}}}),
+		boxed(hiding{hidden: 0}), boxed(float32(0.1)), boxed([]struct{}{{}}),
+	} {
+		for trip := range roundtrip.Count {
+			if !trip.Apply(object) {
+				continue
+			}
+			if d := objecttest.Diff(object, actually(t, trip, object)); d != "" {
+				t.Errorf("trip %d, %T: %s", trip, object, d)
+			}
+		}
+	}
+}
+
 // The defaults of a Job without labels give it the map of its template.
 func TestTripsDoNotKeepSharedMaps(t *testing.T) {
 	shared := map[string]string{"a": "b"}
