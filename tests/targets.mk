@@ -29,7 +29,7 @@ test-all: test test-go test-server test-celgate test-rust test-c conformance tes
 test-quick: server demo-program celgate-module
 	cd go && $(go_test) ./...
 	cd go/testing && $(go_test) ./harness ./plugins/...
-	cd benchmarks && $(go_test) ./corpus
+	cd benchmarks && $(go_test) ./corpus ./realistic
 	$(server_test) . ./internal/bootstrap ./internal/controllers ./internal/e2e ./internal/manifests ./internal/policystatus
 	$(celgate_test) . ./internal/changes ./internal/config ./internal/lint ./internal/live ./internal/policyset
 	$(compare_cases) --sample=23

@@ -40,7 +40,10 @@ func realisticWorkloads() ([]*workloads.Workload, error) {
 		s.close()
 		warnings := strings.Join(s.decisions, "\n")
 		admitted := rollout.Admitted(func(policy string) bool { return strings.Contains(warnings, "Policy '"+policy+"'") })
-		all = append(all, inProcess(admitted), violated)
+		if len(admitted.Policies) > 0 {
+			all = append(all, inProcess(admitted))
+		}
+		all = append(all, violated)
 	}
 	mutations, err := realistic.PodMutations()
 	if err != nil {

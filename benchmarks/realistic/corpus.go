@@ -41,7 +41,7 @@ func publicLibraries() (all []*Workload, err error) {
 		return nil, err
 	}
 	if len(paths) == 0 {
-		fmt.Fprintf(os.Stderr, "public policies are not measured: CELGATE_CORPUS=%q has no files */*.json\n", os.Getenv("CELGATE_CORPUS"))
+		fmt.Fprintf(os.Stderr, "only celgate's own validating policies are measured: CELGATE_CORPUS=%q has no files */*.json\n", os.Getenv("CELGATE_CORPUS"))
 	}
 	for _, path := range paths {
 		if source := filepath.Base(filepath.Dir(path)); len(all) == 0 || all[len(all)-1].Source != source {
@@ -53,6 +53,11 @@ func publicLibraries() (all []*Workload, err error) {
 		}
 		if err := all[len(all)-1].addValidating(path); err != nil {
 			return nil, fmt.Errorf("%s: %w", path, err)
+		}
+	}
+	for _, w := range all {
+		if w.leftOut > 0 {
+			fmt.Fprintf(os.Stderr, "%s: %d of %d policies are not measured, as they have no rule for Pods\n", w.Source, w.leftOut, w.leftOut+len(w.Policies))
 		}
 	}
 	return slices.DeleteFunc(all, func(w *Workload) bool { return len(w.Policies) == 0 }), nil
@@ -70,9 +75,20 @@ func (w *Workload) addValidating(path string) error {
 			Params *Object `json:"params"`
 		} `json:"cases"`
 	}
-	if err := json.Unmarshal(content, &file); err != nil || !matches(file.Policy, "pods") {
+	if err := json.Unmarshal(content, &file); err != nil {
 		return err
 	}
+	if file.Policy == nil {
+		return errors.New(`the file has no field "policy": write {"policy": POLICY}`)
+	}
+	if !matches(file.Policy, "pods") {
+		w.leftOut++
+		return nil
+	}
+	// A server refuses to create an exported policy that has these.
+	file.Policy.SetResourceVersion("")
+	file.Policy.SetUID("")
+	file.Policy.SetManagedFields(nil)
 	w.Policies = append(w.Policies, file.Policy)
 	if len(file.Cases) > 0 && file.Cases[0].Params != nil {
 		file.Cases[0].Params.SetName(file.Policy.GetName() + "-params")
@@ -106,6 +122,12 @@ func readMutating(directory string) (*Workload, error) {
 	w, parseErr := parse("corpus", filepath.Base(directory), policy)
 	if err := errors.Join(policyErr, objectsErr, caseErr, decodeErr, parseErr, yaml.Unmarshal(update, &request)); err != nil {
 		return nil, err
+	}
+	if len(w.Policies) == 0 || len(w.Bindings) == 0 {
+		return nil, errors.New("policy.yaml must have a policy and its binding")
+	}
+	if len(objects) == 0 {
+		return nil, errors.New("objects.yaml has no objects")
 	}
 	w.Mutating = true
 	for _, request.Object = range objects {

@@ -28,6 +28,8 @@ type Workload struct {
 	Setup              []*Object
 	Policies, Bindings []*Object
 	Requests           []Request
+	// leftOut counts the policies of a library that no request can match.
+	leftOut int
 }
 
 // Request creates an object, or patches it if Update is set.

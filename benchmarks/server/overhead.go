@@ -30,6 +30,10 @@ func runOverhead(ctx context.Context, o *options) error {
 	if err != nil {
 		return err
 	}
+	libraries = slices.DeleteFunc(libraries, func(w *realistic.Workload) bool { return !only.MatchString(w.String()) })
+	if len(libraries) == 0 {
+		return fmt.Errorf("-filter=%s matches no library of validating policies: their names are LIBRARY/rollout", o.filter)
+	}
 	mutations, err := selectMutations(o.mutations)
 	if err != nil {
 		return err
@@ -53,9 +57,6 @@ func runOverhead(ctx context.Context, o *options) error {
 		r.Mutations = append(r.Mutations, policy.GetName())
 	}
 	for _, library := range libraries {
-		if !only.MatchString(library.String()) {
-			continue
-		}
 		results, err := run.measureLibrary(ctx, library, mutations)
 		if err != nil {
 			return fmt.Errorf("%s: %w", library.Source, err)

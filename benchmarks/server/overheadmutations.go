@@ -43,7 +43,7 @@ func selectMutations(pattern string) (*realistic.Workload, error) {
 		}
 	}
 	if len(selected.Policies) == 0 {
-		return nil, fmt.Errorf("no mutating policy for Pods matches %q", pattern)
+		return nil, fmt.Errorf("-mutations=%s matches no mutating policy for Pods: select all of the corpus with -mutations=^corpus/", pattern)
 	}
 	return selected, nil
 }

@@ -28,6 +28,8 @@ type pluginResult struct {
 
 func (r *pluginResult) ratio() float64 { return r.UpstreamNs.Median / r.CelgateNs.Median }
 
+const pluginTableHeader = "| workload | policies | upstream | celgate | ratio | denied objects | fallbacks |\n| --- | ---: | ---: | ---: | ---: | ---: | ---: |\n"
+
 func (r *pluginResult) row() string {
 	return fmt.Sprintf("| %s/%s | %d | %s | %s | %.1f | %d | %d |\n", r.Source, r.Name, r.Policies,
 		measurement.FormatTime(r.UpstreamNs.Median), measurement.FormatTime(r.CelgateNs.Median), r.ratio(), r.Denied, r.Fallbacks)
@@ -63,7 +65,7 @@ func (r *pluginReport) markdown() string {
 		"Times are what a request spends in the plugin, both passes of mutations included, from the server's metric "+
 		"`apiserver_admission_controller_admission_duration_seconds`. They are the median of the rounds.\n\n%s\n",
 		r.Commit, r.Date, r.Machine, r.Versions["k8s.io/client-go"], r.summary())
-	b.WriteString("| workload | policies | upstream | celgate | ratio | denied objects | fallbacks |\n| --- | ---: | ---: | ---: | ---: | ---: | ---: |\n")
+	b.WriteString(pluginTableHeader)
 	for _, one := range r.Results {
 		b.WriteString(one.row())
 	}

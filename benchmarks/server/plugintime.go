@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"os"
 	"regexp"
 	"slices"
 	"strings"
@@ -28,6 +29,10 @@ func runRealistic(ctx context.Context, o *options) error {
 	if err := errors.Join(rolloutsErr, mutationsErr); err != nil {
 		return err
 	}
+	queue := slices.DeleteFunc(slices.Concat(rollouts, mutations), func(w *realistic.Workload) bool { return !only.MatchString(w.String()) })
+	if len(queue) == 0 {
+		return fmt.Errorf("-filter=%s matches no workload: their names are LIBRARY/rollout, own/POLICY and corpus/POLICY", o.filter)
+	}
 	var servers [2]*workloadServer
 	for i, engine := range []string{"upstream", "celgate"} {
 		if servers[i], err = startWorkloadServer(ctx, o, engine, i); err != nil {
@@ -36,7 +41,7 @@ func runRealistic(ctx context.Context, o *options) error {
 		defer servers[i].server.Stop()
 	}
 	r := &pluginReport{Origin: measurement.NewOrigin()}
-	queue := slices.DeleteFunc(slices.Concat(rollouts, mutations), func(w *realistic.Workload) bool { return !only.MatchString(w.String()) })
+	fmt.Print("\n", pluginTableHeader)
 	for ; len(queue) > 0; queue = queue[1:] {
 		w := queue[0]
 		result, err := measurePlugins(ctx, servers, w, o.rounds)
@@ -151,11 +156,17 @@ func normalize(answer []byte) string {
 	return strings.Join(words, " ")
 }
 
-// retry calls attempt until it succeeds, and returns its last error after a minute.
+// retry calls attempt until it succeeds, and returns its last error after a minute. It prints the error of a long wait.
 func retry(ctx context.Context, attempt func() error) error {
-	for deadline := time.Now().Add(time.Minute); ; time.Sleep(100 * time.Millisecond) {
-		if err := attempt(); err == nil || ctx.Err() != nil || time.Now().After(deadline) {
+	began := time.Now()
+	for printed := false; ; time.Sleep(100 * time.Millisecond) {
+		err := attempt()
+		if err == nil || ctx.Err() != nil || time.Since(began) > time.Minute {
 			return err
+		}
+		if !printed && time.Since(began) > 10*time.Second {
+			fmt.Fprintln(os.Stderr, "retrying for up to a minute:", err)
+			printed = true
 		}
 	}
 }
