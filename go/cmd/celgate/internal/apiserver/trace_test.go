@@ -82,10 +82,6 @@ func stable(text string) string {
 func describe(t *testing.T, s *Server, e *Evaluated) (lines []string) {
 	t.Helper()
 	for _, evaluation := range e.Trace.Evaluations {
-		// The core skips a second pass that cannot have an effect.
-		if evaluation.Reinvocation && len(evaluation.Mutations)+len(evaluation.Failures) == 0 {
-			continue
-		}
 		line := fmt.Sprintf("%s/%s/%s %s mutating %t, again %t, state %d, condition %d, annotations %v",
 			evaluation.Policy, evaluation.Binding, evaluation.ParamName(),
 			evaluation.Kind, evaluation.Mutating, evaluation.Reinvocation, evaluation.State, evaluation.FalseCondition, evaluation.Annotations)
