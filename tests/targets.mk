@@ -262,7 +262,7 @@ asan = -asan '-gcflags=all=-dwarf=false -asan=false -l' -gcflags=std=-dwarf=fals
 check-memory: check-races check-addresses
 
 # These repeat the same calls for thousands of inputs. The other Kubernetes versions run them, although with -short.
-check-races check-addresses: skipped_tests = |TestVariablesAsUpstream|TestSmallPatchesAsInPlainMode
+check-races check-addresses: skipped_tests = |TestVariablesAsUpstream|TestSmallPatchesAsInPlainMode|TestCopiedListsAsUpstream
 
 check-races: lib
 	cd go && $(go_test) $(race) -short ./internal/... ./admission/...
