@@ -20,7 +20,7 @@ const (
 	cacheSets = 8
 	setSize   = 4
 	// maxCachedBytes bounds the texts of a cache's patches, not counting the newest.
-	maxCachedBytes = 32 << 10
+	maxCachedBytes = 31 << 10
 )
 
 var patchSeed = maphash.MakeSeed()

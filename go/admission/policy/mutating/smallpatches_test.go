@@ -138,6 +138,8 @@ func smallPod(t *testing.T) patchSubject {
 		ObjectMeta: metav1.ObjectMeta{Labels: map[string]string{"a": "b"}, Annotations: map[string]string{}},
 		Spec:       corev1.PodSpec{Containers: []corev1.Container{{Name: "a"}}},
 	}
+	// Only an apply configuration sorts these keys.
+	object.ManagedFields = []metav1.ManagedFieldsEntry{{FieldsV1: metav1.NewFieldsV1(`{"f:b":{},"f:a":{}}`)}}
 	return patchSubject{object, converter, admission.NewObjectInterfacesFromScheme(types)}
 }
 

@@ -68,7 +68,7 @@ func (w *walk) reparse(q resource.Quantity) (parsed resource.Quantity, write boo
 	if !w.require(err == nil) {
 		return q, false
 	}
-	if parsed == q {
+	if parsed == q && len(text) <= maxStableText {
 		w.noteStable(q)
 		return q, false
 	}
@@ -81,6 +81,9 @@ func (w *walk) reparse(q resource.Quantity) (parsed resource.Quantity, write boo
 
 // maxStableQuantities keeps the search for a quantity faster than formatting and parsing it.
 const maxStableQuantities = 16
+
+// maxStableText bounds the bytes of a cached quantity, whose text can have any number of leading zeros.
+const maxStableText = 32
 
 func (w *walk) noteStable(q resource.Quantity) {
 	if len(w.stableQuantities) == maxStableQuantities {
