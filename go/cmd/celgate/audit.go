@@ -9,8 +9,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/audit"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/display"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/live"
-	"github.com/celgate/celgate/go/cmd/celgate/internal/report"
 )
 
 func newAuditCommand() *cobra.Command {
@@ -47,8 +47,8 @@ The exit status is 0 if no object violates an enforced policy, 1 if any does, an
 				return err
 			}
 			stderr := command.ErrOrStderr()
-			fmt.Fprintf(stderr, "Reading cluster %s. Access is read-only.\n", report.Printable(cluster.Name))
-			result, err := audit.Run(command.Context(), cluster, options, report.NewProgress(stderr, stderrIsTerminal()))
+			fmt.Fprintf(stderr, "Reading cluster %s. Access is read-only.\n", display.Printable(cluster.Name))
+			result, err := audit.Run(command.Context(), cluster, options, display.NewProgress(stderr, stderrIsTerminal()))
 			if err != nil {
 				return err
 			}
@@ -56,7 +56,7 @@ The exit status is 0 if no object violates an enforced policy, 1 if any does, an
 				return err
 			}
 			for _, problem := range result.Problems {
-				fmt.Fprintln(stderr, "celgate:", report.Printable(problem))
+				fmt.Fprintln(stderr, "celgate:", display.Printable(problem))
 			}
 			switch {
 			case len(result.Problems) > 0:

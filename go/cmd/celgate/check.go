@@ -8,6 +8,7 @@ import (
 	"github.com/spf13/cobra"
 	"golang.org/x/term"
 
+	"github.com/celgate/celgate/go/cmd/celgate/internal/display"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/report"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/verdict"
 )
@@ -68,7 +69,7 @@ The exit status is 0 if all objects are admitted, 1 if any is denied, and 2 if a
 				fmt.Fprint(command.ErrOrStderr(), summary.Notes())
 			}
 			if options.output == "text" && summary.Changed > 0 {
-				changed := report.Count(summary.Changed, "object", "objects")
+				changed := display.Count(summary.Changed, "object", "objects")
 				if _, err := fmt.Fprintf(command.OutOrStdout(), "Policies change %s. Run `celgate explain` to see the changes.\n", changed); err != nil {
 					return err
 				}
@@ -119,7 +120,7 @@ func check(command *cobra.Command, in *inputs, paths []string, options *checkOpt
 	if err != nil {
 		return nil, err
 	}
-	progress := report.NewProgress(command.ErrOrStderr(), stderrIsTerminal())
+	progress := display.NewProgress(command.ErrOrStderr(), stderrIsTerminal())
 	defer progress.End()
 	progress.Say("reading files and policies")
 	r, checker, done, err := in.open(command.Context(), paths)
@@ -152,7 +153,7 @@ func check(command *cobra.Command, in *inputs, paths []string, options *checkOpt
 	return summary, out.Close(summary)
 }
 
-func (o *checkOptions) write(command *cobra.Command, out report.Writer, v *verdict.Verdict, progress *report.Progress) error {
+func (o *checkOptions) write(command *cobra.Command, out report.Writer, v *verdict.Verdict, progress *display.Progress) error {
 	if v.Decision == verdict.Skipped {
 		return nil
 	}

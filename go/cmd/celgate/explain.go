@@ -8,9 +8,9 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/celgate/celgate/go/cmd/celgate/internal/apiserver"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/display"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/explain"
-	"github.com/celgate/celgate/go/cmd/celgate/internal/report"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/kubeversion"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/verdict"
 )
 
@@ -63,8 +63,8 @@ The exit status is 0 if every object has a verdict, even a denial, and 2 otherwi
 				}
 			}
 			summary.Finish(checker, r)
-			if summary.Kubernetes != apiserver.Built {
-				summary.VersionNotes = append(summary.VersionNotes, "the values of subexpressions come from the engine of "+apiserver.Built.String())
+			if summary.Kubernetes != kubeversion.Built {
+				summary.VersionNotes = append(summary.VersionNotes, "the values of subexpressions come from the engine of "+kubeversion.Built.String())
 			}
 			fmt.Fprint(command.ErrOrStderr(), summary.Notes())
 			switch {
@@ -103,6 +103,6 @@ func writeExplanation(command *cobra.Command, output string, v *verdict.Verdict,
 		r.Text = explain.ShortenMessage(r.Text)
 	}
 	_, err = fmt.Fprintf(command.OutOrStdout(), "%s  %s  %s\n%s\n%s",
-		report.Printable(r.Place.String()), report.Printable(r.Title), r.Outcome, report.Lines(r.Text), explanation.Text(explainer.Full))
+		display.Printable(r.Place.String()), display.Printable(r.Title), r.Outcome, display.Lines(r.Text), explanation.Text(explainer.Full))
 	return err
 }

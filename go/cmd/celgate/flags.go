@@ -6,7 +6,7 @@ import (
 
 	"github.com/spf13/pflag"
 
-	"github.com/celgate/celgate/go/cmd/celgate/internal/apiserver"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/kubeversion"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/verdict"
 )
 
@@ -63,7 +63,7 @@ func (d *dryRun) String() string {
 func (*dryRun) Type() string { return "mode" }
 
 // versionFlag is a version of Kubernetes. It is zero unless it is set.
-type versionFlag struct{ minor apiserver.Minor }
+type versionFlag struct{ minor kubeversion.Minor }
 
 // Set implements pflag.Value.
 func (v *versionFlag) Set(text string) error {
@@ -88,7 +88,7 @@ func (v *versionFlag) choose() error {
 	if v.minor == 0 {
 		return nil
 	}
-	return apiserver.Select(v.minor)
+	return kubeversion.Select(v.minor)
 }
 
 // files are the manifests that a command reads: its arguments, or --filename as in kubectl.

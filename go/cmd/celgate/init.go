@@ -9,7 +9,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/config"
-	"github.com/celgate/celgate/go/cmd/celgate/internal/report"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/display"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/repository"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/snapshot"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/suite"
@@ -47,11 +47,11 @@ cannot be built without a download or a plugin. It prints each such decision.`,
 			if err := os.WriteFile(config.FileName, []byte(text), 0o666); err != nil {
 				return err
 			}
-			fmt.Fprintf(command.OutOrStdout(), "Wrote %s.\n", report.Printable(file))
+			fmt.Fprintf(command.OutOrStdout(), "Wrote %s.\n", display.Printable(file))
 			for _, decision := range decisions {
-				fmt.Fprintf(command.OutOrStdout(), "  %s\n", report.Printable(decision))
+				fmt.Fprintf(command.OutOrStdout(), "  %s\n", display.Printable(decision))
 			}
-			_, err = fmt.Fprintf(command.OutOrStdout(), "Next, run `celgate check %s`.\n", report.Printable(filepath.Dir(file)))
+			_, err = fmt.Fprintf(command.OutOrStdout(), "Next, run `celgate check %s`.\n", display.Printable(filepath.Dir(file)))
 			return err
 		},
 	}
@@ -62,7 +62,7 @@ cannot be built without a download or a plugin. It prints each such decision.`,
 
 // newDraft checks the working directory.
 func newDraft(command *cobra.Command, in *inputs) (*config.Draft, error) {
-	progress := report.NewProgress(command.ErrOrStderr(), stderrIsTerminal())
+	progress := display.NewProgress(command.ErrOrStderr(), stderrIsTerminal())
 	defer progress.End()
 	progress.Say("reading files")
 	draft := &config.Draft{Exclude: map[string]string{}}

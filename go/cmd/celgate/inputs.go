@@ -11,8 +11,8 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"github.com/celgate/celgate/go/cmd/celgate/internal/apiserver"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/config"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/kubeversion"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/repository"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/verdict"
 )
@@ -104,10 +104,10 @@ func (in *inputs) useConfig(flags *pflag.FlagSet) error {
 		options.Root = cmp.Or(repository.GitRoot(c.Dir), c.Dir)
 	}
 	options.Kustomize.LoadAnywhere = c.LoadRestrictor == "none"
-	if c.Version == 0 || apiserver.IsSelected() {
+	if c.Version == 0 || kubeversion.IsSelected() {
 		return nil
 	}
-	return apiserver.Select(c.Version)
+	return kubeversion.Select(c.Version)
 }
 
 // open reads the paths and the cluster. The caller must call done.

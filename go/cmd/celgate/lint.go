@@ -7,6 +7,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/apiserver"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/display"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/kubeversion"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/lint"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/report"
 )
@@ -75,8 +77,8 @@ func writeFindings(command *cobra.Command, options *lint.Options, out report.Wri
 		return fmt.Errorf("no policies or bindings in %s", strings.Join(options.Policies, ", "))
 	}
 	results := &lintResults{checked, len(findings), apiserver.DescribeVersion()}
-	if results.Kubernetes != apiserver.Built {
-		results.VersionNotes = append(results.VersionNotes, "the failing part of an expression is located by the engine of "+apiserver.Built.String())
+	if results.Kubernetes != kubeversion.Built {
+		results.VersionNotes = append(results.VersionNotes, "the failing part of an expression is located by the engine of "+kubeversion.Built.String())
 	}
 	if lacksSummary(output) {
 		fmt.Fprint(command.ErrOrStderr(), results.VersionText())
@@ -101,7 +103,7 @@ type lintResults struct {
 }
 
 func (r *lintResults) String() string {
-	return r.VersionText() + report.Count(r.Checked, "policy or binding", "policies and bindings") + ": " + report.Count(r.Findings, "finding", "findings")
+	return r.VersionText() + display.Count(r.Checked, "policy or binding", "policies and bindings") + ": " + display.Count(r.Findings, "finding", "findings")
 }
 
 func result(finding *lint.Finding) report.Result {

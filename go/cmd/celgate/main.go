@@ -16,7 +16,8 @@ import (
 	"k8s.io/klog/v2"
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/apiserver"
-	"github.com/celgate/celgate/go/cmd/celgate/internal/report"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/display"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/kubeversion"
 	_ "github.com/celgate/celgate/go/cmd/celgate/internal/startup"
 )
 
@@ -36,7 +37,7 @@ func main() {
 	if status := exitStatus(0); errors.As(err, &status) {
 		os.Exit(int(status))
 	} else if err != nil {
-		fmt.Fprintln(os.Stderr, "celgate:", report.Lines(err.Error()))
+		fmt.Fprintln(os.Stderr, "celgate:", display.Lines(err.Error()))
 		os.Exit(exitUndecided)
 	}
 }
@@ -71,7 +72,7 @@ func newCommand() *cobra.Command {
 	kubernetes := &versionFlag{}
 	root.PersistentFlags().Var(kubernetes, "kubernetes",
 		fmt.Sprintf("Version of Kubernetes to answer as, from %s to %s. Defaults to the cluster's if one is read, or %s",
-			apiserver.Oldest, apiserver.Newest, apiserver.Built))
+			kubeversion.Oldest, kubeversion.Newest, kubeversion.Built))
 	root.PersistentPreRunE = func(*cobra.Command, []string) error { return kubernetes.choose() }
 	root.AddCommand(newCheckCommand(), newTestCommand(), newExplainCommand(), newLintCommand(), newAuditCommand(), newUpgradeCommand(kubernetes),
 		newInitCommand(), newSnapshotCommand(), newSideCommand(), newBuilderCommand())

@@ -11,11 +11,11 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/celgate/celgate/go/cmd/celgate/internal/apiserver"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/config"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/display"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/kubeversion"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/live"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/manifests"
-	"github.com/celgate/celgate/go/cmd/celgate/internal/report"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/snapshot"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/verdict"
 )
@@ -50,7 +50,7 @@ DIR defaults to the snapshot of ` + config.FileName + `, or ` + defaultSnapshot 
 			if err != nil {
 				return err
 			}
-			fmt.Fprintf(command.ErrOrStderr(), "Reading cluster %s. Access is read-only.\n", report.Printable(cluster.Name))
+			fmt.Fprintf(command.ErrOrStderr(), "Reading cluster %s. Access is read-only.\n", display.Printable(cluster.Name))
 			writer, err := readSnapshot(command, cluster, policies)
 			if err == nil {
 				err = writer.Write(dir)
@@ -68,10 +68,10 @@ DIR defaults to the snapshot of ` + config.FileName + `, or ` + defaultSnapshot 
 
 // readSnapshot collects the objects that `check -p cluster` reads.
 func readSnapshot(command *cobra.Command, cluster *live.Cluster, policies []string) (*snapshot.Writer, error) {
-	progress := report.NewProgress(command.ErrOrStderr(), stderrIsTerminal())
+	progress := display.NewProgress(command.ErrOrStderr(), stderrIsTerminal())
 	defer progress.End()
 	binary, emulated, err := cluster.Version(command.Context())
-	if err != nil && !apiserver.IsSelected() {
+	if err != nil && !kubeversion.IsSelected() {
 		return nil, fmt.Errorf("%w. Pass it with --kubernetes", err)
 	}
 	writer, objects := &snapshot.Writer{}, int64(0)
@@ -89,26 +89,26 @@ func readSnapshot(command *cobra.Command, cluster *live.Cluster, policies []stri
 		return nil, err
 	}
 	defer checker.Close()
-	writer.Kubernetes, writer.Complete = apiserver.Version(), writer.Secrets == 0 && len(cluster.Problems()) == 0
-	if !apiserver.IsSelected() && emulated != binary {
-		writer.Emulated = max(apiserver.Minor(emulated), apiserver.Oldest)
+	writer.Kubernetes, writer.Complete = kubeversion.Current(), writer.Secrets == 0 && len(cluster.Problems()) == 0
+	if !kubeversion.IsSelected() && emulated != binary {
+		writer.Emulated = max(kubeversion.Minor(emulated), kubeversion.Oldest)
 	}
 	for _, warning := range checker.Warnings() {
-		fmt.Fprintf(command.ErrOrStderr(), "Warning: %s.\n", report.Printable(warning))
+		fmt.Fprintf(command.ErrOrStderr(), "Warning: %s.\n", display.Printable(warning))
 	}
 	return writer, nil
 }
 
 func describeSnapshot(out io.Writer, writer *snapshot.Writer, cluster *live.Cluster, dir string, configured bool) {
-	fmt.Fprintf(out, "Saved cluster %s (Kubernetes %s) to %s:\n", report.Printable(cluster.Name), writer.Kubernetes, report.Printable(dir))
+	fmt.Fprintf(out, "Saved cluster %s (Kubernetes %s) to %s:\n", display.Printable(cluster.Name), writer.Kubernetes, display.Printable(dir))
 	for _, kind := range slices.Sorted(maps.Keys(writer.Kinds)) {
-		fmt.Fprintf(out, "%6d  %s\n", writer.Kinds[kind], report.Printable(kind))
+		fmt.Fprintf(out, "%6d  %s\n", writer.Kinds[kind], display.Printable(kind))
 	}
 	if writer.Secrets > 0 {
 		fmt.Fprintf(out, "Not saved: %s. Objects that depend on them cannot be decided.\n",
-			report.Count(writer.Secrets, "Secret that is a param", "Secrets that are params"))
+			display.Count(writer.Secrets, "Secret that is a param", "Secrets that are params"))
 	}
 	if !configured {
-		fmt.Fprintf(out, "Use it with --snapshot, or with `snapshot: %s` in %s.\n", report.Printable(dir), config.FileName)
+		fmt.Fprintf(out, "Use it with --snapshot, or with `snapshot: %s` in %s.\n", display.Printable(dir), config.FileName)
 	}
 }

@@ -9,6 +9,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/apiserver"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/display"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/report"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/suite"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/verdict"
@@ -150,7 +151,7 @@ func (r *testResults) status() error {
 }
 
 func (r *testResults) String() string {
-	text := fmt.Sprintf("%s: %d passed, %d failed", report.Count(r.total(), "test", "tests"), r.Passed, r.Failed)
+	text := fmt.Sprintf("%s: %d passed, %d failed", display.Count(r.total(), "test", "tests"), r.Passed, r.Failed)
 	if r.Broken > 0 {
 		text += fmt.Sprintf(", %d cannot run", r.Broken)
 	}

@@ -6,6 +6,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/celgate/celgate/go/cmd/celgate/internal/display"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/report"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/upgrade"
 )
@@ -86,7 +87,7 @@ func writeChanges(command *cobra.Command, options *upgrade.Options, output strin
 	if err != nil {
 		return nil, err
 	}
-	changes, summary, err := upgrade.Run(command.Context(), *options, report.NewProgress(command.ErrOrStderr(), stderrIsTerminal()))
+	changes, summary, err := upgrade.Run(command.Context(), *options, display.NewProgress(command.ErrOrStderr(), stderrIsTerminal()))
 	if err != nil {
 		return nil, err
 	}

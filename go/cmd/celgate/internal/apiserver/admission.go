@@ -23,6 +23,7 @@ import (
 	celgate "github.com/celgate/celgate/go"
 	mutatingpolicy "github.com/celgate/celgate/go/admission/policy/mutating"
 	validatingpolicy "github.com/celgate/celgate/go/admission/policy/validating"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/kubeversion"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/upstream"
 )
 
@@ -85,7 +86,7 @@ func (s *Server) newAdmission() (admission.Interface, error) {
 		return nil, err
 	}
 	initializers := admission.PluginInitializers{
-		initializer.New(s.client, s.dynamic, s.informers, s.authorizer, utilfeature.DefaultFeatureGate, effectiveVersion(), s.ctx.Done(), s.mapper),
+		initializer.New(s.client, s.dynamic, s.informers, s.authorizer, utilfeature.DefaultFeatureGate, kubeversion.Effective(), s.ctx.Done(), s.mapper),
 		controlplaneadmission.NewPluginInitializer(quota, exclusion.Excluded()),
 		webhookinitializer.NewPluginInitializer(webhookAnswers{s}.wrap, webhookAnswers{s}),
 		enableMutating{s},

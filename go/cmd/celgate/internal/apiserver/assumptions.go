@@ -15,6 +15,7 @@ import (
 	"k8s.io/apiserver/pkg/admission/plugin/webhook/predicates/rules"
 	"k8s.io/client-go/tools/cache"
 
+	"github.com/celgate/celgate/go/cmd/celgate/internal/kubeversion"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/policyset"
 	"github.com/celgate/celgate/go/internal/trace"
 )
@@ -195,7 +196,7 @@ func (s *Server) noteMissingParams(current *exchange, p *policyset.Policy, b *po
 				return
 			}
 		}
-		if s.session.Load().get(s.table(mapping.Resource.GroupResource()), name.String()) == nil && Version() < 37 {
+		if s.session.Load().get(s.table(mapping.Resource.GroupResource()), name.String()) == nil && kubeversion.Current() < 37 {
 			current.recordUnknown(mapping.Resource.Resource + " " + name.String())
 		}
 		return

@@ -10,6 +10,7 @@ import (
 	"k8s.io/kubernetes/pkg/api/legacyscheme"
 	"k8s.io/kubernetes/pkg/apis/admissionregistration"
 
+	"github.com/celgate/celgate/go/cmd/celgate/internal/kubeversion"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/policyset"
 	"github.com/celgate/celgate/go/internal/cabi"
 )
@@ -21,7 +22,7 @@ type CompileError struct {
 }
 
 // CompileErrors returns the expressions of a stored policy that a version does not compile. A build without the core finds none.
-func CompileErrors(minor Minor, policy *policyset.Policy) (found []CompileError, err error) {
+func CompileErrors(minor kubeversion.Minor, policy *policyset.Policy) (found []CompileError, err error) {
 	if Engine() == "upstream" {
 		return nil, nil
 	}
@@ -49,7 +50,7 @@ func validateExpressions(a admission.Attributes) error {
 	default:
 		return nil
 	}
-	if Version() == Built || a.GetSubresource() != "" {
+	if kubeversion.Current() == kubeversion.Built || a.GetSubresource() != "" {
 		return nil
 	}
 	object, err := legacyscheme.Scheme.ConvertToVersion(a.GetObject(), v1.SchemeGroupVersion)
@@ -57,7 +58,7 @@ func validateExpressions(a admission.Attributes) error {
 		return err
 	}
 	policy := policyset.NewPolicy(object)
-	found, err := CompileErrors(Version(), policy)
+	found, err := CompileErrors(kubeversion.Current(), policy)
 	if err != nil || len(found) == 0 {
 		return err
 	}

@@ -23,6 +23,8 @@ import (
 	"k8s.io/kubernetes/pkg/api/legacyscheme"
 	generatedopenapi "k8s.io/kubernetes/pkg/generated/openapi"
 	"sigs.k8s.io/structured-merge-diff/v6/typed"
+
+	"github.com/celgate/celgate/go/cmd/celgate/internal/kubeversion"
 )
 
 // builtIn holds the types of one of the three servers that make up kube-apiserver. It is shared by all Servers in the process.
@@ -65,7 +67,7 @@ func IsBuiltIn(group string) bool { return schemeOf(group).IsGroupRegistered(gro
 func HasType(kind schema.GroupVersionKind) bool { return schemeOf(kind.Group).Recognizes(kind) }
 
 // CanServe reports whether a version has the API of a built-in kind, even if it is off by default. It is true for unknown kinds.
-func CanServe(minor Minor, kind schema.GroupVersionKind) bool {
+func CanServe(minor kubeversion.Minor, kind schema.GroupVersionKind) bool {
 	object, _ := schemeOf(kind.Group).New(kind)
 	if introduced, ok := object.(interface{ APILifecycleIntroduced() (int, int) }); ok {
 		if _, since := introduced.APILifecycleIntroduced(); int(minor) < since {

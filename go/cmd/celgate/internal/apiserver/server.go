@@ -32,6 +32,7 @@ import (
 	"k8s.io/kubernetes/pkg/controlplane"
 	"k8s.io/kubernetes/pkg/kubeapiserver"
 
+	"github.com/celgate/celgate/go/cmd/celgate/internal/kubeversion"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/policyset"
 )
 
@@ -83,7 +84,7 @@ const maxBody = 3 * 1024 * 1024
 
 // New returns a server without objects.
 func New() (*Server, error) {
-	fixVersion()
+	kubeversion.Fix()
 	s := &Server{
 		Upstream: Engine() == "upstream", objects: newObjects(), enabled: controlplane.DefaultAPIResourceConfigSource(), assumedNamespaces: map[string]bool{},
 		groups: apiGroups{handlers: map[schema.GroupResource]http.Handler{}}, inputs: map[runtime.Object]*inputs{},
@@ -242,3 +243,10 @@ func (s *Server) refreshPlugins() {
 
 // Close stops the plugins' background goroutines, which would keep the server in memory.
 func (s *Server) Close() { s.cancel() }
+
+// newExpiration returns the evaluator that removes the kinds that the emulated version does not serve.
+func newExpiration() (genericapiserver.ResourceExpirationEvaluator, error) {
+	return genericapiserver.NewResourceExpirationEvaluatorFromOptions(genericapiserver.ResourceExpirationEvaluatorOptions{
+		CurrentVersion: kubeversion.Effective().EmulationVersion(), Prerelease: kubeversion.Effective().BinaryVersion().PreRelease(),
+	})
+}

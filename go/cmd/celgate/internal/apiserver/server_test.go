@@ -31,6 +31,7 @@ import (
 	"k8s.io/client-go/restmapper"
 	"k8s.io/client-go/tools/clientcmd"
 
+	"github.com/celgate/celgate/go/cmd/celgate/internal/kubeversion"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/manifests"
 	"github.com/celgate/celgate/go/testing/testserver"
 )
@@ -97,11 +98,11 @@ func connect(t *testing.T) *real {
 	if err != nil {
 		t.Fatal(err)
 	}
-	var minor Minor
+	var minor kubeversion.Minor
 	if err := minor.UnmarshalText([]byte(info.GitVersion)); err != nil {
 		t.Fatal(err)
 	}
-	if warning, err := Follow(minor, minor); warning != "" || err != nil {
+	if warning, err := kubeversion.Follow(minor, minor); warning != "" || err != nil {
 		t.Fatalf("%s %v: run this test alone", warning, err)
 	}
 	r.mapper = restmapper.NewDeferredDiscoveryRESTMapper(memory.NewMemCacheClient(r.disco))
@@ -177,7 +178,7 @@ func (r *real) copyTo(t *testing.T, s *Server) {
 				t.Fatalf("%s: %s", resource.Name, err)
 			}
 			for i := range found.Items {
-				if err := s.Add(&found.Items[i]); err != nil && (Version() == Built || !meta.IsNoMatchError(err)) {
+				if err := s.Add(&found.Items[i]); err != nil && (kubeversion.Current() == kubeversion.Built || !meta.IsNoMatchError(err)) {
 					t.Fatalf("%s %s: %s", resource.Kind, found.Items[i].GetName(), err)
 				}
 			}
@@ -314,7 +315,7 @@ func TestSameAnswersAsServer(t *testing.T) {
 		if err := ours.Start(); err != nil {
 			t.Fatal(err)
 		}
-		if first == 0 && Version() <= Built {
+		if first == 0 && kubeversion.Current() <= kubeversion.Built {
 			server.compareKinds(t, ours)
 		}
 		for i := first; i < min(first+requestsPerCluster, requests); i++ {
@@ -337,7 +338,7 @@ func TestSameAnswersAsServer(t *testing.T) {
 			if got.text() == want.text() {
 				continue
 			}
-			if Version() != Built && differOnlyInServerTexts(got, want) {
+			if kubeversion.Current() != kubeversion.Built && differOnlyInServerTexts(got, want) {
 				reworded++
 				continue
 			}
@@ -347,7 +348,7 @@ func TestSameAnswersAsServer(t *testing.T) {
 		}
 		ours.Close()
 	}
-	t.Logf("Kubernetes %s: %d requests, %d different, %d with other texts of the server itself; errors: %v", Version(), requests, different, reworded, codes)
+	t.Logf("Kubernetes %s: %d requests, %d different, %d with other texts of the server itself; errors: %v", kubeversion.Current(), requests, different, reworded, codes)
 }
 
 // differOnlyInServerTexts reports whether two answers are the same except for errors and warnings that no policy has caused.
@@ -362,7 +363,7 @@ func differOnlyInServerTexts(got, want *Answer) bool {
 		if bytes.HasPrefix(a.Object, []byte(`{"kind":"Status"`)) { // it has a resourceVersion since 1.38
 			a.Object = nil
 		}
-		if Version() > Built {
+		if kubeversion.Current() > kubeversion.Built {
 			a.Object = newDefaults.ReplaceAll(a.Object, []byte("$1"))
 		}
 		return a.text()

@@ -5,55 +5,63 @@ import (
 	"maps"
 	"slices"
 	"strings"
+	"sync"
 
-	"github.com/celgate/celgate/go/cmd/celgate/internal/report"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/display"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/kubeversion"
 	"github.com/celgate/celgate/go/internal/trace"
 )
 
 // HasForeignMutation reports whether the engine of another version has evaluated a mutation.
 func HasForeignMutation(e *trace.Evaluation) bool {
-	return Version() != Built && slices.ContainsFunc(e.Mutations, func(m trace.Mutation) bool { return m.Fallback != "" && m.Fallback != trace.FallbackObject })
+	return kubeversion.Current() != kubeversion.Built && slices.ContainsFunc(e.Mutations, func(m trace.Mutation) bool { return m.Fallback != "" && m.Fallback != trace.FallbackObject })
+}
+
+// fallbacks has the policies with a mutation that upstream's engine has evaluated, in any server of this process.
+var fallbacks struct {
+	sync.Mutex
+	policies map[string]bool
 }
 
 func noteFallbacks(t *trace.Trace) {
-	selection.Lock()
-	defer selection.Unlock()
+	fallbacks.Lock()
+	defer fallbacks.Unlock()
 	for _, e := range t.Evaluations {
 		if HasForeignMutation(e) {
-			if selection.fallbacks == nil {
-				selection.fallbacks = map[string]bool{}
+			if fallbacks.policies == nil {
+				fallbacks.policies = map[string]bool{}
 			}
-			selection.fallbacks[e.Policy] = true
+			fallbacks.policies[e.Policy] = true
 		}
 	}
 }
 
 // VersionInfo is the part of a summary that names the version.
 type VersionInfo struct {
-	Kubernetes Minor `json:"kubernetes,omitempty"`
+	Kubernetes kubeversion.Minor `json:"kubernetes,omitempty"`
 	// VersionNotes say which parts of the answers are another version's.
 	VersionNotes []string `json:"versionNotes,omitempty"`
 }
 
 // DescribeVersion describes the answers so far.
 func DescribeVersion() VersionInfo {
-	selection.Lock()
-	defer selection.Unlock()
-	info := VersionInfo{Kubernetes: Version()}
-	if Version() == Built {
+	fallbacks.Lock()
+	defer fallbacks.Unlock()
+	info := VersionInfo{Kubernetes: kubeversion.Current()}
+	if kubeversion.Current() == kubeversion.Built {
 		return info
 	}
-	policies, server := fmt.Sprintf("policies are evaluated as in Kubernetes %s", Version()), Built.String()
+	policies, server := fmt.Sprintf("policies are evaluated as in Kubernetes %s", kubeversion.Current()), kubeversion.Built.String()
 	if Engine() == "upstream" {
-		policies = fmt.Sprintf("this build lacks the core, so policies are evaluated as in Kubernetes %s and not %s", Built, Version())
+		policies = fmt.Sprintf("this build lacks the core, so policies are evaluated as in Kubernetes %s and not %s", kubeversion.Built, kubeversion.Current())
 	}
-	if emulated() != Built {
-		server += ", with the feature gates and APIs of " + emulated().String()
+	if kubeversion.Emulated() != kubeversion.Built {
+		server += ", with the feature gates and APIs of " + kubeversion.Emulated().String()
 	}
 	info.VersionNotes = []string{policies + ". Built-in kinds are defaulted and validated by the code of " + server}
-	if len(selection.fallbacks) > 0 {
+	if len(fallbacks.policies) > 0 {
 		info.VersionNotes = append(info.VersionNotes, fmt.Sprintf("mutations of these policies fall back to the engine of %s: %s",
-			Built, report.Names(slices.Sorted(maps.Keys(selection.fallbacks)))))
+			kubeversion.Built, display.Names(slices.Sorted(maps.Keys(fallbacks.policies)))))
 	}
 	return info
 }
@@ -62,7 +70,7 @@ func DescribeVersion() VersionInfo {
 func (v *VersionInfo) VersionText() string {
 	var text strings.Builder
 	for _, note := range v.VersionNotes {
-		fmt.Fprintf(&text, "Note: %s.\n", report.Printable(note))
+		fmt.Fprintf(&text, "Note: %s.\n", display.Printable(note))
 	}
 	return text.String()
 }

@@ -11,9 +11,9 @@ import (
 	"k8s.io/apiserver/pkg/admission"
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/apiserver"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/display"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/live"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/policyset"
-	"github.com/celgate/celgate/go/cmd/celgate/internal/report"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/verdict"
 )
 
@@ -34,11 +34,11 @@ type auditor struct {
 	known    *live.Resources
 	collect  *collector
 	result   *Result
-	progress *report.Progress
+	progress *display.Progress
 }
 
 // Run checks all objects that policies can match. Only the findings and a few pages of objects stay in memory.
-func Run(ctx context.Context, cluster *live.Cluster, o Options, progress *report.Progress) (*Result, error) {
+func Run(ctx context.Context, cluster *live.Cluster, o Options, progress *display.Progress) (*Result, error) {
 	defer progress.End()
 	known, err := cluster.Resources(ctx)
 	if err != nil {
@@ -60,7 +60,7 @@ func Run(ctx context.Context, cluster *live.Cluster, o Options, progress *report
 	}
 	a := &auditor{cluster: cluster, server: checker.Server(), known: known, collect: newCollector(checker.Server(), result), result: result, progress: progress}
 	if readers := a.server.ReadingUser(); len(readers) > 0 {
-		result.Warnings = append(result.Warnings, "the audit assumes that "+apiserver.DefaultUser+", and these policies depend on that: "+report.Names(readers))
+		result.Warnings = append(result.Warnings, "the audit assumes that "+apiserver.DefaultUser+", and these policies depend on that: "+display.Names(readers))
 	}
 	targets, warnings, err := Targets(ctx, cluster, a.server, o)
 	if err != nil {

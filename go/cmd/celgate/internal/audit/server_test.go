@@ -21,9 +21,9 @@ import (
 	"k8s.io/client-go/rest"
 	"k8s.io/client-go/restmapper"
 
+	"github.com/celgate/celgate/go/cmd/celgate/internal/display"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/live"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/manifests"
-	"github.com/celgate/celgate/go/cmd/celgate/internal/report"
 	"github.com/celgate/celgate/go/testing/testserver"
 )
 
@@ -155,7 +155,7 @@ func TestSameObjectsAreDeniedAsByServer(t *testing.T) {
 	var result *Result
 	for deadline := time.Now().Add(time.Minute); result == nil || len(result.Problems) == 0; time.Sleep(500 * time.Millisecond) {
 		if cluster, err = live.New("test", config); err == nil {
-			result, err = Run(t.Context(), cluster, Options{}, report.NewProgress(io.Discard, false))
+			result, err = Run(t.Context(), cluster, Options{}, display.NewProgress(io.Discard, false))
 		}
 		if err != nil || time.Now().After(deadline) {
 			t.Fatalf("no problem is reported: %v", err)
@@ -169,7 +169,7 @@ func TestSameObjectsAreDeniedAsByServer(t *testing.T) {
 // audit returns the objects that are denied.
 func audit(t *testing.T, cluster *live.Cluster, policies ...string) map[string]bool {
 	t.Helper()
-	result, err := Run(context.Background(), cluster, Options{Policies: policies}, report.NewProgress(io.Discard, false))
+	result, err := Run(context.Background(), cluster, Options{Policies: policies}, display.NewProgress(io.Discard, false))
 	if err != nil {
 		t.Fatal(err)
 	}

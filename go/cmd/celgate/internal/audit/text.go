@@ -11,7 +11,7 @@ import (
 	"golang.org/x/text/language"
 	"golang.org/x/text/message"
 
-	"github.com/celgate/celgate/go/cmd/celgate/internal/report"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/display"
 )
 
 // Formats are the values of --output.
@@ -59,7 +59,7 @@ func (r *Result) writeText(out io.Writer, colour bool) error {
 		if p.Changed > 0 {
 			counts = append(counts, objects(p.Changed)+" would be changed")
 		}
-		fmt.Fprintf(&text, "%s: %s\n", report.Printable(p.Name), strings.Join(counts, ", "))
+		fmt.Fprintf(&text, "%s: %s\n", display.Printable(p.Name), strings.Join(counts, ", "))
 		writeTable(&text, p.rows())
 		text.WriteString("\n")
 		if _, err := io.WriteString(out, text.String()); err != nil {
@@ -71,9 +71,9 @@ func (r *Result) writeText(out io.Writer, colour bool) error {
 		fmt.Fprintf(&text, "Policies that match no object: %s\n", strings.Join(idle, ", "))
 	}
 	for _, warning := range r.Warnings {
-		fmt.Fprintf(&text, "Warning: %s.\n", report.Printable(warning))
+		fmt.Fprintf(&text, "Warning: %s.\n", display.Printable(warning))
 	}
-	fmt.Fprintln(&text, r.VersionText()+report.Printable(r.Summary()))
+	fmt.Fprintln(&text, r.VersionText()+display.Printable(r.Summary()))
 	_, err := io.WriteString(out, text.String())
 	return err
 }
@@ -108,7 +108,7 @@ func writeTable(text *strings.Builder, findings []row) {
 		namespaces += 2
 	}
 	for _, f := range findings {
-		fmt.Fprintln(text, report.Printable(fmt.Sprintf("  %-*s%-*s  %s", namespaces, f.Namespace, names, f.Object(), oneLine(f.Text))))
+		fmt.Fprintln(text, display.Printable(fmt.Sprintf("  %-*s%-*s  %s", namespaces, f.Namespace, names, f.Object(), oneLine(f.Text))))
 	}
 }
 
@@ -148,7 +148,7 @@ func (r *Result) Summary() string {
 	}
 	inForce := len(r.All()) - len(r.names(unbound))
 	text := fmt.Sprintf("%s of %s checked against %s: %s denied, %s would be denied if enforced",
-		objects(r.Checked), where, report.Count(inForce, "policy", "policies"), number(r.Denied), number(r.Others))
+		objects(r.Checked), where, display.Count(inForce, "policy", "policies"), number(r.Denied), number(r.Others))
 	if len(r.Mutating) > 0 {
 		text += fmt.Sprintf(", %s would be changed", number(r.Changed))
 	}

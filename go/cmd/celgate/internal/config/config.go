@@ -14,7 +14,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/celgate/celgate/go/cmd/celgate/internal/apiserver"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/kubeversion"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/live"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/manifests"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/repository"
@@ -49,7 +49,7 @@ type Config struct {
 	// Dir is the file's directory. Excluded is the parsed form of Exclude, and Version that of Kubernetes.
 	Dir      string              `json:"-"`
 	Excluded repository.Patterns `json:"-"`
-	Version  apiserver.Minor     `json:"-"`
+	Version  kubeversion.Minor   `json:"-"`
 }
 
 // scalar is a string, which may be written as a number or a boolean.

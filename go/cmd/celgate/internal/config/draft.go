@@ -9,8 +9,8 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/celgate/celgate/go/cmd/celgate/internal/display"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/manifests"
-	"github.com/celgate/celgate/go/cmd/celgate/internal/report"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/repository"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/verdict"
 )
@@ -68,7 +68,7 @@ var plain = regexp.MustCompile(`^[\w.-]*/[\w./-]*$`)
 func (d *Draft) Text() (text string, decisions []string) {
 	var file strings.Builder
 	section := func(comment string, lines ...string) {
-		fmt.Fprintf(&file, "\n# %s\n%s\n", report.Printable(comment), strings.Join(lines, "\n"))
+		fmt.Fprintf(&file, "\n# %s\n%s\n", display.Printable(comment), strings.Join(lines, "\n"))
 	}
 	decide := func(comment string, lines ...string) {
 		section(comment, lines...)
@@ -87,17 +87,17 @@ func (d *Draft) Text() (text string, decisions []string) {
 	}
 	if d.unknownKinds > 0 {
 		decide(fmt.Sprintf("The CRDs of %s are missing. To check them, run `celgate snapshot`, or list CRDs under `with`.",
-			report.Count(d.unknownKinds, "object", "objects")), "skipUnknown: true")
+			display.Count(d.unknownKinds, "object", "objects")), "skipUnknown: true")
 	}
 	if d.tooLarge > 0 {
-		decide(fmt.Sprintf("Only `kubectl apply --server-side` can send %s of this size.", report.Count(d.tooLarge, "object", "objects")), "serverSide: true")
+		decide(fmt.Sprintf("Only `kubectl apply --server-side` can send %s of this size.", display.Count(d.tooLarge, "object", "objects")), "serverSide: true")
 	}
 	if len(d.variables) > 0 {
 		lines := []string{"variables:"}
 		for _, name := range distinct(d.variables) {
 			lines = append(lines, "#   "+name+`: ""`)
 		}
-		decide("Verdicts depend on these. Give them values: "+report.Names(distinct(d.variables))+".", lines...)
+		decide("Verdicts depend on these. Give them values: "+display.Names(distinct(d.variables))+".", lines...)
 	}
 	if len(d.Charts) > 0 {
 		section("Charts are rendered with their own values, unless they are listed here.",

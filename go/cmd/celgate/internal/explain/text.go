@@ -7,7 +7,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/changes"
-	"github.com/celgate/celgate/go/cmd/celgate/internal/report"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/display"
 )
 
 // A policy is shown in full if it fits these limits. Otherwise only the deciding subexpressions are shown, in shorter lines.
@@ -40,8 +40,8 @@ func (e *Explanation) Text(full bool) string {
 		if names := groups[summary]; summary != "" && !full && (p.uneventful || len(names) > maxSameReason) {
 			if names[0] == p.Name {
 				closing = append(closing,
-					report.Shorten(fmt.Sprintf("%s: %s", report.Count(len(names), "policy", "policies"), summary), maxLine),
-					"  "+report.Shorten(report.Names(names), maxLine))
+					display.Shorten(fmt.Sprintf("%s: %s", display.Count(len(names), "policy", "policies"), summary), maxLine),
+					"  "+display.Shorten(display.Names(names), maxLine))
 			}
 			shortened = true
 			continue
@@ -58,7 +58,7 @@ func (e *Explanation) Text(full bool) string {
 	}
 	var text strings.Builder
 	for _, paragraph := range paragraphs {
-		text.WriteString(report.Lines(paragraph) + "\n\n")
+		text.WriteString(display.Lines(paragraph) + "\n\n")
 	}
 	return text.String()
 }
@@ -90,7 +90,7 @@ func (p *printer) add(depth int, format string, args ...any) {
 	indent := strings.Repeat("  ", depth)
 	for i, line := range strings.Split(fmt.Sprintf(format, args...), "\n") {
 		if line = indent + strings.Repeat("  ", min(i, 1)) + line; p.short {
-			line = report.Shorten(line, maxLine)
+			line = display.Shorten(line, maxLine)
 		}
 		p.lines = append(p.lines, line)
 	}
@@ -159,7 +159,7 @@ func (p *printer) evaluation(e *Evaluation, depth int) {
 		}
 	}
 	if p.short && len(passed) > 0 && len(passed) < len(e.Validations) {
-		p.add(depth, "%s true", report.Count(len(passed), "other validation is", "other validations are"))
+		p.add(depth, "%s true", display.Count(len(passed), "other validation is", "other validations are"))
 		passed = nil
 	}
 	for _, value := range slices.Concat(passed, e.Mutations) {
@@ -218,7 +218,7 @@ func (p *printer) value(v *Value, depth int) {
 		expression = "with " + v.element
 	}
 	if p.short {
-		expression = report.Shorten(expression, shortWidth)
+		expression = display.Shorten(expression, shortWidth)
 	}
 	if v.Name != "" {
 		expression = v.Name + ": " + expression
@@ -239,7 +239,7 @@ func ShortenMessage(message string) string {
 		lines = append(lines[:shortLines], fmt.Sprintf("and %d more lines", len(lines)-shortLines))
 	}
 	for i, line := range lines {
-		lines[i] = report.Shorten(line, wholeWidth)
+		lines[i] = display.Shorten(line, wholeWidth)
 	}
 	return strings.Join(lines, "\n")
 }

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/celgate/celgate/go/cmd/celgate/internal/report"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/display"
 )
 
 // combinedEffects replace, in combined findings, the effects that name a kind or a single policy.
@@ -46,8 +46,8 @@ func Combine(findings []Finding) (combined []Finding) {
 			if combinedEffects[f.Rule] == "" {
 				names = places
 			}
-			f.Advice += "\n" + label + ": " + report.Names(names)
-			if report.Names(names) != strings.Join(names, ", ") {
+			f.Advice += "\n" + label + ": " + display.Names(names)
+			if display.Names(names) != strings.Join(names, ", ") {
 				f.Advice += ", listed by --output=json"
 			}
 		}

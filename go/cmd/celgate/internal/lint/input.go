@@ -17,6 +17,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/apiserver"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/kubeversion"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/manifests"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/policyset"
 )
@@ -242,7 +243,7 @@ func (l *linter) isAccepted(about *document) (bool, error) {
 			advice = "select a newer version with --kubernetes, or enable the feature and its API in the cluster"
 		}
 		l.report(about, UnservedVersion, "apiVersion", 0,
-			fmt.Sprintf("Kubernetes %s does not serve %s by default: the object cannot be created", apiserver.Version(), about.Object.GetAPIVersion()), advice)
+			fmt.Sprintf("Kubernetes %s does not serve %s by default: the object cannot be created", kubeversion.Current(), about.Object.GetAPIVersion()), advice)
 	}
 	if meta.IsNoMatchError(err) {
 		return false, nil

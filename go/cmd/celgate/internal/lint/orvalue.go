@@ -10,8 +10,8 @@ import (
 	"github.com/google/cel-go/parser"
 	plugincel "k8s.io/apiserver/pkg/admission/plugin/cel"
 
+	"github.com/celgate/celgate/go/cmd/celgate/internal/display"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/policyset"
-	"github.com/celgate/celgate/go/cmd/celgate/internal/report"
 )
 
 // OrCall is a call of or or orValue on a value that is not optional. It compiles because the value's type is dyn.
@@ -184,7 +184,7 @@ const maxReceiver = 120
 func (f *orFinder) add(e celast.Expr) {
 	text := func(part celast.Expr) string {
 		unparsed, _ := parser.Unparse(part, f.tree.SourceInfo(), parser.WrapOnColumn(len(f.expression.Text)*2)) // it fails only for expanded macros
-		return report.Shorten(unparsed, maxReceiver)
+		return display.Shorten(unparsed, maxReceiver)
 	}
 	function, receiver := e.AsCall().FunctionName(), e.AsCall().Target()
 	advice := fmt.Sprintf("remove .%s(…) after %s, or read the field that may be missing with .? instead of a dot", function, text(receiver))

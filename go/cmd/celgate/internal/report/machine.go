@@ -2,7 +2,6 @@ package report
 
 import (
 	"cmp"
-	"encoding/json"
 	"encoding/xml"
 	"fmt"
 	"io"
@@ -12,6 +11,8 @@ import (
 
 	"github.com/jstemmer/go-junit-report/v2/junit"
 	"github.com/owenrumney/go-sarif/v3/pkg/report/v210/sarif"
+
+	"github.com/celgate/celgate/go/cmd/celgate/internal/display"
 )
 
 // jsonWriter streams results, so that a report need not fit in memory.
@@ -26,7 +27,7 @@ func (w *jsonWriter) Add(r Result) error {
 	if !w.started {
 		before, w.started = "{\"results\": [\n", true
 	}
-	line, err := json.Marshal(r.Details)
+	line, err := display.JSON(r.Details)
 	if err != nil {
 		return err
 	}
@@ -40,7 +41,7 @@ func (w *jsonWriter) Close(summary fmt.Stringer) error {
 	if !w.started {
 		end = "{\"results\": ["
 	}
-	line, err := json.Marshal(summary)
+	line, err := display.JSON(summary)
 	if err != nil {
 		return err
 	}
@@ -66,14 +67,14 @@ func (w *junitWriter) Close(fmt.Stringer) error {
 	var suites junit.Testsuites
 	names := map[string]bool{}
 	for _, results := range byFile(w.results) {
-		suite := junit.Testsuite{Name: Printable(results[0].File), File: Printable(results[0].File), Time: "0"}
+		suite := junit.Testsuite{Name: display.Printable(results[0].File), File: display.Printable(results[0].File), Time: "0"}
 		for _, r := range results {
 			testcase := junit.Testcase{Name: uniqueName(&r, names), Classname: suite.Name}
 			switch r.Level {
 			case Error:
-				testcase.Failure = &junit.Result{Message: r.Outcome, Type: Printable(r.Rule), Data: Lines(r.Text)}
+				testcase.Failure = &junit.Result{Message: r.Outcome, Type: display.Printable(r.Rule), Data: display.Lines(r.Text)}
 			case Warning, Notice:
-				testcase.SystemOut = &junit.Output{Data: Lines(r.Text)}
+				testcase.SystemOut = &junit.Output{Data: display.Lines(r.Text)}
 			case OK:
 			}
 			suite.AddTestcase(testcase)
@@ -88,9 +89,9 @@ func (w *junitWriter) Close(fmt.Stringer) error {
 
 // uniqueName returns a test's name, with its place if that name is taken. CI systems merge tests of the same name.
 func uniqueName(r *Result, taken map[string]bool) string {
-	name := Printable(r.Title)
+	name := display.Printable(r.Title)
 	if taken[name] {
-		name = Printable(fmt.Sprintf("%s (%s)", r.Title, r.Place))
+		name = display.Printable(fmt.Sprintf("%s (%s)", r.Title, r.Place))
 	}
 	for n, placed := 2, name; taken[name]; n++ {
 		name = fmt.Sprintf("%s #%d", placed, n)
@@ -141,7 +142,7 @@ func (w *sarifWriter) Close(fmt.Stringer) error {
 		}
 		run.CreateResultForRule(rule).
 			WithLevel(sarifLevels[r.Level]).
-			WithMessage(sarif.NewTextMessage(Printable(r.Title) + " " + r.Outcome + ": " + Lines(r.Text))).
+			WithMessage(sarif.NewTextMessage(display.Printable(r.Title) + " " + r.Outcome + ": " + display.Lines(r.Text))).
 			AddLocation(sarif.NewLocationWithPhysicalLocation(location))
 	}
 	report := sarif.NewReport()

@@ -6,8 +6,8 @@ import (
 	"io"
 	"slices"
 	"strings"
-	"unicode"
 
+	"github.com/celgate/celgate/go/cmd/celgate/internal/display"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/manifests"
 )
 
@@ -81,13 +81,13 @@ func (t *text) Add(r Result) error {
 	if t.colour {
 		outcome = map[Level]string{Notice: "\x1b[36m", Warning: "\x1b[33m", Error: "\x1b[31m"}[r.Level] + outcome + "\x1b[0m"
 	}
-	_, err := fmt.Fprintf(t.out, "%s  %s  %s\n%s", Printable(r.Place.String()), Printable(r.Title), outcome, indented(r.Text))
+	_, err := fmt.Fprintf(t.out, "%s  %s  %s\n%s", display.Printable(r.Place.String()), display.Printable(r.Title), outcome, indented(r.Text))
 	return err
 }
 
 // Close implements Writer.
 func (t *text) Close(summary fmt.Stringer) error {
-	_, err := fmt.Fprintln(t.out, Lines(summary.String()))
+	_, err := fmt.Fprintln(t.out, display.Lines(summary.String()))
 	return err
 }
 
@@ -95,64 +95,7 @@ func indented(text string) string {
 	if text == "" {
 		return ""
 	}
-	return "  " + strings.ReplaceAll(Lines(text), "\n", "\n  ") + "\n"
-}
-
-// Lines returns printable text that may have several lines.
-func Lines(text string) string {
-	lines := strings.Split(strings.TrimRight(text, "\n"), "\n")
-	for i, line := range lines {
-		lines[i] = Printable(line)
-	}
-	return strings.Join(lines, "\n")
-}
-
-// Printable makes user-supplied text safe for one line of a terminal or CI log. It replaces control and bidirectional
-// characters, and escapes what GitHub Actions would run as a workflow command.
-func Printable(text string) string {
-	text = strings.Map(func(r rune) rune {
-		if r != '\t' && unicode.In(r, unicode.Cc, unicode.Zl, unicode.Zp, unicode.Bidi_Control, unicode.Noncharacter_Code_Point) {
-			return unicode.ReplacementChar
-		}
-		return r
-	}, text)
-	if strings.HasPrefix(strings.TrimSpace(text), "::") {
-		text = strings.Replace(text, "::", `\::`, 1)
-	}
-	return strings.ReplaceAll(text, "##[", `##\[`)
-}
-
-// Shorten truncates a line to limit characters. It elides the middle, because the ends of an expression are the
-// most informative.
-func Shorten(line string, limit int) string {
-	runes := []rune(line)
-	if len(runes) <= limit {
-		return line
-	}
-	end := limit / 3
-	return string(runes[:limit-end-1]) + "…" + string(runes[len(runes)-end:])
-}
-
-// Count returns a number with the singular or plural of a noun.
-func Count(n int, one, many string) string {
-	if n == 1 {
-		return "1 " + one
-	}
-	return fmt.Sprintf("%d %s", n, many)
-}
-
-// maxNames is the maximum number of names in a human-readable list.
-const maxNames = 10
-
-// Names joins up to maxNames names, and counts the rest.
-func Names(names []string) string { return FirstNames(names, maxNames) }
-
-// FirstNames joins up to limit names, and counts the rest.
-func FirstNames(names []string, limit int) string {
-	if len(names) <= limit {
-		return strings.Join(names, ", ")
-	}
-	return fmt.Sprintf("%s and %d more", strings.Join(names[:limit], ", "), len(names)-limit)
+	return "  " + strings.ReplaceAll(display.Lines(text), "\n", "\n  ") + "\n"
 }
 
 // github writes workflow commands, which GitHub shows beside the lines of a pull request, and then the summary.
@@ -169,7 +112,7 @@ func (g *github) Add(r Result) error {
 	if r.File == "-" || r.Line == 0 {
 		place = ""
 	}
-	_, err := fmt.Fprintf(g.out, "::%s %stitle=%s::%s\n", commands[r.Level], place, property(r.Title+" "+r.Outcome), data(Lines(r.Text)))
+	_, err := fmt.Fprintf(g.out, "::%s %stitle=%s::%s\n", commands[r.Level], place, property(r.Title+" "+r.Outcome), data(display.Lines(r.Text)))
 	return err
 }
 
@@ -177,7 +120,7 @@ func (g *github) Add(r Result) error {
 func (g *github) Close(summary fmt.Stringer) error {
 	if warned, ok := summary.(interface{ InputWarnings() []string }); ok {
 		for _, warning := range warned.InputWarnings() {
-			if _, err := fmt.Fprintf(g.out, "::warning title=celgate::%s\n", data(Printable(warning))); err != nil {
+			if _, err := fmt.Fprintf(g.out, "::warning title=celgate::%s\n", data(display.Printable(warning))); err != nil {
 				return err
 			}
 		}
@@ -191,7 +134,7 @@ func data(text string) string {
 }
 
 func property(text string) string {
-	return strings.NewReplacer(":", "%3A", ",", "%2C").Replace(data(Printable(text)))
+	return strings.NewReplacer(":", "%3A", ",", "%2C").Replace(data(display.Printable(text)))
 }
 
 // byFile groups results by their file, in the order of the files.

@@ -14,8 +14,8 @@ import (
 	"strings"
 	"sync"
 
+	"github.com/celgate/celgate/go/cmd/celgate/internal/display"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/manifests"
-	"github.com/celgate/celgate/go/cmd/celgate/internal/report"
 )
 
 // Options say how directories are read.
@@ -248,7 +248,7 @@ func (r *Repository) Warnings() []string {
 // someOf returns the first names, and counts the others.
 func someOf(names []string) string {
 	const shown = 3
-	text := report.FirstNames(names, shown)
+	text := display.FirstNames(names, shown)
 	if len(names) > shown {
 		text += ", which --verbose lists"
 	}

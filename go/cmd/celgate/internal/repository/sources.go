@@ -11,8 +11,8 @@ import (
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
+	"github.com/celgate/celgate/go/cmd/celgate/internal/display"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/manifests"
-	"github.com/celgate/celgate/go/cmd/celgate/internal/report"
 )
 
 // source is the sourceRef of a Flux Kustomization.
@@ -46,11 +46,11 @@ func (r *Repository) chooseFlux(documents []*manifests.Document) {
 		}
 	}
 	if len(lost) > 0 {
-		r.warnings = append(r.warnings, "the repository lacks these paths of Flux Kustomizations: "+report.Names(lost))
+		r.warnings = append(r.warnings, "the repository lacks these paths of Flux Kustomizations: "+display.Names(lost))
 	}
 	if len(foreign) > 0 {
 		r.warnings = append(r.warnings,
-			"these paths of Flux Kustomizations are not followed, as no git remote has the name of their source: "+report.Names(foreign))
+			"these paths of Flux Kustomizations are not followed, as no git remote has the name of their source: "+display.Names(foreign))
 	}
 }
 

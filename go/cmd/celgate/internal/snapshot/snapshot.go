@@ -16,7 +16,7 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"sigs.k8s.io/yaml"
 
-	"github.com/celgate/celgate/go/cmd/celgate/internal/apiserver"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/kubeversion"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/manifests"
 )
 
@@ -28,10 +28,10 @@ const format = 1
 
 // Snapshot is the content of IndexFile.
 type Snapshot struct {
-	Format     int             `json:"format"`
-	Kubernetes apiserver.Minor `json:"kubernetes"`
+	Format     int               `json:"format"`
+	Kubernetes kubeversion.Minor `json:"kubernetes"`
 	// Emulated is the version that the server emulates, if it is another.
-	Emulated apiserver.Minor `json:"emulated,omitempty"`
+	Emulated kubeversion.Minor `json:"emulated,omitempty"`
 	// Complete is true if nothing that affects admission is left out.
 	Complete bool `json:"complete"`
 	// Files are the names of the other files, with CRDs first.

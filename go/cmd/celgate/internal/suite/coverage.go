@@ -7,8 +7,8 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/celgate/celgate/go/cmd/celgate/internal/display"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/policyset"
-	"github.com/celgate/celgate/go/cmd/celgate/internal/report"
 	"github.com/celgate/celgate/go/internal/trace"
 )
 
@@ -93,7 +93,7 @@ func (c *Coverage) Write(out io.Writer) error {
 		if reached {
 			found++
 		} else {
-			missing = append(missing, report.Printable(fmt.Sprintf(format, args...)))
+			missing = append(missing, display.Printable(fmt.Sprintf(format, args...)))
 		}
 	}
 	for _, name := range slices.Sorted(maps.Keys(c.policies)) {

@@ -17,6 +17,7 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/apiserver"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/display"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/live"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/manifests"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/policyset"
@@ -94,7 +95,7 @@ func (r *Run) Suite(ctx context.Context, path string) error {
 		summary.Warnings = []string{"no policy is in force. List policy files under `policies`"}
 	}
 	for note := range strings.Lines(summary.Notes()) {
-		fmt.Fprintf(r.Notes, "%s: %s", report.Printable(s.path), fields.Replace(note))
+		fmt.Fprintf(r.Notes, "%s: %s", display.Printable(s.path), fields.Replace(note))
 	}
 	if r.Update {
 		return s.update()

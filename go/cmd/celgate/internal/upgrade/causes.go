@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/celgate/celgate/go/cmd/celgate/internal/apiserver"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/kubeversion"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/policyset"
 )
 
@@ -20,7 +20,7 @@ type Explanation struct {
 
 // cause is a change in Kubernetes. A difference is attributed to it if both patterns match. An empty pattern matches anything.
 type cause struct {
-	since apiserver.Minor
+	since kubeversion.Minor
 	// expression is a pattern for one of the expressions involved, and message for the outcome in either version.
 	expression, message string
 	name, reason, fix   string
@@ -99,7 +99,7 @@ type evidence struct {
 }
 
 // crosses reports whether one of the two versions has a change and the other does not.
-func (c *comparison) crosses(since apiserver.Minor) bool { return (c.from < since) != (c.to < since) }
+func (c *comparison) crosses(since kubeversion.Minor) bool { return (c.from < since) != (c.to < since) }
 
 // explain returns the most likely cause of a difference.
 func (c *comparison) explain(e *evidence) Explanation {

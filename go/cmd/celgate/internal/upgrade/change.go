@@ -6,7 +6,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/celgate/celgate/go/cmd/celgate/internal/apiserver"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/display"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/kubeversion"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/manifests"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/report"
 )
@@ -129,7 +130,7 @@ func sortChanges(changes []*Change) {
 const maxOutcome = 300
 
 // Result returns the change's entry in a report.
-func (c *Change) Result(from, to apiserver.Minor) report.Result {
+func (c *Change) Result(from, to kubeversion.Minor) report.Result {
 	var lines []string
 	add := func(label, text string) {
 		if text != "" {
@@ -150,18 +151,18 @@ func (c *Change) Result(from, to apiserver.Minor) report.Result {
 	case len(objects) > 0:
 		add("", strings.TrimPrefix(c.Field+", for "+objects[0], ", "))
 		for i, text := range []string{c.Examples[0].Before, c.Examples[0].After} {
-			add([]apiserver.Minor{from, to}[i].String()+": ", report.Shorten(strings.Join(strings.Fields(text), " "), maxOutcome))
+			add([]kubeversion.Minor{from, to}[i].String()+": ", display.Shorten(strings.Join(strings.Fields(text), " "), maxOutcome))
 		}
 		add("Note: ", c.Text)
 		if c.Count > len(c.Examples) {
 			add("Also: ", fmt.Sprintf("%d other evaluations", c.Count-1))
 		} else {
-			add("Also: ", report.Names(objects[1:]))
+			add("Also: ", display.Names(objects[1:]))
 		}
 	case c.Field != "" && c.Text != "":
 		add(c.Field+": ", c.Text)
 	default:
-		add("", report.Shorten(c.Text, 2*maxOutcome))
+		add("", display.Shorten(c.Text, 2*maxOutcome))
 	}
 	add("Cause: ", c.Reason)
 	add("Fix: ", c.Fix)

@@ -12,6 +12,7 @@ import (
 	celconfig "k8s.io/apiserver/pkg/apis/cel"
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/apiserver"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/kubeversion"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/live"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/manifests"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/verdict"
@@ -131,7 +132,7 @@ func (c *comparison) compare(r *request) {
 
 func (c *comparison) addFallback(s *subject) {
 	change := s.change(Unknown, "spec.mutations", 0)
-	change.Text = fmt.Sprintf("%s to upstream's engine, which this command has only for %s", fallsBack, apiserver.Built)
+	change.Text = fmt.Sprintf("%s to upstream's engine, which this command has only for %s", fallsBack, kubeversion.Built)
 	change.Explanation = c.explain(&evidence{subject: s, field: change.Field, outcomes: [2]outcome{{IsError: true, Text: change.Text}}})
 	if !slices.Contains(fallbackCauses, change.Cause) {
 		change.Explanation = Explanation{Fix: "`celgate explain` shows why. Try the policy on a server"}

@@ -12,17 +12,17 @@ import (
 	"k8s.io/apiserver/pkg/authentication/user"
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/audit"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/display"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/lint"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/live"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/manifests"
-	"github.com/celgate/celgate/go/cmd/celgate/internal/report"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/suite"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/verdict"
 )
 
 func (c *comparison) warnAboutUser(request *verdict.Request) {
 	if readers := c.sides.from.checker.Server().ReadingUser(); len(readers) > 0 && request.User == "" && c.hasObjects {
-		c.warn("objects are sent by an administrator, and these policies depend on the user. Select another with --as: " + report.Names(readers))
+		c.warn("objects are sent by an administrator, and these policies depend on the user. Select another with --as: " + display.Names(readers))
 	}
 }
 
@@ -191,7 +191,7 @@ func (c *comparison) reportGaps() {
 			}
 		}
 		if len(policies) > 0 && c.hasObjects {
-			c.warn(fmt.Sprintf("none of the objects reaches these policies, and %s: %s", g.reason, report.Names(policies)))
+			c.warn(fmt.Sprintf("none of the objects reaches these policies, and %s: %s", g.reason, display.Names(policies)))
 		}
 	}
 }

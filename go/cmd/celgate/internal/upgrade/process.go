@@ -9,7 +9,7 @@ import (
 	"os"
 	"os/exec"
 
-	"github.com/celgate/celgate/go/cmd/celgate/internal/apiserver"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/kubeversion"
 )
 
 // SideCommand is the hidden subcommand that runs Serve.
@@ -35,13 +35,13 @@ func Serve(ctx context.Context, in io.Reader, out io.Writer) error {
 // sides are this process, which answers as the old version, and a child for the new one. A process has only one version.
 type sides struct {
 	from    side
-	to      apiserver.Minor
+	to      kubeversion.Minor
 	child   *exec.Cmd
 	calls   io.WriteCloser
 	replies *json.Decoder
 }
 
-func startSides(ctx context.Context, to apiserver.Minor) (*sides, error) {
+func startSides(ctx context.Context, to kubeversion.Minor) (*sides, error) {
 	self, err := os.Executable()
 	if err != nil {
 		return nil, err

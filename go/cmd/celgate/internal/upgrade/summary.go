@@ -4,14 +4,15 @@ import (
 	"fmt"
 	"strings"
 
-	"github.com/celgate/celgate/go/cmd/celgate/internal/apiserver"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/display"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/kubeversion"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/report"
 )
 
 // Summary counts what was compared and what changes.
 type Summary struct {
-	From apiserver.Minor `json:"from"`
-	To   apiserver.Minor `json:"to"`
+	From kubeversion.Minor `json:"from"`
+	To   kubeversion.Minor `json:"to"`
 	// Typical counts those Policies that were tried on typical objects.
 	Policies int `json:"policies"`
 	Typical  int `json:"policiesWithTypicalObjects"`
@@ -50,7 +51,7 @@ func (s *Summary) InputWarnings() []string { return s.Warnings }
 func (s *Summary) Notes() string {
 	var notes strings.Builder
 	for _, warning := range s.Warnings {
-		fmt.Fprintf(&notes, "Warning: %s.\n", report.Printable(warning))
+		fmt.Fprintf(&notes, "Warning: %s.\n", display.Printable(warning))
 	}
 	for _, note := range s.General {
 		fmt.Fprintf(&notes, "Note: %s.\n", note)
@@ -60,26 +61,26 @@ func (s *Summary) Notes() string {
 
 func (s *Summary) String() string {
 	var text strings.Builder
-	fmt.Fprintf(&text, "%s%s to %s, %s", s.Notes(), s.From, s.To, report.Count(s.Policies, "policy", "policies"))
+	fmt.Fprintf(&text, "%s%s to %s, %s", s.Notes(), s.From, s.To, display.Count(s.Policies, "policy", "policies"))
 	if s.Typical > 0 {
 		fmt.Fprintf(&text, " (%d with typical objects)", s.Typical)
 	}
 	if s.Requests > 0 {
-		fmt.Fprintf(&text, ", %s", report.Count(s.Requests, "request", "requests"))
+		fmt.Fprintf(&text, ", %s", display.Count(s.Requests, "request", "requests"))
 	}
 	if s.Skipped > 0 {
-		fmt.Fprintf(&text, ", %s skipped", report.Count(s.Skipped, "object", "objects"))
+		fmt.Fprintf(&text, ", %s skipped", display.Count(s.Skipped, "object", "objects"))
 	}
 	switch {
 	case s.Decisions > 0:
-		fmt.Fprintf(&text, ": %s decisions", report.Count(s.Decisions, "change alters", "changes alter"))
+		fmt.Fprintf(&text, ": %s decisions", display.Count(s.Decisions, "change alters", "changes alter"))
 	case s.Unknown > 0:
 		text.WriteString(": no changed decision was found")
 	default:
 		text.WriteString(": no decision changes")
 	}
 	if n := s.Risks + s.Messages; n > 0 {
-		fmt.Fprintf(&text, ", %s", report.Count(n, "other change", "other changes"))
+		fmt.Fprintf(&text, ", %s", display.Count(n, "other change", "other changes"))
 	}
 	if s.Unknown > 0 {
 		fmt.Fprintf(&text, ", %d cannot be compared", s.Unknown)

@@ -16,10 +16,11 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/apiserver"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/display"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/kubeversion"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/lint"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/live"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/manifests"
-	"github.com/celgate/celgate/go/cmd/celgate/internal/report"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/snapshot"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/verdict"
 )
@@ -27,7 +28,7 @@ import (
 // Options select what is compared.
 type Options struct {
 	// To is the new version. The old one is the selected version, or the cluster's, or the one before To.
-	To      apiserver.Minor
+	To      kubeversion.Minor
 	Cluster verdict.Cluster
 	Request verdict.Request
 	// Paths are files and directories with objects, policies and test suites.
@@ -38,9 +39,9 @@ type Options struct {
 
 // comparison is the state of a run.
 type comparison struct {
-	from, to apiserver.Minor
+	from, to kubeversion.Minor
 	sides    *sides
-	progress *report.Progress
+	progress *display.Progress
 
 	// subjects are all policies so far.
 	subjects []*subject
@@ -58,7 +59,7 @@ type comparison struct {
 }
 
 // Run returns the changes, the most serious first.
-func Run(ctx context.Context, o Options, progress *report.Progress) (changes []*Change, summary *Summary, err error) {
+func Run(ctx context.Context, o Options, progress *display.Progress) (changes []*Change, summary *Summary, err error) {
 	defer progress.End()
 	cluster := &o.Cluster
 	cluster.PoliciesOnly = len(o.Paths) == 0 && (len(cluster.Policies) == 0 || cluster.IsLive() || cluster.Connection.IsSet())
@@ -71,7 +72,7 @@ func Run(ctx context.Context, o Options, progress *report.Progress) (changes []*
 	if !ofCluster && len(o.Kinds) > 0 {
 		return nil, nil, errors.New("--kinds selects objects of a cluster, and does not work with files")
 	}
-	assumed := !apiserver.IsSelected() && !cluster.IsLive() && cluster.Snapshot == ""
+	assumed := !kubeversion.IsSelected() && !cluster.IsLive() && cluster.Snapshot == ""
 	if cluster.Texts, err = manifests.ReadPipes(slices.Concat(o.Paths, cluster.Policies, cluster.With, cluster.Old), cluster.Stdin); err != nil {
 		return nil, nil, err
 	}
@@ -79,8 +80,8 @@ func Run(ctx context.Context, o Options, progress *report.Progress) (changes []*
 		return nil, nil, err
 	}
 	c := &comparison{
-		from: apiserver.Version(), to: o.To, progress: progress, byKey: map[changeKey]*Change{}, patterns: map[string]*regexp.Regexp{},
-		summary: &Summary{From: apiserver.Version(), To: o.To},
+		from: kubeversion.Current(), to: o.To, progress: progress, byKey: map[changeKey]*Change{}, patterns: map[string]*regexp.Regexp{},
+		summary: &Summary{From: kubeversion.Current(), To: o.To},
 	}
 	if assumed {
 		c.summary.General = []string{fmt.Sprintf("the old version is assumed to be %s. Select another with --from", c.from)}
@@ -105,15 +106,15 @@ func Run(ctx context.Context, o Options, progress *report.Progress) (changes []*
 	return c.changes, c.summary, nil
 }
 
-func selectOldVersion(ctx context.Context, cluster *verdict.Cluster, to apiserver.Minor) error {
+func selectOldVersion(ctx context.Context, cluster *verdict.Cluster, to kubeversion.Minor) error {
 	switch {
-	case apiserver.IsSelected():
+	case kubeversion.IsSelected():
 	case cluster.Snapshot != "":
 		saved, err := snapshot.Read(cluster.Snapshot)
 		if err != nil {
 			return err
 		}
-		if err := apiserver.Select(cmp.Or(saved.Emulated, saved.Kubernetes)); err != nil {
+		if err := kubeversion.Select(cmp.Or(saved.Emulated, saved.Kubernetes)); err != nil {
 			return err
 		}
 	case cluster.IsLive():
@@ -125,21 +126,21 @@ func selectOldVersion(ctx context.Context, cluster *verdict.Cluster, to apiserve
 		if err != nil {
 			return fmt.Errorf("%w. Pass it with --from", err)
 		}
-		if binary < uint(apiserver.Oldest) || binary > uint(apiserver.Newest) {
+		if binary < uint(kubeversion.Oldest) || binary > uint(kubeversion.Newest) {
 			return fmt.Errorf("cluster %s runs Kubernetes 1.%d, which is not supported. --from takes %s to %s",
-				connected.Name, binary, apiserver.Oldest, apiserver.Newest)
+				connected.Name, binary, kubeversion.Oldest, kubeversion.Newest)
 		}
-		if _, err := apiserver.Follow(apiserver.Minor(binary), apiserver.Minor(emulated)); err != nil || binary != emulated {
+		if _, err := kubeversion.Follow(kubeversion.Minor(binary), kubeversion.Minor(emulated)); err != nil || binary != emulated {
 			return err
 		}
 	default:
-		if err := apiserver.Select(min(apiserver.Built, max(to-1, apiserver.Oldest))); err != nil {
+		if err := kubeversion.Select(min(kubeversion.Built, max(to-1, kubeversion.Oldest))); err != nil {
 			return err
 		}
 	}
-	if apiserver.Version() == to && to == apiserver.Oldest {
+	if kubeversion.Current() == to && to == kubeversion.Oldest {
 		return fmt.Errorf("%s is the oldest version. --to takes the new one", to)
-	} else if apiserver.Version() == to {
+	} else if kubeversion.Current() == to {
 		return fmt.Errorf("the old and the new version are both %s. Select two versions with --from and --to", to)
 	}
 	return nil
@@ -224,12 +225,12 @@ func (c *comparison) finish() {
 		}
 	}
 	if len(unbound) > 0 && c.hasObjects {
-		c.warn("policies without a binding are tried on typical objects, but not on yours: " + report.Names(unbound))
+		c.warn("policies without a binding are tried on typical objects, but not on yours: " + display.Names(unbound))
 	}
 	if apiserver.Engine() == "upstream" {
 		c.add(&Change{
 			Place: manifests.Place{File: "celgate"}, Change: Unknown, Object: "policies",
-			Text:        fmt.Sprintf("this build lacks the core, and evaluates all policies as %s does", apiserver.Built),
+			Text:        fmt.Sprintf("this build lacks the core, and evaluates all policies as %s does", kubeversion.Built),
 			Explanation: Explanation{Fix: "use a build for Linux"},
 		})
 	}
@@ -245,6 +246,6 @@ func (c *comparison) finish() {
 	}
 	if c.summary.Requests > 0 {
 		c.summary.General = append(c.summary.General, fmt.Sprintf(
-			"for both versions, built-in kinds are defaulted and validated by the code of %s, with their feature gates as far as it knows them", apiserver.Built))
+			"for both versions, built-in kinds are defaulted and validated by the code of %s, with their feature gates as far as it knows them", kubeversion.Built))
 	}
 }

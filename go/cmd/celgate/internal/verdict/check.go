@@ -14,9 +14,9 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/apiserver"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/display"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/kubectl"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/manifests"
-	"github.com/celgate/celgate/go/cmd/celgate/internal/report"
 	"github.com/celgate/celgate/go/internal/trace"
 )
 
@@ -36,7 +36,7 @@ func missing(unknown ...string) string {
 			"The object, the existing object or a policy uses another version of the resource"
 	}
 	return fmt.Sprintf("unknown: %s. Add it with --with FILE, or use --complete if the cluster does not have it",
-		report.Printable(strings.Join(unknown, ", ")))
+		display.Printable(strings.Join(unknown, ", ")))
 }
 
 // attempt holds the state for checking one object.

@@ -14,7 +14,7 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
-	"github.com/celgate/celgate/go/cmd/celgate/internal/apiserver"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/kubeversion"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/live"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/manifests"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/policyset"
@@ -31,7 +31,7 @@ func (c *Checker) connect(ctx context.Context) (err error) {
 			return err
 		}
 	}
-	if apiserver.IsSelected() {
+	if kubeversion.IsSelected() {
 		return nil
 	}
 	binary, emulated, err := c.live.Version(ctx)
@@ -39,10 +39,10 @@ func (c *Checker) connect(ctx context.Context) (err error) {
 		return err
 	}
 	if err != nil {
-		c.warnings = append(c.warnings, fmt.Sprintf("%s. The answers are those of %s. Pass --kubernetes to select another version", err, apiserver.Version()))
+		c.warnings = append(c.warnings, fmt.Sprintf("%s. The answers are those of %s. Pass --kubernetes to select another version", err, kubeversion.Current()))
 		return nil
 	}
-	warning, err := apiserver.Follow(apiserver.Minor(binary), apiserver.Minor(emulated))
+	warning, err := kubeversion.Follow(kubeversion.Minor(binary), kubeversion.Minor(emulated))
 	if warning != "" {
 		c.warnings = append(c.warnings, warning)
 	}
@@ -61,7 +61,7 @@ func (c *Checker) readSnapshot() (*snapshot.Snapshot, error) {
 	if err != nil {
 		return nil, err
 	}
-	warning, err := apiserver.Follow(saved.Kubernetes, cmp.Or(saved.Emulated, saved.Kubernetes))
+	warning, err := kubeversion.Follow(saved.Kubernetes, cmp.Or(saved.Emulated, saved.Kubernetes))
 	if warning != "" {
 		c.warnings = append(c.warnings, warning)
 	}

@@ -7,7 +7,7 @@ import (
 
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
-	"github.com/celgate/celgate/go/cmd/celgate/internal/report"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/display"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/repository"
 	"github.com/celgate/celgate/go/internal/trace"
 )
@@ -108,11 +108,11 @@ func (all Exceptions) Warnings() []string {
 	var unused []string
 	for _, e := range all {
 		if !e.used {
-			unused = append(unused, fmt.Sprintf("%s (%q)", e.Place, report.Shorten(e.Reason, 40)))
+			unused = append(unused, fmt.Sprintf("%s (%q)", e.Place, display.Shorten(e.Reason, 40)))
 		}
 	}
 	if len(unused) == 0 {
 		return nil
 	}
-	return []string{"these exceptions match nothing: " + report.Names(unused)}
+	return []string{"these exceptions match nothing: " + display.Names(unused)}
 }

@@ -13,8 +13,9 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/apiserver"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/display"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/kubeversion"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/manifests"
-	"github.com/celgate/celgate/go/cmd/celgate/internal/report"
 )
 
 // Skips reports whether the user does not want an object checked.
@@ -69,7 +70,7 @@ func namesKind(name string, kind schema.GroupVersionKind) bool {
 // unknownKind returns the message and advice for a kind that the server does not serve.
 func (c *Checker) unknownKind(object *unstructured.Unstructured) string {
 	kind := object.GroupVersionKind()
-	return report.Printable(fmt.Sprintf("unknown: kind %s of %s. %s", kind.Kind, object.GetAPIVersion(), c.adviceFor(kind)))
+	return display.Printable(fmt.Sprintf("unknown: kind %s of %s. %s", kind.Kind, object.GetAPIVersion(), c.adviceFor(kind)))
 }
 
 func (c *Checker) adviceFor(kind schema.GroupVersionKind) string {
@@ -78,7 +79,7 @@ func (c *Checker) adviceFor(kind schema.GroupVersionKind) string {
 			return "In the cluster, " + known.Failed[kind.Group].Error()
 		} else if err == nil && known.OfKind(kind) != nil && apiserver.IsBuiltIn(kind.Group) {
 			return fmt.Sprintf(
-				"The cluster serves it, but a default server of Kubernetes %s does not", apiserver.Version())
+				"The cluster serves it, but a default server of Kubernetes %s does not", kubeversion.Current())
 		} else if err == nil && known.OfKind(kind) != nil && c.server.Complete {
 			return "The cluster has it from an aggregated API server, whose validation celgate does not know"
 		}
@@ -99,9 +100,9 @@ func (c *Checker) adviceFor(kind schema.GroupVersionKind) string {
 	case mayBeCustom:
 		return "If it is a custom resource, add its CustomResourceDefinition with --with FILE"
 	case apiserver.HasType(kind):
-		return fmt.Sprintf("Kubernetes %s does not serve it by default, in this or another version", apiserver.Version())
+		return fmt.Sprintf("Kubernetes %s does not serve it by default, in this or another version", kubeversion.Current())
 	}
-	return fmt.Sprintf("Kubernetes %s has no such kind", apiserver.Version())
+	return fmt.Sprintf("Kubernetes %s has no such kind", kubeversion.Current())
 }
 
 // similarKinds returns the served kinds that the user may have meant. It prefers the same group, then the same name.

@@ -15,10 +15,11 @@ import (
 	"k8s.io/client-go/tools/cache"
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/apiserver"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/display"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/kubeversion"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/live"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/manifests"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/policyset"
-	"github.com/celgate/celgate/go/cmd/celgate/internal/report"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/repository"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/snapshot"
 )
@@ -157,7 +158,7 @@ func (c *Checker) read(ctx context.Context, paths []string) (documents []*manife
 			return nil, err
 		}
 		if documents = append(documents, found...); len(found) == 0 {
-			c.warnings = append(c.warnings, report.Printable(path)+" has no Kubernetes objects")
+			c.warnings = append(c.warnings, display.Printable(path)+" has no Kubernetes objects")
 		}
 	}
 	return documents, nil
@@ -188,7 +189,7 @@ func (c *Checker) readPath(ctx context.Context, path string) (documents []*manif
 
 // Describe returns what charts may ask about the server.
 func (c *Checker) Describe() repository.Server {
-	return repository.Server{Version: apiserver.Version().String(), Namespace: c.namespace, Kinds: c.server.Served}
+	return repository.Server{Version: kubeversion.Current().String(), Namespace: c.namespace, Kinds: c.server.Served}
 }
 
 // definitionsFirst sorts CRDs first, so that custom kinds are known before their objects are added.
@@ -233,7 +234,7 @@ func (c *Checker) addExisting(policies, with, old []*manifests.Document) error {
 		c.oldVersions[key] = &state
 	}
 	if len(replaced) > 0 {
-		c.warnings = append(c.warnings, "objects are defined twice, and the later definition is used: "+report.Names(replaced))
+		c.warnings = append(c.warnings, "objects are defined twice, and the later definition is used: "+display.Names(replaced))
 	}
 	return nil
 }

@@ -7,9 +7,9 @@ import (
 	"maps"
 	"slices"
 
+	"github.com/celgate/celgate/go/cmd/celgate/internal/display"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/manifests"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/policyset"
-	"github.com/celgate/celgate/go/cmd/celgate/internal/report"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/repository"
 )
 
@@ -149,6 +149,6 @@ func (t *targetPolicies) warnings() []string {
 	if len(t.names) == 0 || t.count == len(t.names) && !t.hasFiles {
 		return nil
 	}
-	return []string{"the policies in " + report.Names(t.names) +
+	return []string{"the policies in " + display.Names(t.names) +
 		" apply only to the objects that are deployed with them. Pass them with -p to apply them to all"}
 }

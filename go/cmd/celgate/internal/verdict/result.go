@@ -8,6 +8,7 @@ import (
 
 	v1 "k8s.io/api/admissionregistration/v1"
 
+	"github.com/celgate/celgate/go/cmd/celgate/internal/display"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/report"
 	"github.com/celgate/celgate/go/internal/trace"
 )
@@ -103,7 +104,7 @@ func (v *Verdict) lines() (lines []string) {
 	}
 	if v.TruncatedWarnings > 0 {
 		lines = append(lines,
-			fmt.Sprintf("The server truncates or drops %s. --all lists those of policies in full", report.Count(v.TruncatedWarnings, "warning", "warnings")))
+			fmt.Sprintf("The server truncates or drops %s. --all lists those of policies in full", display.Count(v.TruncatedWarnings, "warning", "warnings")))
 	}
 	return lines
 }

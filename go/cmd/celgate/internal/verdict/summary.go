@@ -11,8 +11,8 @@ import (
 	v1 "k8s.io/api/admissionregistration/v1"
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/apiserver"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/display"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/manifests"
-	"github.com/celgate/celgate/go/cmd/celgate/internal/report"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/repository"
 )
 
@@ -134,7 +134,7 @@ func (s *Summary) NoteObject(v *Verdict) {
 func (s *Summary) textOf(a apiserver.Assumption) string {
 	switch {
 	case a.Subject != "":
-		return fmt.Sprintf("%s: %s. %s", a.Fact, report.Names(slices.Sorted(maps.Keys(s.subjects[a.Fact]))), a.Advice)
+		return fmt.Sprintf("%s: %s. %s", a.Fact, display.Names(slices.Sorted(maps.Keys(s.subjects[a.Fact]))), a.Advice)
 	case a.Reader != "":
 		return fmt.Sprintf("%s, and %s depends on that. %s", a.Fact, a.Reader, a.Advice)
 	}
@@ -152,7 +152,7 @@ func (s *Summary) Finish(c *Checker, r *repository.Repository) {
 	}
 	if len(s.repeated) > 0 {
 		s.Warnings = append(s.Warnings,
-			"objects that occur twice are checked independently, but kubectl would apply the second as an update: "+report.FirstNames(s.repeated, maxRepeated))
+			"objects that occur twice are checked independently, but kubectl would apply the second as an update: "+display.FirstNames(s.repeated, maxRepeated))
 	}
 	for _, fact := range s.facts {
 		s.Assumptions = append(s.Assumptions, s.textOf(fact))
@@ -184,7 +184,7 @@ func (s *Summary) Notes() string {
 	var notes strings.Builder
 	if s.Verbose {
 		for _, skipped := range s.Skipped {
-			fmt.Fprintf(&notes, "Skipped: %s (%s)\n", report.Printable(skipped.File), skipped.Reason)
+			fmt.Fprintf(&notes, "Skipped: %s (%s)\n", display.Printable(skipped.File), skipped.Reason)
 		}
 	}
 	shown := s.SkippedKinds
@@ -192,16 +192,16 @@ func (s *Summary) Notes() string {
 		shown = shown[:maxSkippedKinds-1]
 	}
 	for _, kind := range shown {
-		fmt.Fprintf(&notes, "Skipped: %d %s\n", kind.Count, report.Printable(kind.Name))
+		fmt.Fprintf(&notes, "Skipped: %d %s\n", kind.Count, display.Printable(kind.Name))
 	}
 	if rest := s.SkippedKinds[len(shown):]; len(rest) > 0 {
 		fmt.Fprintf(&notes, "Skipped: %d objects of %d other kinds, which --verbose lists\n", rest.total(), len(rest))
 	}
 	for _, warning := range s.Warnings {
-		fmt.Fprintf(&notes, "Warning: %s.\n", report.Printable(warning))
+		fmt.Fprintf(&notes, "Warning: %s.\n", display.Printable(warning))
 	}
 	for _, assumption := range s.Assumptions {
-		fmt.Fprintf(&notes, "Assumed: %s.\n", report.Printable(assumption))
+		fmt.Fprintf(&notes, "Assumed: %s.\n", display.Printable(assumption))
 	}
 	return notes.String() + s.VersionText()
 }
@@ -223,16 +223,16 @@ func (s *Summary) String() string {
 		text.WriteString("Findings by cause:\n" + s.Causes.table(maxCauses))
 	}
 	text.WriteString(s.podsLine())
-	fmt.Fprintf(&text, "%s: %d admitted", report.Count(s.Total(), "object", "objects"), s.Admitted)
+	fmt.Fprintf(&text, "%s: %d admitted", display.Count(s.Total(), "object", "objects"), s.Admitted)
 	optional(" (%d with warnings)", s.Warned)
 	optional(" (%d audited)", s.Audited)
 	optional(" (%d unchanged, so that kubectl sends no request)", s.Unchanged)
 	optional(", %d denied", s.Denied)
 	optional(", %d cannot be decided", s.Undecided)
 	optional(", %d excepted", s.Excepted)
-	fmt.Fprintf(&text, ". %s in force%s", report.Count(s.Policies, "policy", "policies"), s.SkippedText())
+	fmt.Fprintf(&text, ". %s in force%s", display.Count(s.Policies, "policy", "policies"), s.SkippedText())
 	if len(s.Webhooks) > 0 {
-		return text.String() + ". Not simulated: the answers of the webhooks " + report.Printable(report.FirstNames(s.Webhooks, 3)) + "."
+		return text.String() + ". Not simulated: the answers of the webhooks " + display.Printable(display.FirstNames(s.Webhooks, 3)) + "."
 	}
 	return text.String() + ". Not simulated: webhooks that are not in the files, and resource quotas."
 }
@@ -243,7 +243,7 @@ func (s *Summary) podsLine() string {
 	if p.Checked == 0 || !s.PodsCount && p.Denied+p.Undecided == 0 {
 		return ""
 	}
-	line := fmt.Sprintf("Pods of %s: %d denied", report.Count(p.Checked, "workload", "workloads"), p.Denied)
+	line := fmt.Sprintf("Pods of %s: %d denied", display.Count(p.Checked, "workload", "workloads"), p.Denied)
 	if p.Undecided > 0 {
 		line += fmt.Sprintf(", %d cannot be decided", p.Undecided)
 	}
@@ -272,11 +272,11 @@ func (s *Summary) SkippedText() string {
 	}
 	var parts []string
 	if n := s.SkippedKinds.total(); n > 0 {
-		parts = append(parts, report.Count(n, "object", "objects"))
+		parts = append(parts, display.Count(n, "object", "objects"))
 	}
 	for _, reason := range byReason {
 		nouns := skippedNouns[repository.Reason(reason.Name)]
-		parts = append(parts, report.Count(reason.Count, nouns[0], nouns[1]))
+		parts = append(parts, display.Count(reason.Count, nouns[0], nouns[1]))
 	}
 	if len(parts) == 0 {
 		return ""

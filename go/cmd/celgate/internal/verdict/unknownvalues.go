@@ -13,9 +13,9 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/apiserver"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/display"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/manifests"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/policyset"
-	"github.com/celgate/celgate/go/cmd/celgate/internal/report"
 )
 
 // unknownValue is a string that is replaced before an object is deployed: SOPS has encrypted it, or it has variables.
@@ -175,7 +175,7 @@ func (v *Verdict) lacks(values []unknownValue, reader string) {
 		fields, v.Variables = append(fields, u.field()), append(v.Variables, u.variables...)
 	}
 	v.Variables = slices.Compact(slices.Sorted(slices.Values(v.Variables)))
-	where := fmt.Sprintf("%s, which %s", report.Names(slices.Compact(fields)), reader)
+	where := fmt.Sprintf("%s, which %s", display.Names(slices.Compact(fields)), reader)
 	message, cause := "unknown: "+where+". SOPS has encrypted it", encryptedData
 	if len(v.Variables) > 0 {
 		message, cause = fmt.Sprintf("unknown: the value of ${%s} in %s. To decide, %s", strings.Join(v.Variables, "}, ${"), where, giveValues), unsetVariables

@@ -5,9 +5,9 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/celgate/celgate/go/cmd/celgate/internal/apiserver"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/display"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/kubeversion"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/policyset"
-	"github.com/celgate/celgate/go/cmd/celgate/internal/report"
 )
 
 // UnboundWarning begins the warning about policies without a binding.
@@ -27,20 +27,20 @@ func (c *Checker) Warnings() []string {
 		orphans = appendNew(orphans, orphan)
 	}
 	if len(unbound) > 0 {
-		warnings = append(warnings, UnboundWarning+report.Names(unbound))
+		warnings = append(warnings, UnboundWarning+display.Names(unbound))
 	}
 	warnings = append(warnings, c.targets.warnings()...)
 	if len(c.idle) > 0 {
-		warnings = append(warnings, "these policies are for skipped objects, and need their CRDs: "+report.Names(c.idle))
+		warnings = append(warnings, "these policies are for skipped objects, and need their CRDs: "+display.Names(c.idle))
 	}
 	if len(orphans) > 0 {
-		warnings = append(warnings, "bindings without their policy have no effect: "+report.Names(orphans))
+		warnings = append(warnings, "bindings without their policy have no effect: "+display.Names(orphans))
 	}
 	if len(c.cluster.Policies) > 0 && len(policies.Policies) == 0 && (c.live == nil || len(c.live.Problems()) == 0) {
-		warnings = append(warnings, "there is no policy in "+report.Printable(strings.Join(c.cluster.Policies, ", ")))
+		warnings = append(warnings, "there is no policy in "+display.Printable(strings.Join(c.cluster.Policies, ", ")))
 	}
 	if c.live == nil && c.cluster.Connection.IsSet() {
-		warnings = append(warnings, fmt.Sprintf("no cluster is read, and the answers are those of %s. Add -p cluster or -w cluster", apiserver.Version()))
+		warnings = append(warnings, fmt.Sprintf("no cluster is read, and the answers are those of %s. Add -p cluster or -w cluster", kubeversion.Current()))
 	}
 	if c.live != nil && len(c.cluster.Policies) == 0 {
 		warnings = append(warnings, "the cluster's policies are not used. Add them with -p cluster")

@@ -1,4 +1,5 @@
-package apiserver
+// Package kubeversion holds the version of Kubernetes that this process answers as.
+package kubeversion
 
 import (
 	"errors"
@@ -7,7 +8,6 @@ import (
 
 	"github.com/spf13/pflag"
 	"k8s.io/apimachinery/pkg/util/version"
-	genericapiserver "k8s.io/apiserver/pkg/server"
 	"k8s.io/apiserver/pkg/util/compatibility"
 	basecompatibility "k8s.io/component-base/compatibility"
 
@@ -49,11 +49,9 @@ var selection struct {
 	sync.Mutex
 	// explicit is true if the user has chosen the version, and fixed once it can no longer change.
 	explicit, fixed bool
-	// fallbacks are the policies with a mutation that upstream's engine has evaluated.
-	fallbacks map[string]bool
 }
 
-// Select makes all servers answer as a version. It must be called before New.
+// Select makes all servers answer as a version. It must be called before a server is created.
 func Select(minor Minor) error {
 	selection.Lock()
 	defer selection.Unlock()
@@ -75,12 +73,12 @@ func Follow(binary, emulated Minor) (warning string, err error) {
 		}
 	}
 	switch {
-	case Version() == binary:
+	case Current() == binary:
 		return "", nil
 	case binary < Oldest || binary > Newest:
-		return fmt.Sprintf("the cluster runs Kubernetes %s, which is not supported. The answers are those of %s", binary, Version()), nil
+		return fmt.Sprintf("the cluster runs Kubernetes %s, which is not supported. The answers are those of %s", binary, Current()), nil
 	}
-	return fmt.Sprintf("the cluster runs Kubernetes %s, but the answers are those of %s. Pass --kubernetes %[1]s", binary, Version()), nil
+	return fmt.Sprintf("the cluster runs Kubernetes %s, but the answers are those of %s. Pass --kubernetes %[1]s", binary, Current()), nil
 }
 
 // IsSelected reports whether the user has chosen the version.
@@ -113,25 +111,20 @@ func apply(minor, emulated Minor) error {
 	return errors.Join(append(registry.Validate(), err)...)
 }
 
-func fixVersion() {
+// Fix keeps Follow from changing the version. A server calls it before it reads feature gates.
+func Fix() {
 	selection.Lock()
 	defer selection.Unlock()
 	selection.fixed = true
 }
 
-// Version returns the version whose answers the servers give.
-func Version() Minor { return Minor(serverversion.Minor) }
+// Current returns the version whose answers the servers give.
+func Current() Minor { return Minor(serverversion.Minor) }
 
-func effectiveVersion() basecompatibility.EffectiveVersion {
+// Effective returns the version in the form that upstream's code takes.
+func Effective() basecompatibility.EffectiveVersion {
 	return compatibility.DefaultComponentGlobalsRegistry.EffectiveVersionFor(basecompatibility.DefaultKubeComponent)
 }
 
-// emulated returns the version whose feature gates and APIs the servers have.
-func emulated() Minor { return Minor(effectiveVersion().EmulationVersion().Minor()) }
-
-// newExpiration returns the evaluator that removes the kinds that the emulated version does not serve.
-func newExpiration() (genericapiserver.ResourceExpirationEvaluator, error) {
-	return genericapiserver.NewResourceExpirationEvaluatorFromOptions(genericapiserver.ResourceExpirationEvaluatorOptions{
-		CurrentVersion: effectiveVersion().EmulationVersion(), Prerelease: effectiveVersion().BinaryVersion().PreRelease(),
-	})
-}
+// Emulated returns the version whose feature gates and APIs the servers have.
+func Emulated() Minor { return Minor(Effective().EmulationVersion().Minor()) }

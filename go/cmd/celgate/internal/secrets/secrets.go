@@ -1,0 +1,193 @@
+// Package secrets keeps the values of Secrets out of the output. The server, kubectl, kustomize and policies all quote
+// values in their messages.
+package secrets
+
+import (
+	"encoding/base64"
+	"encoding/json"
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+	"unicode"
+	"unicode/utf8"
+
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/runtime"
+	utiljson "k8s.io/apimachinery/pkg/util/json"
+	api "k8s.io/kubernetes/pkg/apis/core"
+)
+
+// Hidden is printed in place of a value.
+const Hidden = "(not shown)"
+
+// Values is a set of secret values, each in all the forms in which a message may quote it. The zero value is empty.
+type Values struct{ forms map[string]bool }
+
+// IsEmpty reports whether there is nothing to hide.
+func (v *Values) IsEmpty() bool { return len(v.forms) == 0 }
+
+// IsSecret reports whether a manifest is a Secret, even one with a wrong apiVersion.
+func IsSecret(manifest map[string]any) bool { return manifest["kind"] == "Secret" }
+
+// AddObject adds the values of a Secret. It ignores nil and objects of other kinds.
+func (v *Values) AddObject(object runtime.Object) {
+	switch object := object.(type) {
+	case *corev1.Secret:
+		v.addStored(object.Data, object.Annotations)
+	case *api.Secret:
+		v.addStored(object.Data, object.Annotations)
+	case *unstructured.Unstructured:
+		if object != nil && IsSecret(object.Object) {
+			v.addManifest(object.Object)
+			v.addStored(nil, object.GetAnnotations())
+		}
+	}
+}
+
+func (v *Values) addStored(data map[string][]byte, annotations map[string]string) {
+	for _, value := range data {
+		v.Add(string(value))
+	}
+	// Kubectl and other tools keep the last manifest in an annotation. It may have earlier values.
+	for _, annotation := range annotations {
+		var manifest map[string]any
+		if utiljson.Unmarshal([]byte(annotation), &manifest) == nil && IsSecret(manifest) {
+			v.addManifest(manifest)
+		}
+	}
+}
+
+// addManifest adds all fields that may hold values, which includes a misspelt stringData.
+func (v *Values) addManifest(manifest map[string]any) {
+	for name, value := range manifest {
+		if !slices.Contains([]string{"apiVersion", "kind", "metadata", "type", "immutable", "sops"}, name) {
+			v.AddTree(value)
+		}
+	}
+}
+
+// AddTree adds the scalars of a decoded JSON value. Those in base64 are also added decoded.
+func (v *Values) AddTree(value any) {
+	switch value := value.(type) {
+	case nil:
+	case map[string]any:
+		for _, inner := range value {
+			v.AddTree(inner)
+		}
+	case []any:
+		for _, element := range value {
+			v.AddTree(element)
+		}
+	default:
+		text := fmt.Sprint(value)
+		v.Add(text)
+		if decoded, err := base64.StdEncoding.DecodeString(text); err == nil && utf8.Valid(decoded) {
+			v.Add(string(decoded))
+		}
+	}
+}
+
+// Add adds a value.
+func (v *Values) Add(value string) {
+	v.addForm(base64.StdEncoding.EncodeToString([]byte(value)))
+	// A message may quote a patch, whose annotation quotes the manifest.
+	v.addQuoted(strings.TrimSpace(value), 3)
+}
+
+func (v *Values) addQuoted(value string, depth int) {
+	v.addForm(value)
+	if depth == 0 {
+		return
+	}
+	inJSON, _ := json.Marshal(value) // it cannot fail for a string
+	for _, quoted := range slices.Compact([]string{strconv.Quote(value), string(inJSON)}) {
+		if inner := quoted[1 : len(quoted)-1]; inner != value {
+			v.addQuoted(inner, depth-1)
+		}
+	}
+}
+
+func (v *Values) addForm(form string) {
+	if form == "" {
+		return
+	}
+	if v.forms == nil {
+		v.forms = map[string]bool{}
+	}
+	v.forms[form] = true
+}
+
+// shortValue is the length below which a value is hidden only as a whole word. "a" would otherwise garble every message.
+const shortValue = 6
+
+// cutValue is the length from which the beginning of a value is hidden, too. The server truncates long warnings.
+const cutValue = 16
+
+// Hide returns a text with Hidden in place of each value.
+func (v *Values) Hide(text string) string {
+	if v.IsEmpty() || text == "" {
+		return text
+	}
+	covered := make([]bool, len(text))
+	for form := range v.forms {
+		cover(covered, text, form)
+	}
+	var hidden strings.Builder
+	for i := range covered {
+		if !covered[i] {
+			hidden.WriteByte(text[i])
+		} else if i == 0 || !covered[i-1] {
+			hidden.WriteString(Hidden)
+		}
+	}
+	return hidden.String()
+}
+
+// cover marks the bytes of a text that belong to an occurrence of form.
+func cover(covered []bool, text, form string) {
+	prefix := form[:min(len(form), cutValue)]
+	for end := 0; ; {
+		found := strings.Index(text[end:], prefix)
+		if found < 0 {
+			return
+		}
+		start := end + found
+		end = start + len(prefix)
+		for end < len(text) && end-start < len(form) && text[end] == form[end-start] {
+			end++
+		}
+		if len(form) < shortValue && (isWordByte(text, start-1) || isWordByte(text, end)) {
+			continue
+		}
+		for i := start; i < end; i++ {
+			covered[i] = true
+		}
+	}
+}
+
+func isWordByte(text string, i int) bool {
+	return i >= 0 && i < len(text) && (unicode.IsLetter(rune(text[i])) || unicode.IsDigit(rune(text[i])))
+}
+
+// HideTree returns a copy of a decoded JSON value, with Hide applied to its strings.
+func (v *Values) HideTree(value any) any {
+	switch value := value.(type) {
+	case string:
+		return v.Hide(value)
+	case map[string]any:
+		hidden := make(map[string]any, len(value))
+		for key, inner := range value {
+			hidden[key] = v.HideTree(inner)
+		}
+		return hidden
+	case []any:
+		hidden := make([]any, len(value))
+		for i, element := range value {
+			hidden[i] = v.HideTree(element)
+		}
+		return hidden
+	}
+	return value
+}
