@@ -4,13 +4,13 @@ import (
 	"fmt"
 	"slices"
 
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apiserver/pkg/admission"
 	admissionauthorizer "k8s.io/apiserver/pkg/admission/plugin/authorizer"
 	plugincel "k8s.io/apiserver/pkg/admission/plugin/cel"
 
+	"github.com/celgate/celgate/go/cmd/celgate/internal/evaluator"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/policyset"
 	"github.com/celgate/celgate/go/internal/serverversion"
 	"github.com/celgate/celgate/go/internal/trace"
@@ -123,7 +123,7 @@ type input struct {
 	// object replaces the request's if it is not nil.
 	object        runtime.Object
 	withNamespace bool
-	// ofMutation enables the patch types. plain reads objects as unstructured content.
+	// ofMutation passes the whole Namespace, as the mutating plugin does. plain reads objects as unstructured content.
 	ofMutation, plain bool
 }
 
@@ -134,36 +134,39 @@ func (p *policyExplainer) walker(e *trace.Evaluation, in input) (*walker, error)
 		return w, nil
 	}
 	key := p.policy.Object
-	if p.programs[key] == nil {
-		compiled, err := newProgram(p.policy)
+	if p.compilers[key] == nil {
+		compiled, err := evaluator.NewCompiler(p.policy.Spec.Variables)
 		if err != nil {
 			return nil, err
 		}
-		p.programs[key] = compiled
+		p.compilers[key] = compiled
 	}
 	a := p.request.Request
 	versioned, err := admission.NewVersionedAttributes(a, e.Kind, p.request.Interfaces)
 	if err != nil {
-		return nil, err
+		return nil, fmt.Errorf("converting the request to %s: %w", e.Kind.GroupVersion(), err)
 	}
 	if in.object != nil {
 		versioned.UpdateObject(in.object)
 	}
 	typed := !in.plain && serverversion.HasTypedValues()
-	//lint:ignore SA1019 upstream's match conditions set it, too
-	versioned.VersionedObject.UseSchemalessTypeRef, versioned.VersionedOldObject.UseSchemalessTypeRef = typed, typed
-	w.activation = &activation{
-		program: p.programs[key], ctx: p.ctx, attributes: versioned, ofMutation: in.ofMutation,
-		request:  plugincel.CreateAdmissionRequest(a, metav1.GroupVersionResource(e.Resource), metav1.GroupVersionKind(e.Kind)),
-		bindings: plugincel.OptionalVariableBindings{VersionedParams: e.Param, Authorizer: admissionauthorizer.NewCachingAuthorizer(p.server.Authorizer())},
+	for _, object := range []*admission.LazyObject{&versioned.VersionedObject, &versioned.VersionedOldObject} {
+		//lint:ignore SA1019 upstream's match conditions set it, too
+		object.UseSchemalessTypeRef = typed
+	}
+	values := &evaluator.Input{
+		Request: versioned, Resource: e.Resource, Param: e.Param,
+		Authorizer: admissionauthorizer.NewCachingAuthorizer(p.server.Authorizer()),
 	}
 	if in.withNamespace && a.GetNamespace() != "" && a.GetKind().GroupKind() != (schema.GroupKind{Kind: "Namespace"}) {
-		if w.namespace, err = p.matcher.GetNamespace(p.ctx, a.GetNamespace()); err != nil {
-			return nil, err
+		if values.Namespace, err = p.matcher.GetNamespace(p.ctx, a.GetNamespace()); err != nil {
+			return nil, fmt.Errorf("reading namespace %s: %w", a.GetNamespace(), err)
 		}
 		if !in.ofMutation {
-			w.namespace = plugincel.CreateNamespaceObject(w.namespace)
+			values.Namespace = plugincel.CreateNamespaceObject(values.Namespace)
 		}
 	}
-	return w, nil
+	w.compiler = p.compilers[key]
+	w.activation, err = w.compiler.NewActivation(p.ctx, values)
+	return w, err
 }

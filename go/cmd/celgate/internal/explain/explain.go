@@ -7,6 +7,7 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"strings"
 
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apiserver/pkg/admission"
@@ -14,6 +15,7 @@ import (
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/apiserver"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/changes"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/evaluator"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/policyset"
 	"github.com/celgate/celgate/go/internal/trace"
 )
@@ -79,14 +81,14 @@ type Explainer struct {
 
 	server  *apiserver.Server
 	matcher *matching.Matcher
-	// programs caches the compiled variables of each policy. Compiling them dominates the run time.
-	programs map[runtime.Object]*program
+	// compilers caches the compiled variables of each policy. Compiling them dominates the run time.
+	compilers map[runtime.Object]*evaluator.Compiler
 }
 
 // New returns an explainer for the requests of a server.
 func New(server *apiserver.Server) *Explainer {
 	return &Explainer{
-		server: server, programs: map[runtime.Object]*program{},
+		server: server, compilers: map[runtime.Object]*evaluator.Compiler{},
 		matcher: matching.NewMatcher(server.Informers().Core().V1().Namespaces().Lister(), server.Client()),
 	}
 }
@@ -220,10 +222,15 @@ func (p *policyExplainer) binding(binding *policyset.Binding, evaluations []*tra
 
 // failureText returns the message of an error, with a suffix if failurePolicy ignores it.
 func failureText(f *trace.Failure) string {
-	if len(f.Actions) == 0 {
-		return reasonOf(f.Message) + ignored
+	// The expression is printed next to the error. Both engines report the two as one string.
+	_, reason, found := strings.Cut(f.Message, "' resulted in error: ")
+	if !found {
+		reason = f.Message
 	}
-	return reasonOf(f.Message)
+	if len(f.Actions) == 0 {
+		return reason + ignored
+	}
+	return reason
 }
 
 const ignored = " (failurePolicy Ignore)"

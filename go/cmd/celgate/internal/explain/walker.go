@@ -4,9 +4,7 @@ import (
 	"fmt"
 	"slices"
 	"strconv"
-	"strings"
 
-	"github.com/google/cel-go/common"
 	"github.com/google/cel-go/common/ast"
 	"github.com/google/cel-go/common/operators"
 	"github.com/google/cel-go/common/types"
@@ -15,6 +13,7 @@ import (
 	"github.com/google/cel-go/parser"
 	admissionregistrationv1 "k8s.io/api/admissionregistration/v1"
 
+	"github.com/celgate/celgate/go/cmd/celgate/internal/evaluator"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/policyset"
 )
 
@@ -49,8 +48,9 @@ var macros = map[string]ref.Val{"all": types.False, "exists": types.True, "exist
 
 // walker explains an expression by walking its AST and evaluating each subexpression separately.
 type walker struct {
-	*activation
-	policy *policyset.Policy
+	compiler   *evaluator.Compiler
+	activation *evaluator.Activation
+	policy     *policyset.Policy
 	// brief skips all evaluation. The activation is then nil.
 	brief bool
 	info  *ast.SourceInfo
@@ -77,38 +77,37 @@ func (w *walker) explain(text, expected string) *Value {
 	if w.brief {
 		return &Value{Expression: text, Text: expected}
 	}
-	value, _ := w.evaluate(text, text, nil)
-	parsed, info := w.parse(text)
-	if parsed != nil {
-		w.info = info
-		value.Parts = w.parts(parsed, nil, 0)
+	value := w.evaluate(text, text, nil)
+	if tree := policyset.Parse(text); tree != nil {
+		w.info = tree.SourceInfo()
+		value.Parts = w.parts(tree.Expr(), nil, 0)
 	}
 	return value
 }
 
-// parse returns the AST of an expression, without expanding macros.
-func (*walker) parse(text string) (ast.Expr, *ast.SourceInfo) {
-	p, err := parser.NewParser(parser.EnableOptionalSyntax(true))
+// value compiles and evaluates an expression.
+func (w *walker) value(text string) (ref.Val, error) {
+	program, err := w.compiler.Compile(text)
 	if err != nil {
-		return nil, nil
+		return nil, err
 	}
-	parsed, errs := p.Parse(common.NewTextSource(text))
-	if len(errs.GetErrors()) > 0 {
-		return nil, nil
+	result := w.activation.Evaluate(program)
+	if err, ok := result.(*types.Err); ok {
+		return nil, err
 	}
-	return parsed.Expr(), parsed.SourceInfo()
+	return result, nil
 }
 
 // evaluate evaluates text, and labels the result with shown.
-func (w *walker) evaluate(shown, text string, s *scope) (*Value, ref.Val) {
+func (w *walker) evaluate(shown, text string, s *scope) *Value {
 	v := &Value{Expression: shown}
 	result, err := w.value(s.bind(text))
 	if err != nil {
-		v.Error = reasonOf(err.Error())
-		return v, nil
+		v.Error = err.Error()
+		return v
 	}
 	v.Text = textOf(result)
-	return v, result
+	return v
 }
 
 // part explains a subexpression. Constants and bare identifiers are skipped.
@@ -127,7 +126,7 @@ func (w *walker) part(e ast.Expr, s *scope, depth int) []*Value {
 	if err != nil || depth > maxDepth || isConstant(e) {
 		return nil
 	}
-	value, _ := w.evaluate(text, text, s)
+	value := w.evaluate(text, text, s)
 	value.Parts = w.parts(e, s, depth+1)
 	if value.Text == "" && value.Error == "" {
 		return value.Parts // an authorizer, or another value without a text form
@@ -268,7 +267,7 @@ func (w *walker) macro(call ast.CallExpr, decisive ref.Val, s *scope, depth int)
 		if shown++; shown > maxElements {
 			return append(found, &Value{Expression: "further elements", Text: "…"})
 		}
-		explained, _ := w.evaluate(fmt.Sprintf("%s, with %s = %s", predicate, variable, element), predicate, inner)
+		explained := w.evaluate(fmt.Sprintf("%s, with %s = %s", predicate, variable, element), predicate, inner)
 		explained.element = variable + " = " + element
 		explained.Parts = w.parts(call.Args()[1], inner, depth+1)
 		found = append(found, explained)
@@ -303,12 +302,4 @@ func (w *walker) elements(target string, s *scope) (elements []string) {
 func isConstant(e ast.Expr) bool {
 	return e.Kind() == ast.LiteralKind ||
 		e.Kind() == ast.ListKind && !slices.ContainsFunc(e.AsList().Elements(), func(element ast.Expr) bool { return !isConstant(element) })
-}
-
-// reasonOf strips the expression from an error message, because it is printed next to it.
-func reasonOf(message string) string {
-	if _, reason, found := strings.Cut(message, "' resulted in error: "); found {
-		return reason
-	}
-	return message
 }

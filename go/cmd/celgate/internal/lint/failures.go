@@ -9,35 +9,42 @@ import (
 	"github.com/google/cel-go/common/types/ref"
 	v1 "k8s.io/api/admissionregistration/v1"
 	plugincel "k8s.io/apiserver/pkg/admission/plugin/cel"
+
+	"github.com/celgate/celgate/go/cmd/celgate/internal/evaluator"
 )
 
 // explain reports why an expression failed in a trial, if that is a mistake in the policy.
 func (l *linter) explain(p *policy, b *binding, t *trial, x *expression, value ref.Val) {
-	failed := failureOf(value)
+	failed := evaluator.FailureOf(value)
 	if failed == nil || l.isTypeError(p, t, failed) {
 		return
 	}
+	origin := p.originOf(failed)
 	if x.role == message {
+		line := 1
+		if origin == x {
+			line = x.line(failed.Node)
+		}
 		if p.Spec.Validations[x.index].Message == "" {
-			l.report(p.document, MessageExpression, x.field, failed.lineIn(x),
+			l.report(p.document, MessageExpression, x.field, line,
 				fmt.Sprintf("on %s of %s %s, the messageExpression fails: %s. Users then see the text of the expression", t.operation,
 					article(t.kind()), t.kind(), failed),
 				"add a message, which is shown instead, or read only fields that are always present")
 		}
 		return
 	}
-	key, missing := strings.CutPrefix(failed.Error(), "no such key: ")
+	key, missing := failed.MissingKey()
 	if !missing {
 		return // such as a quantity that cannot be parsed
 	}
-	read := failed.expression.readOf(failed.node, key)
+	read := origin.readOf(failed.Node, key)
 	if read == nil {
 		return
 	}
-	line := failed.expression.line(read.node.ID())
-	field := failed.expression.field
+	line := origin.line(read.node.ID())
+	field := origin.field
 	consequence := "the expression fails, and " + p.onFailure()
-	root := failed.expression.rootOf(read.node, p)
+	root := origin.rootOf(read.node, p)
 	switch {
 	case root == plugincel.ObjectVarName && t.object == nil:
 		l.report(p.document, NullObject, field, line, "object is null on DELETE: "+consequence,
@@ -51,29 +58,21 @@ func (l *linter) explain(p *policy, b *binding, t *trial, x *expression, value r
 				fmt.Sprintf("the binding has no paramRef, and params is null in policy %s: %s", p.Name, consequence), "add a paramRef")
 		}
 	case root == plugincel.ObjectVarName || root == plugincel.OldObjectVarName:
-		if l.fields.isUnknown(p, failed.expression, t.any().GroupVersionKind(), key) {
+		if l.fields.isUnknown(p, origin, t.any().GroupVersionKind(), key) {
 			l.report(p.document, UnknownField, field, line, fmt.Sprintf("%s %s has no field %s: %s", article(t.kind()), t.kind(), read.text, consequence),
 				"correct the name, or exclude the kind first, with object.kind or with a separate rule")
 			return
 		}
-		l.optional(p, failed.expression, read, line, fmt.Sprintf("%s %s may have no %s: %s", article(t.kind()), t.kind(), read.text, consequence))
+		l.optional(p, origin, read, line, fmt.Sprintf("%s %s may have no %s: %s", article(t.kind()), t.kind(), read.text, consequence))
 	case root == plugincel.NamespaceVarName && x.role == matchCondition: // reported by its own rule
 	case root != "":
-		l.optional(p, failed.expression, read, line, fmt.Sprintf("a request may have no %s: %s", read.text, consequence))
+		l.optional(p, origin, read, line, fmt.Sprintf("a request may have no %s: %s", read.text, consequence))
 	}
 }
 
 // optional reports a field or key that needs a presence test.
 func (l *linter) optional(p *policy, x *expression, read *read, line int, effect string) {
 	l.report(p.document, OptionalField, x.field, line, effect, x.presenceAdvice(read))
-}
-
-// lineIn returns the line of the failure in an expression, or 1 if the failure is in a variable.
-func (f *failure) lineIn(x *expression) int {
-	if f.expression == x {
-		return x.line(f.node)
-	}
-	return 1
 }
 
 // onFailure describes the effect of the policy's failurePolicy.

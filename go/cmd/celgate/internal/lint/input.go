@@ -17,6 +17,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/apiserver"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/evaluator"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/kubeversion"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/manifests"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/policyset"
@@ -34,7 +35,6 @@ type linter struct {
 	server    *apiserver.Server
 	resources *resources
 	samples   *samples
-	compiler  *compiler
 	fields    *fieldChecker
 	found     map[Finding]Finding
 	// hasPolicies is the set of policy kinds in the input. A binding for such a kind must name one of these policies.
@@ -55,6 +55,7 @@ type policy struct {
 	*v1.ValidatingAdmissionPolicy
 	// mutations is only set for a MutatingAdmissionPolicy.
 	mutations   []v1.Mutation
+	compiler    *evaluator.Compiler
 	expressions []*expression
 	// provenErrors are set by trials.
 	provenErrors map[provenError]bool
@@ -147,11 +148,8 @@ func (l *linter) classify(d *document) error {
 }
 
 // prepare starts the server and validates the input.
-func (l *linter) prepare() (err error) {
+func (l *linter) prepare() error {
 	if err := l.start(); err != nil {
-		return err
-	}
-	if l.compiler, err = newCompiler(); err != nil {
 		return err
 	}
 	l.fields = newFieldChecker(l)
@@ -208,7 +206,7 @@ func (l *linter) validate() error {
 		if !accepted {
 			continue
 		}
-		if p.expressions, err = l.compiler.compile(p); err != nil {
+		if err := p.compile(); err != nil {
 			return &manifests.Error{Place: p.Place, Err: err}
 		}
 		valid = append(valid, p)

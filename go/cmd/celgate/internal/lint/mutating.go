@@ -62,11 +62,11 @@ func (l *linter) checkMutations(p *policy, b *binding, t *trial, o *trialResult)
 		if current.object, err = toUnstructured(applied.Before, t.object); err != nil {
 			return err
 		}
-		e, err := current.evaluation(l, p, b)
+		activation, err := current.activation(l, p, b)
 		if err != nil {
 			return err
 		}
-		value, failure := e.evaluate(x), o.failure(x.index)
+		value, failure := activation.Evaluate(x.program), o.failure(x.index)
 		switch {
 		case types.IsUnknown(value):
 			return nil

@@ -105,11 +105,11 @@ func (s *stage) run(t *trial) (*trialResult, error) {
 	}
 	withoutNamespace := *t
 	withoutNamespace.namespace = nil
-	conditions, err := withoutNamespace.evaluation(s.linter, s.policy, s.binding)
+	conditions, err := withoutNamespace.activation(s.linter, s.policy, s.binding)
 	if err != nil {
 		return nil, err
 	}
-	others, err := t.evaluation(s.linter, s.policy, s.binding)
+	others, err := t.activation(s.linter, s.policy, s.binding)
 	if err != nil || !o.evaluate(s.policy, conditions, others) && !s.exact {
 		return nil, err
 	}

@@ -16,9 +16,9 @@ import (
 	plugincel "k8s.io/apiserver/pkg/admission/plugin/cel"
 	"k8s.io/apiserver/pkg/authentication/user"
 	"k8s.io/apiserver/pkg/authorization/authorizerfactory"
-	"k8s.io/apiserver/pkg/cel/library"
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/apiserver"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/evaluator"
 	"github.com/celgate/celgate/go/internal/trace"
 )
 
@@ -57,7 +57,7 @@ var (
 )
 
 // attributes describe the request to cel-go.
-func (t *trial) attributes() admission.Attributes {
+func (t *trial) attributes() *admission.VersionedAttributes {
 	var object, oldObject runtime.Object
 	if t.object != nil {
 		object = t.object
@@ -66,8 +66,12 @@ func (t *trial) attributes() admission.Attributes {
 		oldObject = t.oldObject
 	}
 	known := t.any()
-	return admission.NewAttributesRecord(object, oldObject, known.GroupVersionKind(), known.GetNamespace(), known.GetName(), t.resource,
+	attributes := admission.NewAttributesRecord(object, oldObject, known.GroupVersionKind(), known.GetNamespace(), known.GetName(), t.resource,
 		t.subresource, t.operation, nil, false, t.user)
+	return &admission.VersionedAttributes{
+		Attributes: attributes, VersionedKind: known.GroupVersionKind(),
+		VersionedObject: admission.NewLazyObject(object), VersionedOldObject: admission.NewLazyObject(oldObject),
+	}
 }
 
 // labelled returns a copy of the trial with labels that satisfy the selectors, or nil if there are none.
@@ -127,42 +131,20 @@ func withLabels(object *unstructured.Unstructured, wanted map[string]string) *un
 // isFromCluster reports whether a cluster component sends the request, rather than a user.
 func (t *trial) isFromCluster() bool { return t.removesFinalizer || t.user == node }
 
-// evaluation returns the activation for a policy's expressions. Unknown params are unknown values. Users have no
+// activation returns the activation for a policy's expressions. Unknown params are unknown values. Users have no
 // permissions, and the permissions of cluster components are unknown.
-func (t *trial) evaluation(l *linter, p *policy, b *binding) (*evaluation, error) {
-	kind := t.any().GroupVersionKind()
-	request, err := runtime.DefaultUnstructuredConverter.ToUnstructured(plugincel.CreateAdmissionRequest(t.attributes(),
-		metav1.GroupVersionResource(t.resource), metav1.GroupVersionKind(kind)))
-	if err != nil {
-		return nil, err
-	}
-	values := map[string]any{plugincel.RequestVarName: request}
-	if t.object != nil {
-		values[plugincel.ObjectVarName] = t.object.Object
-	}
-	if t.oldObject != nil {
-		values[plugincel.OldObjectVarName] = t.oldObject.Object
-	}
-	if t.namespace != nil {
-		if values[plugincel.NamespaceVarName], err = runtime.DefaultUnstructuredConverter.ToUnstructured(t.namespace); err != nil {
-			return nil, err
-		}
-	}
-	var unknown []string
+func (t *trial) activation(l *linter, p *policy, b *binding) (*evaluator.Activation, error) {
+	in := &evaluator.Input{Request: t.attributes(), Resource: t.resource, Namespace: t.namespace, Authorizer: authorizerfactory.NewAlwaysDenyAuthorizer()}
 	if t.isFromCluster() {
-		unknown = append(unknown, plugincel.AuthorizerVarName, plugincel.RequestResourceAuthorizerVarName)
-	} else {
-		nobody := authorizerfactory.NewAlwaysDenyAuthorizer()
-		values[plugincel.AuthorizerVarName] = library.NewAuthorizerVal(t.user, nobody)
-		values[plugincel.RequestResourceAuthorizerVarName] = library.NewResourceAuthorizerVal(t.user, nobody, t.attributes())
+		in.Unknown = []string{plugincel.AuthorizerVarName, plugincel.RequestResourceAuthorizerVarName}
 	}
 	switch param := l.paramOf(p, b); {
 	case param != nil:
-		values[plugincel.ParamsVarName] = param.Object
+		in.Param = param
 	case p.Spec.ParamKind != nil && (b == nil || b.Spec.ParamRef != nil):
-		unknown = append(unknown, plugincel.ParamsVarName)
+		in.Unknown = append(in.Unknown, plugincel.ParamsVarName)
 	}
-	return newEvaluation(p, values, unknown...)
+	return p.compiler.NewActivation(l.ctx, in)
 }
 
 // trialResult is the result of a trial.
@@ -185,18 +167,18 @@ func (o *trialResult) failure(index int) *trace.Failure {
 }
 
 // evaluate fills in the values, in the server's order. It reports whether no match condition is false.
-func (o *trialResult) evaluate(p *policy, conditions, others *evaluation) bool {
+func (o *trialResult) evaluate(p *policy, conditions, others *evaluator.Activation) bool {
 	o.values = map[*expression]ref.Val{}
 	var last ref.Val
 	for _, x := range p.expressions {
 		switch {
 		case x.role == variable, x.role == mutation, x.role == message && (last == types.True || types.IsError(last)):
 		case x.role == matchCondition:
-			if o.values[x] = conditions.evaluate(x); o.values[x] == types.False {
+			if o.values[x] = conditions.Evaluate(x.program); o.values[x] == types.False {
 				return false
 			}
 		default:
-			last = others.evaluate(x)
+			last = others.Evaluate(x.program)
 			o.values[x] = last
 		}
 	}

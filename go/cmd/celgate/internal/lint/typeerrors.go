@@ -8,6 +8,8 @@ import (
 
 	"github.com/google/cel-go/common/operators"
 	"k8s.io/apimachinery/pkg/runtime/schema"
+
+	"github.com/celgate/celgate/go/cmd/celgate/internal/evaluator"
 )
 
 // typeError is an error that the server's type checking finds in an expression.
@@ -59,15 +61,15 @@ type provenError struct {
 }
 
 // isTypeError reports whether an expression failed in a trial because of an error that type checking finds, too.
-func (l *linter) isTypeError(p *policy, t *trial, failed *failure) bool {
-	if !strings.HasPrefix(failed.Error(), "no such overload") {
+func (l *linter) isTypeError(p *policy, t *trial, failed *evaluator.Failure) bool {
+	if !failed.IsNoSuchOverload() {
 		return false
 	}
-	x, kind := failed.expression, t.any().GroupVersionKind()
+	x, kind := p.originOf(failed), t.any().GroupVersionKind()
 	if kinds, _ := l.kindsOf(p); !slices.Contains(kinds, kind) {
 		return false // with wildcards in its rule, the server does not check the kind
 	}
-	at := x.ast.SourceInfo().GetStartLocation(failed.node)
+	at := x.ast.SourceInfo().GetStartLocation(failed.Node)
 	for _, e := range l.fields.of(p, kind)[x] {
 		if e.unknownField == "" && e.line == at.Line() && e.column == at.Column()+1 {
 			p.provenErrors[provenError{x, kind, e}] = true

@@ -14,12 +14,15 @@ var newParser = sync.OnceValues(func() (*parser.Parser, error) {
 })
 
 // Parse returns the syntax tree of an expression, in which macros are calls. It is nil if the syntax is wrong.
-func (e *Expression) Parse() *celast.AST {
+func (e *Expression) Parse() *celast.AST { return Parse(e.Text) }
+
+// Parse is Expression.Parse for any text.
+func Parse(text string) *celast.AST {
 	p, err := newParser()
 	if err != nil {
 		return nil
 	}
-	tree, errs := p.Parse(common.NewTextSource(e.Text))
+	tree, errs := p.Parse(common.NewTextSource(text))
 	if len(errs.GetErrors()) > 0 {
 		return nil
 	}
