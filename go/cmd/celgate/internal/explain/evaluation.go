@@ -24,10 +24,10 @@ func (p *policyExplainer) evaluation(e *trace.Evaluation) (*Evaluation, error) {
 	}
 	for i := range e.Failures {
 		if e.Failures[i].Index < 0 {
-			explained.Errors = append(explained.Errors, failureText(&e.Failures[i]))
+			explained.Errors = append(explained.Errors, failureText(p.redactor.failure(p.policy, e, &e.Failures[i])))
 		}
 	}
-	if e.State != trace.Applied || failureOf(e, trace.Whole) != nil {
+	if e.State != trace.Applied || p.failureOf(e, trace.Whole) != nil {
 		return explained, nil
 	}
 	w, err := p.walker(e, input{withNamespace: true})
@@ -35,14 +35,14 @@ func (p *policyExplainer) evaluation(e *trace.Evaluation) (*Evaluation, error) {
 		return nil, err
 	}
 	for i, validation := range p.policy.Spec.Validations {
-		explained.Validations = append(explained.Validations, w.explain(validation.Expression, "true").settle(failureOf(e, i), "true"))
+		explained.Validations = append(explained.Validations, w.explain(validation.Expression, "true").settle(p.failureOf(e, i), "true"))
 	}
 	for i, mutation := range e.Mutations {
 		if w, err = p.walker(e, input{object: mutation.Before, withNamespace: true, ofMutation: true, plain: mutation.Plain}); err != nil {
 			return nil, err
 		}
 		value := w.explain(policyset.ExpressionOf(p.policy.Mutations[i]), "")
-		explained.Mutations = append(explained.Mutations, value.settle(failureOf(e, i), value.Text))
+		explained.Mutations = append(explained.Mutations, value.settle(p.failureOf(e, i), value.Text))
 		if mutation.Fallback != "" {
 			explained.Notes = append(explained.Notes,
 				fmt.Sprintf("in a server with celgate, mutations[%d] falls back to upstream's slower implementation: %s", i, mutation.Fallback.Cause()))
@@ -81,16 +81,17 @@ func (p *policyExplainer) addChanges(explained *Evaluation, e *trace.Evaluation)
 	for _, mutation := range e.Mutations {
 		stored, pruned, err := p.server.ChangesOf(p.request, mutation)
 		if err != nil {
-			return err
+			return fmt.Errorf("listing the changes of a mutation: %w", err)
 		}
-		explained.Changes, explained.Pruned = append(explained.Changes, stored...), append(explained.Pruned, pruned...)
+		explained.Changes, explained.Pruned = append(explained.Changes, p.redactor.changes(stored)...), append(explained.Pruned, p.redactor.changes(pruned)...)
 	}
 	return nil
 }
 
-func failureOf(e *trace.Evaluation, index int) *trace.Failure {
+// failureOf returns the redacted failure with an index, or nil.
+func (p *policyExplainer) failureOf(e *trace.Evaluation, index int) *trace.Failure {
 	if at := slices.IndexFunc(e.Failures, func(f trace.Failure) bool { return f.Index == index }); at >= 0 {
-		return &e.Failures[at]
+		return p.redactor.failure(p.policy, e, &e.Failures[at])
 	}
 	return nil
 }
@@ -129,7 +130,7 @@ type input struct {
 
 // walker returns a walker for expressions of an evaluation.
 func (p *policyExplainer) walker(e *trace.Evaluation, in input) (*walker, error) {
-	w := &walker{policy: p.policy, brief: p.brief}
+	w := &walker{redactor: p.redactor, evaluation: e, policy: p.policy, brief: p.brief}
 	if p.brief {
 		return w, nil
 	}

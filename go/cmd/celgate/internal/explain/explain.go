@@ -17,6 +17,7 @@ import (
 	"github.com/celgate/celgate/go/cmd/celgate/internal/changes"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/evaluator"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/policyset"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/secrets"
 	"github.com/celgate/celgate/go/internal/trace"
 )
 
@@ -24,6 +25,8 @@ import (
 type Explanation struct {
 	Mutating []*Policy `json:"mutatingPolicies,omitempty"`
 	Policies []*Policy `json:"policies"`
+
+	derived secrets.Values
 }
 
 // Policy is the explanation of a policy.
@@ -104,9 +107,13 @@ func (e *Explainer) Explain(ctx context.Context, request *apiserver.Evaluated) (
 	}
 	defer e.server.Checkpoint()()
 	if err := e.server.AssumeNamespace(request.Request.GetNamespace()); err != nil {
-		return nil, err
+		return nil, fmt.Errorf("adding namespace %s: %w", request.Request.GetNamespace(), err)
 	}
 	policies := e.server.Policies()
+	redactor, err := newRedactor(request, policies)
+	if err != nil {
+		return nil, fmt.Errorf("finding the values of Secrets: %w", err)
+	}
 	evaluations := map[*policyset.Policy][]*trace.Evaluation{}
 	for _, evaluation := range request.Trace.Evaluations {
 		evaluations[policies.Of(evaluation)] = append(evaluations[policies.Of(evaluation)], evaluation)
@@ -115,7 +122,7 @@ func (e *Explainer) Explain(ctx context.Context, request *apiserver.Evaluated) (
 		if e.Only != "" && policy.Name != e.Only {
 			continue
 		}
-		p := &policyExplainer{Explainer: e, ctx: ctx, request: request, policy: policy}
+		p := &policyExplainer{Explainer: e, ctx: ctx, request: request, policy: policy, redactor: redactor}
 		explained, err := p.explain(evaluations[policy], len(evaluations) > maxUneventful)
 		if err != nil {
 			return nil, fmt.Errorf("%s %s: %w", policy.Kind(), policy.Name, err)
@@ -126,15 +133,18 @@ func (e *Explainer) Explain(ctx context.Context, request *apiserver.Evaluated) (
 			explanation.Policies = append(explanation.Policies, explained)
 		}
 	}
+	redactor.addDerivedTexts(&request.Trace, policies)
+	explanation.derived = *redactor.values
 	return explanation, nil
 }
 
 // policyExplainer holds the state for explaining one policy.
 type policyExplainer struct {
 	*Explainer
-	ctx     context.Context
-	request *apiserver.Evaluated
-	policy  *policyset.Policy
+	ctx      context.Context
+	request  *apiserver.Evaluated
+	policy   *policyset.Policy
+	redactor *redactor
 	// brief skips the evaluation of subexpressions.
 	brief bool
 }
@@ -173,7 +183,7 @@ func (p *policyExplainer) whyNoEvaluation() (unmatched string, notReached bool) 
 	if p.policy.Mutating && p.request.Request.GetOperation() == admission.Delete {
 		return "there is no object to change on DELETE", false
 	}
-	if reason := p.whyUnmatched(p.request, p.policy.Spec.MatchConstraints); reason != "" {
+	if reason := p.whyUnmatched(p.policy.Spec.MatchConstraints); reason != "" {
 		return reason, false
 	}
 	if len(p.policy.Bindings) == 0 {
@@ -193,7 +203,7 @@ func (p *policyExplainer) binding(binding *policyset.Binding, evaluations []*tra
 	}
 	switch {
 	case len(evaluations) == 0:
-		explained.Unmatched = cmp.Or(p.whyUnmatched(p.request, binding.Spec.MatchResources),
+		explained.Unmatched = cmp.Or(p.whyUnmatched(binding.Spec.MatchResources),
 			"objectSelectors read the labels that the object has before any mutation")
 		return explained, nil
 	case evaluations[0].State == trace.NoParams:

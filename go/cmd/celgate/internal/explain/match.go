@@ -11,8 +11,6 @@ import (
 	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/apiserver/pkg/admission"
 	"k8s.io/kubernetes/pkg/kubeapiserver/admission/exclusion"
-
-	"github.com/celgate/celgate/go/cmd/celgate/internal/apiserver"
 )
 
 // criteria adapts match constraints, or a subset of them, to matching.MatchCriteria.
@@ -42,8 +40,8 @@ func selector(s *metav1.LabelSelector) (labels.Selector, error) {
 
 // whyUnmatched returns why constraints do not match a request, or "" if they match or are nil. It runs upstream's
 // matcher on all constraints, and then on one at a time.
-func (e *Explainer) whyUnmatched(evaluated *apiserver.Evaluated, constraints *admissionregistrationv1.MatchResources) string {
-	a, o := evaluated.Request, evaluated.Interfaces
+func (p *policyExplainer) whyUnmatched(constraints *admissionregistrationv1.MatchResources) string {
+	a, o := p.request.Request, p.request.Interfaces
 	resource := a.GetResource().GroupResource()
 	if slices.Contains(exclusion.Excluded(), resource) ||
 		resource.Group == admissionregistrationv1.GroupName && strings.Contains(resource.Resource, "admissionpolic") {
@@ -52,7 +50,7 @@ func (e *Explainer) whyUnmatched(evaluated *apiserver.Evaluated, constraints *ad
 	if constraints == nil {
 		return ""
 	}
-	if matches, _, _, err := e.matcher.Matches(a, o, (*criteria)(constraints)); err != nil || matches {
+	if matches, _, _, err := p.matcher.Matches(a, o, (*criteria)(constraints)); err != nil || matches {
 		return ""
 	}
 	request := fmt.Sprintf("%s of %s", a.GetOperation(), a.GetResource().GroupResource())
@@ -73,13 +71,13 @@ func (e *Explainer) whyUnmatched(evaluated *apiserver.Evaluated, constraints *ad
 		},
 		{admissionregistrationv1.MatchResources{NamespaceSelector: constraints.NamespaceSelector},
 			fmt.Sprintf("namespaceSelector requires %s, but namespace %s has %s",
-				metav1.FormatLabelSelector(constraints.NamespaceSelector), a.GetNamespace(), e.namespaceLabels(a))},
+				metav1.FormatLabelSelector(constraints.NamespaceSelector), a.GetNamespace(), p.namespaceLabels(a))},
 		{admissionregistrationv1.MatchResources{ObjectSelector: constraints.ObjectSelector}, fmt.Sprintf("objectSelector requires %s, but the object has %s",
-			metav1.FormatLabelSelector(constraints.ObjectSelector), objectLabels(a))},
+			metav1.FormatLabelSelector(constraints.ObjectSelector), p.redactor.values.Hide(objectLabels(a)))},
 	}
-	for _, try := range parts {
-		if matches, _, _, err := e.matcher.Matches(a, o, (*criteria)(&try.part)); err == nil && !matches {
-			return try.reason
+	for _, candidate := range parts {
+		if matches, _, _, err := p.matcher.Matches(a, o, (*criteria)(&candidate.part)); err == nil && !matches {
+			return candidate.reason
 		}
 	}
 	return "its constraints do not match"

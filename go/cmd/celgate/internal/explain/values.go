@@ -21,7 +21,7 @@ type operation struct {
 }
 
 // operationsOf returns the operations of a JSON patch, or nil for other values.
-func operationsOf(value ref.Val) (operations []operation) {
+func (r *redactor) operationsOf(value ref.Val, tainted bool) (operations []operation) {
 	list, ok := value.(traits.Lister)
 	if !ok {
 		return nil
@@ -31,13 +31,13 @@ func operationsOf(value ref.Val) (operations []operation) {
 		if !ok {
 			return nil
 		}
-		op := operation{Op: patch.Op, Path: patch.Path, From: patch.From}
+		op := operation{Op: r.text(patch.Op, tainted), Path: r.text(patch.Path, tainted), From: r.text(patch.From, tainted)}
 		if patch.Val != nil {
 			converted, err := patch.Val.ConvertToNative(reflect.TypeFor[*structpb.Value]())
 			if err != nil {
 				return nil
 			}
-			if op.Value, err = json.Marshal(converted.(*structpb.Value).AsInterface()); err != nil {
+			if op.Value, err = json.Marshal(r.tree(converted.(*structpb.Value).AsInterface(), tainted)); err != nil {
 				return nil
 			}
 		}
@@ -49,19 +49,19 @@ func operationsOf(value ref.Val) (operations []operation) {
 // maxText is the length at which values are truncated.
 const maxText = 120
 
-// textOf returns a value as JSON, or "" if it has no JSON form, such as an authorizer.
-func textOf(value ref.Val) string {
+// textOf returns a redacted value as JSON, or "" if it has no JSON form, such as an authorizer.
+func (r *redactor) textOf(value ref.Val, tainted bool) string {
 	var content any
-	if operations := operationsOf(value); operations != nil {
+	if operations := r.operationsOf(value, tainted); operations != nil {
 		content = operations
 	} else if converted, err := value.ConvertToNative(reflect.TypeFor[*structpb.Value]()); err == nil {
-		content = converted.(*structpb.Value).AsInterface()
+		content = r.tree(converted.(*structpb.Value).AsInterface(), tainted)
 	} else if list, ok := value.(traits.Lister); ok {
 		return fmt.Sprintf("a list of %v", list.Size().Value())
 	} else if _, none := value.Value().(*types.Err); none {
 		return "" // an authorizer
 	} else if printable, ok := value.Value().(fmt.Stringer); ok {
-		content = printable.String()
+		content = r.text(printable.String(), tainted)
 	} else {
 		return ""
 	}

@@ -15,6 +15,7 @@ import (
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/evaluator"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/policyset"
+	"github.com/celgate/celgate/go/internal/trace"
 )
 
 // Value is an expression with its value and the subexpressions that led to it.
@@ -50,6 +51,8 @@ var macros = map[string]ref.Val{"all": types.False, "exists": types.True, "exist
 type walker struct {
 	compiler   *evaluator.Compiler
 	activation *evaluator.Activation
+	redactor   *redactor
+	evaluation *trace.Evaluation
 	policy     *policyset.Policy
 	// brief skips all evaluation. The activation is then nil.
 	brief bool
@@ -75,7 +78,7 @@ func (s *scope) bind(text string) string {
 // explain explains a top-level expression. In brief mode it reports the expected value without evaluating.
 func (w *walker) explain(text, expected string) *Value {
 	if w.brief {
-		return &Value{Expression: text, Text: expected}
+		return &Value{Expression: w.redactor.values.Hide(text), Text: expected}
 	}
 	value := w.evaluate(text, text, nil)
 	if tree := policyset.Parse(text); tree != nil {
@@ -100,14 +103,25 @@ func (w *walker) value(text string) (ref.Val, error) {
 
 // evaluate evaluates text, and labels the result with shown.
 func (w *walker) evaluate(shown, text string, s *scope) *Value {
-	v := &Value{Expression: shown}
+	v := &Value{Expression: w.redactor.values.Hide(shown)}
+	tainted := w.isTainted(text, s)
 	result, err := w.value(s.bind(text))
 	if err != nil {
-		v.Error = err.Error()
+		v.Error = w.redactor.text(err.Error(), tainted)
 		return v
 	}
-	v.Text = textOf(result)
+	v.Text = w.redactor.textOf(result, tainted && !isSize(text))
 	return v
+}
+
+func (w *walker) isTainted(text string, s *scope) bool {
+	return w.redactor.isTainted(w.policy, w.evaluation, s.bind(text))
+}
+
+// isSize reports whether an expression is a call of size. The size of a secret may be shown.
+func isSize(text string) bool {
+	tree := policyset.Parse(text)
+	return tree != nil && tree.Expr().AsCall().FunctionName() == "size"
 }
 
 // part explains a subexpression. Constants and bare identifiers are skipped.
@@ -268,14 +282,14 @@ func (w *walker) macro(call ast.CallExpr, decisive ref.Val, s *scope, depth int)
 			return append(found, &Value{Expression: "further elements", Text: "…"})
 		}
 		explained := w.evaluate(fmt.Sprintf("%s, with %s = %s", predicate, variable, element), predicate, inner)
-		explained.element = variable + " = " + element
+		explained.element = w.redactor.values.Hide(variable + " = " + element)
 		explained.Parts = w.parts(call.Args()[1], inner, depth+1)
 		found = append(found, explained)
 	}
 	return found
 }
 
-// elements returns an expression for each element of a list, or key of a map.
+// elements returns an expression for each element of a list, or key of a map. It omits keys that must be hidden.
 func (w *walker) elements(target string, s *scope) (elements []string) {
 	value, err := w.value(s.bind(target))
 	if err != nil {
@@ -288,8 +302,9 @@ func (w *walker) elements(target string, s *scope) (elements []string) {
 			elements = append(elements, fmt.Sprintf("%s[%d]", target, i))
 		}
 	case traits.Mapper:
+		tainted := w.isTainted(target, s)
 		for keys := value.Iterator(); keys.HasNext() == types.True; {
-			if key, ok := keys.Next().(types.String); ok {
+			if key, ok := keys.Next().(types.String); ok && w.redactor.text(string(key), tainted) == string(key) {
 				elements = append(elements, fmt.Sprintf("%q", string(key)))
 			}
 		}

@@ -28,7 +28,7 @@ func (l *linter) explain(p *policy, b *binding, t *trial, x *expression, value r
 		if p.Spec.Validations[x.index].Message == "" {
 			l.report(p.document, MessageExpression, x.field, line,
 				fmt.Sprintf("on %s of %s %s, the messageExpression fails: %s. Users then see the text of the expression", t.operation,
-					article(t.kind()), t.kind(), failed),
+					article(t.kind()), t.kind(), p.redact(message, failed.Error())),
 				"add a message, which is shown instead, or read only fields that are always present")
 		}
 		return

@@ -83,7 +83,8 @@ func (l *linter) checkMutations(p *policy, b *binding, t *trial, o *trialResult)
 		}
 		for _, change := range pruned {
 			l.report(p.document, PatchError, x.field, 1,
-				fmt.Sprintf("%s %s has no field %s: the server drops it from the object", article(t.kind()), t.kind(), changes.PathText(change.Path)),
+				fmt.Sprintf("%s %s has no field %s: the server drops it from the object",
+					article(t.kind()), t.kind(), p.redact(mutation, changes.PathText(change.Path))),
 				"correct the field (see `kubectl explain`)")
 		}
 	}
@@ -101,7 +102,8 @@ func (l *linter) reportMisfit(p *policy, t *trial, x *expression, failure *trace
 		advice = "patch single elements by their index: after a matchCondition, a struct that is read from object cannot be the value of a patch"
 	}
 	l.report(p.document, PatchError, x.field, 1,
-		fmt.Sprintf("%s %s may be incompatible with the mutation: %s. Then %s", article(t.kind()), t.kind(), failure.Message, consequence), advice)
+		fmt.Sprintf("%s %s may be incompatible with the mutation: %s. Then %s",
+			article(t.kind()), t.kind(), p.redact(mutation, failure.Message), consequence), advice)
 }
 
 // copiesStruct reports whether a JSON patch uses a map from the request's object as a value. Literals have other Go types.
@@ -149,7 +151,7 @@ func (l *linter) checkUpdate(p *policy, t *trial, o *trialResult) error {
 	l.report(p.document, ImmutableField, "spec.matchConstraints.resourceRules", 0,
 		fmt.Sprintf("the policy changes %s on UPDATE, but the field is immutable: "+
 			"%s %s that predates the policy can no longer be updated or have finalizers removed",
-			changes.PathText(o.evaluated.Changes[0].Path), article(t.kind()), t.kind()),
+			p.redact(mutation, changes.PathText(o.evaluated.Changes[0].Path)), article(t.kind()), t.kind()),
 		fmt.Sprintf(
 			"remove UPDATE from operations, or add a matchCondition: request.operation != 'UPDATE' || request.resource.resource != '%s'", t.resource.Resource))
 	return nil

@@ -24,29 +24,43 @@ type Reads struct {
 
 // Includes reports whether a value, or a part of it, may be read.
 func (r *Reads) Includes(value Path) bool {
-	agree := func(read Path) bool {
-		n := min(len(read), len(value))
-		return slices.EqualFunc(read[:n], value[:n], func(a, b string) bool { return a == b || a == anyKey })
-	}
-	return slices.ContainsFunc(r.whole, agree) || slices.ContainsFunc(r.shallow, func(read Path) bool { return len(read) >= len(value) && agree(read) })
+	return slices.ContainsFunc(r.whole, value.Overlaps) ||
+		slices.ContainsFunc(r.shallow, func(read Path) bool { return len(read) >= len(value) && value.Overlaps(read) })
+}
+
+// Overlaps reports whether one of two paths may be a prefix of the other. Only other may have computed keys.
+func (p Path) Overlaps(other Path) bool {
+	n := min(len(p), len(other))
+	return slices.EqualFunc(p[:n], other[:n], func(a, b string) bool { return a == b || b == anyKey })
 }
 
 // Reads returns what the expressions with one of the roles read, also through variables.
 func (p *Policy) Reads(roles ...Role) *Reads {
-	a := &readAnalysis{variables: map[string][]Path{}}
+	var texts []string
 	for _, e := range p.Expressions() {
-		if e.Role != Variable && !slices.Contains(roles, e.Role) {
-			continue
+		if e.Role != Variable && slices.Contains(roles, e.Role) {
+			texts = append(texts, e.Text)
 		}
-		tree := e.Parse()
-		if tree == nil {
-			continue // it fails without reading anything
+	}
+	return p.ReadsOf(texts...)
+}
+
+// ReadsOf returns what expressions read, also through the policy's variables. One with a syntax error reads nothing.
+func (p *Policy) ReadsOf(texts ...string) *Reads {
+	a := &readAnalysis{variables: map[string][]Path{}}
+	for _, v := range p.Spec.Variables {
+		if tree := Parse(v.Expression); tree != nil {
+			a.pending = append(a.pending, variable{v.Name, tree.Expr()})
 		}
-		if e.Role == Variable {
-			a.pending = append(a.pending, variable{p.Spec.Variables[e.Index].Name, tree.Expr()})
-		} else {
+	}
+	for _, text := range texts {
+		if tree := Parse(text); tree != nil {
 			a.use(tree.Expr(), nil)
 		}
+	}
+	if all := (Path{"variables"}); a.Includes(all) {
+		origins := a.step([]Path{all}, anyKey)
+		a.whole = append(a.whole, origins...)
 	}
 	return &a.Reads
 }
