@@ -189,6 +189,14 @@ func addVariations(t trial, add func(trial, string)) {
 			add(other, what)
 		}
 	}
+	if t.resource.Resource == "pods" && t.subresource == "status" {
+		resized := t
+		resized.subresource = "resize"
+		resized.object = t.oldObject.DeepCopy()
+		containers, _, _ := unstructured.NestedFieldNoCopy(resized.object.Object, "spec", "containers")
+		containers.([]any)[0].(map[string]any)["resources"] = map[string]any{"limits": map[string]any{"cpu": "8"}}
+		add(resized, " to 8 CPUs")
+	}
 	switch {
 	case t.subresource == "scale":
 		changed(" to 0", func(o *unstructured.Unstructured) { o.Object["spec"] = map[string]any{} })

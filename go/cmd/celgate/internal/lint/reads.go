@@ -10,6 +10,7 @@ import (
 	"github.com/google/cel-go/common/operators"
 	"github.com/google/cel-go/common/types/ref"
 	v1 "k8s.io/api/admissionregistration/v1"
+	"k8s.io/apimachinery/pkg/runtime/schema"
 	plugincel "k8s.io/apiserver/pkg/admission/plugin/cel"
 )
 
@@ -165,7 +166,7 @@ func checkReads(l *linter, p *policy) error {
 				l.report(p.document, EscapedKey, x.field, x.line(node.ID()), effect,
 					fmt.Sprintf("write '%s' in %s, and %s['%s']", real, operand, operand, real))
 			}
-			if name == "ephemeralContainers" && x.role != message && l.lacks(p, "pods", "pods/ephemeralcontainers", name) {
+			if name == "ephemeralContainers" && x.role != message && l.lacks(p, pods, "ephemeralcontainers", name) {
 				l.report(p.document, EphemeralContainers, x.field, x.line(node.ID()),
 					"ephemeralContainers are only added through pods/ephemeralcontainers, which no rule matches: `kubectl debug` is not checked",
 					"add pods/ephemeralcontainers to the resources of the rule for pods, with operation UPDATE")
@@ -208,24 +209,13 @@ func selected(node celast.Expr) string {
 	return node.AsSelect().FieldName()
 }
 
-// lacks reports whether a policy matches updates of a resource but not of its subresource, and no other policy that
+// lacks reports whether a policy checks writes to a resource but not updates of its subresource, and no other policy that
 // reads the same field does.
-func (l *linter) lacks(p *policy, resource, subresource, field string) bool {
-	if !p.names(resource) || p.names(subresource) {
+func (l *linter) lacks(p *policy, resource schema.GroupResource, subresource, field string) bool {
+	if !p.matches(resource, "", v1.Create) && !p.matches(resource, "", v1.Update) {
 		return false
 	}
-	return !slices.ContainsFunc(l.policies, func(other *policy) bool { return other != p && other.names(subresource) && other.reads(field) })
-}
-
-// names reports whether a rule has a resource or a wildcard for it.
-func (p *policy) names(resource string) bool {
-	parent, sub, _ := strings.Cut(resource, "/")
-	return slices.ContainsFunc(p.Spec.MatchConstraints.ResourceRules, func(rule v1.NamedRuleWithOperations) bool {
-		return slices.ContainsFunc(rule.Resources, func(name string) bool {
-			a, b, _ := strings.Cut(name, "/")
-			return (a == parent || a == "*") && (b == sub || b == "*")
-		})
-	})
+	return !slices.ContainsFunc(l.policies, func(other *policy) bool { return other.matches(resource, subresource, v1.Update) && other.reads(field) })
 }
 
 func (p *policy) reads(field string) bool {

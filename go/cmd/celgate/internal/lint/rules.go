@@ -16,6 +16,7 @@ const (
 	MessageExpression    = "message-expression"
 	EphemeralContainers  = "ephemeral-containers"
 	Scale                = "scale"
+	Subresource          = "subresource"
 	NoSuchResource       = "no-such-resource"
 	NoOverlap            = "no-overlap"
 	NoSuchPolicy         = "no-such-policy"
@@ -43,6 +44,7 @@ var Rules = []Rule{
 	{MessageExpression, "a messageExpression fails when it is needed, and there is no message"},
 	{EphemeralContainers, "ephemeralContainers are checked, and the rules have pods but not pods/ephemeralcontainers"},
 	{Scale, "replicas are checked, and the rules lack the subresource scale, such as deployments/scale"},
+	{Subresource, "a checked field can be changed through a subresource that is not matched: resize, binding, finalize, approval or status"},
 	{NoSuchResource, "a rule names a resource that does not exist, such as pod for pods"},
 	{NoOverlap, "a binding selects nothing that its policy matches"},
 	{NoSuchPolicy, "a binding refers to a policy that does not exist"},
@@ -63,7 +65,9 @@ var Rules = []Rule{
 
 // policyChecks and bindingChecks find the mistakes. Each may serve several rules.
 var (
-	policyChecks  = []func(*linter, *policy) error{checkBound, checkNamespaceReads, checkOrCalls, checkRules, checkReads, checkFields, tryRequests, checkTypes}
+	policyChecks = []func(*linter, *policy) error{
+		checkBound, checkNamespaceReads, checkOrCalls, checkRules, checkReads, checkSubresources, checkFields, tryRequests, checkTypes,
+	}
 	bindingChecks = []func(*linter, *binding){checkPolicyName, checkParamRef, checkOverlap}
 )
 

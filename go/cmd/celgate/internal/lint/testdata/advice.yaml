@@ -53,6 +53,11 @@
   quote: "check deployments/scale in a separate policy"
   add: {rule: "deployments/scale UPDATE", validation: "object.spec.?replicas.orValue(0) <= 5"}
   changes: "^UPDATE deployments/scale .* to 9: admitted -> denied$"
+- rule: subresource
+  policy: {rule: "pods CREATE,UPDATE", validation: "object.spec.containers.all(c, quantity(c.resources.?limits.cpu.orValue('0')).isLessThan(quantity('2')))"}
+  quote: "add pods/resize with operation UPDATE"
+  edits: [['"pods"', '"pods","pods/resize"']]
+  changes: "^UPDATE pods/resize .* to 8 CPUs: admitted -> denied$"
 - rule: no-such-resource
   policy: {rule: "configmap CREATE", validation: "has(object.metadata.labels)"}
   quote: 'write resource "configmaps"'
