@@ -16,8 +16,8 @@ import (
 	"github.com/celgate/celgate/go/internal/trace"
 )
 
-// evaluation explains one evaluation of the trace.
-func (p *policyExplainer) evaluation(e *trace.Evaluation) (*Evaluation, error) {
+// explainEvaluation explains one evaluation of the trace.
+func (p *policyExplainer) explainEvaluation(e *trace.Evaluation) (*Evaluation, error) {
 	explained := &Evaluation{Param: e.ParamName(), Excluded: e.State == trace.Excluded, conditionsFailed: e.State == trace.ConditionsFailed}
 	if err := p.addConditions(explained, e); err != nil {
 		return nil, err
@@ -30,19 +30,19 @@ func (p *policyExplainer) evaluation(e *trace.Evaluation) (*Evaluation, error) {
 	if e.State != trace.Applied || p.failureOf(e, trace.Whole) != nil {
 		return explained, nil
 	}
-	w, err := p.walker(e, input{withNamespace: true})
+	w, err := p.newWalker(e, input{withNamespace: true})
 	if err != nil {
 		return nil, err
 	}
 	for i, validation := range p.policy.Spec.Validations {
-		explained.Validations = append(explained.Validations, w.explain(validation.Expression, "true").settle(p.failureOf(e, i), "true"))
+		explained.Validations = append(explained.Validations, w.explain(validation.Expression, "true").setResult(p.failureOf(e, i), "true"))
 	}
 	for i, mutation := range e.Mutations {
-		if w, err = p.walker(e, input{object: mutation.Before, withNamespace: true, ofMutation: true, plain: mutation.Plain}); err != nil {
+		if w, err = p.newWalker(e, input{object: mutation.Before, withNamespace: true, ofMutation: true, plain: mutation.Plain}); err != nil {
 			return nil, err
 		}
 		value := w.explain(policyset.ExpressionOf(p.policy.Mutations[i]), "")
-		explained.Mutations = append(explained.Mutations, value.settle(p.failureOf(e, i), value.Text))
+		explained.Mutations = append(explained.Mutations, value.setResult(p.failureOf(e, i), value.Text))
 		if mutation.Fallback != "" {
 			explained.Notes = append(explained.Notes,
 				fmt.Sprintf("in a server with celgate, mutations[%d] falls back to upstream's slower implementation: %s", i, mutation.Fallback.Cause()))
@@ -57,7 +57,7 @@ func (p *policyExplainer) addConditions(explained *Evaluation, e *trace.Evaluati
 	if len(conditions) == 0 {
 		return nil
 	}
-	w, err := p.walker(e, input{object: e.Object})
+	w, err := p.newWalker(e, input{object: e.Object})
 	if err != nil {
 		return err
 	}
@@ -68,9 +68,9 @@ func (p *policyExplainer) addConditions(explained *Evaluation, e *trace.Evaluati
 		value := w.explain(condition.Expression, "true")
 		value.Name = condition.Name
 		if e.State == trace.Applied {
-			value.settle(nil, "true")
+			value.setResult(nil, "true")
 		} else if explained.Excluded && i == e.FalseCondition {
-			value.settle(nil, "false")
+			value.setResult(nil, "false")
 		}
 		explained.Conditions = append(explained.Conditions, value)
 	}
@@ -83,7 +83,8 @@ func (p *policyExplainer) addChanges(explained *Evaluation, e *trace.Evaluation)
 		if err != nil {
 			return fmt.Errorf("listing the changes of a mutation: %w", err)
 		}
-		explained.Changes, explained.Pruned = append(explained.Changes, p.redactor.changes(stored)...), append(explained.Pruned, p.redactor.changes(pruned)...)
+		explained.Changes = append(explained.Changes, p.redactor.changes(stored)...)
+		explained.Pruned = append(explained.Pruned, p.redactor.changes(pruned)...)
 	}
 	return nil
 }
@@ -96,17 +97,22 @@ func (p *policyExplainer) failureOf(e *trace.Evaluation, index int) *trace.Failu
 	return nil
 }
 
-// settle sets the result of a top-level expression from the trace: failure, or the text otherwise if failure is nil.
+// setResult sets the result of a top-level expression from the trace: failure, or the text otherwise if failure is nil.
 // Errors in subexpressions are kept only if the expression itself has one.
-func (v *Value) settle(failure *trace.Failure, otherwise string) *Value {
-	switch v.failed = failure != nil; {
+func (v *Value) setResult(failure *trace.Failure, otherwise string) *Value {
+	v.failed = failure != nil
+	switch {
 	case failure == nil:
-		v.Text, v.Error = otherwise, ""
+		v.Text = otherwise
+		v.Error = ""
 	case failure.IsError:
-		v.Text, v.Error = "", failureText(failure)
+		v.Text = ""
+		v.Error = failureText(failure)
 		return v
 	default:
-		v.Text, v.Error, v.Message = "false", "", failure.Message
+		v.Text = "false"
+		v.Error = ""
+		v.Message = failure.Message
 	}
 	v.dropErrors()
 	return v
@@ -128,8 +134,8 @@ type input struct {
 	ofMutation, plain bool
 }
 
-// walker returns a walker for expressions of an evaluation.
-func (p *policyExplainer) walker(e *trace.Evaluation, in input) (*walker, error) {
+// newWalker returns a walker for expressions of an evaluation.
+func (p *policyExplainer) newWalker(e *trace.Evaluation, in input) (*walker, error) {
 	w := &walker{redactor: p.redactor, evaluation: e, policy: p.policy, brief: p.brief}
 	if p.brief {
 		return w, nil

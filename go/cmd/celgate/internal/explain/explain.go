@@ -152,7 +152,8 @@ type policyExplainer struct {
 func (p *policyExplainer) explain(evaluations []*trace.Evaluation, isOneOfMany bool) (*Policy, error) {
 	explained := &Policy{Name: p.policy.Name}
 	if len(evaluations) == 0 {
-		if explained.Unmatched, explained.NotReached = p.whyNoEvaluation(); explained.Unmatched != "" || explained.NotReached {
+		explained.Unmatched, explained.NotReached = p.whyNoEvaluation()
+		if explained.Unmatched != "" || explained.NotReached {
 			return explained, nil
 		}
 	}
@@ -169,7 +170,7 @@ func (p *policyExplainer) explain(evaluations []*trace.Evaluation, isOneOfMany b
 	}
 	for _, binding := range p.policy.Bindings {
 		own := slices.DeleteFunc(slices.Clone(evaluations), func(e *trace.Evaluation) bool { return e.Binding != binding.Name })
-		b, err := p.binding(binding, own)
+		b, err := p.explainBinding(binding, own)
 		if err != nil {
 			return nil, err
 		}
@@ -196,7 +197,7 @@ func (p *policyExplainer) whyNoEvaluation() (unmatched string, notReached bool) 
 	return "", !p.request.Validated
 }
 
-func (p *policyExplainer) binding(binding *policyset.Binding, evaluations []*trace.Evaluation) (*Binding, error) {
+func (p *policyExplainer) explainBinding(binding *policyset.Binding, evaluations []*trace.Evaluation) (*Binding, error) {
 	explained := &Binding{Name: binding.Name}
 	for _, action := range binding.Spec.ValidationActions {
 		explained.Actions = append(explained.Actions, string(action))
@@ -220,7 +221,7 @@ func (p *policyExplainer) binding(binding *policyset.Binding, evaluations []*tra
 				return nil, err
 			}
 		} else if !evaluation.Reinvocation || len(evaluation.Failures)+len(evaluation.Mutations) > 0 {
-			e, err := p.evaluation(evaluation)
+			e, err := p.explainEvaluation(evaluation)
 			if err != nil {
 				return nil, err
 			}

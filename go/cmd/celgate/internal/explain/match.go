@@ -41,7 +41,8 @@ func selector(s *metav1.LabelSelector) (labels.Selector, error) {
 // whyUnmatched returns why constraints do not match a request, or "" if they match or are nil. It runs upstream's
 // matcher on all constraints, and then on one at a time.
 func (p *policyExplainer) whyUnmatched(constraints *admissionregistrationv1.MatchResources) string {
-	a, o := p.request.Request, p.request.Interfaces
+	a := p.request.Request
+	o := p.request.Interfaces
 	resource := a.GetResource().GroupResource()
 	if slices.Contains(exclusion.Excluded(), resource) ||
 		resource.Group == admissionregistrationv1.GroupName && strings.Contains(resource.Resource, "admissionpolic") {

@@ -26,9 +26,7 @@ const (
 // Text returns the human-readable explanation. Violated policies come first. Long ones are shortened unless full is set.
 func (e *Explanation) Text(full bool) string {
 	policies := slices.Concat(e.Mutating, e.Policies)
-	slices.SortStableFunc(policies, func(a, b *Policy) int {
-		return map[bool]int{true: 0, false: 1}[a.violated] - map[bool]int{true: 0, false: 1}[b.violated]
-	})
+	slices.SortStableFunc(policies, func(a, b *Policy) int { return a.rank() - b.rank() })
 	var paragraphs, closing []string
 	groups := map[string][]string{}
 	for _, p := range policies {
@@ -48,7 +46,8 @@ func (e *Explanation) Text(full bool) string {
 		}
 		lines := p.lines(false)
 		if !full && (len(lines) > wholeLines || slices.ContainsFunc(lines, func(line string) bool { return utf8.RuneCountInString(line) > wholeWidth })) {
-			lines, shortened = p.lines(true), true
+			lines = p.lines(true)
+			shortened = true
 		}
 		paragraphs = append(paragraphs, strings.Join(lines, "\n"))
 	}
@@ -61,6 +60,13 @@ func (e *Explanation) Text(full bool) string {
 		text.WriteString(display.Lines(paragraph) + "\n\n")
 	}
 	return text.String()
+}
+
+func (p *Policy) rank() int {
+	if p.violated {
+		return 0
+	}
+	return 1
 }
 
 // summary returns a line under which the policy can be grouped with others, or "" if it needs more detail.
@@ -89,7 +95,8 @@ type printer struct {
 func (p *printer) add(depth int, format string, args ...any) {
 	indent := strings.Repeat("  ", depth)
 	for i, line := range strings.Split(fmt.Sprintf(format, args...), "\n") {
-		if line = indent + strings.Repeat("  ", min(i, 1)) + line; p.short {
+		line = indent + strings.Repeat("  ", min(i, 1)) + line
+		if p.short {
 			line = display.Shorten(line, maxLine)
 		}
 		p.lines = append(p.lines, line)
@@ -140,7 +147,11 @@ func (p *printer) evaluation(e *Evaluation, depth int) {
 		p.tree(excluding, depth)
 		return
 	case e.conditionsFailed:
-		p.add(depth, "its match conditions fail%s", map[bool]string{true: ignored}[len(e.Errors) == 0])
+		suffix := ""
+		if len(e.Errors) == 0 {
+			suffix = ignored
+		}
+		p.add(depth, "its match conditions fail%s", suffix)
 		failing := slices.DeleteFunc(slices.Clone(e.Conditions), func(v *Value) bool { return v.Error == "" })
 		for _, condition := range failing {
 			p.tree(condition, depth)
@@ -184,7 +195,8 @@ func (p *printer) evaluation(e *Evaluation, depth int) {
 // tree prints a top-level expression and its subexpressions.
 func (p *printer) tree(v *Value, depth int) {
 	p.value(v, depth)
-	if p.short && v.Message != "" && !strings.Contains(v.Message, strings.TrimSpace(v.Expression)) {
+	defaultMessage := "failed expression: " + strings.TrimSpace(v.Expression)
+	if p.short && v.Message != "" && v.Message != defaultMessage {
 		p.add(depth+1, "message: %s", v.Message)
 	}
 	first := len(p.lines)

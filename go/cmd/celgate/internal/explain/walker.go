@@ -271,14 +271,16 @@ func (w *walker) macro(call ast.CallExpr, decisive ref.Val, s *scope, depth int)
 		return found
 	}
 	elements := w.elements(target, s)
-	variable, shown := call.Args()[0].AsIdent(), 0
+	variable := call.Args()[0].AsIdent()
+	shown := 0
 	for _, element := range elements {
 		inner := &scope{s, variable, element}
 		result, err := w.value(inner.bind(predicate))
 		if err == nil && result.Equal(decisive) != types.True {
 			continue
 		}
-		if shown++; shown > maxElements {
+		shown++
+		if shown > maxElements {
 			return append(found, &Value{Expression: "further elements", Text: "…"})
 		}
 		explained := w.evaluate(fmt.Sprintf("%s, with %s = %s", predicate, variable, element), predicate, inner)

@@ -63,9 +63,11 @@ func checkParamRef(l *linter, b *binding) {
 	if !others {
 		return
 	}
-	field, what := "spec.paramRef.name", "with the name "+paramRef.Name
+	field := "spec.paramRef.name"
+	what := "with the name " + paramRef.Name
 	if paramRef.Name == "" {
-		field, what = "spec.paramRef.selector", "that the selector matches"
+		field = "spec.paramRef.selector"
+		what = "that the selector matches"
 	}
 	effect := "the binding has no effect"
 	if action := paramRef.ParameterNotFoundAction; action != nil && *action == v1.DenyAction {
@@ -88,7 +90,8 @@ func (l *linter) paramOf(p *policy, b *binding) *unstructured.Unstructured {
 		return nil
 	}
 	for _, other := range l.others {
-		object, paramRef := other.Object, b.Spec.ParamRef
+		object := other.Object
+		paramRef := b.Spec.ParamRef
 		if object.GetAPIVersion() == p.Spec.ParamKind.APIVersion && object.GetKind() == p.Spec.ParamKind.Kind && object.GetName() == paramRef.Name &&
 			(paramRef.Namespace == "" || namespaceOf(object) == paramRef.Namespace) {
 			return object
@@ -102,7 +105,8 @@ func checkOverlap(l *linter, b *binding) {
 	if b.policy == nil || b.Spec.MatchResources == nil {
 		return
 	}
-	selected, matched := b.Spec.MatchResources, b.policy.Spec.MatchConstraints
+	selected := b.Spec.MatchResources
+	matched := b.policy.Spec.MatchConstraints
 	advice := fmt.Sprintf("select a subset of what policy %s matches", b.policy.Name)
 	if len(selected.ResourceRules) > 0 && !slices.ContainsFunc(selected.ResourceRules, func(ours v1.NamedRuleWithOperations) bool {
 		return slices.ContainsFunc(matched.ResourceRules, func(theirs v1.NamedRuleWithOperations) bool { return overlap(&ours, &theirs) })

@@ -38,11 +38,15 @@ func Combine(findings []Finding) (combined []Finding) {
 		case f != group[0]:
 			continue
 		default:
-			label, plural := "policies", strings.TrimSuffix(f.Kind, "y")+"ies"
+			label := "policies"
+			plural := strings.TrimSuffix(f.Kind, "y") + "ies"
 			if strings.HasSuffix(f.Kind, "Binding") {
-				label, plural = "bindings", f.Kind+"s"
+				label = "bindings"
+				plural = f.Kind + "s"
 			}
-			f.Kind, f.Name, f.Effect = fmt.Sprint(len(names)), plural, keyOf(f).effect
+			f.Kind = fmt.Sprint(len(names))
+			f.Name = plural
+			f.Effect = keyOf(f).effect
 			if combinedEffects[f.Rule] == "" {
 				names = places
 			}

@@ -61,7 +61,8 @@ func sampleOf(kind schema.GroupVersionKind, props *apiextensionsv1.JSONSchemaPro
 	if object == nil {
 		object = map[string]any{}
 	}
-	object["apiVersion"], object["kind"] = kind.GroupVersion().String(), kind.Kind
+	object["apiVersion"] = kind.GroupVersion().String()
+	object["kind"] = kind.Kind
 	delete(object, "metadata")
 	delete(object, "status")
 	return object

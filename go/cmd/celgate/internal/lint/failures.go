@@ -13,10 +13,13 @@ import (
 	"github.com/celgate/celgate/go/cmd/celgate/internal/evaluator"
 )
 
-// explain reports why an expression failed in a trial, if that is a mistake in the policy.
-func (l *linter) explain(p *policy, b *binding, t *trial, x *expression, value ref.Val) {
+// reportFailure reports why an expression failed in a trial, if that is a mistake in the policy.
+func (l *linter) reportFailure(p *policy, b *binding, t *trial, x *expression, value ref.Val) {
 	failed := evaluator.FailureOf(value)
-	if failed == nil || l.isTypeError(p, t, failed) {
+	if failed == nil {
+		return
+	}
+	if l.recordTypeError(p, t, failed) {
 		return
 	}
 	origin := p.originOf(failed)
@@ -63,15 +66,15 @@ func (l *linter) explain(p *policy, b *binding, t *trial, x *expression, value r
 				"correct the name, or exclude the kind first, with object.kind or with a separate rule")
 			return
 		}
-		l.optional(p, origin, read, line, fmt.Sprintf("%s %s may have no %s: %s", article(t.kind()), t.kind(), read.text, consequence))
+		l.reportOptional(p, origin, read, line, fmt.Sprintf("%s %s may have no %s: %s", article(t.kind()), t.kind(), read.text, consequence))
 	case root == plugincel.NamespaceVarName && x.role == matchCondition: // reported by its own rule
 	case root != "":
-		l.optional(p, origin, read, line, fmt.Sprintf("a request may have no %s: %s", read.text, consequence))
+		l.reportOptional(p, origin, read, line, fmt.Sprintf("a request may have no %s: %s", read.text, consequence))
 	}
 }
 
-// optional reports a field or key that needs a presence test.
-func (l *linter) optional(p *policy, x *expression, read *read, line int, effect string) {
+// reportOptional reports a field or key that needs a presence test.
+func (l *linter) reportOptional(p *policy, x *expression, read *read, line int, effect string) {
 	l.report(p.document, OptionalField, x.field, line, effect, x.presenceAdvice(read))
 }
 

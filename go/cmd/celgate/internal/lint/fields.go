@@ -160,7 +160,8 @@ func acceptAny(s *spec.Schema) {
 func (f *fieldChecker) customSchema(kind schema.GroupVersionKind) (*spec.Schema, error) {
 	for _, definition := range f.l.definitions {
 		if props := schemasOf(definition)[kind]; props != nil {
-			internal, converted := &apiextensions.JSONSchemaProps{}, &spec.Schema{}
+			internal := &apiextensions.JSONSchemaProps{}
+			converted := &spec.Schema{}
 			if err := apiextensionsv1.Convert_v1_JSONSchemaProps_To_apiextensions_JSONSchemaProps(props, internal, nil); err != nil {
 				return nil, err
 			}

@@ -132,10 +132,12 @@ func (l *linter) classify(d *document) error {
 		switch d.Object.GetKind() {
 		case "ValidatingAdmissionPolicy":
 			p := &policy{document: d, ValidatingAdmissionPolicy: &v1.ValidatingAdmissionPolicy{}, provenErrors: map[provenError]bool{}}
-			l.policies, typed = append(l.policies, p), p.ValidatingAdmissionPolicy
+			l.policies = append(l.policies, p)
+			typed = p.ValidatingAdmissionPolicy
 		case "ValidatingAdmissionPolicyBinding":
 			b := &binding{document: d, ValidatingAdmissionPolicyBinding: &v1.ValidatingAdmissionPolicyBinding{}}
-			l.bindings, typed = append(l.bindings, b), b.ValidatingAdmissionPolicyBinding
+			l.bindings = append(l.bindings, b)
+			typed = b.ValidatingAdmissionPolicyBinding
 		case "MutatingAdmissionPolicy", "MutatingAdmissionPolicyBinding":
 			return l.addMutating(d)
 		}
@@ -176,7 +178,8 @@ func (l *linter) start() (err error) {
 	if err := l.server.Start(); err != nil {
 		return err
 	}
-	l.definitions, l.resources = definitionsOf(l.others), newResources(l.server)
+	l.definitions = definitionsOf(l.others)
+	l.resources = newResources(l.server)
 	if l.samples, err = newSamples(l); err != nil {
 		return err
 	}
@@ -201,7 +204,7 @@ func (l *linter) validate() error {
 	for _, p := range l.policies {
 		accepted, err := l.isAccepted(p.document)
 		if err != nil {
-			return err
+			return fmt.Errorf("%s: validating policy %s: %w", p.Place, p.Name, err)
 		}
 		if !accepted {
 			continue
@@ -215,7 +218,7 @@ func (l *linter) validate() error {
 	for _, b := range l.bindings {
 		var err error
 		if b.valid, err = l.isAccepted(b.document); err != nil {
-			return err
+			return fmt.Errorf("%s: validating binding %s: %w", b.Place, b.Name, err)
 		}
 	}
 	return nil

@@ -10,6 +10,7 @@ package lint
 import (
 	"cmp"
 	"context"
+	"fmt"
 	"io"
 	"slices"
 
@@ -59,7 +60,7 @@ func Run(ctx context.Context, options *Options) ([]Finding, int, error) {
 	for _, policy := range l.policies {
 		for _, check := range policyChecks {
 			if err := check(l, policy); err != nil {
-				return nil, 0, err
+				return nil, 0, fmt.Errorf("%s: policy %s: %w", policy.Place, policy.Name, err)
 			}
 		}
 	}

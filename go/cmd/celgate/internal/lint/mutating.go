@@ -57,7 +57,8 @@ func (l *linter) checkMutations(p *policy, b *binding, t *trial, o *trialResult)
 		if x.role != mutation || x.index >= len(o.Mutations) {
 			continue
 		}
-		applied, current := o.Mutations[x.index], *t
+		applied := o.Mutations[x.index]
+		current := *t
 		var err error
 		if current.object, err = toUnstructured(applied.Before, t.object); err != nil {
 			return err
@@ -66,15 +67,16 @@ func (l *linter) checkMutations(p *policy, b *binding, t *trial, o *trialResult)
 		if err != nil {
 			return err
 		}
-		value, failure := activation.Evaluate(x.program), o.failure(x.index)
+		value := activation.Evaluate(x.program)
+		failure := o.failure(x.index)
 		switch {
 		case types.IsUnknown(value):
 			return nil
 		case failure != nil && types.IsError(value):
-			l.explain(p, b, t, x, value)
+			l.reportFailure(p, b, t, x, value)
 			return nil
 		case failure != nil:
-			l.reportMisfit(p, t, x, failure, !applied.Plain && copiesStruct(value))
+			l.reportPatchError(p, t, x, failure, !applied.Plain && copiesStruct(value))
 			return nil
 		}
 		_, pruned, err := l.server.ChangesOf(o.evaluated, applied)
@@ -91,11 +93,13 @@ func (l *linter) checkMutations(p *policy, b *binding, t *trial, o *trialResult)
 	return l.checkUpdate(p, t, o)
 }
 
-func (l *linter) reportMisfit(p *policy, t *trial, x *expression, failure *trace.Failure, copiesStruct bool) {
-	consequence, advice := p.onFailure(), "create the parent first (an empty map is dropped), or use an ApplyConfiguration, which merges fields"
+func (l *linter) reportPatchError(p *policy, t *trial, x *expression, failure *trace.Failure, copiesStruct bool) {
+	consequence := p.onFailure()
+	advice := "create the parent first (an empty map is dropped), or use an ApplyConfiguration, which merges fields"
 	switch {
 	case failure.Fatal:
-		consequence, advice = "the server rejects the request regardless of the failurePolicy", "correct the field (see `kubectl explain`)"
+		consequence = "the server rejects the request regardless of the failurePolicy"
+		advice = "correct the field (see `kubectl explain`)"
 	case p.mutations[x.index].ApplyConfiguration != nil:
 		advice = "correct the field (see `kubectl explain`), or use a JSONPatch for lists and maps that can only be replaced as a whole"
 	case copiesStruct:
@@ -141,11 +145,11 @@ func (l *linter) checkUpdate(p *policy, t *trial, o *trialResult) error {
 	if err != nil {
 		return err
 	}
-	refusal, err := l.update(t.oldObject, changed)
+	refusal, err := l.updateRejection(t.oldObject, changed)
 	if err != nil || refusal == nil || refusal.Reason != metav1.StatusReasonInvalid {
 		return err
 	}
-	if invalid, err := l.update(changed, changed); err != nil || invalid != nil {
+	if invalid, err := l.updateRejection(changed, changed); err != nil || invalid != nil {
 		return err
 	}
 	l.report(p.document, ImmutableField, "spec.matchConstraints.resourceRules", 0,
@@ -157,8 +161,8 @@ func (l *linter) checkUpdate(p *policy, t *trial, o *trialResult) error {
 	return nil
 }
 
-// update returns the status with which the server itself rejects an update, or nil.
-func (l *linter) update(old, object *unstructured.Unstructured) (*metav1.Status, error) {
+// updateRejection returns the status with which the server itself rejects an update, or nil.
+func (l *linter) updateRejection(old, object *unstructured.Unstructured) (*metav1.Status, error) {
 	mapping, err := l.server.Find(object.GroupVersionKind())
 	if err != nil {
 		return nil, err

@@ -30,7 +30,8 @@ func (x *expression) presenceAdvice(read *read) string {
 	if !x.isCondition(condition) {
 		return fmt.Sprintf("check for it first: %s ? … : <the value without it>", test)
 	}
-	either, both := absent+" || …", test+" && …"
+	either := absent + " || …"
+	both := test + " && …"
 	if isPartOfAnd(condition) {
 		either = "(" + either + ")"
 	}
@@ -49,7 +50,8 @@ func (x *expression) presenceAdvice(read *read) string {
 // conditionOf returns the largest condition around an access that contains it without crossing && or ||, and its value
 // if the field has its zero value. The value is nil if only the author can know what a missing field means.
 func (x *expression) conditionOf(read *read) (celast.NavigableExpr, ref.Val) {
-	node, value := outermost(read.node), zero
+	node := outermost(read.node)
+	value := zero
 	if node.Kind() == celast.SelectKind {
 		if selected := node.AsSelect(); selected.IsTestOnly() {
 			value = types.False
@@ -63,7 +65,8 @@ func (x *expression) conditionOf(read *read) (celast.NavigableExpr, ref.Val) {
 			isBodyOf(node, parent) {
 			return node, value
 		}
-		node, value = parent, x.valueAround(parent, node, value)
+		value = x.valueAround(parent, node, value)
+		node = parent
 	}
 }
 

@@ -166,7 +166,7 @@ func checkReads(l *linter, p *policy) error {
 				l.report(p.document, EscapedKey, x.field, x.line(node.ID()), effect,
 					fmt.Sprintf("write '%s' in %s, and %s['%s']", real, operand, operand, real))
 			}
-			if name == "ephemeralContainers" && x.role != message && l.lacks(p, pods, "ephemeralcontainers", name) {
+			if name == "ephemeralContainers" && x.role != message && l.missesSubresource(p, pods, "ephemeralcontainers", name) {
 				l.report(p.document, EphemeralContainers, x.field, x.line(node.ID()),
 					"ephemeralContainers are only added through pods/ephemeralcontainers, which no rule matches: `kubectl debug` is not checked",
 					"add pods/ephemeralcontainers to the resources of the rule for pods, with operation UPDATE")
@@ -209,9 +209,9 @@ func selected(node celast.Expr) string {
 	return node.AsSelect().FieldName()
 }
 
-// lacks reports whether a policy checks writes to a resource but not updates of its subresource, and no other policy that
+// missesSubresource reports whether a policy checks writes to a resource but not updates of its subresource, and no other policy that
 // reads the same field does.
-func (l *linter) lacks(p *policy, resource schema.GroupResource, subresource, field string) bool {
+func (l *linter) missesSubresource(p *policy, resource schema.GroupResource, subresource, field string) bool {
 	if !p.matches(resource, "", v1.Create) && !p.matches(resource, "", v1.Update) {
 		return false
 	}

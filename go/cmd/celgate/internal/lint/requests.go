@@ -24,7 +24,7 @@ func tryRequests(l *linter, p *policy) error {
 	annotations := &annotations{}
 	for _, b := range p.bindingsOrNone() {
 		if err := l.tryBinding(p, b, trials, annotations); err != nil {
-			return fmt.Errorf("%s: policy %s: %w", p.Place, p.Name, err)
+			return err
 		}
 	}
 	annotations.report(l, p)
@@ -39,7 +39,8 @@ func (l *linter) tryBinding(p *policy, b *binding, trials []*trial, annotations 
 		return err
 	}
 	for _, t := range trials {
-		if t = t.labelled(s.constraints...); t == nil {
+		t = t.labelled(s.constraints...)
+		if t == nil {
 			return nil // the selectors contradict each other
 		}
 		o, err := s.run(t)
@@ -52,10 +53,10 @@ func (l *linter) tryBinding(p *policy, b *binding, trials []*trial, annotations 
 		default:
 			for _, x := range p.expressions {
 				if o.confirms(x) {
-					l.explain(p, b, t, x, o.values[x])
+					l.reportFailure(p, b, t, x, o.values[x])
 				}
 			}
-			annotations.note(p, o)
+			annotations.record(p, o)
 			err = l.checkMutations(p, b, t, o)
 		}
 		if err != nil {
@@ -80,7 +81,7 @@ func (l *linter) trials(p *policy) ([]*trial, error) {
 		}
 		objects, err := l.samples.of(kind)
 		if err != nil {
-			return nil, err
+			return nil, fmt.Errorf("creating sample objects of kind %s: %w", kind.Kind, err)
 		}
 		for _, object := range objects {
 			all = append(all, requestsFor(mapping.Resource, object)...)
@@ -110,7 +111,8 @@ func requestsFor(resource schema.GroupVersionResource, object *unstructured.Unst
 		{operation: admission.Update, resource: resource, subresource: "status", object: object, oldObject: object, user: someone},
 	}
 	if object.GetFinalizers() != nil {
-		old, updated := object.DeepCopy(), object.DeepCopy()
+		old := object.DeepCopy()
+		updated := object.DeepCopy()
 		now := metav1.NewTime(time.Now())
 		old.SetDeletionTimestamp(&now)
 		updated.SetDeletionTimestamp(&now)
@@ -171,7 +173,8 @@ const exceptFinalizerRemoval = "request.operation != 'UPDATE' || " +
 
 // checkDenial reports a policy that denies requests that the cluster's own components must make.
 func (l *linter) checkDenial(s *stage, t *trial, o *trialResult) error {
-	p, b := s.policy, s.binding
+	p := s.policy
+	b := s.binding
 	if !o.denies(p) || b != nil && !slices.Contains(b.Spec.ValidationActions, v1.Deny) {
 		return nil
 	}
@@ -204,12 +207,13 @@ func (l *linter) checkDenial(s *stage, t *trial, o *trialResult) error {
 // annotations tracks in which trials a policy's audit annotations are written.
 type annotations struct {
 	admitted map[*expression]bool
-	left     map[*expression]bool
+	omitted  map[*expression]bool
 }
 
-func (a *annotations) note(p *policy, o *trialResult) {
+func (a *annotations) record(p *policy, o *trialResult) {
 	if a.admitted == nil {
-		a.admitted, a.left = map[*expression]bool{}, map[*expression]bool{}
+		a.admitted = map[*expression]bool{}
+		a.omitted = map[*expression]bool{}
 	}
 	admitted := !slices.ContainsFunc(p.expressions, func(x *expression) bool { return x.role == validation && o.values[x] != types.True })
 	for x, value := range o.values {
@@ -217,7 +221,7 @@ func (a *annotations) note(p *policy, o *trialResult) {
 			continue
 		}
 		if !isWritten(value) {
-			a.left[x] = true
+			a.omitted[x] = true
 		} else if admitted {
 			a.admitted[x] = true
 		}
@@ -232,7 +236,7 @@ func isWritten(value ref.Val) bool {
 // report reports the annotations that were written in every trial and whose expressions cannot be null.
 func (a *annotations) report(l *linter, p *policy) {
 	for x := range a.admitted {
-		if a.left[x] || len(p.Spec.Validations) == 0 || x.mayBeNull() {
+		if a.omitted[x] || len(p.Spec.Validations) == 0 || x.mayBeNull() {
 			continue
 		}
 		l.report(p.document, AuditAnnotation, x.field, 1,

@@ -140,7 +140,8 @@ func (s *samples) accept(object *unstructured.Unstructured) (*unstructured.Unstr
 		if object.GetNamespace() == "" {
 			object.SetNamespace(metav1.NamespaceDefault)
 		}
-		request.Namespace, request.Absent = object.GetNamespace(), object.GetNamespace()+"/"+object.GetName()
+		request.Namespace = object.GetNamespace()
+		request.Absent = object.GetNamespace() + "/" + object.GetName()
 	}
 	if request.Body, err = json.Marshal(object); err != nil {
 		return nil, err

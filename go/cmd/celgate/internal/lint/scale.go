@@ -34,7 +34,7 @@ func (l *linter) checkScale(p *policy, x *expression) {
 		for j, name := range rule.Resources {
 			for _, group := range rule.APIGroups {
 				resource := schema.GroupResource{Group: group, Resource: name}
-				if hasScale(resource) && l.lacks(p, resource, "scale", "replicas") {
+				if hasScale(resource) && l.missesSubresource(p, resource, "scale", "replicas") {
 					l.report(p.document, Scale, fmt.Sprintf("spec.matchConstraints.resourceRules[%d].resources[%d]", i, j), 0,
 						fmt.Sprintf("%s checks replicas, but the rule has no %s/scale: `kubectl scale` and autoscalers are not checked", x.field, name),
 						p.scaleAdvice(name))

@@ -59,7 +59,11 @@ func (l *linter) stage(p *policy, b *binding) (*stage, error) {
 // read the object.
 func (s *stage) addParam(policyObject *unstructured.Unstructured, bindingSpec map[string]any) error {
 	if param := s.paramOf(s.policy, s.binding); param != nil {
-		if mapping, err := s.server.Find(param.GroupVersionKind()); err == nil && s.add(param.DeepCopy()) == nil {
+		mapping, err := s.server.Find(param.GroupVersionKind())
+		if err == nil {
+			err = s.add(param.DeepCopy())
+		}
+		if err == nil {
 			paramRef := map[string]any{"name": param.GetName(), "parameterNotFoundAction": string(v1.DenyAction)}
 			if mapping.Scope.Name() == meta.RESTScopeNameNamespace {
 				paramRef["namespace"] = namespaceOf(param)
@@ -82,7 +86,8 @@ func (s *stage) add(object *unstructured.Unstructured) error {
 	installed := object.DeepCopy()
 	restore, err := s.server.Replace(object)
 	if err == nil {
-		s.restores, s.objects = append(s.restores, restore), append(s.objects, installed)
+		s.restores = append(s.restores, restore)
+		s.objects = append(s.objects, installed)
 	}
 	return err
 }
@@ -110,8 +115,12 @@ func (s *stage) run(t *trial) (*trialResult, error) {
 		return nil, err
 	}
 	others, err := t.activation(s.linter, s.policy, s.binding)
-	if err != nil || !o.evaluate(s.policy, conditions, others) && !s.exact {
+	if err != nil {
 		return nil, err
+	}
+	applies := o.evaluate(s.policy, conditions, others)
+	if !applies && !s.exact {
+		return nil, nil
 	}
 	return o, nil
 }

@@ -78,7 +78,8 @@ func (t *trial) attributes() *admission.VersionedAttributes {
 func (t *trial) labelled(constraints ...*v1.MatchResources) *trial {
 	var objects, namespaces []*metav1.LabelSelector
 	for _, c := range constraints {
-		objects, namespaces = append(objects, c.ObjectSelector), append(namespaces, c.NamespaceSelector)
+		objects = append(objects, c.ObjectSelector)
+		namespaces = append(namespaces, c.NamespaceSelector)
 	}
 	ofObject, ok := labelsFor(objects...)
 	if !ok {
@@ -94,7 +95,8 @@ func (t *trial) labelled(constraints ...*v1.MatchResources) *trial {
 		ofObject = maps.Clone(ofObject)
 		maps.Copy(ofObject, ofNamespace)
 	}
-	changed.object, changed.oldObject = withLabels(t.object, ofObject), withLabels(t.oldObject, ofObject)
+	changed.object = withLabels(t.object, ofObject)
+	changed.oldObject = withLabels(t.oldObject, ofObject)
 	name := t.any().GetNamespace()
 	if wanted := ofNamespace[corev1.LabelMetadataName]; wanted != "" {
 		name = wanted
@@ -174,7 +176,8 @@ func (o *trialResult) evaluate(p *policy, conditions, others *evaluator.Activati
 		switch {
 		case x.role == variable, x.role == mutation, x.role == message && (last == types.True || types.IsError(last)):
 		case x.role == matchCondition:
-			if o.values[x] = conditions.Evaluate(x.program); o.values[x] == types.False {
+			o.values[x] = conditions.Evaluate(x.program)
+			if o.values[x] == types.False {
 				return false
 			}
 		default:

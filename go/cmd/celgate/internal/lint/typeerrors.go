@@ -60,12 +60,13 @@ type provenError struct {
 	error      typeError
 }
 
-// isTypeError reports whether an expression failed in a trial because of an error that type checking finds, too.
-func (l *linter) isTypeError(p *policy, t *trial, failed *evaluator.Failure) bool {
+// recordTypeError records and reports whether an expression failed in a trial because of an error that type checking finds, too.
+func (l *linter) recordTypeError(p *policy, t *trial, failed *evaluator.Failure) bool {
 	if !failed.IsNoSuchOverload() {
 		return false
 	}
-	x, kind := p.originOf(failed), t.any().GroupVersionKind()
+	x := p.originOf(failed)
+	kind := t.any().GroupVersionKind()
 	if kinds, _ := l.kindsOf(p); !slices.Contains(kinds, kind) {
 		return false // with wildcards in its rule, the server does not check the kind
 	}

@@ -102,7 +102,8 @@ func Read(factory informers.SharedInformerFactory) *Set {
 	s := &Set{byName: map[key]*Policy{}}
 	for _, object := range both(api.MutatingAdmissionPolicies().Informer(), api.ValidatingAdmissionPolicies().Informer()) {
 		p := NewPolicy(object.(runtime.Object))
-		s.Policies, s.byName[key{p.Name, p.Mutating}] = append(s.Policies, p), p
+		s.Policies = append(s.Policies, p)
+		s.byName[key{p.Name, p.Mutating}] = p
 	}
 	slices.SortFunc(s.Policies, func(a, b *Policy) int { return cmp.Or(cmp.Compare(a.rank(), b.rank()), cmp.Compare(a.Name, b.Name)) })
 

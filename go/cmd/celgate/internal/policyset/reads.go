@@ -114,7 +114,8 @@ func (a *readAnalysis) origins(e celast.Expr, s scope) (paths []Path) {
 		paths = a.call(e.AsCall(), s)
 	}
 	slices.SortFunc(paths, slices.Compare)
-	if paths = slices.CompactFunc(paths, slices.Equal); len(paths) > maxOrigins {
+	paths = slices.CompactFunc(paths, slices.Equal)
+	if len(paths) > maxOrigins {
 		a.whole = append(a.whole, paths...)
 		return nil
 	}
@@ -161,7 +162,8 @@ func (a *readAnalysis) call(call celast.CallExpr, s scope) []Path {
 		if key, ok := args[1].AsLiteral().(types.String); ok {
 			return a.step(parents, string(key))
 		}
-		if a.use(args[1], s); args[1].Kind() == celast.LiteralKind {
+		a.use(args[1], s)
+		if args[1].Kind() == celast.LiteralKind {
 			return slices.Clone(parents)
 		}
 		return append(a.step(parents, anyKey), parents...)
@@ -195,11 +197,14 @@ var loops = []string{"all", "exists", "exists_one", "existsOne", "filter", "map"
 func (a *readAnalysis) loop(name string, args []celast.Expr, outer scope) []Path {
 	elements := a.origins(args[0], outer)
 	a.shallow = append(a.shallow, elements...)
-	inner, body := scope{}, args[2:]
+	inner := scope{}
+	body := args[2:]
 	maps.Copy(inner, outer)
 	inner[args[1].AsIdent()] = elements
 	if len(body) > 1 && name != "map" {
-		inner[args[1].AsIdent()], inner[body[0].AsIdent()], body = nil, append(a.step(elements, anyKey), elements...), body[1:]
+		inner[args[1].AsIdent()] = nil
+		inner[body[0].AsIdent()] = append(a.step(elements, anyKey), elements...)
+		body = body[1:]
 	}
 	for _, condition := range body[:len(body)-1] {
 		a.use(condition, inner)
@@ -208,7 +213,8 @@ func (a *readAnalysis) loop(name string, args []celast.Expr, outer scope) []Path
 	if slices.Contains([]string{"map", "optMap", "optFlatMap", "transformList"}, name) {
 		return slices.Clone(a.origins(last, inner))
 	}
-	if a.use(last, inner); name == "filter" {
+	a.use(last, inner)
+	if name == "filter" {
 		return slices.Clone(elements)
 	}
 	return nil
