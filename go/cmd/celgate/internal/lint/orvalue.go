@@ -44,10 +44,12 @@ func OrCalls(p *policyset.Policy) []OrCall {
 		inputs[name] = plain
 	}
 	for _, f.expression = range p.Expressions() {
-		if f.tree = f.expression.Parse(); f.tree == nil {
+		f.tree = f.expression.Parse()
+		if f.tree == nil {
 			continue
 		}
-		if result := f.shapeOf(f.tree.Expr(), inputs); f.expression.Role == policyset.Variable {
+		result := f.shapeOf(f.tree.Expr(), inputs)
+		if f.expression.Role == policyset.Variable {
 			f.variables[p.Spec.Variables[f.expression.Index].Name] = result
 		}
 	}
@@ -125,8 +127,10 @@ func when(holds bool, s shape) shape {
 }
 
 func (f *orFinder) shapeOfCall(e celast.Expr, names scope) shape {
-	call, target := e.AsCall(), unknown
-	name, args := call.FunctionName(), call.Args()
+	call := e.AsCall()
+	target := unknown
+	name := call.FunctionName()
+	args := call.Args()
 	if call.IsMemberFunction() {
 		target = f.shapeOf(call.Target(), names)
 	}
@@ -186,7 +190,8 @@ func (f *orFinder) add(e celast.Expr) {
 		unparsed, _ := parser.Unparse(part, f.tree.SourceInfo(), parser.WrapOnColumn(len(f.expression.Text)*2)) // it fails only for expanded macros
 		return display.Shorten(unparsed, maxReceiver)
 	}
-	function, receiver := e.AsCall().FunctionName(), e.AsCall().Target()
+	function := e.AsCall().FunctionName()
+	receiver := e.AsCall().Target()
 	advice := fmt.Sprintf("remove .%s(…) after %s, or read the field that may be missing with .? instead of a dot", function, text(receiver))
 	if receiver.Kind() == celast.SelectKind && receiver.AsSelect().Operand().AsIdent() != plugincel.VariableVarName {
 		advice = fmt.Sprintf("write %s.?%s.%s(…)", text(receiver.AsSelect().Operand()), receiver.AsSelect().FieldName(), function)
