@@ -9,11 +9,12 @@ import (
 	"github.com/celgate/celgate/go/cmd/celgate/internal/display"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/report"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/upgrade"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/upgrade/sides"
 )
 
 // newUpgradeCommand takes the flag --kubernetes, of which --from is another name.
 func newUpgradeCommand(from *versionFlag) *cobra.Command {
-	var options upgrade.Options
+	var options upgradeOptions
 	in := &inputs{}
 	var to versionFlag
 	var output, failOn string
@@ -46,13 +47,16 @@ The exit status is 0 if no decision changes, 1 if any does, and 2 if that cannot
 				return fmt.Errorf("--fail-on=%s must be deny or warn", failOn)
 			}
 			var err error
-			if in.cluster.Stdin = command.InOrStdin(); len(in.files.flag)+len(args)+len(in.configFile)+len(in.exclude) > 0 {
+			in.cluster.Stdin = command.InOrStdin()
+			if len(in.files.flag)+len(args)+len(in.configFile)+len(in.exclude) > 0 {
 				if options.Paths, err = in.resolve(command, args); err != nil {
 					return err
 				}
 			}
 			in.request.Pods = true
-			options.To, options.Cluster, options.Request = to.minor, in.cluster, in.request
+			options.To = to.minor
+			options.Cluster = in.cluster
+			options.Request = in.request
 			summary, err := writeChanges(command, &options, output)
 			switch {
 			case err != nil:
@@ -79,7 +83,7 @@ The exit status is 0 if no decision changes, 1 if any does, and 2 if that cannot
 	return command
 }
 
-func writeChanges(command *cobra.Command, options *upgrade.Options, output string) (*upgrade.Summary, error) {
+func writeChanges(command *cobra.Command, options *upgradeOptions, output string) (*upgrade.Summary, error) {
 	if err := options.Request.Validate(); err != nil {
 		return nil, err
 	}
@@ -87,7 +91,7 @@ func writeChanges(command *cobra.Command, options *upgrade.Options, output strin
 	if err != nil {
 		return nil, err
 	}
-	changes, summary, err := upgrade.Run(command.Context(), *options, display.NewProgress(command.ErrOrStderr(), stderrIsTerminal()))
+	changes, summary, err := runUpgrade(command.Context(), *options, display.NewProgress(command.ErrOrStderr(), stderrIsTerminal()))
 	if err != nil {
 		return nil, err
 	}
@@ -104,7 +108,7 @@ func writeChanges(command *cobra.Command, options *upgrade.Options, output strin
 
 // newSideCommand returns the command that upgrade starts for the new version.
 func newSideCommand() *cobra.Command {
-	return &cobra.Command{Use: upgrade.SideCommand, Hidden: true, RunE: func(command *cobra.Command, _ []string) error {
-		return upgrade.Serve(command.Context(), command.InOrStdin(), command.OutOrStdout())
+	return &cobra.Command{Use: sides.Command, Hidden: true, RunE: func(command *cobra.Command, _ []string) error {
+		return sides.Serve(command.Context(), command.InOrStdin(), command.OutOrStdout())
 	}}
 }

@@ -2,12 +2,10 @@ package lint
 
 import (
 	"context"
-	"slices"
+	"fmt"
 
 	v1 "k8s.io/api/admissionregistration/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
-	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apiserver/pkg/admission"
 	"k8s.io/apiserver/pkg/authentication/user"
@@ -25,9 +23,8 @@ type Request struct {
 	User *user.DefaultInfo
 }
 
-// Typical are the requests on which the linter tries a policy with one binding.
+// Typical are the requests on which the linter tries a policy with one binding and one param.
 type Typical struct {
-	Policy *manifests.Document
 	// Existing are the policy, a binding, the param and the namespaces.
 	Existing []*unstructured.Unstructured
 	// HasParams is false if the policy needs a param that is not known. It is then evaluated without.
@@ -35,8 +32,10 @@ type Typical struct {
 	Requests  []Request
 }
 
-// EachTypical calls do for each binding of the wanted policies, or once if a policy has none. Policies are not validated.
-func EachTypical(ctx context.Context, documents []*manifests.Document, wanted func(*manifests.Document) bool, do func(*Typical) error) error {
+// EachTypical calls do for each wanted policy, with the requests for each of its bindings and params. Policies are not validated.
+func EachTypical(
+	ctx context.Context, documents []*manifests.Document, wanted func(*manifests.Document) bool, do func(*manifests.Document, []*Typical) error,
+) error {
 	l := &linter{ctx: ctx}
 	for _, d := range documents {
 		if err := l.classify(&document{Document: d}); err != nil {
@@ -48,39 +47,63 @@ func EachTypical(ctx context.Context, documents []*manifests.Document, wanted fu
 	}
 	defer l.server.Close()
 	for _, p := range l.policies {
-		if !wanted(p.Document) || p.Spec.MatchConstraints == nil {
+		if !wanted(p.Document) {
 			continue
 		}
-		trials, err := l.trials(p)
-		if err != nil {
-			return err
+		all, err := l.allTypical(p, documents)
+		if err == nil {
+			err = do(p.Document, all)
 		}
-		for _, b := range p.bindingsOrNone() {
-			typical, err := l.typical(p, b, trials)
-			if err == nil {
-				err = do(typical)
-			}
-			if err != nil {
-				return &manifests.Error{Place: p.Place, Err: err}
-			}
+		if err != nil {
+			return &manifests.Error{Place: p.Place, Err: err}
 		}
 	}
 	return nil
 }
 
-func (l *linter) typical(p *policy, b *binding, trials []*trial) (*Typical, error) {
-	s, err := l.stage(p, l.withNamedParam(p, b))
+func (l *linter) allTypical(p *policy, documents []*manifests.Document) (all []*Typical, err error) {
+	if p.Spec.MatchConstraints == nil {
+		return nil, nil
+	}
+	trials, err := l.trials(p)
+	if err != nil {
+		return nil, fmt.Errorf("generating requests: %w", err)
+	}
+	for _, b := range p.bindingsOrNone() {
+		var spec *v1.ValidatingAdmissionPolicyBindingSpec
+		if b != nil {
+			b.valid = true
+			spec = &b.Spec
+		}
+		params := distinctParams(p.view(), spec, documents)
+		if len(params) == 0 {
+			params = []typicalParam{{}}
+		}
+		for _, param := range params {
+			typical, err := l.typical(p, b, param.object, trials)
+			if err != nil {
+				return nil, fmt.Errorf("installing policy %s: %w", p.Name, err)
+			}
+			all = append(all, typical)
+		}
+	}
+	return all, nil
+}
+
+func (l *linter) typical(p *policy, b *binding, param *unstructured.Unstructured, trials []*trial) (*Typical, error) {
+	s, err := l.stage(p, withNamedParam(p, b, param))
 	defer s.clear()
 	if err != nil {
 		return nil, err
 	}
-	typical := &Typical{Policy: p.Document, HasParams: s.exact}
+	typical := &Typical{HasParams: s.exact}
 	if b != nil && len(p.mutations) == 0 {
 		actions, _, _ := unstructured.NestedFieldCopy(b.Object.Object, "spec", "validationActions")
 		s.objects[len(s.objects)-1].Object["spec"].(map[string]any)["validationActions"] = actions
 	}
 	for _, t := range trials {
-		if t = t.labelled(s.constraints...); t == nil {
+		t = t.labelled(s.constraints...)
+		if t == nil {
 			break // the selectors contradict each other
 		}
 		if err := s.addNamespace(t); err != nil {
@@ -92,27 +115,16 @@ func (l *linter) typical(p *policy, b *binding, trials []*trial) (*Typical, erro
 	return typical, nil
 }
 
-// withNamedParam returns a binding that names the first param that b selects. A policy without a binding may have any.
-func (l *linter) withNamedParam(p *policy, b *binding) *binding {
-	named := binding{document: &document{Document: p.Document}, ValidatingAdmissionPolicyBinding: &v1.ValidatingAdmissionPolicyBinding{}}
-	selector := labels.Everything()
-	if b != nil {
-		b.valid = true
-		if b.Spec.ParamRef == nil || b.Spec.ParamRef.Name != "" {
-			return b
-		}
-		named, named.ValidatingAdmissionPolicyBinding = *b, b.ValidatingAdmissionPolicyBinding.DeepCopy()
-		if parsed, err := metav1.LabelSelectorAsSelector(b.Spec.ParamRef.Selector); err == nil {
-			selector = parsed
-		}
-	}
-	at := slices.IndexFunc(l.others, func(other *document) bool {
-		return p.Spec.ParamKind != nil && *p.Spec.ParamKind == v1.ParamKind{APIVersion: other.Object.GetAPIVersion(), Kind: other.Object.GetKind()} &&
-			selector.Matches(labels.Set(other.Object.GetLabels()))
-	})
-	if at < 0 {
+// withNamedParam returns a copy of b that names a param. Both b and param may be nil.
+func withNamedParam(p *policy, b *binding, param *unstructured.Unstructured) *binding {
+	if param == nil {
 		return b
 	}
-	named.Spec.ParamRef = &v1.ParamRef{Name: l.others[at].Object.GetName()}
+	named := binding{document: &document{Document: p.Document}, ValidatingAdmissionPolicyBinding: &v1.ValidatingAdmissionPolicyBinding{}}
+	if b != nil {
+		named = *b
+		named.ValidatingAdmissionPolicyBinding = b.ValidatingAdmissionPolicyBinding.DeepCopy()
+	}
+	named.Spec.ParamRef = &v1.ParamRef{Name: param.GetName(), Namespace: namespaceOf(param)}
 	return &named
 }

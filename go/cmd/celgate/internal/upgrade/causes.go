@@ -21,7 +21,7 @@ type Explanation struct {
 // cause is a change in Kubernetes. A difference is attributed to it if both patterns match. An empty pattern matches anything.
 type cause struct {
 	since kubeversion.Minor
-	// expression is a pattern for one of the expressions involved, and message for the outcome in either version.
+	// expression is a pattern for one of the expressions involved, and message for the error in either version.
 	expression, message string
 	name, reason, fix   string
 }
@@ -29,11 +29,11 @@ type cause struct {
 // fallbackCauses are the names of the causes for which the core falls back.
 var fallbackCauses = []string{"joined-lists", "empty-list", "sliced-lists"}
 
-// overLimit matches the errors of cost limits. It is also the message of a cost that only comes close.
+// overLimit matches the errors of cost limits.
 const overLimit = "cost limit exceeded|out of cost budget"
 
-// fallsBack begins the outcome of a mutation that falls back.
-const fallsBack = "a mutation falls back"
+// noError matches no message, for a cause that shows only as a fallback.
+const noError = `[^\s\S]`
 
 // causes are ordered from specific to general. Reasons complete "since 1.x, …".
 var causes = []cause{
@@ -56,7 +56,7 @@ var causes = []cause{
 	{38, `\btype\b`, "compilation", "type-types", "the checker tells the types of types apart", "wrap the type in dyn()"},
 	{37, `[(,=&|!<>+]\s*\.[a-zA-Z]`, "", "hidden-name", "a name with a leading dot is never the variable of a loop", "rename the loop's variable"},
 	{37, `(?i)indexOf\s*\(.*,`, "", "index-of", "a search for '' beyond the end of a string gives its length instead of the offset", "test for '' first"},
-	{38, `\.(slice|reverse)\s*\(`, `unsupported conversion to ref\.Val|no such overload: \w+\(list|` + fallsBack, "sliced-lists",
+	{38, `\.(slice|reverse)\s*\(`, `unsupported conversion to ref\.Val|no such overload: \w+\(list`, "sliced-lists",
 		"slice and reverse cannot read the structs in a built-in object's list, and a patch cannot have a null in their result",
 		"select the elements with transformList, as in list.transformList(i, e, i < 2, e)"},
 	{37, "JSONPatch", `type conversion error from .* to '\*structpb\.Value'`, "patch-values",
@@ -72,7 +72,7 @@ var causes = []cause{
 		"an optional keeps its value as it is when a variable, branch or selection reads it. " +
 			"Before, a nested optional was unwrapped, and a quantity was an error",
 		"use optFlatMap for an optional within an optional, and call quantity() after value() or orValue()"},
-	{37, `(?s)Object\s*\{.*:\s*(object|oldObject|params|variables)\.`, fallsBack, "empty-list",
+	{37, `(?s)Object\s*\{.*:\s*(object|oldObject|params|variables)\.`, noError, "empty-list",
 		"an empty list that an apply configuration takes from the object becomes null", "leave the field out"},
 	{37, `[=!]=|\sin\s|sets\.|distinct|[iI]ndexOf`, "", "typed-values",
 		"built-in objects are read as Go values: whole structs compare by meaning, and comparing one with another type is an error",
@@ -92,25 +92,22 @@ var (
 type evidence struct {
 	*subject
 	field    string
-	outcomes [2]outcome
+	outcomes [2]Outcome
 	// cost is true if only the cost differs.
-	cost          bool
+	cost bool
+	// fallback is true if a mutation fell back to upstream's engine.
+	fallback      bool
 	afterMutation bool
 }
 
 // crosses reports whether one of the two versions has a change and the other does not.
-func (c *comparison) crosses(since kubeversion.Minor) bool { return (c.from < since) != (c.to < since) }
+func (c *Comparison) crosses(since kubeversion.Minor) bool { return (c.from < since) != (c.to < since) }
 
 // explain returns the most likely cause of a difference.
-func (c *comparison) explain(e *evidence) Explanation {
-	messages := e.outcomes[0].Text + "\n" + e.outcomes[1].Text
-	if e.cost {
-		messages = overLimit
-	}
-	// A message falls back in silence, and so do match conditions under failurePolicy Ignore.
-	mayFail := strings.Contains(messages, "no such overload") || !e.cost && !e.outcomes[0].IsError && !e.outcomes[1].IsError || e.field == conditionsField
-	if calls := e.orCallsOf(e.field); len(calls) > 0 && c.crosses(37) && mayFail {
-		explanation, fixes := orValueCause, []string{}
+func (c *Comparison) explain(e *evidence) Explanation {
+	if calls := e.orCallsOf(e.field); len(calls) > 0 && c.crosses(37) && e.mayLackOverload() {
+		explanation := orValueCause
+		fixes := []string{}
 		for _, call := range calls {
 			if fix := fmt.Sprintf("in %s, %s", call.Field, call.Advice); !slices.Contains(fixes, fix) {
 				fixes = append(fixes, fix)
@@ -121,7 +118,7 @@ func (c *comparison) explain(e *evidence) Explanation {
 	}
 	expressions := e.expressionsOf(e.field)
 	for _, known := range causes {
-		if !c.crosses(known.since) || known.message == "" && (e.afterMutation || e.cost) || !c.pattern(known.message).MatchString(messages) {
+		if !c.crosses(known.since) || !c.hasSymptom(e, &known) {
 			continue
 		}
 		if slices.ContainsFunc(expressions, func(x policyset.Expression) bool { return c.pattern(known.expression).MatchString(x.Text) }) {
@@ -137,9 +134,43 @@ func (c *comparison) explain(e *evidence) Explanation {
 	}
 }
 
-func (c *comparison) pattern(text string) *regexp.Regexp {
+func (c *Comparison) pattern(text string) *regexp.Regexp {
 	if c.patterns[text] == nil {
 		c.patterns[text] = regexp.MustCompile(text)
 	}
 	return c.patterns[text]
+}
+
+// errorText returns the errors of both versions. CEL errors have no code or type, so their text is the only data about
+// their cause. It selects an explanation, and never the kind of a change.
+func (e *evidence) errorText() (text string) {
+	for _, o := range e.outcomes {
+		if o.IsError {
+			text += o.Text + "\n"
+		}
+	}
+	return text
+}
+
+// mayLackOverload reports whether the difference may come from a call without an overload. No error is recorded for a
+// messageExpression, or for match conditions under failurePolicy Ignore.
+func (e *evidence) mayLackOverload() bool {
+	if e.cost || e.fallback {
+		return false
+	}
+	text := e.errorText()
+	return text == "" || e.field == ConditionsField || strings.Contains(text, "no such overload")
+}
+
+// hasSymptom reports whether a cause can produce the observed cost, fallback or error.
+func (c *Comparison) hasSymptom(e *evidence, known *cause) bool {
+	switch {
+	case e.cost:
+		return known.message == overLimit
+	case e.fallback:
+		return slices.Contains(fallbackCauses, known.name)
+	case known.message == "":
+		return !e.afterMutation
+	}
+	return c.pattern(known.message).MatchString(e.errorText())
 }

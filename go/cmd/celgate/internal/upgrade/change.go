@@ -64,6 +64,12 @@ type Change struct {
 	// Count is the number of evaluations that show the change, and Examples are the first of them.
 	Count    int       `json:"count,omitempty"`
 	Examples []Example `json:"examples,omitempty"`
+	// Deployments are the affected overlays and releases, if the policy, its bindings or its params differ between them.
+	Deployments []string `json:"deployments,omitempty"`
+	// Copies are the other places that define an equal policy.
+	Copies []string `json:"copies,omitempty"`
+
+	subjects []*subject
 }
 
 // Example is a request that shows a change.
@@ -89,23 +95,30 @@ type changeKey struct {
 }
 
 // add adds a change, or the examples of one that is known.
-func (c *comparison) add(change *Change, examples ...Example) {
+func (c *Comparison) add(change *Change, examples ...Example) {
 	key := changeKey{change.Place, change.Change, change.Object, change.Field, change.Text, change.Explanation}
 	if c.byKey[key] == nil {
-		c.byKey[key], c.changes = change, append(c.changes, change)
+		c.byKey[key] = change
+		c.changes = append(c.changes, change)
 	}
-	change = c.byKey[key]
+	known := c.byKey[key]
+	known.subjects = appendNew(known.subjects, change.subjects...)
 	for _, example := range examples {
-		if change.Count++; len(change.Examples) < maxExamples {
+		if example.File == "" && slices.Contains(known.Examples, example) {
+			continue // the same typical object in another deployment
+		}
+		known.Count++
+		if len(known.Examples) < maxExamples {
 			example.Source = example.Place.String()
-			change.Examples = append(change.Examples, example)
+			known.Examples = append(known.Examples, example)
 		}
 	}
 }
 
-func (c *comparison) cannotTell(s *subject, reason, fix string) {
+func (c *Comparison) cannotTell(s *subject, reason, fix string) {
 	change := s.change(Unknown, "", 0)
-	change.Text, change.Fix = reason, fix
+	change.Text = reason
+	change.Fix = fix
 	c.add(change)
 }
 
@@ -164,6 +177,8 @@ func (c *Change) Result(from, to kubeversion.Minor) report.Result {
 	default:
 		add("", display.Shorten(c.Text, 2*maxOutcome))
 	}
+	add("In: ", display.Names(c.Deployments))
+	add("Copies: ", display.Names(c.Copies))
 	add("Cause: ", c.Reason)
 	add("Fix: ", c.Fix)
 	kind := kinds[c.rank()]

@@ -3,45 +3,52 @@ package upgrade
 import (
 	"fmt"
 	"slices"
-	"strings"
 
 	v1 "k8s.io/api/admissionregistration/v1"
 
-	"github.com/celgate/celgate/go/cmd/celgate/internal/apiserver"
-	"github.com/celgate/celgate/go/cmd/celgate/internal/policyset"
-	"github.com/celgate/celgate/go/cmd/celgate/internal/verdict"
 	"github.com/celgate/celgate/go/internal/trace"
 )
 
-// observation is what one version does with a request.
-type observation struct {
+// Response is the decision about a request.
+type Response string
+
+// The responses.
+const (
+	Admitted  Response = "admitted"
+	Denied    Response = "denied"
+	Undecided Response = "undecided"
+)
+
+// Observation is what one version does with a request. Its texts contain no values of Secrets.
+type Observation struct {
 	// Object is the kind and name, for display.
 	Object, Kind string
-	Decision     verdict.Decision
+	Decision     Response
 	Message      string
 	// Validated is true if the request reached the validating policies.
 	Validated   bool
-	Evaluations []*evaluation
-	// Pod is the observation of Verdict.Pod, or nil.
-	Pod *observation
+	Evaluations []*Evaluation
+	// Pod is about the Pod of an admitted workload, or about an object before the Pod that is not admitted. It may be nil.
+	Pod *Observation
 }
 
-// policyKey identifies a policy in a cluster.
-type policyKey struct{ Kind, Name string }
+// PolicyKey identifies a policy in a cluster.
+type PolicyKey struct{ Kind, Name string }
 
-// evaluationKey identifies an evaluation in a request.
-type evaluationKey struct {
-	Policy         policyKey
+// EvaluationKey identifies an evaluation in a request.
+type EvaluationKey struct {
+	Policy         PolicyKey
 	Binding, Param string
 	Reinvocation   bool
 }
 
-type evaluation struct {
-	evaluationKey
+// Evaluation is the result of a policy with one binding and one param.
+type Evaluation struct {
+	EvaluationKey
 	// Applied is true if the match conditions were not false.
 	Applied bool
 	// Outcomes are by field. An expression that passes, or a mutation that changes nothing, has none.
-	Outcomes map[string]outcome
+	Outcomes map[string]Outcome
 	Costs    trace.Costs
 	// Foreign is true if a mutation fell back to the engine of another version.
 	Foreign bool
@@ -49,109 +56,35 @@ type evaluation struct {
 
 // The fields of outcomes that belong to no single expression.
 const (
-	conditionsField  = "spec.matchConditions"
-	annotationsField = "spec.auditAnnotations"
-	wholeField       = "spec"
+	ConditionsField  = "spec.matchConditions"
+	AnnotationsField = "spec.auditAnnotations"
+	WholeField       = "spec"
 )
 
-// outcome is the result of a part of a policy.
-type outcome struct {
+// Outcome is the result of a part of a policy.
+type Outcome struct {
 	// Action is the strongest action that a failure triggers, or "".
 	Action  v1.ValidationAction
 	IsError bool
 	// Text is a failure's message, the changes of a mutation, or the values of audit annotations.
 	Text string
-}
-
-func observe(server *apiserver.Server, v *verdict.Verdict) (o *observation, err error) {
-	o = &observation{Object: v.Object(), Kind: v.Kind, Decision: v.Decision, Message: v.Message, Validated: v.Evaluated.Validated}
-	for _, e := range v.Evaluated.Trace.Evaluations {
-		policy := server.Policies().Of(e)
-		if policy == nil {
-			continue
-		}
-		outcomes, err := outcomesOf(server, &v.Evaluated, policy, e)
-		if err != nil {
-			return nil, err
-		}
-		o.Evaluations = append(o.Evaluations, &evaluation{
-			evaluationKey: evaluationKey{policyKey{policy.Kind(), policy.Name}, e.Binding, e.ParamName(), e.Reinvocation},
-			Applied:       e.State == trace.Applied || e.State == trace.ConditionsFailed,
-			Outcomes:      outcomes, Costs: e.Costs, Foreign: apiserver.HasForeignMutation(e),
-		})
-	}
-	if v.Pod != nil {
-		o.Pod, err = observe(server, v.Pod)
-	}
-	return o, err
-}
-
-func outcomesOf(server *apiserver.Server, evaluated *apiserver.Evaluated, policy *policyset.Policy, e *trace.Evaluation) (map[string]outcome, error) {
-	outcomes := map[string]outcome{}
-	switch {
-	case e.State == trace.Excluded:
-		outcomes[conditionsField] = outcome{Text: fmt.Sprintf("the match condition %q is false", policy.Spec.MatchConditions[e.FalseCondition].Name)}
-	case e.State == trace.ConditionsFailed:
-		outcomes[conditionsField] = outcome{IsError: true, Text: "an error in a match condition"}
-	case len(e.Annotations) > 0:
-		var values []string
-		for _, annotation := range e.Annotations {
-			values = append(values, fmt.Sprintf("%s: %s", annotation.Key, annotation.Value))
-		}
-		outcomes[annotationsField] = outcome{Text: strings.Join(values, "; ")}
-	}
-	for i, mutation := range e.Mutations {
-		stored, _, err := server.ChangesOf(evaluated, mutation)
-		if err != nil {
-			return nil, err
-		}
-		var lines []string
-		for _, change := range stored {
-			lines = append(lines, change.Lines()...)
-		}
-		if len(lines) > 0 {
-			outcomes[fieldOf(policy, e, i)] = outcome{Text: strings.Join(lines, "; ")}
-		}
-	}
-	for _, failure := range e.Failures {
-		result := outcome{IsError: failure.IsError, Text: failure.Message}
-		actions := []v1.ValidationAction{v1.Deny, v1.Warn, v1.Audit}
-		if at := slices.IndexFunc(actions, failure.Causes); at >= 0 {
-			result.Action = actions[at]
-		}
-		outcomes[fieldOf(policy, e, failure.Index)] = result
-	}
-	return outcomes, nil
-}
-
-// fieldOf returns the field for the index of a failure or mutation.
-func fieldOf(policy *policyset.Policy, e *trace.Evaluation, index int) string {
-	switch {
-	case e.State == trace.ConditionsFailed:
-		return conditionsField
-	case index == trace.OfAnnotation:
-		return annotationsField
-	case index == trace.Whole:
-		return wholeField
-	case policy.Mutating:
-		return fmt.Sprintf("spec.mutations[%d]", index)
-	}
-	return fmt.Sprintf("spec.validations[%d]", index)
+	// Digest identifies the original text if values of Secrets are hidden in Text. It is never printed.
+	Digest string
 }
 
 // strongest returns the outcome of a field, unless another field's has a stronger effect.
-func (e *evaluation) strongest(field string) outcome {
-	rank := func(o outcome) int { return slices.Index([]v1.ValidationAction{v1.Audit, v1.Warn, v1.Deny}, o.Action) }
+func (e *Evaluation) strongest(field string) Outcome {
+	rank := func(o Outcome) int { return slices.Index([]v1.ValidationAction{v1.Audit, v1.Warn, v1.Deny}, o.Action) }
 	found := e.Outcomes[field]
 	for _, other := range sortedFields(e) {
-		if o := e.Outcomes[other]; rank(o) > rank(found) || found == (outcome{}) {
+		if o := e.Outcomes[other]; rank(o) > rank(found) || found == (Outcome{}) {
 			found = o
 		}
 	}
 	return found
 }
 
-func sortedFields(evaluations ...*evaluation) (fields []string) {
+func sortedFields(evaluations ...*Evaluation) (fields []string) {
 	for _, e := range evaluations {
 		for field := range e.Outcomes {
 			fields = append(fields, field)
@@ -162,7 +95,7 @@ func sortedFields(evaluations ...*evaluation) (fields []string) {
 }
 
 // describe returns an outcome for display. It leaves out text that may quote a Secret.
-func (o outcome) describe(mutating, secret bool) string {
+func (o Outcome) describe(mutating, secret bool) string {
 	text := o.Text
 	if secret {
 		text = "(not shown, as it may quote a Secret)"
@@ -178,4 +111,25 @@ func (o outcome) describe(mutating, secret bool) string {
 		return "changes nothing"
 	}
 	return "passes"
+}
+
+// find returns the evaluation with a key. A policy that does not match has an empty one, and one that is not reached has none.
+func (o *Observation) find(key EvaluationKey) *Evaluation {
+	if at := slices.IndexFunc(o.Evaluations, func(e *Evaluation) bool { return e.EvaluationKey == key }); at >= 0 {
+		return o.Evaluations[at]
+	}
+	if !o.Validated || key.Reinvocation {
+		return nil
+	}
+	return &Evaluation{}
+}
+
+// SameOutcomes reports whether the policies have equal results in two observations, and in those of their Pods.
+func SameOutcomes(a, b *Observation) bool {
+	if a.Pod != nil && b.Pod != nil && !SameOutcomes(a.Pod, b.Pod) {
+		return false
+	}
+	return slices.EqualFunc(a.Evaluations, b.Evaluations, func(a, b *Evaluation) bool {
+		return !slices.ContainsFunc(sortedFields(a, b), func(field string) bool { return a.Outcomes[field] != b.Outcomes[field] })
+	})
 }

@@ -1,7 +1,6 @@
 package upgrade
 
 import (
-	"context"
 	"fmt"
 	"slices"
 	"strings"
@@ -14,63 +13,42 @@ import (
 	"k8s.io/kubernetes/pkg/kubeapiserver/admission/exclusion"
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/apiserver"
-	"github.com/celgate/celgate/go/cmd/celgate/internal/lint"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/manifests"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/policyset"
-	"github.com/celgate/celgate/go/cmd/celgate/internal/verdict"
 )
 
-// checkDocuments finds the changes of existing objects that need no request.
-func (c *comparison) checkDocuments(ctx context.Context, documents []*manifests.Document) error {
-	var policies []*manifests.Document
-	work := &call{}
-	for _, d := range documents {
-		if strings.HasSuffix(d.Object.GetKind(), "WebhookConfiguration") {
-			c.checkWebhooks(d)
-		}
-		if !verdict.IsPolicyOrBinding(d.Object) || d.Line == 0 { // a server converts what it has stored
-			continue
-		}
-		if !apiserver.CanServe(c.to, d.Object.GroupVersionKind()) {
-			c.add(c.unserved(d))
-		}
-		if d.Object.GetUID() == "" { // one that was read from a server is valid
-			policies, work.Policies = append(policies, d), append(work.Policies, d.Object)
-		}
+// CheckManifest finds the changes of the manifest of a policy or binding. before and after are the errors with which the
+// versions refuse to create it, or "".
+func (scope *Scope) CheckManifest(d *manifests.Document, before, after string) {
+	c := scope.comparison
+	name := d.Object.GetKind() + " " + d.Object.GetName()
+	if kind := d.Object.GroupVersionKind(); !apiserver.CanServe(c.to, kind) {
+		c.addUnserved(d.Place, name, kind)
 	}
-	before, after, err := c.sides.do(ctx, work)
-	if err != nil {
-		return err
+	s := scope.subjects[PolicyKey{d.Object.GetKind(), d.Object.GetName()}]
+	if s != nil {
+		s.refused = before != ""
 	}
-	for i, d := range policies {
-		s := c.inForce[policyKey{d.Object.GetKind(), d.Object.GetName()}]
-		if s != nil {
-			s.refused = before.Refusals[i] != ""
-		}
-		switch name := d.Object.GetKind() + " " + d.Object.GetName(); {
-		case after.Refusals[i] == "", s != nil && s.compilesDifferently:
-		case before.Refusals[i] == "":
-			c.add(&Change{Place: d.Place, Change: Rejected, Object: name, Text: after.Refusals[i], Explanation: Explanation{
-				"new-expressions", "a new policy may use only what the previous version has, so that a rollback works", "rewrite the expression",
-			}})
-		default:
-			c.add(&Change{Place: d.Place, Change: Unknown, Object: name, Text: after.Refusals[i]})
-		}
+	switch {
+	case after == "", s != nil && s.compilesDifferently:
+	case before == "":
+		c.add(&Change{Place: d.Place, Change: Rejected, Object: name, Text: after, Explanation: Explanation{
+			"new-expressions", "a new policy may use only what the previous version has, so that a rollback works", "rewrite the expression",
+		}})
+	default:
+		c.AddUnknown(d.Place, name, after, "")
 	}
-	return nil
 }
 
-func (c *comparison) unserved(d *manifests.Document) *Change {
-	change := &Change{Place: d.Place, Change: Unserved, Object: d.Object.GetKind() + " " + d.Object.GetName(), Field: "apiVersion"}
-	kind := d.Object.GroupVersionKind()
+func (c *Comparison) addUnserved(place manifests.Place, object string, kind schema.GroupVersionKind) {
+	change := &Change{Place: place, Change: Unserved, Object: object, Field: "apiVersion", Explanation: c.unservedCause(kind)}
 	if !apiserver.CanServe(c.from, kind) {
 		change.Change = Risk
 	}
-	change.Explanation = c.unservedCause(kind)
-	return change
+	c.add(change)
 }
 
-func (c *comparison) unservedCause(kind schema.GroupVersionKind) Explanation {
+func (c *Comparison) unservedCause(kind schema.GroupVersionKind) Explanation {
 	fix := fmt.Sprintf("remove it, as %s has no version of this kind", c.to)
 	for _, other := range apiserver.KindsOf(kind.Group) {
 		if other.Kind == kind.Kind && apiserver.CanServe(c.to, other) {
@@ -82,26 +60,29 @@ func (c *comparison) unservedCause(kind schema.GroupVersionKind) Explanation {
 }
 
 // checkPolicy finds expressions that no longer compile, and references to APIs that are no longer served.
-func (c *comparison) checkPolicy(s *subject) error {
-	before, err := apiserver.CompileErrors(c.from, s.policy)
+func (c *Comparison) checkPolicy(s *subject) error {
+	before, err := apiserver.CompileErrors(c.from, s.policy.Policy)
 	if err != nil {
-		return err
+		return fmt.Errorf("compiling for %s: %w", c.from, err)
 	}
-	after, err := apiserver.CompileErrors(c.to, s.policy)
+	after, err := apiserver.CompileErrors(c.to, s.policy.Policy)
 	if err != nil {
-		return err
+		return fmt.Errorf("compiling for %s: %w", c.to, err)
 	}
 	s.compilesDifferently = len(before) != len(after)
 	for _, e := range after {
 		if !slices.ContainsFunc(before, func(old apiserver.CompileError) bool { return old.Field == e.Field }) {
+			s.uncompilable = append(s.uncompilable, e.Field)
 			change := s.change(Compilation, e.Field, 0)
-			change.Text, change.Explanation = e.Error, c.explain(&evidence{subject: s, field: e.Field, outcomes: [2]outcome{1: {IsError: true, Text: e.Error}}})
+			change.Text = e.Error
+			change.Explanation = c.explain(&evidence{subject: s, field: e.Field, outcomes: [2]Outcome{1: {IsError: true, Text: e.Error}}})
 			c.add(change)
 		}
 	}
 	unserved := func(field, effect string, kind schema.GroupVersionKind) {
 		change := s.change(Unserved, field, 0)
-		change.Text, change.Explanation = effect, c.unservedCause(kind)
+		change.Text = effect
+		change.Explanation = c.unservedCause(kind)
 		c.add(change)
 	}
 	if param := s.policy.Spec.ParamKind; param != nil {
@@ -120,12 +101,12 @@ func (c *comparison) checkPolicy(s *subject) error {
 }
 
 // lostKinds returns the kinds that a rule names only in versions that are no longer served.
-func (c *comparison) lostKinds(rule *v1.Rule) (lost []schema.GroupVersionKind) {
+func (c *Comparison) lostKinds(rule *v1.Rule) (lost []schema.GroupVersionKind) {
 	for _, group := range rule.APIGroups {
 		named := slices.DeleteFunc(apiserver.KindsOf(group), func(kind schema.GroupVersionKind) bool {
 			resource, _ := meta.UnsafeGuessKindToResource(kind)
 			return !slices.Contains(rule.APIVersions, kind.Version) ||
-				!slices.ContainsFunc(rule.Resources, func(name string) bool { return names(name, resource.Resource) })
+				!slices.ContainsFunc(rule.Resources, func(name string) bool { return coversResource(name, resource.Resource) })
 		})
 		for _, kind := range named {
 			remains := func(other schema.GroupVersionKind) bool {
@@ -139,14 +120,14 @@ func (c *comparison) lostKinds(rule *v1.Rule) (lost []schema.GroupVersionKind) {
 	return lost
 }
 
-// names reports whether an entry of a rule's resources is about a resource or its subresources.
-func names(entry, resource string) bool {
+// coversResource reports whether an entry of a rule's resources is about a resource or its subresources.
+func coversResource(entry, resource string) bool {
 	name, _, _ := strings.Cut(entry, "/")
 	return name == resource || name == "*"
 }
 
-// checkWebhooks finds webhooks for token reviews and access reviews.
-func (c *comparison) checkWebhooks(d *manifests.Document) {
+// CheckWebhooks finds webhooks for token reviews and access reviews.
+func (c *Comparison) CheckWebhooks(d *manifests.Document) {
 	var configuration struct {
 		Webhooks []struct {
 			Name  string    `json:"name"`
@@ -181,11 +162,11 @@ func (c *comparison) checkWebhooks(d *manifests.Document) {
 }
 
 // checkSyntax finds what changes for requests that were not sent. It runs last, so that it can leave out what a request has shown.
-func (c *comparison) checkSyntax(s *subject) {
+func (c *Comparison) checkSyntax(s *subject) {
 	if !c.crosses(37) {
 		return
 	}
-	for _, call := range s.orCalls {
+	for _, call := range s.policy.OrCalls {
 		change := s.change(Risk, call.Field, call.Line)
 		if !s.reached && s.enforces() && s.decides(call) {
 			change.Change = Decision
@@ -193,7 +174,7 @@ func (c *comparison) checkSyntax(s *subject) {
 		change.Text = fmt.Sprintf("%s is not optional, so requests that reach this call of %s have another result", call.Receiver, call.Function)
 		change.Explanation = Explanation{orValueCause.Cause, orValueCause.Reason, call.Advice}
 		if !slices.ContainsFunc(c.changes, func(shown *Change) bool {
-			return shown.Count > 0 && shown.Object == change.Object && shown.File == change.File && shown.Cause == change.Cause &&
+			return shown.Count > 0 && slices.Contains(shown.subjects, s) && shown.Cause == change.Cause &&
 				shown.level() >= change.level() && slices.Contains(s.orCallsOf(shown.Field), call)
 		}) {
 			c.add(change)
@@ -213,7 +194,7 @@ func (c *comparison) checkSyntax(s *subject) {
 }
 
 // decides reports whether an expression other than a message depends on a call.
-func (s *subject) decides(call lint.OrCall) bool {
+func (s *subject) decides(call OrCall) bool {
 	return slices.ContainsFunc(s.policy.Expressions(), func(e policyset.Expression) bool {
 		return e.Role != policyset.Variable && e.Role != policyset.Message && slices.Contains(s.orCallsOf(e.Field), call)
 	})
@@ -233,15 +214,18 @@ func reusedQuantity(e *policyset.Expression) (line int) {
 }
 
 // generalNotes describes changes that affect no decision about a given request.
-func (c *comparison) generalNotes() (notes []string) {
+func (c *Comparison) generalNotes() (notes []string) {
 	has := func(wanted func(*policyset.Binding) bool) bool {
 		return c.crosses(37) && slices.ContainsFunc(c.subjects, func(s *subject) bool { return slices.ContainsFunc(s.policy.Bindings, wanted) })
 	}
 	if has(func(b *policyset.Binding) bool { return slices.Contains(b.Spec.ValidationActions, v1.Audit) }) {
-		notes = append(notes, "since 1.37, the audit annotation validation_failure lists all failures of a request, and not only the first")
+		notes = append(notes, "since 1.37, the audit annotation validation_failure lists up to 50 failures of a request, and not only the first")
 	}
 	if has(func(b *policyset.Binding) bool { return b.Spec.ParamRef != nil && b.Spec.ParamRef.Name != "" }) {
 		notes = append(notes, "since 1.37, a param that a binding names is found as soon as it is created. Before, it is missing for a moment")
 	}
 	return notes
 }
+
+// AffectsWebhooks reports whether CheckWebhooks can find anything for these versions.
+func (c *Comparison) AffectsWebhooks() bool { return c.crosses(37) }

@@ -7,17 +7,19 @@ import (
 
 	v1 "k8s.io/api/admissionregistration/v1"
 
-	"github.com/celgate/celgate/go/cmd/celgate/internal/lint"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/manifests"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/policyset"
 )
 
-// subject is a policy that is compared. Several suites may share it.
+// subject is a policy with its bindings and params. Deployments and suites in which these are equal share a subject.
 type subject struct {
-	*manifests.Document
-	lines   manifests.Fields
-	policy  *policyset.Policy
-	orCalls []lint.OrCall
+	policy *Policy
+	// definition is the digest of the policy alone.
+	definition  string
+	places      []manifests.Place
+	deployments []string
+	// shared is true if the policy also exists outside of deployments.
+	shared bool
 	// reached is true if the policy was evaluated for one of the user's objects, and tried once typical objects were sent.
 	reached, tried bool
 	gap            gap
@@ -27,12 +29,15 @@ type subject struct {
 	refused bool
 	// compilesDifferently is true if an expression compiles in only one of the versions.
 	compilesDifferently bool
+	// uncompilable are the fields that compile only in the old version.
+	uncompilable []string
 }
 
 // change returns a change at a line of a field's text, or at the field if line is 0.
 func (s *subject) change(kind Kind, field string, line int) *Change {
 	return &Change{
-		Place: s.lines.Place(s.Place, field, line), Change: kind, Object: s.policy.Kind() + " " + s.policy.Name, Policy: s.policy.Name, Field: field,
+		Place: s.policy.Lines.Place(s.policy.Place, field, line), Change: kind, subjects: []*subject{s},
+		Object: s.policy.Kind() + " " + s.policy.Name, Policy: s.policy.Name, Field: field,
 	}
 }
 
@@ -59,7 +64,18 @@ func (s *subject) expressionsOf(field string) (found []policyset.Expression) {
 }
 
 // orCallsOf returns the calls of or and orValue on plain values that a field depends on.
-func (s *subject) orCallsOf(field string) []lint.OrCall {
+func (s *subject) orCallsOf(field string) []OrCall {
 	expressions := s.expressionsOf(field)
-	return slices.DeleteFunc(slices.Clone(s.orCalls), func(call lint.OrCall) bool { return !slices.Contains(expressions, call.Expression) })
+	return slices.DeleteFunc(slices.Clone(s.policy.OrCalls), func(call OrCall) bool { return !slices.Contains(expressions, call.Expression) })
+}
+
+// stopsCompiling reports whether a field depends on an expression that compiles only in the old version.
+func (s *subject) stopsCompiling(field string) bool {
+	return slices.ContainsFunc(s.expressionsOf(field), func(e policyset.Expression) bool { return slices.Contains(s.uncompilable, e.Field) })
+}
+
+var paramsRead = regexp.MustCompile(`\bparams\b`)
+
+func (s *subject) readsParams(field string) bool {
+	return slices.ContainsFunc(s.expressionsOf(field), func(e policyset.Expression) bool { return paramsRead.MatchString(e.Text) })
 }

@@ -16,6 +16,8 @@ type Summary struct {
 	// Typical counts those Policies that were tried on typical objects.
 	Policies int `json:"policies"`
 	Typical  int `json:"policiesWithTypicalObjects"`
+	// Uncompared counts the policies that no request could exercise, and that are only named in a warning.
+	Uncompared int `json:"policiesNotCompared,omitempty"`
 	// Requests are those for the user's objects.
 	Requests int `json:"requests"`
 	// Skipped counts the objects that the user has excluded, or whose kind is skipped.
@@ -74,7 +76,7 @@ func (s *Summary) String() string {
 	switch {
 	case s.Decisions > 0:
 		fmt.Fprintf(&text, ": %s decisions", display.Count(s.Decisions, "change alters", "changes alter"))
-	case s.Unknown > 0:
+	case s.Unknown+s.Uncompared > 0:
 		text.WriteString(": no changed decision was found")
 	default:
 		text.WriteString(": no decision changes")
@@ -84,6 +86,9 @@ func (s *Summary) String() string {
 	}
 	if s.Unknown > 0 {
 		fmt.Fprintf(&text, ", %d cannot be compared", s.Unknown)
+	}
+	if s.Uncompared > 0 {
+		fmt.Fprintf(&text, ", %s not compared", display.Count(s.Uncompared, "policy", "policies"))
 	}
 	return text.String() + "."
 }

@@ -1,4 +1,5 @@
-package upgrade
+// Package sides sends the same requests to servers of two versions of Kubernetes, and returns observations for package upgrade.
+package sides
 
 import (
 	"cmp"
@@ -6,6 +7,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"slices"
 
 	admissionregistrationv1 "k8s.io/api/admissionregistration/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
@@ -18,11 +20,12 @@ import (
 	"github.com/celgate/celgate/go/cmd/celgate/internal/lint"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/manifests"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/repository"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/upgrade"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/verdict"
 )
 
-// call is work that both sides do. Its parts are optional, and are done in this order.
-type call struct {
+// Call is work that both sides do. Its parts are optional, and are done in this order.
+type Call struct {
 	// Cluster replaces the side's cluster. Checked are the files whose objects will be sent.
 	Cluster *verdict.Cluster
 	Checked []string
@@ -38,21 +41,34 @@ type call struct {
 	// Admissions go directly to the policies, as in audit.
 	Admissions []lint.Request
 	// Equivalents are the resources that serve the objects of Admissions, with their kinds.
-	Equivalents   []equivalent
+	Equivalents   []Equivalent
 	SkipMutations bool
 }
 
-type equivalent struct {
+// Equivalent is a resource with its kind.
+type Equivalent struct {
 	Resource schema.GroupVersionResource
 	Kind     schema.GroupVersionKind
 }
 
-// reply answers a call.
-type reply struct {
+// objects returns the objects that an error may quote.
+func (c *Call) objects() []*unstructured.Unstructured {
+	objects := slices.Clone(c.Existing)
+	for _, d := range slices.Concat(c.Target, c.Documents) {
+		objects = append(objects, d.Object)
+	}
+	for _, request := range c.Admissions {
+		objects = append(objects, request.Object, request.OldObject)
+	}
+	return objects
+}
+
+// Reply answers a call.
+type Reply struct {
 	// Refusals has an error or "" for each of Policies.
 	Refusals []string
 	// Observations has one for each of Documents and Admissions.
-	Observations []*observation
+	Observations []*upgrade.Observation
 	Error        string
 }
 
@@ -66,20 +82,20 @@ type side struct {
 }
 
 // answer takes a call as JSON, so that both sides have exactly the same input.
-func (s *side) answer(ctx context.Context, message []byte) *reply {
-	var c call
-	r := &reply{}
+func (s *side) answer(ctx context.Context, message []byte) *Reply {
+	var c Call
+	r := &Reply{}
 	err := json.Unmarshal(message, &c)
 	if err == nil {
 		err = s.do(ctx, &c, r)
 	}
 	if err != nil {
-		r.Error = err.Error()
+		r.Error = redactorFor(c.objects()...).hide(err.Error())
 	}
 	return r
 }
 
-func (s *side) do(ctx context.Context, c *call, r *reply) error {
+func (s *side) do(ctx context.Context, c *Call, r *Reply) error {
 	if c.Cluster != nil {
 		if err := s.load(ctx, c); err != nil {
 			return err
@@ -105,7 +121,7 @@ func (s *side) do(ctx context.Context, c *call, r *reply) error {
 		if err != nil {
 			return err
 		}
-		o, err := observe(s.checker.Server(), v)
+		o, err := observe(s.checker.Server(), v, redactorFor(document.Object))
 		if err != nil {
 			return fmt.Errorf("%s: %w", document.Place, err)
 		}
@@ -125,7 +141,7 @@ func (s *side) do(ctx context.Context, c *call, r *reply) error {
 	return nil
 }
 
-func (s *side) load(ctx context.Context, c *call) error {
+func (s *side) load(ctx context.Context, c *Call) error {
 	s.close()
 	checked, err := c.Cluster.Texts.Find(c.Checked, nil)
 	if err != nil {
@@ -134,7 +150,8 @@ func (s *side) load(ctx context.Context, c *call) error {
 	for i := range checked {
 		checked[i].Variables = c.Cluster.Repository.Variables
 	}
-	c.Cluster.Stored, c.Cluster.Loaded = true, s.loaded
+	c.Cluster.Stored = true
+	c.Cluster.Loaded = s.loaded
 	s.checker, err = verdict.New(ctx, c.Cluster, checked)
 	return err
 }
@@ -154,12 +171,16 @@ func (s *side) enter(ctx context.Context, documents []*manifests.Document) (err 
 func (s *side) close() {
 	if s.checker != nil {
 		s.checker.Close()
-		s.checker, s.leave = nil, nil
+		s.checker = nil
+		s.leave = nil
 	}
 }
 
 // validate returns why the server would not create a policy or binding. It cannot tell for a kind that is off by default.
 func (s *side) validate(policy *unstructured.Unstructured) string {
+	if policy.GetUID() != "" {
+		return "" // it was read from a server
+	}
 	policy.SetAPIVersion(admissionregistrationv1.SchemeGroupVersion.String())
 	policy.SetResourceVersion("")
 	if err := verdict.TryCreate(s.checker.Server(), policy); err != nil && !meta.IsNoMatchError(err) {
@@ -169,10 +190,14 @@ func (s *side) validate(policy *unstructured.Unstructured) string {
 }
 
 // evaluate completes a with the request, and evaluates the policies.
-func (s *side) evaluate(ctx context.Context, request *lint.Request, a *apiserver.Admission) (*observation, error) {
+func (s *side) evaluate(ctx context.Context, request *lint.Request, a *apiserver.Admission) (*upgrade.Observation, error) {
 	object := cmp.Or(request.Object, request.OldObject)
-	a.Operation, a.Resource, a.Subresource = request.Operation, request.Resource, request.Subresource
-	a.Kind, a.Namespace, a.Name = object.GroupVersionKind(), object.GetNamespace(), object.GetName()
+	a.Operation = request.Operation
+	a.Resource = request.Resource
+	a.Subresource = request.Subresource
+	a.Kind = object.GroupVersionKind()
+	a.Namespace = object.GetNamespace()
+	a.Name = object.GetName()
 	if a.Kind.GroupKind() == (schema.GroupKind{Kind: "Namespace"}) {
 		a.Namespace = a.Name // as in requests
 	}
@@ -193,13 +218,15 @@ func (s *side) evaluate(ctx context.Context, request *lint.Request, a *apiserver
 	evaluated, err := s.checker.Server().Evaluate(ctx, a)
 	switch {
 	case apierrors.IsNotFound(err):
-		v.Decision, v.Message = verdict.Undecided, "its namespace was unknown when the comparison began"
+		v.Decision = verdict.Undecided
+		v.Message = "its namespace was unknown when the comparison began"
 	case err != nil:
 		return nil, fmt.Errorf("%s: %w", v.Object(), err)
 	default:
-		if v.Evaluated = *evaluated; evaluated.DeniedByPolicy {
+		v.Evaluated = *evaluated
+		if evaluated.DeniedByPolicy {
 			v.Decision = verdict.Denied
 		}
 	}
-	return observe(s.checker.Server(), v)
+	return observe(s.checker.Server(), v, nil)
 }

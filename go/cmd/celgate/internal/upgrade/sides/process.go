@@ -1,4 +1,4 @@
-package upgrade
+package sides
 
 import (
 	"context"
@@ -10,14 +10,18 @@ import (
 	"os/exec"
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/kubeversion"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/manifests"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/verdict"
 )
 
 // SideCommand is the hidden subcommand that runs Serve.
-const SideCommand = "upgrade-side"
+const Command = "upgrade-side"
 
 // Serve answers the calls of the process that has started this one.
 func Serve(ctx context.Context, in io.Reader, out io.Writer) error {
-	s, calls, replies := &side{}, json.NewDecoder(in), json.NewEncoder(out)
+	s := &side{}
+	calls := json.NewDecoder(in)
+	replies := json.NewEncoder(out)
 	defer s.close()
 	for {
 		var message json.RawMessage
@@ -32,8 +36,8 @@ func Serve(ctx context.Context, in io.Reader, out io.Writer) error {
 	}
 }
 
-// sides are this process, which answers as the old version, and a child for the new one. A process has only one version.
-type sides struct {
+// Pair is this process, which answers as the old version, and a child for the new one. A process has only one version.
+type Pair struct {
 	from    side
 	to      kubeversion.Minor
 	child   *exec.Cmd
@@ -41,12 +45,14 @@ type sides struct {
 	replies *json.Decoder
 }
 
-func startSides(ctx context.Context, to kubeversion.Minor) (*sides, error) {
+// Start starts the child. loaded gets each existing object that the old side loads.
+func Start(ctx context.Context, to kubeversion.Minor, loaded func(*manifests.Document)) (*Pair, error) {
 	self, err := os.Executable()
 	if err != nil {
 		return nil, err
 	}
-	s := &sides{to: to, child: exec.CommandContext(ctx, self, SideCommand, "--kubernetes", to.String())}
+	s := &Pair{to: to, child: exec.CommandContext(ctx, self, Command, "--kubernetes", to.String())}
+	s.from.loaded = loaded
 	s.child.Stderr = os.Stderr
 	if s.calls, err = s.child.StdinPipe(); err != nil {
 		return nil, err
@@ -59,13 +65,13 @@ func startSides(ctx context.Context, to kubeversion.Minor) (*sides, error) {
 	return s, s.child.Start()
 }
 
-// callError is a problem with the input. The sides can answer further calls.
-type callError struct{ text string }
+// InputError is a problem with the input. The sides can answer further calls.
+type InputError struct{ text string }
 
-func (e *callError) Error() string { return e.text }
+func (e *InputError) Error() string { return e.text }
 
-// do runs a call on both sides at once.
-func (s *sides) do(ctx context.Context, c *call) (before, after *reply, err error) {
+// Do runs a call on both sides at once.
+func (s *Pair) Do(ctx context.Context, c *Call) (before, after *Reply, err error) {
 	message, err := json.Marshal(c)
 	if err != nil {
 		return nil, nil, err
@@ -78,28 +84,31 @@ func (s *sides) do(ctx context.Context, c *call) (before, after *reply, err erro
 	case err != nil:
 		return nil, nil, fmt.Errorf("the process for Kubernetes %s has ended: %w", s.to, err)
 	case before.Error != "":
-		return nil, nil, &callError{before.Error}
+		return nil, nil, &InputError{before.Error}
 	case after.Error != "":
-		return nil, nil, &callError{fmt.Sprintf("with Kubernetes %s: %s", s.to, after.Error)}
+		return nil, nil, &InputError{fmt.Sprintf("with Kubernetes %s: %s", s.to, after.Error)}
 	}
 	return before, after, nil
 }
 
+// Checker returns the checker of the old side.
+func (s *Pair) Checker() *verdict.Checker { return s.from.checker }
+
 // repeat runs a call again on the old side.
-func (s *sides) repeat(ctx context.Context, c *call) (*reply, error) {
+func (s *Pair) repeat(ctx context.Context, c *Call) (*Reply, error) {
 	message, err := json.Marshal(c)
 	if err != nil {
 		return nil, err
 	}
 	r := s.from.answer(ctx, message)
 	if r.Error != "" {
-		return nil, &callError{r.Error}
+		return nil, &InputError{r.Error}
 	}
 	return r, nil
 }
 
-// close ends the child. All its replies have been read, so its exit status tells nothing new.
-func (s *sides) close() {
+// Close ends the child. All its replies have been read, so its exit status tells nothing new.
+func (s *Pair) Close() {
 	s.from.close()
 	_ = s.calls.Close()
 	_ = s.child.Wait()

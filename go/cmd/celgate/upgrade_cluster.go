@@ -1,0 +1,84 @@
+package main
+
+import (
+	"context"
+	"slices"
+
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apiserver/pkg/admission"
+	"k8s.io/apiserver/pkg/authentication/user"
+
+	"github.com/celgate/celgate/go/cmd/celgate/internal/audit"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/lint"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/live"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/manifests"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/upgrade/sides"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/verdict"
+)
+
+// compareCluster sends the objects of a cluster as audit does: as updates without a change, and as if they were created again.
+func (u *upgradeRun) compareCluster(ctx context.Context, o *upgradeOptions) error {
+	u.progress.Say("reading policies")
+	if err := u.load(ctx, &o.Cluster, nil); err != nil {
+		return err
+	}
+	u.warnAboutInputs()
+	cluster := u.pair.Checker().Live()
+	known, err := cluster.Resources(ctx)
+	if err != nil {
+		return err
+	}
+	targets, _, err := audit.Targets(ctx, cluster, u.pair.Checker().Server(), audit.Options{Namespace: o.Cluster.Namespace, Kinds: o.Kinds})
+	if err != nil {
+		return err
+	}
+	u.comparison.MarkObjects()
+	u.warnAboutUser(&o.Request)
+	for _, t := range targets {
+		work := &sides.Call{SkipMutations: !t.Mutated}
+		for _, resource := range known.Equivalent.EquivalentResourcesFor(t.GroupVersionResource, "") {
+			work.Equivalents = append(work.Equivalents, sides.Equivalent{Resource: resource, Kind: known.Equivalent.KindFor(resource, "")})
+		}
+		for page, err := range cluster.Pages(ctx, t.Resource, live.Selection{Namespace: o.Cluster.Namespace}, false) {
+			if live.IsTimeout(err) {
+				return err
+			} else if err != nil {
+				cluster.Add(err)
+				break
+			}
+			work.Admissions = admissionsOf(t, &page, &o.Request)
+			if err := u.compare(ctx, work); err != nil {
+				return err
+			}
+		}
+	}
+	for _, problem := range cluster.Problems() {
+		u.comparison.AddUnknown(manifests.Place{File: live.Path}, cluster.Name, problem, "")
+	}
+	return nil
+}
+
+func admissionsOf(t *audit.Target, page *live.Page, request *verdict.Request) (all []lint.Request) {
+	var sender *user.DefaultInfo
+	if request.User != "" {
+		sender = &user.DefaultInfo{Name: request.User, Groups: append(slices.Clone(request.Groups), user.AllAuthenticated)}
+	}
+	for _, item := range page.Objects {
+		object := item.(*unstructured.Unstructured)
+		if t.Updates {
+			all = append(all, lint.Request{Operation: admission.Update, Resource: t.GroupVersionResource, Object: object, OldObject: object, User: sender})
+		}
+		all = append(all, lint.Request{Operation: admission.Create, Resource: t.GroupVersionResource, Object: object, User: sender})
+	}
+	return all
+}
+
+func (u *upgradeRun) checkLiveWebhooks(ctx context.Context) error {
+	if !u.current.live || !u.comparison.AffectsWebhooks() {
+		return nil
+	}
+	return u.pair.Checker().Live().Each(ctx, live.Webhooks, func(object *unstructured.Unstructured) error {
+		u.comparison.CheckWebhooks(&manifests.Document{Place: manifests.Place{File: live.Path}, Object: object})
+		return nil
+	})
+}

@@ -1,0 +1,83 @@
+package main
+
+import (
+	"context"
+	"errors"
+	"path/filepath"
+	"slices"
+
+	"github.com/celgate/celgate/go/cmd/celgate/internal/manifests"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/repository"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/suite"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/upgrade/sides"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/verdict"
+)
+
+// compareSuites returns the files of all suites. The value is true for those with policies, which also apply to other files.
+func (u *upgradeRun) compareSuites(ctx context.Context, r *repository.Repository, cluster *verdict.Cluster) (used map[string]bool, err error) {
+	var names []string
+	for _, source := range r.Files {
+		names = append(names, source.Name)
+	}
+	for _, skipped := range r.Skipped() {
+		if skipped.Reason == repository.NoObjects {
+			names = append(names, skipped.File)
+		}
+	}
+	used = map[string]bool{}
+	for _, name := range names {
+		if !suite.IsFile(name) {
+			continue
+		}
+		used[filepath.Clean(name)] = false
+		u.comparison.MarkObjects()
+		err := u.compareSuite(ctx, name, *cluster, used)
+		if _, ok := errors.AsType[*sides.InputError](err); ok {
+			u.comparison.AddUnknown(manifests.Place{File: name, Line: 1}, "suite", err.Error(), "")
+		} else if err != nil {
+			return nil, err
+		}
+	}
+	return used, nil
+}
+
+// compareSuite sends the requests of a suite, and ignores its expectations. It adds the suite's files to used.
+func (u *upgradeRun) compareSuite(ctx context.Context, path string, cluster verdict.Cluster, used map[string]bool) error {
+	s, err := suite.Load(path)
+	if err != nil {
+		u.comparison.AddUnknown(manifests.Place{File: path, Line: 1}, "suite", err.Error(), "")
+		return nil
+	}
+	if err := u.load(ctx, s.Cluster(cluster), nil); err != nil {
+		return err
+	}
+	u.warnAboutInputs()
+	use := func(documents []*manifests.Document) {
+		for _, d := range documents {
+			used[filepath.Clean(d.File)] = used[filepath.Clean(d.File)] || verdict.IsPolicyOrBinding(d.Object)
+		}
+	}
+	use(u.current.documents)
+	for i := range s.Tests {
+		r, err := s.Requests(&s.Tests[i])
+		use(slices.Concat(r.Objects, r.Old))
+		if err != nil {
+			u.comparison.AddUnknown(r.Place, s.Tests[i].Name, err.Error(), "")
+			continue
+		}
+		work := &sides.Call{Request: r.Request}
+		for _, d := range r.Objects {
+			work.Documents = append(work.Documents, &manifests.Document{Place: r.Place, Object: d.Object})
+		}
+		for _, d := range r.Old {
+			work.Existing = append(work.Existing, d.Object)
+		}
+		err = u.compare(ctx, work)
+		if _, ok := errors.AsType[*sides.InputError](err); ok {
+			u.comparison.AddUnknown(r.Place, s.Tests[i].Name, err.Error(), "")
+		} else if err != nil {
+			return err
+		}
+	}
+	return nil
+}
