@@ -2,6 +2,7 @@
 package audit
 
 import (
+	"fmt"
 	"slices"
 
 	v1 "k8s.io/api/admissionregistration/v1"
@@ -83,13 +84,14 @@ func (c *collector) add(request *apiserver.Admission, evaluated *apiserver.Evalu
 		result.Matched = result.Matched || e.State == trace.Applied
 		for i := range e.Failures {
 			if failure := &e.Failures[i]; len(failure.Actions) > 0 {
-				result.Matched, result.Findings = true, append(result.Findings, c.finding(request, policy, trace.Violation{Evaluation: e, Failure: failure}))
+				result.Matched = true
+				result.Findings = append(result.Findings, c.finding(request, policy, trace.Violation{Evaluation: e, Failure: failure}))
 				effects[result] = effects[result].with(effect{violated: true, denied: failure.Causes(v1.Deny)})
 			}
 		}
 		mutation, err := c.mutation(request, evaluated, policy, e)
 		if err != nil {
-			return all, err
+			return all, fmt.Errorf("listing the changes of policy %s to %s %s: %w", policy.Name, request.Kind.Kind, request.Name, err)
 		}
 		if mutation != nil {
 			result.Mutations = append(result.Mutations, mutation)

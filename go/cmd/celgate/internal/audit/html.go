@@ -85,7 +85,8 @@ func (r *Result) writeHTML(out io.Writer) error {
 	for _, p := range r.All() {
 		most = max(most, p.Objects()+p.Changed)
 	}
-	namespaces, kinds := map[string]bool{}, map[string]bool{}
+	namespaces := map[string]bool{}
+	kinds := map[string]bool{}
 	for _, p := range r.All() {
 		if len(p.Findings)+len(p.Mutations) == 0 {
 			continue
@@ -93,11 +94,13 @@ func (r *Result) writeHTML(out io.Writer) error {
 		rows, hidden := rowsOf(p.rows())
 		page.Violated = append(page.Violated, htmlPolicy{p, percent(p.Denied, most), percent(p.Others, most), percent(p.Changed, most), rows, hidden})
 		for _, f := range rows {
-			namespaces[f.Namespace], kinds[f.Kind] = true, true
+			namespaces[f.Namespace] = true
+			kinds[f.Kind] = true
 		}
 	}
 	delete(namespaces, "")
-	page.Namespaces, page.Kinds = slices.Sorted(maps.Keys(namespaces)), slices.Sorted(maps.Keys(kinds))
+	page.Namespaces = slices.Sorted(maps.Keys(namespaces))
+	page.Kinds = slices.Sorted(maps.Keys(kinds))
 	return pageTemplate.Execute(out, page)
 }
 

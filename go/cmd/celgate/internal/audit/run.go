@@ -72,7 +72,8 @@ func Run(ctx context.Context, cluster *live.Cluster, o Options, progress *displa
 			return nil, err
 		}
 	}
-	result.Problems, result.VersionInfo = cluster.Problems(), apiserver.DescribeVersion()
+	result.Problems = cluster.Problems()
+	result.VersionInfo = apiserver.DescribeVersion()
 	result.sort()
 	return result, nil
 }
@@ -123,7 +124,7 @@ func (a *auditor) read(ctx context.Context, t *Target, selection live.Selection)
 func (a *auditor) check(ctx context.Context, t *Target, object runtime.Object) error {
 	accessor, err := meta.Accessor(object)
 	if err != nil {
-		return err
+		return fmt.Errorf("reading the metadata of a %s: %w", t.Kind.Kind, err)
 	}
 	request := &apiserver.Admission{
 		Resource: t.GroupVersionResource, Kind: t.Kind, Namespace: accessor.GetNamespace(), Name: accessor.GetName(), Object: object,
@@ -134,13 +135,15 @@ func (a *auditor) check(ctx context.Context, t *Target, object runtime.Object) e
 	}
 	var updated, created effect
 	if t.Updates {
-		request.Operation, request.OldObject = admission.Update, object
+		request.Operation = admission.Update
+		request.OldObject = object
 		if updated, err = a.evaluate(ctx, request, func(*policyset.Policy) bool { return true }); err != nil {
 			return err
 		}
 	}
 	if len(t.Created) > 0 {
-		request.Operation, request.OldObject = admission.Create, nil
+		request.Operation = admission.Create
+		request.OldObject = nil
 		if created, err = a.evaluate(ctx, request, func(p *policyset.Policy) bool { return t.Created[p] }); err != nil {
 			return err
 		}

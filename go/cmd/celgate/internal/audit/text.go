@@ -99,7 +99,8 @@ func (p *Policy) rows() (rows []row) {
 // writeTable aligns findings in columns. Column widths are capped, so that one long name does not shift all messages.
 func writeTable(text *strings.Builder, findings []row) {
 	const longest = 48
-	namespaces, names := 0, 0
+	namespaces := 0
+	names := 0
 	for _, f := range findings {
 		namespaces = max(namespaces, min(utf8.RuneCountInString(f.Namespace), longest))
 		names = max(names, min(utf8.RuneCountInString(f.Object()), longest))

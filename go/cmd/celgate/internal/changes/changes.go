@@ -99,7 +99,8 @@ func compareMaps(path []any, before, after map[string]any) (found []Change) {
 // compareLists finds the elements that both lists have. Those between them are added, removed or replaced. All elements
 // before the current index are already as in the new list.
 func compareLists(path []any, before, after []any) (found []Change) {
-	at, index := 0, 0
+	at := 0
+	index := 0
 	// gap handles the elements up to a common one.
 	gap := func(oldEnd, newEnd int) {
 		for at < oldEnd || index < newEnd {
@@ -113,14 +114,16 @@ func compareLists(path []any, before, after []any) (found []Change) {
 				at++
 			default:
 				found = append(found, compare(inner, before[at], after[index])...)
-				at, index = at+1, index+1
+				at++
+				index++
 			}
 		}
 	}
 	for _, common := range commonElements(before, after) {
 		gap(common[0], common[1])
 		found = append(found, compare(append(slices.Clip(path), index), before[at], after[index])...)
-		at, index = at+1, index+1
+		at++
+		index++
 	}
 	gap(len(before), len(after))
 	return found
@@ -130,8 +133,8 @@ func compareLists(path []any, before, after []any) (found []Change) {
 // count as equal.
 func commonElements(before, after []any) (common [][2]int) {
 	same := func(i, j int) bool {
-		if a, b := Name(before[i]), Name(after[j]); a != "" || b != "" {
-			return a == b
+		if name := Name(before[i]); name != "" {
+			return name == Name(after[j])
 		}
 		return reflect.DeepEqual(before[i], after[j])
 	}
@@ -149,11 +152,13 @@ func commonElements(before, after []any) (common [][2]int) {
 			}
 		}
 	}
-	for i, j := 0, 0; i < len(before) && j < len(after); {
+	var i, j int
+	for i < len(before) && j < len(after) {
 		switch {
 		case same(i, j):
 			common = append(common, [2]int{i, j})
-			i, j = i+1, j+1
+			i++
+			j++
 		case longest[i+1][j] >= longest[i][j+1]:
 			i++
 		default:

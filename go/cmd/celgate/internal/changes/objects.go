@@ -1,6 +1,7 @@
 package changes
 
 import (
+	"fmt"
 	"maps"
 	"reflect"
 	"slices"
@@ -15,11 +16,11 @@ import (
 func Of(before, after runtime.Object, o admission.ObjectInterfaces) ([]Change, error) {
 	old, err := content(before)
 	if err != nil {
-		return nil, err
+		return nil, fmt.Errorf("converting the original object: %w", err)
 	}
 	changed, err := content(after)
 	if err != nil {
-		return nil, err
+		return nil, fmt.Errorf("converting the changed object: %w", err)
 	}
 	found := Compare(old, changed)
 	if !slices.ContainsFunc(found, func(c Change) bool { return c.Op == Add }) {
@@ -27,7 +28,7 @@ func Of(before, after runtime.Object, o admission.ObjectInterfaces) ([]Change, e
 	}
 	d := &defaults{object: changed, example: after, defaulter: o.GetObjectDefaulter()}
 	if d.whole, err = d.complete(); err != nil {
-		return nil, err
+		return nil, fmt.Errorf("applying defaults: %w", err)
 	}
 	for _, change := range found {
 		if change.Op == Add {

@@ -64,7 +64,7 @@ func Connect(o Options) (*Cluster, error) {
 		return nil, errors.New("no cluster is configured: specify a kubeconfig with --kubeconfig FILE or $KUBECONFIG")
 	}
 	if err != nil {
-		return nil, err
+		return nil, fmt.Errorf("loading the kubeconfig: %w", err)
 	}
 	name := o.Context
 	if raw, err := loader.RawConfig(); err == nil && name == "" {
@@ -88,7 +88,7 @@ func New(name string, config *rest.Config) (*Cluster, error) {
 	config.Wrap(func(next http.RoundTripper) http.RoundTripper { return readOnly{next} })
 	client, err := rest.UnversionedRESTClientFor(config)
 	if err != nil {
-		return nil, err
+		return nil, fmt.Errorf("creating a client for the cluster: %w", err)
 	}
 	if name == "" {
 		name = config.Host

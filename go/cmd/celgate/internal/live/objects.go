@@ -125,5 +125,8 @@ func (c *Cluster) Get(ctx context.Context, kind schema.GroupVersionKind, namespa
 		return nil, readError("get", resource.GroupResource(), namespace, err)
 	}
 	object := &unstructured.Unstructured{}
-	return object, object.UnmarshalJSON(data)
+	if err := object.UnmarshalJSON(data); err != nil {
+		return nil, fmt.Errorf("decoding %s %s of cluster %s: %w", kind.Kind, name, c.Name, err)
+	}
+	return object, nil
 }

@@ -45,7 +45,10 @@ type list struct {
 // which would hold all objects in memory.)
 func (c *Cluster) Pages(ctx context.Context, resource Resource, selection Selection, typed bool) iter.Seq2[Page, error] {
 	return func(yield func(Page, error) bool) {
-		limit, token, last, skipTo := firstPage, "", "", ""
+		limit := firstPage
+		token := ""
+		last := ""
+		skipTo := ""
 		for {
 			page, err := c.page(ctx, resource, selection, typed, limit, token)
 			if apierrors.IsResourceExpired(err) && token != "" {

@@ -50,7 +50,8 @@ func (c *Coverage) addPolicies(policies *policyset.Set) {
 // add counts the results of a request.
 func (c *Coverage) add(policies *policyset.Set, t *trace.Trace) {
 	for _, e := range t.Evaluations {
-		policy, covered := policies.Of(e), c.policies[e.Policy]
+		policy := policies.Of(e)
+		covered := c.policies[e.Policy]
 		if policy == nil || covered == nil || e.State == trace.NoParams || e.State == trace.Misconfigured {
 			continue
 		}
@@ -79,14 +80,16 @@ func (p *policyCoverage) of(expression string) *expressionCoverage {
 	text := strings.Join(strings.Fields(expression), " ")
 	at := slices.IndexFunc(p.expressions, func(e *expressionCoverage) bool { return e.text == text })
 	if at < 0 {
-		at, p.expressions = len(p.expressions), append(p.expressions, &expressionCoverage{text: text})
+		at = len(p.expressions)
+		p.expressions = append(p.expressions, &expressionCoverage{text: text})
 	}
 	return p.expressions[at]
 }
 
 // Write lists what no test has reached.
 func (c *Coverage) Write(out io.Writer) error {
-	total, found := 0, 0
+	total := 0
+	found := 0
 	var missing []string
 	note := func(reached bool, format string, args ...any) {
 		total++

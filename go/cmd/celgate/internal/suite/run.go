@@ -106,7 +106,8 @@ func (r *Run) Suite(ctx context.Context, path string) error {
 // Cluster returns a cluster with the suite's objects added.
 func (s *Suite) Cluster(cluster verdict.Cluster) *verdict.Cluster {
 	cluster.Complete = s.Complete
-	cluster.Policies, cluster.With = slices.Clone(cluster.Policies), slices.Clone(cluster.With)
+	cluster.Policies = slices.Clone(cluster.Policies)
+	cluster.With = slices.Clone(cluster.With)
 	for _, path := range s.Policies {
 		cluster.Policies = append(cluster.Policies, s.relative(path))
 	}
@@ -145,9 +146,13 @@ func (s *Suite) result(test *Test) report.Result {
 		failures, test.problem = s.compareStored(test)
 	}
 	if test.problem != nil {
-		result.Level, result.Outcome, result.Text = report.Error, Broken, test.problem.Error()
+		result.Level = report.Error
+		result.Outcome = Broken
+		result.Text = test.problem.Error()
 	} else if len(failures) > 0 {
-		result.Level, result.Outcome, result.Text = report.Error, Failed, strings.Join(failures, "\n")
+		result.Level = report.Error
+		result.Outcome = Failed
+		result.Text = strings.Join(failures, "\n")
 	}
 	result.Details = struct {
 		manifests.Place
@@ -168,7 +173,8 @@ func (s *Suite) relative(path string) string {
 	if filepath.IsAbs(path) || path == live.Path {
 		return path
 	}
-	if path = filepath.Join(filepath.Dir(s.path), path); path == live.Path {
+	path = filepath.Join(filepath.Dir(s.path), path)
+	if path == live.Path {
 		return "./" + path // a directory of that name
 	}
 	return path
@@ -184,7 +190,8 @@ type Requests struct {
 
 // Requests reads the objects of a test.
 func (s *Suite) Requests(test *Test) (r Requests, err error) {
-	if r.Place = (manifests.Place{File: s.path, Line: test.line}); test.problem != nil {
+	r.Place = manifests.Place{File: s.path, Line: test.line}
+	if test.problem != nil {
 		return r, test.problem
 	}
 	if r.Objects, err = s.objects(test, test.Object); err != nil {
@@ -202,7 +209,8 @@ func (s *Suite) Requests(test *Test) (r Requests, err error) {
 		}
 	}
 	r.Request = &verdict.Request{Operation: test.Operation, Subresource: test.Subresource, User: test.User.Name, Groups: test.User.Groups}
-	r.Request.ServerSide, r.Request.ForceConflicts = test.ServerSide, test.ForceConflicts
+	r.Request.ServerSide = test.ServerSide
+	r.Request.ForceConflicts = test.ForceConflicts
 	r.Request.Pods = test.Pods
 	return r, nil
 }

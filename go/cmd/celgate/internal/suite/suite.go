@@ -172,7 +172,8 @@ func (s *Suite) load() error {
 		if i < len(lines) {
 			test.line = lines[i]
 		}
-		if test.problem = manifests.DecodeStrict(content.Tests[i], test); test.problem == nil {
+		test.problem = manifests.DecodeStrict(content.Tests[i], test)
+		if test.problem == nil {
 			test.problem = test.check()
 		}
 		if test.Name == "" {

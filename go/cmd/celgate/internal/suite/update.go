@@ -29,7 +29,8 @@ func (s *Suite) update() error {
 		observed, texts := test.observe(test.objectResults[0])
 		if test.Policy != "" && !slices.Contains(test.objectResults[0].Matched, test.Policy) ||
 			test.Expect == Unmatched && len(test.objectResults[0].Matched) == 0 {
-			observed, texts = Unmatched, nil
+			observed = Unmatched
+			texts = nil
 		}
 		set(tests.Content[i], "expect", string(observed))
 		if len(texts) > 0 && test.Message == "" || test.Message != "" && !strings.Contains(strings.Join(texts, "\n"), test.Message) {

@@ -43,7 +43,8 @@ func (t *tracer[P, B, E]) Dispatch(ctx context.Context, a admission.Attributes, 
 		waiting := slices.DeleteFunc(planned, isSkipped)
 		hooks[i].Evaluator = t.observe(&hooks[i], func() *trace.Evaluation {
 			e := waiting[0]
-			waiting, begun[e] = waiting[1:], true
+			waiting = waiting[1:]
+			begun[e] = true
 			return e
 		})
 	}
@@ -53,7 +54,8 @@ func (t *tracer[P, B, E]) Dispatch(ctx context.Context, a admission.Attributes, 
 	}
 	for _, e := range all {
 		if isSkipped(e) || begun[e] {
-			e.Mutating, e.Reinvocation = t.mutating, t.mutating && a.GetReinvocationContext().IsReinvoke()
+			e.Mutating = t.mutating
+			e.Reinvocation = t.mutating && a.GetReinvocationContext().IsReinvoke()
 			recorded.Evaluations = append(recorded.Evaluations, e)
 		}
 	}

@@ -40,7 +40,8 @@ func NewMutating() *Mutating {
 func observeMutations(hook *mutating.PolicyHook, next func() *trace.Evaluation) mutating.PolicyEvaluator {
 	evaluator := hook.Evaluator
 	current := &invocation{conditions: evaluator.Matcher, policy: hook.Policy, next: next}
-	evaluator.Matcher, evaluator.Mutators = current, nil
+	evaluator.Matcher = current
+	evaluator.Mutators = nil
 	for _, mutator := range hook.Evaluator.Mutators {
 		evaluator.Mutators = append(evaluator.Mutators, patcher{mutator, current})
 	}

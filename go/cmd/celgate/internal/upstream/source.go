@@ -39,7 +39,9 @@ type source[P, B object, E any] struct {
 func (s *source[P, B, E]) initialize(
 	factory informers.SharedInformerFactory, _ kubernetes.Interface, client dynamic.Interface, mapper meta.RESTMapper,
 ) generic.Source[generic.PolicyHook[P, B, E]] {
-	s.informers, s.dynamic, s.mapper = factory, client, mapper
+	s.informers = factory
+	s.dynamic = client
+	s.mapper = mapper
 	s.Refresh(context.Background())
 	return s
 }

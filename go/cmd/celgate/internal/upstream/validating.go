@@ -74,7 +74,8 @@ type validator struct {
 func (v *validator) Validate(ctx context.Context, resource schema.GroupVersionResource, a *admission.VersionedAttributes, param runtime.Object,
 	namespace *corev1.Namespace, budget int64, authz authorizer.UnconditionalAuthorizer,
 ) validating.ValidateResult {
-	e, conditions := v.next(), &matchconditions.MatchResult{Matches: true}
+	e := v.next()
+	conditions := &matchconditions.MatchResult{Matches: true}
 	result := v.Validator.Validate(context.WithValue(ctx, matchResultKey{}, conditions), resource, a, param, namespace, budget, authz)
 	recordConditions(e, *conditions, v.policy.Spec.MatchConditions)
 	binding := v.bindings[slices.IndexFunc(v.bindings, func(b *validating.PolicyBinding) bool { return b.Name == e.Binding })]

@@ -18,7 +18,8 @@ var scheduledTime = time.Date(2026, time.January, 1, 0, 0, 0, 0, time.UTC)
 
 // jobOf mirrors getJobFromTemplate2.
 func jobOf(cron *batchv1.CronJob, owner *metav1.OwnerReference) *batchv1.Job {
-	template, scheduled := cron.Spec.JobTemplate, scheduledTime
+	template := cron.Spec.JobTemplate
+	scheduled := scheduledTime
 	if cron.Spec.TimeZone != nil {
 		if zone, err := time.LoadLocation(*cron.Spec.TimeZone); err == nil { // validation has loaded it
 			scheduled = scheduled.In(zone)
@@ -42,8 +43,10 @@ func jobPod(job *batchv1.Job, owner *metav1.OwnerReference) (*corev1.Pod, error)
 	if job.Spec.CompletionMode == nil || *job.Spec.CompletionMode != batchv1.IndexedCompletion {
 		return pod, nil
 	}
-	pod.GenerateName, pod.Spec.Hostname = truncate(job.Name, names.MaxGeneratedNameLength-len("-0-"))+"-0-", job.Name+"-0"
-	pod.Labels[batchv1.JobCompletionIndexAnnotation], pod.Annotations[batchv1.JobCompletionIndexAnnotation] = "0", "0"
+	pod.GenerateName = truncate(job.Name, names.MaxGeneratedNameLength-len("-0-"))+"-0-"
+	pod.Spec.Hostname = job.Name+"-0"
+	pod.Labels[batchv1.JobCompletionIndexAnnotation] = "0"
+	pod.Annotations[batchv1.JobCompletionIndexAnnotation] = "0"
 	if job.Spec.BackoffLimitPerIndex != nil {
 		pod.Annotations[batchv1.JobIndexFailureCountAnnotation] = "0"
 	}

@@ -27,8 +27,10 @@ func statefulChildren(set *appsv1.StatefulSet, owner *metav1.OwnerReference) (ch
 		ordinal = fmt.Sprint(set.Spec.Ordinals.Start)
 	}
 	pod.Name = set.Name + "-" + ordinal
-	pod.Spec.Hostname, pod.Spec.Subdomain = pod.Name, set.Spec.ServiceName
-	pod.Labels[appsv1.StatefulSetPodNameLabel], pod.Labels[appsv1.PodIndexLabel] = pod.Name, ordinal
+	pod.Spec.Hostname = pod.Name
+	pod.Spec.Subdomain = set.Spec.ServiceName
+	pod.Labels[appsv1.StatefulSetPodNameLabel] = pod.Name
+	pod.Labels[appsv1.PodIndexLabel] = ordinal
 	if pod.Labels[appsv1.StatefulSetRevisionLabel], err = revisionOf(set); err != nil {
 		return nil, err
 	}
@@ -38,7 +40,8 @@ func statefulChildren(set *appsv1.StatefulSet, owner *metav1.OwnerReference) (ch
 		claim.Name += "-" + pod.Name
 		claim.Labels = labels.Merge(claim.Labels, set.Spec.Selector.MatchLabels)
 		volume.PersistentVolumeClaim = &corev1.PersistentVolumeClaimVolumeSource{ClaimName: claim.Name}
-		children, volumes = append(children, &claim), append(volumes, volume)
+		children = append(children, &claim)
+		volumes = append(volumes, volume)
 		pod.Spec.Volumes = slices.DeleteFunc(pod.Spec.Volumes, func(own corev1.Volume) bool { return own.Name == volume.Name })
 	}
 	pod.Spec.Volumes = append(volumes, pod.Spec.Volumes...)

@@ -118,7 +118,8 @@ func toUnstructured(objects []runtime.Object, namespace string) (all []*unstruct
 
 // replicaSetOf mirrors getNewReplicaSet for a Deployment's first revision.
 func replicaSetOf(d *appsv1.Deployment, owner *metav1.OwnerReference) (*appsv1.ReplicaSet, error) {
-	template, hash := d.Spec.Template, controller.ComputeHash(&d.Spec.Template, d.Status.CollisionCount)
+	template := d.Spec.Template
+	hash := controller.ComputeHash(&d.Spec.Template, d.Status.CollisionCount)
 	template.Labels = labelsutil.CloneAndAddLabel(template.Labels, appsv1.DefaultDeploymentUniqueLabelKey, hash)
 	set := &appsv1.ReplicaSet{
 		ObjectMeta: metav1.ObjectMeta{
