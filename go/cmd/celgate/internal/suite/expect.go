@@ -21,6 +21,18 @@ type objectResult struct {
 	reached bool
 }
 
+// failures returns how the last run differs from the expectations in the suite file.
+func (t *Test) failures() (failures []string) {
+	for _, o := range t.objectResults {
+		if failure := t.compare(o); failure != "" {
+			failures = append(failures, failure)
+		} else if t.result != nil {
+			failures = append(failures, t.compareResult(o)...)
+		}
+	}
+	return failures
+}
+
 // compare returns how a result differs from the expectation, or "".
 func (t *Test) compare(o *objectResult) string {
 	expected := cmp.Or(t.Expect, Allowed)

@@ -9,6 +9,7 @@ import (
 	utiljson "k8s.io/apimachinery/pkg/util/json"
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/changes"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/secrets"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/verdict"
 )
 
@@ -26,7 +27,7 @@ func (t *Test) compareResult(o *objectResult) (differences []string) {
 	if object == nil {
 		return []string{fmt.Sprintf("expected a result, but the request for %s has no object", o.Object())}
 	}
-	for _, d := range differencesOf(nil, t.result, object) {
+	for _, d := range differencesOf(&t.secrets, nil, t.result, object) {
 		differences = append(differences, fmt.Sprintf("expected %s, but %s has %s", d.expected, o.Object(), d.actual))
 	}
 	return differences
@@ -38,21 +39,23 @@ type difference struct{ expected, actual string }
 // differencesOf compares a subtree of an object. Fields that the expectation omits may have any value, and null means
 // that a field must be absent. A list must contain the expected elements in any position; named elements are matched by
 // name. An empty expected list requires an empty list.
-func differencesOf(path []any, expected, actual any) (found []difference) {
-	shown := "none"
-	if actual != nil {
-		shown = short(actual)
+func differencesOf(hidden *secrets.Values, path []any, expected, actual any) (found []difference) {
+	shown := func() string {
+		if actual == nil {
+			return "none"
+		}
+		return short(hidden, actual)
 	}
 	switch expected := expected.(type) {
 	case nil:
 		if actual != nil {
-			return []difference{{"no " + changes.PathText(path), shown}}
+			return []difference{{"no " + changes.PathText(path), shown()}}
 		}
 		return nil
 	case map[string]any:
 		if actual, ok := actual.(map[string]any); ok {
 			for _, name := range slices.Sorted(maps.Keys(expected)) {
-				found = append(found, differencesOf(append(slices.Clip(path), name), expected[name], actual[name])...)
+				found = append(found, differencesOf(hidden, append(slices.Clip(path), name), expected[name], actual[name])...)
 			}
 			return found
 		}
@@ -67,11 +70,11 @@ func differencesOf(path []any, expected, actual any) (found []difference) {
 		for _, element := range expected {
 			switch at := find(element, actual); {
 			case at >= 0:
-				found = append(found, differencesOf(append(slices.Clip(path), at), element, actual[at])...)
+				found = append(found, differencesOf(hidden, append(slices.Clip(path), at), element, actual[at])...)
 			case changes.Name(element) != "":
-				found = append(found, difference{fmt.Sprintf("%s in %s", changes.Name(element), changes.PathText(path)), short(names(actual))})
+				found = append(found, difference{fmt.Sprintf("%s in %s", changes.Name(element), changes.PathText(path)), short(hidden, names(actual))})
 			default:
-				found = append(found, difference{fmt.Sprintf("%s in %s", short(element), changes.PathText(path)), shown})
+				found = append(found, difference{fmt.Sprintf("%s in %s", short(hidden, element), changes.PathText(path)), shown()})
 			}
 		}
 		return found
@@ -80,7 +83,11 @@ func differencesOf(path []any, expected, actual any) (found []difference) {
 			return nil
 		}
 	}
-	return []difference{{changes.PathText(path) + ": " + short(expected), shown}}
+	return []difference{{changes.PathText(path) + ": " + short(hidden, expected), shown()}}
+}
+
+func satisfies(expected, actual any) bool {
+	return len(differencesOf(&secrets.Values{}, nil, expected, actual)) == 0
 }
 
 // find returns the index of the element that an expected one is compared with, or -1.
@@ -88,7 +95,7 @@ func find(expected any, list []any) int {
 	if name := changes.Name(expected); name != "" {
 		return slices.IndexFunc(list, func(element any) bool { return changes.Name(element) == name })
 	}
-	return slices.IndexFunc(list, func(element any) bool { return len(differencesOf(nil, expected, element)) == 0 })
+	return slices.IndexFunc(list, func(element any) bool { return satisfies(expected, element) })
 }
 
 func names(list []any) []any {
@@ -102,8 +109,9 @@ func names(list []any) []any {
 // maxText is the length at which values are truncated.
 const maxText = 200
 
-func short(value any) string {
-	text := []rune(changes.Text(value))
+// short formats a value for a message. It hides secret values first, as a truncated one would not be recognized.
+func short(hidden *secrets.Values, value any) string {
+	text := []rune(hidden.Hide(changes.Text(hidden.HideTree(value))))
 	if len(text) > maxText {
 		return string(text[:maxText]) + "…"
 	}

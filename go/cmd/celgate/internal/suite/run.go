@@ -95,7 +95,7 @@ func (r *Run) Suite(ctx context.Context, path string) error {
 		summary.Warnings = []string{"no policy is in force. List policy files under `policies`"}
 	}
 	for note := range strings.Lines(summary.Notes()) {
-		fmt.Fprintf(r.Notes, "%s: %s", display.Printable(s.path), fields.Replace(note))
+		fmt.Fprintln(r.Notes, display.Printable(s.path+": "+fields.Replace(strings.TrimSuffix(note, "\n"))))
 	}
 	if r.Update {
 		return s.update()
@@ -131,15 +131,10 @@ func (s *Suite) result(test *Test) report.Result {
 		Place: manifests.Place{File: s.path, Line: test.line}, Title: test.Name, Outcome: Passed, Rule: test.Policy,
 		RuleDescription: "A policy test failed",
 	}
-	var failures []string
+	failures := test.failures()
 	for _, o := range test.objectResults {
 		if o.Decision == verdict.Undecided && test.problem == nil {
 			test.problem = fmt.Errorf("%s cannot be decided: %s", o.Object(), fields.Replace(o.Message))
-		}
-		if failure := test.compare(o); failure != "" {
-			failures = append(failures, failure)
-		} else if test.result != nil {
-			failures = append(failures, test.compareResult(o)...)
 		}
 	}
 	if test.problem == nil && test.Stored != "" && len(failures) == 0 {
@@ -154,6 +149,7 @@ func (s *Suite) result(test *Test) report.Result {
 		result.Outcome = Failed
 		result.Text = strings.Join(failures, "\n")
 	}
+	result.Text = test.secrets.Hide(result.Text)
 	result.Details = struct {
 		manifests.Place
 		Name    string          `json:"name"`
@@ -221,6 +217,8 @@ func (s *Suite) run(ctx context.Context, checker *verdict.Checker, coverage *Cov
 	if err != nil {
 		return nil, err
 	}
+	var verdicts []*verdict.Verdict
+	defer func() { test.secrets = *test.secretsOf(r, verdicts) }() // errors may quote values, too
 	for _, document := range r.Old {
 		restore, err := checker.Replace(document.Object)
 		if err != nil {
@@ -237,8 +235,11 @@ func (s *Suite) run(ctx context.Context, checker *verdict.Checker, coverage *Cov
 		if err != nil {
 			return nil, errors.New(fields.Replace(err.Error()))
 		}
-		for covering := v; covering != nil && coverage != nil; covering = covering.Pod {
-			coverage.add(policies, &covering.Evaluated.Trace)
+		for part := v; part != nil; part = part.Pod {
+			verdicts = append(verdicts, part)
+			if coverage != nil {
+				coverage.add(policies, &part.Evaluated.Trace)
+			}
 		}
 		if v.Pod != nil && !test.isAboutWorkload(v) {
 			v = v.Pod

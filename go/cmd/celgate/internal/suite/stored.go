@@ -2,7 +2,9 @@ package suite
 
 import (
 	"bytes"
+	"errors"
 	"fmt"
+	"io/fs"
 	"maps"
 	"os"
 	"path/filepath"
@@ -11,6 +13,7 @@ import (
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/changes"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/manifests"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/secrets"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/verdict"
 )
 
@@ -28,6 +31,7 @@ func (s *Suite) compareStored(test *Test) (differences []string, err error) {
 		return []string{fmt.Sprintf("%s has %d objects, but the test has %d", test.Stored, len(expected), len(test.objectResults))}, nil
 	}
 	for i, o := range test.objectResults {
+		test.secrets.AddObject(expected[i].Object)
 		actual, err := o.StoredObject()
 		switch {
 		case err != nil:
@@ -36,14 +40,14 @@ func (s *Suite) compareStored(test *Test) (differences []string, err error) {
 			differences = append(differences, fmt.Sprintf("%s is not stored\n%s", o.Object(), o.Message))
 		case !reflect.DeepEqual(expected[i].Object.Object, actual):
 			differences = append(differences, fmt.Sprintf("%s differs from %s:", o.Object(), expected[i].Place))
-			differences = append(differences, exactDifferences(nil, expected[i].Object.Object, actual)...)
+			differences = append(differences, exactDifferences(&test.secrets, nil, expected[i].Object.Object, actual)...)
 		}
 	}
 	return differences, nil
 }
 
 // exactDifferences returns a line for each value that differs. Elements of lists are compared by their positions.
-func exactDifferences(path []any, expected, actual any) (lines []string) {
+func exactDifferences(hidden *secrets.Values, path []any, expected, actual any) (lines []string) {
 	expectedMap, isMap := expected.(map[string]any)
 	actualMap, bothMaps := actual.(map[string]any)
 	expectedList, _ := expected.([]any)
@@ -53,20 +57,23 @@ func exactDifferences(path []any, expected, actual any) (lines []string) {
 	case isMap && bothMaps:
 		names := slices.Concat(slices.Collect(maps.Keys(expectedMap)), slices.Collect(maps.Keys(actualMap)))
 		for _, name := range slices.Compact(slices.Sorted(slices.Values(names))) {
-			lines = append(lines, exactDifferences(append(slices.Clip(path), name), expectedMap[name], actualMap[name])...)
+			lines = append(lines, exactDifferences(hidden, append(slices.Clip(path), name), expectedMap[name], actualMap[name])...)
 		}
 	case len(expectedList) > 0 && len(expectedList) == len(actualList):
 		for i := range expectedList {
-			lines = append(lines, exactDifferences(append(slices.Clip(path), i), expectedList[i], actualList[i])...)
+			lines = append(lines, exactDifferences(hidden, append(slices.Clip(path), i), expectedList[i], actualList[i])...)
 		}
 	default:
-		lines = []string{fmt.Sprintf("%s is %s, expected %s", changes.PathText(path), short(actual), short(expected))}
+		lines = []string{fmt.Sprintf("%s is %s, expected %s", changes.PathText(path), short(hidden, actual), short(hidden, expected))}
 	}
 	return lines
 }
 
-// writeStored writes the test's file, if all its objects are stored.
+// writeStored writes the test's file, if all its objects are stored and the file differs from them.
 func (s *Suite) writeStored(test *Test) error {
+	if differences, err := s.compareStored(test); err == nil && len(differences) == 0 {
+		return nil
+	}
 	var text bytes.Buffer
 	for _, o := range test.objectResults {
 		if o.Decision != verdict.Admitted {
@@ -79,8 +86,16 @@ func (s *Suite) writeStored(test *Test) error {
 	if !filepath.IsLocal(test.Stored) {
 		return fmt.Errorf("stored: %s is not written, as it is outside the suite's directory", test.Stored)
 	}
+	existing, err := os.ReadFile(s.relative(test.Stored))
+	if err != nil && !errors.Is(err, fs.ErrNotExist) {
+		return fmt.Errorf("stored: %w", err)
+	}
+	written, err := rewriteStored(existing, text.Bytes())
+	if err != nil {
+		return fmt.Errorf("stored: %s is not updated: %w. Delete it to have it written again", test.Stored, err)
+	}
 	if err := os.MkdirAll(filepath.Dir(s.relative(test.Stored)), 0o777); err != nil {
 		return err
 	}
-	return os.WriteFile(s.relative(test.Stored), text.Bytes(), 0o666)
+	return os.WriteFile(s.relative(test.Stored), written, 0o666)
 }

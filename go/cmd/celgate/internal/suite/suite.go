@@ -13,6 +13,7 @@ import (
 	utiljson "k8s.io/apimachinery/pkg/util/json"
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/manifests"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/secrets"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/verdict"
 )
 
@@ -31,7 +32,8 @@ type Suite struct {
 	Tests []Test `json:"-"`
 
 	path string
-	text []byte
+	// raw is the file as it was read.
+	raw []byte
 }
 
 // Test is an expectation.
@@ -72,6 +74,8 @@ type Test struct {
 	problem error
 	// objectResults are the results of the last run.
 	objectResults []*objectResult
+	// secrets are the values that the output of the last run must not show.
+	secrets secrets.Values
 }
 
 // User sends a request.
@@ -147,10 +151,16 @@ func (s *Suite) load() error {
 	if err != nil {
 		return err
 	}
-	if s.text, err = manifests.Normalize(raw); err != nil {
+	return s.parse(raw)
+}
+
+func (s *Suite) parse(raw []byte) error {
+	s.raw = raw
+	text, err := manifests.Normalize(raw)
+	if err != nil {
 		return err
 	}
-	value, err := manifests.DecodeSettings(s.text)
+	value, err := manifests.DecodeSettings(text)
 	if err != nil {
 		return err
 	}
@@ -164,7 +174,7 @@ func (s *Suite) load() error {
 	if len(content.Tests) == 0 {
 		return errors.New("it has no tests")
 	}
-	lines := manifests.LinesOf(s.text, "tests")
+	lines := manifests.LinesOf(text, "tests")
 	s.Tests = make([]Test, len(content.Tests))
 	for i := range s.Tests {
 		test := &s.Tests[i]
@@ -193,7 +203,7 @@ func (t *Test) check() error {
 	if t.Stored != "" && t.Expect == Denied {
 		return errors.New("it has the field stored, but a denied object is not stored")
 	}
-	if len(t.Result) > 0 {
+	if len(t.Result) > 0 && string(t.Result) != "null" { // null overrides the result of a merge key
 		if t.Expect == Denied {
 			return errors.New("it expects a result, but a denied object has none")
 		}
