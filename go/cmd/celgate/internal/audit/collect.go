@@ -4,6 +4,7 @@ package audit
 import (
 	"fmt"
 	"slices"
+	"sync"
 
 	v1 "k8s.io/api/admissionregistration/v1"
 	"k8s.io/apimachinery/pkg/runtime/schema"
@@ -11,6 +12,7 @@ import (
 	"github.com/celgate/celgate/go/cmd/celgate/internal/apiserver"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/changes"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/policyset"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/secrets"
 	"github.com/celgate/celgate/go/internal/trace"
 )
 
@@ -74,6 +76,8 @@ func (e effect) count(denied, others, changed *int) {
 
 // add adds the findings of a request. counts selects the policies that the request is meant for.
 func (c *collector) add(request *apiserver.Admission, evaluated *apiserver.Evaluated, counts func(*policyset.Policy) bool) (all effect, err error) {
+	// A mutating policy may copy a Secret into the object, where any later policy can quote it.
+	hidden := sync.OnceValue(evaluated.Secrets)
 	effects := map[*Policy]effect{}
 	for _, e := range evaluated.Trace.Evaluations {
 		policy := c.server.Policies().Of(e)
@@ -85,7 +89,7 @@ func (c *collector) add(request *apiserver.Admission, evaluated *apiserver.Evalu
 		for i := range e.Failures {
 			if failure := &e.Failures[i]; len(failure.Actions) > 0 {
 				result.Matched = true
-				result.Findings = append(result.Findings, c.finding(request, policy, trace.Violation{Evaluation: e, Failure: failure}))
+				result.Findings = append(result.Findings, c.finding(request, policy, trace.Violation{Evaluation: e, Failure: failure}, hidden()))
 				effects[result] = effects[result].with(effect{violated: true, denied: failure.Causes(v1.Deny)})
 			}
 		}
@@ -105,7 +109,7 @@ func (c *collector) add(request *apiserver.Admission, evaluated *apiserver.Evalu
 	return all, nil
 }
 
-func (c *collector) finding(request *apiserver.Admission, policy *policyset.Policy, v trace.Violation) *Finding {
+func (c *collector) finding(request *apiserver.Admission, policy *policyset.Policy, v trace.Violation, hidden *secrets.Values) *Finding {
 	f := &Finding{Subject: subjectOf(request, v.Evaluation), Actions: actionsOf(policy.Binding(v.Binding)), Denied: v.Causes(v1.Deny)}
 	if v.Index >= 0 && policy.Mutating {
 		f.Expression = policyset.ExpressionOf(policy.Mutations[v.Index])
@@ -113,7 +117,7 @@ func (c *collector) finding(request *apiserver.Admission, policy *policyset.Poli
 		f.Expression = policy.Spec.Validations[v.Index].Expression
 	}
 	if !mayQuoteSecret(request, policy) {
-		f.Message = c.intern(v.Message)
+		f.Message = c.intern(hidden.Hide(v.Message))
 	}
 	return f
 }
@@ -128,10 +132,15 @@ func (c *collector) mutation(request *apiserver.Admission, evaluated *apiserver.
 		return nil, err
 	}
 	m := &Mutation{Subject: subjectOf(request, e)}
+	hidden := evaluated.Secrets()
 	for _, change := range found {
-		m.Fields = append(m.Fields, c.intern(changes.PathText(change.Path)))
+		m.Fields = append(m.Fields, c.intern(hidden.Hide(changes.PathText(change.Path))))
 	}
-	if !mayQuoteSecret(request, policy) {
+	quotesSecret := func(change changes.Change) bool {
+		text := fmt.Sprint(change.Path, " ", change.Old, " ", change.New)
+		return hidden.Hide(text) != text
+	}
+	if !mayQuoteSecret(request, policy) && (hidden.IsEmpty() || !slices.ContainsFunc(found, quotesSecret)) {
 		m.Changes = found
 	}
 	return m, nil

@@ -2,11 +2,14 @@ package audit
 
 import (
 	_ "embed"
+	"fmt"
 	"html/template"
 	"io"
 	"maps"
 	"slices"
 	"strings"
+
+	"github.com/celgate/celgate/go/cmd/celgate/internal/display"
 )
 
 //go:embed page.html
@@ -101,7 +104,13 @@ func (r *Result) writeHTML(out io.Writer) error {
 	delete(namespaces, "")
 	page.Namespaces = slices.Sorted(maps.Keys(namespaces))
 	page.Kinds = slices.Sorted(maps.Keys(kinds))
-	return pageTemplate.Execute(out, page)
+	var text strings.Builder
+	if err := pageTemplate.Execute(&text, page); err != nil {
+		return fmt.Errorf("rendering HTML: %w", err)
+	}
+	// HTML escaping leaves workflow commands and control characters, and the page may be printed to a CI log.
+	_, err := fmt.Fprintln(out, display.Lines(text.String()))
+	return err
 }
 
 func percent(part, whole int) float64 { return 100 * float64(part) / float64(whole) }

@@ -162,3 +162,42 @@ func TestRowsJoinObjectsWithOneMessage(t *testing.T) {
 		t.Errorf("%d rows, %d hidden: %+v", len(rows), hidden, rows[0])
 	}
 }
+
+func TestCopiedSecretsAreNotQuoted(t *testing.T) {
+	const injector = `---
+apiVersion: admissionregistration.k8s.io/v1
+kind: MutatingAdmissionPolicy
+metadata: {name: adder}
+spec:
+  paramKind: {apiVersion: v1, kind: Secret}
+  matchConstraints: {resourceRules: [{apiGroups: [""], apiVersions: [v1], operations: [UPDATE], resources: [configmaps]}]}
+  failurePolicy: Fail
+  reinvocationPolicy: Never
+  mutations: [{patchType: JSONPatch, jsonPatch: {expression: "[JSONPatch{op: 'add', path: '/data/text', value: string(params.data.password)}]"}}]
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: MutatingAdmissionPolicyBinding
+metadata: {name: adder}
+spec: {policyName: adder, paramRef: {name: param, parameterNotFoundAction: Deny}}
+`
+	result := audited(t, injector, "{apiVersion: v1, kind: ConfigMap, metadata: {name: web}, data: {text: a}}")
+	for format, text := range texts(t, result) {
+		if strings.Contains(text, secret) || strings.Contains(text, "hunter2") || !strings.Contains(text, "(not shown)") {
+			t.Errorf("%s does not hide the Secret:\n%s", format, text)
+		}
+	}
+}
+
+func TestNoFormatHasWorkflowCommands(t *testing.T) {
+	const commands = "::error::a\n ::error::b\r::error::c ##[error]d"
+	finding := &Finding{Subject: Subject{Namespace: commands, Kind: commands, Name: commands}, Message: commands}
+	result := &Result{
+		Cluster: commands, Warnings: []string{commands}, Problems: []string{commands},
+		Policies: []*Policy{{Name: commands, bound: true, Findings: []*Finding{finding}}},
+	}
+	for format, text := range texts(t, result) {
+		if found := regexp.MustCompile(`(^|[\r\n])\s*::.*|##\[.*`).FindString(text); found != "" {
+			t.Errorf("%s has %q", format, found)
+		}
+	}
+}

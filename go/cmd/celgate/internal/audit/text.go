@@ -1,6 +1,7 @@
 package audit
 
 import (
+	"bytes"
 	"encoding/json"
 	"fmt"
 	"io"
@@ -21,14 +22,25 @@ var Formats = []string{"text", "json", "html"}
 func (r *Result) Write(out io.Writer, format string, colour bool) error {
 	switch format {
 	case "json":
-		encoder := json.NewEncoder(out)
-		encoder.SetIndent("", "  ")
-		return encoder.Encode(r)
+		return r.writeJSON(out)
 	case "html":
 		return r.writeHTML(out)
 	default:
 		return r.writeText(out, colour)
 	}
+}
+
+func (r *Result) writeJSON(out io.Writer) error {
+	line, err := display.JSON(r)
+	if err != nil {
+		return err
+	}
+	var indented bytes.Buffer
+	if err := json.Indent(&indented, append(line, '\n'), "", "  "); err != nil {
+		return fmt.Errorf("indenting JSON: %w", err)
+	}
+	_, err = indented.WriteTo(out)
+	return err
 }
 
 const (
@@ -68,7 +80,7 @@ func (r *Result) writeText(out io.Writer, colour bool) error {
 		text.Reset()
 	}
 	if idle := r.names(idle); len(idle) > 0 {
-		fmt.Fprintf(&text, "Policies that match no object: %s\n", strings.Join(idle, ", "))
+		fmt.Fprintf(&text, "Policies that match no object: %s\n", display.Printable(strings.Join(idle, ", ")))
 	}
 	for _, warning := range r.Warnings {
 		fmt.Fprintf(&text, "Warning: %s.\n", display.Printable(warning))
