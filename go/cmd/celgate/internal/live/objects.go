@@ -17,7 +17,8 @@ func resources(group string, names ...string) (all []schema.GroupResource) {
 	return all
 }
 
-// Resources whose objects affect the admission of other objects.
+// Resources whose objects affect the admission of other objects. A new list belongs in the ClusterRole of
+// docs/clusters.md, and in its test.
 var (
 	Definitions = resources("apiextensions.k8s.io", "customresourcedefinitions")
 	Policies    = resources("admissionregistration.k8s.io", "validatingadmissionpolicies", "validatingadmissionpolicybindings",
