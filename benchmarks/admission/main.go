@@ -62,7 +62,7 @@ func run(out, filter string, p pace, cores bool, policies int) error {
 			chosen = append(chosen, w)
 		}
 	}
-	r := &report{Origin: measurement.NewOrigin()}
+	r := &report{Origin: measurement.NewOrigin(), Filter: filter}
 	if err := r.measureWorkloads(chosen, p); err != nil {
 		return err
 	}

@@ -11,6 +11,8 @@ import (
 // report is the content of admission.json.
 type report struct {
 	measurement.Origin
+	// Filter selects the workloads of a partial run.
+	Filter  string   `json:"filter,omitempty"`
 	Results []result `json:"results"`
 	// Verified has the results of verify mode. Compared is the share of its requests that both engines decided.
 	Verified []result `json:"verified,omitempty"`
@@ -50,7 +52,11 @@ func redrawReport(dir string) error {
 
 func (r *report) markdown() string {
 	var b strings.Builder
-	fmt.Fprintf(&b, "# The admission plugins of upstream and celgate\n\nMeasured by `make bench` at commit %s on %s, %s.\n", r.Commit, r.Date, r.Machine)
+	command := "make bench"
+	if r.Filter != "" {
+		command = fmt.Sprintf("bin/bench -filter '%s'", r.Filter)
+	}
+	fmt.Fprintf(&b, "# The admission plugins of upstream and celgate\n\nMeasured by `%s` at commit %s on %s, %s.\n", command, r.Commit, r.Date, r.Machine)
 	fmt.Fprintf(&b, "Upstream is k8s.io/apiserver %s with cel-go %s. Both engines ran in one process, and all their decisions were the same. "+
 		"Times are the CPU time of the process per request, as the median of interleaved rounds.\n",
 		r.Versions["k8s.io/apiserver"], r.Versions["github.com/google/cel-go"])
