@@ -48,12 +48,6 @@ func (p *Pair) Do(ctx context.Context, request *Request) (outcome Outcome, diffe
 	return compare(p.Upstream.Do(ctx, request), p.Celgate.Do(ctx, request))
 }
 
-// DoOrdered is Do for clusters with several policies or bindings. Upstream's plugin has them in random order, so it
-// compares with the Oracle, which has celgate's order.
-func (p *Pair) DoOrdered(ctx context.Context, request *Request) (outcome Outcome, difference string) {
-	return compare(Observe(ctx, p.Oracle, request, p.Celgate.Objects), p.Celgate.Do(ctx, request))
-}
-
 func compare(want, got Outcome) (outcome Outcome, difference string) {
 	if want.String() != got.String() {
 		difference = fmt.Sprintf("upstream: %s\ncelgate: %s", want, got)
