@@ -31,7 +31,7 @@ test-quick: server demo-program celgate-module
 	cd go/testing && $(go_test) ./harness ./plugins/...
 	cd benchmarks && $(go_test) ./corpus ./realistic
 	$(server_test) . ./internal/bootstrap ./internal/controllers ./internal/e2e ./internal/manifests ./internal/policystatus
-	$(celgate_test) . ./internal/changes ./internal/config ./internal/lint ./internal/live ./internal/policyset
+	$(celgate_test) . ./internal/changes ./internal/settings ./internal/lint ./internal/live ./internal/policyset
 	$(compare_cases) --sample=23
 	$(BIN)/demo
 

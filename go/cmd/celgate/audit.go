@@ -3,20 +3,17 @@ package main
 import (
 	"errors"
 	"fmt"
-	"slices"
-	"strings"
 
 	"github.com/spf13/cobra"
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/audit"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/display"
-	"github.com/celgate/celgate/go/cmd/celgate/internal/live"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/findings"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/settings"
 )
 
-func newAuditCommand() *cobra.Command {
-	var connection live.Options
+func newAuditCommand(s *settings.Settings) *cobra.Command {
 	var options audit.Options
-	var output string
 	var all bool
 	command := &cobra.Command{
 		Use:   "audit [-p POLICIES]",
@@ -36,44 +33,51 @@ The exit status is 0 if no object violates an enforced policy, 1 if any does, an
   celgate audit -o html >audit.html`,
 		Args: cobra.NoArgs,
 		RunE: func(command *cobra.Command, _ []string) error {
-			if !slices.Contains(audit.Formats, output) {
-				return fmt.Errorf("--output=%s must be one of %s", output, strings.Join(audit.Formats, ", "))
-			}
 			if all && options.Namespace != "" {
 				return errors.New("--namespace and --all-namespaces are mutually exclusive")
 			}
-			cluster, err := live.Connect(connection)
-			if err != nil {
+			if err := resolve(command, s, nil); err != nil {
 				return err
 			}
-			stderr := command.ErrOrStderr()
-			fmt.Fprintf(stderr, "Reading cluster %s. Access is read-only.\n", display.Printable(cluster.Name))
-			result, err := audit.Run(command.Context(), cluster, options, display.NewProgress(stderr, stderrIsTerminal()))
-			if err != nil {
-				return err
-			}
-			if err := result.Write(command.OutOrStdout(), output, colour()); err != nil {
-				return err
-			}
-			for _, problem := range result.Problems {
-				fmt.Fprintln(stderr, "celgate:", display.Printable(problem))
-			}
-			switch {
-			case len(result.Problems) > 0:
-				return exitStatus(exitUndecided)
-			case result.Denied > 0:
-				return exitStatus(exitDenied)
-			}
-			return nil
+			s.UseCluster()
+			return runAudit(command, s, options)
 		},
 	}
 	flags := command.Flags()
-	connection.AddFlags(flags)
-	flags.StringArrayVarP(&options.Policies, "policies", "p", nil,
+	s.Connection.AddFlags(flags)
+	s.AddConfigFlags(flags)
+	s.AddBuildFlags(flags)
+	s.AddOutputFlag(flags, audit.Formats...)
+	flags.StringArrayVarP(&s.Policies, "policies", "p", nil,
 		"File or directory with policies, bindings and params to use instead of the cluster's. Use \"cluster\" for the cluster's policies")
 	flags.StringVarP(&options.Namespace, "namespace", "n", "", "Check only this namespace")
 	flags.BoolVarP(&all, "all-namespaces", "A", false, "Check all namespaces and cluster-scoped objects. This is the default")
 	flags.StringSliceVar(&options.Kinds, "kinds", nil, "Check only these resources, such as deployments.apps,pods")
-	flags.StringVarP(&output, "output", "o", "text", "Output format. One of: text, json, html")
 	return command
+}
+
+func runAudit(command *cobra.Command, s *settings.Settings, options audit.Options) error {
+	p := newPipeline(command, s)
+	defer p.Close()
+	existing, err := readLive(command, p)
+	if err != nil {
+		return err
+	}
+	result, err := audit.Run(command.Context(), existing, options, p.Progress)
+	if err != nil {
+		return err
+	}
+	if err := result.Write(command.OutOrStdout(), s.Output, colour()); err != nil {
+		return fmt.Errorf("writing the report: %w", err)
+	}
+	for _, problem := range result.Problems {
+		fmt.Fprintln(command.ErrOrStderr(), "celgate:", display.Printable(problem))
+	}
+	switch {
+	case len(result.Problems) > 0:
+		return exit(findings.Incomplete)
+	case result.Denied > 0:
+		return exit(findings.Failed)
+	}
+	return nil
 }

@@ -3,7 +3,6 @@ package main
 import (
 	"errors"
 	"flag"
-	"os"
 	"os/exec"
 	"path/filepath"
 	"strconv"
@@ -27,24 +26,6 @@ func TestCommands(t *testing.T) {
 			return err
 		},
 	})
-}
-
-// TestSharedCases runs the scripts of ../shared/cases/repositories, beside the project.
-func TestSharedCases(t *testing.T) {
-	scripts, _ := filepath.Glob("../../../../shared/cases/repositories/*/run.sh") // the pattern is valid
-	if len(scripts) == 0 {
-		t.Skip("skipped: there is no ../shared beside the project")
-	}
-	for _, script := range scripts {
-		t.Run(filepath.Base(filepath.Dir(script)), func(t *testing.T) {
-			t.Parallel()
-			command := exec.Command("bash", script)
-			command.Env = append(os.Environ(), "CELGATE=celgate")
-			if output, err := command.CombinedOutput(); err != nil {
-				t.Errorf("%s\n%s", err, output)
-			}
-		})
-	}
 }
 
 var update = flag.Bool("update", false, "write what the scripts' commands print into their files")

@@ -1,37 +1,22 @@
 package main
 
 import (
-	"cmp"
+	"errors"
 	"fmt"
-	"os"
+	"slices"
 
 	"github.com/spf13/cobra"
-	"golang.org/x/term"
 
+	"github.com/celgate/celgate/go/cmd/celgate/internal/apiserver"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/display"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/findings"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/pipeline"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/report"
-	"github.com/celgate/celgate/go/cmd/celgate/internal/verdict"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/settings"
 )
 
-// Exit statuses.
-const (
-	exitDenied    = 1
-	exitUndecided = 2
-)
-
-// exitStatus is an error that only sets the exit status. The output has already been printed.
-type exitStatus int
-
-func (s exitStatus) Error() string { return fmt.Sprintf("exit status %d", int(s)) }
-
-// checkOptions are the flags that only check has.
-type checkOptions struct {
-	output, failOn     string
-	all, pods, verbose bool
-}
-
-func newCheckCommand() *cobra.Command {
-	in, options := &inputs{}, &checkOptions{}
+func newCheckCommand(s *settings.Settings) *cobra.Command {
 	command := &cobra.Command{
 		Use:   "check [-p POLICIES] FILE...",
 		Short: "Check manifests as the API server would",
@@ -43,7 +28,8 @@ and other files are skipped. For each workload, the Pod that its controller woul
 
 Settings come from the closest celgate.yaml, which celgate init writes. Flags override them.
 
-The exit status is 0 if all objects are admitted, 1 if any is denied, and 2 if any cannot be decided.`,
+The summary begins with what was not checked. The exit status is 2 if any object cannot be decided, otherwise 1 if any is
+denied, and otherwise 0.`,
 		Example: `  celgate check --skip-unknown .
   celgate check -p policies/ --pods overlays/production
   helm template chart | celgate check -p policies/ -
@@ -52,127 +38,82 @@ The exit status is 0 if all objects are admitted, 1 if any is denied, and 2 if a
   celgate check -p cluster --server-side --force-conflicts --all manifests/
   celgate check -p policies/ -o sarif manifests/ >celgate.sarif`,
 		RunE: func(command *cobra.Command, args []string) error {
-			paths, err := in.resolve(command, args)
-			if err != nil {
+			if err := resolveWithPaths(command, s, args); err != nil {
 				return err
 			}
-			orSetting(command.Flags(), "pods", &options.pods, in.config.Pods)
-			orSetting(command.Flags(), "fail-on", &options.failOn, cmp.Or(in.config.FailOn, "deny"))
-			if options.failOn != "deny" && options.failOn != "warn" {
-				return fmt.Errorf("--fail-on=%s must be deny or warn", options.failOn)
-			}
-			summary, err := check(command, in, paths, options)
-			if err != nil {
-				return err
-			}
-			if lacksSummary(options.output) {
-				fmt.Fprint(command.ErrOrStderr(), summary.Notes())
-			}
-			if options.output == "text" && summary.Changed > 0 {
-				changed := display.Count(summary.Changed, "object", "objects")
-				if _, err := fmt.Fprintf(command.OutOrStdout(), "Policies change %s. Run `celgate explain` to see the changes.\n", changed); err != nil {
-					return err
-				}
-			}
-			return options.status(summary)
+			return check(command, s)
 		},
 	}
 	flags := command.Flags()
-	in.addFlags(flags)
-	flags.StringVarP(&options.output, "output", "o", "text",
-		"Output format. One of: text, json, junit, sarif, github, yaml (the objects as they would be stored)")
-	flags.BoolVar(&options.all, "all", false, "List every violation of an object. The API server reports only the first denial")
-	flags.BoolVar(&options.pods, "pods", false, "Let the Pods of workloads change the exit status. Otherwise they are only reported")
-	flags.BoolVarP(&options.verbose, "verbose", "v", false, "List all files and kinds that are skipped")
-	flags.StringVar(&options.failOn, "fail-on", "deny", "When to exit with status 1: \"deny\" if an object is denied, \"warn\" also if there are warnings")
+	s.AddPipelineFlags(flags)
+	s.AddOutputFlag(flags, append(slices.Clip(report.Formats), "yaml")...)
+	flags.Lookup("output").Usage += " (the objects as they would be stored)"
+	flags.BoolVar(&s.All, "all", false, "List every violation of an object. The API server reports only the first denial")
+	flags.BoolVar(&s.Pods, "pods", false, "Let the Pods of workloads change the exit status. Otherwise they are only reported")
+	flags.BoolVar(&s.Strict, "strict", false, "Exit with status 2 if anything is not checked, unless it is excluded or has an exception")
+	flags.BoolVarP(&s.Verbose, "verbose", "v", false, "List every finding, and everything that is skipped")
+	flags.StringVar(&s.FailOn, "fail-on", s.FailOn, "When to exit with status 1: \"deny\" if an object is denied, \"warn\" also if there are warnings")
 	return command
 }
 
-func (o *checkOptions) status(summary *verdict.Summary) error {
-	var pods verdict.PodCounts
-	if o.pods {
-		pods = summary.Pods
-	}
-	switch {
-	case summary.Undecided+pods.Undecided > 0:
-		return exitStatus(exitUndecided)
-	case summary.Denied+pods.Denied > 0, summary.Warned+pods.Warned > 0 && o.failOn == "warn":
-		return exitStatus(exitDenied)
-	}
-	return nil
-}
-
-// newWriter returns the writer for findings. With -o yaml, stdout has only objects.
-func (o *checkOptions) newWriter(command *cobra.Command) (report.Writer, error) {
-	if o.output == "yaml" {
-		return report.New("text", command.ErrOrStderr(), false)
-	}
-	out, err := report.New(o.output, command.OutOrStdout(), colour())
+func check(command *cobra.Command, s *settings.Settings) error {
+	out, err := newCheckReport(command, s)
 	if err != nil {
-		return nil, fmt.Errorf("%w, yaml", err)
-	}
-	return out, nil
-}
-
-// check writes the verdicts on all objects.
-func check(command *cobra.Command, in *inputs, paths []string, options *checkOptions) (*verdict.Summary, error) {
-	out, err := options.newWriter(command)
-	if err != nil {
-		return nil, err
-	}
-	progress := display.NewProgress(command.ErrOrStderr(), stderrIsTerminal())
-	defer progress.End()
-	progress.Say("reading files and policies")
-	r, checker, done, err := in.open(command.Context(), paths)
-	if err != nil {
-		return nil, err
-	}
-	defer done()
-	summary := &verdict.Summary{PodsCount: options.pods, Verbose: options.verbose}
-	in.request.Pods, in.request.Exceptions = true, in.config.Exceptions
-	for v, err := range checker.All(command.Context(), r, &in.request) {
-		if err != nil {
-			return nil, err
-		}
-		if options.all {
-			v.ListViolations()
-		}
-		summary.Add(v)
-		summary.NoteObject(v)
-		if err := options.write(command, out, v, progress); err != nil {
-			return nil, err
-		}
-		progress.Objects("checking "+cmp.Or(v.Target, "files"), int64(summary.Total()), 0)
-	}
-	progress.End()
-	summary.Finish(checker, r)
-	if err := needObjects(summary, paths); err != nil {
-		return nil, err
-	}
-	summary.Warnings = append(summary.Warnings, in.config.Exceptions.Warnings()...)
-	return summary, out.Close(summary)
-}
-
-func (o *checkOptions) write(command *cobra.Command, out report.Writer, v *verdict.Verdict, progress *display.Progress) error {
-	if v.Decision == verdict.Skipped {
-		return nil
-	}
-	result := v.Result(o.pods)
-	if result.Level != report.OK || o.output == "yaml" || o.output == "json" {
-		progress.End()
-	}
-	if err := out.Add(result); err != nil || o.output != "yaml" {
 		return err
 	}
-	return v.WriteStored(command.OutOrStdout())
+	p := newPipeline(command, s)
+	defer p.Close()
+	write := func(v *cluster.Verdict, _ string, _ *apiserver.Server) error {
+		if v.Decision == cluster.Skipped {
+			return nil
+		}
+		result := findings.Result(v, s)
+		if result.Level != report.OK || s.Output == "yaml" || s.Output == "json" {
+			p.Progress.End()
+		}
+		if err := out.Add(result); err != nil || s.Output != "yaml" {
+			return err
+		}
+		return findings.WriteStored(command.OutOrStdout(), v)
+	}
+	summary, err := p.Check(command.Context(), pipeline.Observer{Verdict: write})
+	if err != nil {
+		return errors.Join(err, out.Flush())
+	}
+	if err := summary.NeedObjects(); err != nil {
+		return err
+	}
+	if err := writeSummary(command, s, out, summary); err != nil {
+		return fmt.Errorf("writing the summary: %w", err)
+	}
+	return exit(summary.Status())
 }
 
-// lacksSummary reports whether a format has no place for a summary, whose notes then go to stderr.
-func lacksSummary(output string) bool { return output == "junit" || output == "sarif" }
+// newCheckReport returns the writer for findings. With -o yaml, stdout has only objects.
+func newCheckReport(command *cobra.Command, s *settings.Settings) (report.Writer, error) {
+	if s.Output == "yaml" {
+		return report.New("text", command.ErrOrStderr(), false)
+	}
+	return newReport(command, s)
+}
 
-func stderrIsTerminal() bool { return term.IsTerminal(int(os.Stderr.Fd())) }
-
-// colour reports whether stdout is a terminal whose user did not ask for plain text (https://no-color.org).
-func colour() bool {
-	return os.Getenv("NO_COLOR") == "" && term.IsTerminal(int(os.Stdout.Fd()))
+func writeSummary(command *cobra.Command, s *settings.Settings, out report.Writer, summary *findings.Summary) (err error) {
+	if s.Output != "json" {
+		for _, result := range summary.StrictResults() {
+			if err := out.Add(result); err != nil {
+				return err
+			}
+		}
+	}
+	if err := out.Close(summary); err != nil {
+		return err
+	}
+	if lacksSummary(s.Output) {
+		fmt.Fprint(command.ErrOrStderr(), summary.Notes())
+	}
+	if s.Output == "text" && summary.Changed > 0 {
+		changed := display.Count(summary.Changed, "object", "objects")
+		_, err = fmt.Fprintf(command.OutOrStdout(), "Policies change %s. Run `celgate explain` to see the changes.\n", changed)
+	}
+	return err
 }

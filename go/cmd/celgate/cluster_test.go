@@ -19,6 +19,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/client-go/dynamic"
 
+	"github.com/celgate/celgate/go/cmd/celgate/internal/files"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/manifests"
 	"github.com/celgate/celgate/go/testing/testserver"
 )
@@ -103,7 +104,7 @@ func create(t *testing.T, server *testserver.Server, file string, dryRun []strin
 		t.Fatal(err)
 	}
 	config.QPS = -1
-	for document, err := range manifests.File(file).Documents(nil) {
+	for document, err := range (manifests.Source{Files: files.New(file), Name: file}).Documents(nil) {
 		if err != nil {
 			t.Fatal(err)
 		}

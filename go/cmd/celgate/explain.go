@@ -1,23 +1,31 @@
 package main
 
 import (
-	"encoding/json"
+	"cmp"
 	"fmt"
-	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
+	"k8s.io/apimachinery/pkg/util/sets"
 
+	"github.com/celgate/celgate/go/cmd/celgate/internal/apiserver"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/display"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/explain"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/findings"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/kubeversion"
-	"github.com/celgate/celgate/go/cmd/celgate/internal/verdict"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/pipeline"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/settings"
 )
 
-func newExplainCommand() *cobra.Command {
-	in := &inputs{}
-	var output, policy string
-	var full bool
+// explainOptions are the flags that only explain has.
+type explainOptions struct {
+	policy string
+	full   bool
+}
+
+func newExplainCommand(s *settings.Settings) *cobra.Command {
+	var options explainOptions
 	command := &cobra.Command{
 		Use:   "explain [-p POLICIES] FILE...",
 		Short: "Show which policies match an object, why they fail, and what they change",
@@ -30,75 +38,77 @@ The exit status is 0 if every object has a verdict, even a denial, and 2 otherwi
 		Example: `  celgate explain -p policies/ web.yaml
   celgate explain -p policies/ --policy replica-limit --as alice web.yaml`,
 		RunE: func(command *cobra.Command, args []string) error {
-			if output != "text" && output != "json" {
-				return fmt.Errorf("--output=%s must be text or json", output)
-			}
-			paths, err := in.resolve(command, args)
-			if err != nil {
+			if err := resolveWithPaths(command, s, args); err != nil {
 				return err
 			}
-			orSetting(command.Flags(), "pods", &in.request.Pods, in.config.Pods)
-			r, checker, done, err := in.open(command.Context(), paths)
-			if err != nil {
-				return err
-			}
-			defer done()
-			if known := checker.Server().Policies().Names(); policy != "" && !slices.Contains(known, policy) && !r.HasTargets() {
-				return fmt.Errorf("--policy=%s must be one of %s", policy, strings.Join(known, ", "))
-			}
-			explainer := explain.New(checker.Server())
-			explainer.Only, explainer.Full = policy, full || output == "json"
-			summary := &verdict.Summary{}
-			found := policy == ""
-			for v, err := range checker.All(command.Context(), r, &in.request) {
-				if err != nil {
-					return err
-				}
-				summary.Add(v)
-				found = found || slices.Contains(checker.Server().Policies().Names(), policy)
-				for ; v != nil && v.Decision != verdict.Skipped; v = v.Pod {
-					if err := writeExplanation(command, output, v, explainer); err != nil {
-						return err
-					}
-				}
-			}
-			summary.Finish(checker, r)
-			if summary.Kubernetes != kubeversion.Built {
-				summary.VersionNotes = append(summary.VersionNotes, "the values of subexpressions come from the engine of "+kubeversion.Built.String())
-			}
-			fmt.Fprint(command.ErrOrStderr(), summary.Notes())
-			switch {
-			case !found && summary.Total() > 0:
-				return fmt.Errorf("--policy=%s is not a known policy", policy)
-			case summary.Undecided+summary.Pods.Undecided > 0:
-				return exitStatus(exitUndecided)
-			}
-			return needObjects(summary, paths)
+			return explainAll(command, s, options)
 		},
 	}
 	flags := command.Flags()
-	in.addFlags(flags)
-	flags.BoolVar(&in.request.Pods, "pods", false, "Explain the Pods of workloads, too")
-	flags.StringVar(&policy, "policy", "", "Explain only this policy")
-	flags.BoolVar(&full, "full", false, "Show all policies and all subexpressions, without truncation")
-	flags.StringVarP(&output, "output", "o", "text", "Output format. One of: text, json")
+	s.AddPipelineFlags(flags)
+	s.AddOutputFlag(flags, "text", "json")
+	flags.BoolVar(&s.Pods, "pods", false, "Explain the Pods of workloads, too")
+	flags.StringVar(&options.policy, "policy", "", "Explain only this policy")
+	flags.BoolVar(&options.full, "full", false, "Show all policies and all subexpressions, without truncation")
 	return command
 }
 
-func writeExplanation(command *cobra.Command, output string, v *verdict.Verdict, explainer *explain.Explainer) error {
+func explainAll(command *cobra.Command, s *settings.Settings, options explainOptions) error {
+	p := newPipeline(command, s)
+	defer p.Close()
+	var explainer *explain.Explainer
+	known := sets.New[string]()
+	write := func(v *cluster.Verdict, _ string, server *apiserver.Server) error {
+		if explainer == nil {
+			explainer = explain.New(server)
+			explainer.Only = options.policy
+			explainer.Full = options.full || s.Output == "json"
+		}
+		known.Insert(server.Policies().Names()...)
+		p.Progress.End()
+		for ; v != nil && v.Decision != cluster.Skipped; v = v.Pod {
+			if err := writeExplanation(command, s, v, explainer); err != nil {
+				return fmt.Errorf("explaining %s: %s", v.Object(), v.Secrets.Hide(err.Error()))
+			}
+		}
+		return nil
+	}
+	summary, err := p.Check(command.Context(), pipeline.Observer{Verdict: write, NeedsServer: true, SkipPods: !s.Pods})
+	if err != nil {
+		return err
+	}
+	if summary.Kubernetes != kubeversion.Built {
+		summary.VersionNotes = append(summary.VersionNotes, "the values of subexpressions come from the engine of "+kubeversion.Built.String())
+	}
+	fmt.Fprint(command.ErrOrStderr(), summary.Notes())
+	switch {
+	case options.policy != "" && !known.Has(options.policy) && summary.Total() > 0:
+		return fmt.Errorf("--policy=%s must be one of %s", options.policy, cmp.Or(strings.Join(sets.List(known), ", "), "the policies, but there are none"))
+	case summary.Status() == findings.Incomplete:
+		return exit(findings.Incomplete)
+	}
+	return summary.NeedObjects()
+}
+
+func writeExplanation(command *cobra.Command, s *settings.Settings, v *cluster.Verdict, explainer *explain.Explainer) error {
 	explanation, err := explainer.Explain(command.Context(), &v.Evaluated)
 	if err != nil {
 		return err
 	}
-	if output == "json" {
-		return json.NewEncoder(command.OutOrStdout()).Encode(struct {
-			*verdict.Verdict
+	if s.Output == "json" {
+		line, err := display.JSON(struct {
+			*cluster.Verdict
 			*explain.Explanation
-		}{v, explanation})
+		}{v.Redacted(), explanation})
+		if err != nil {
+			return err
+		}
+		_, err = fmt.Fprintf(command.OutOrStdout(), "%s\n", line)
+		return err
 	}
 	own := *v
 	own.Pod = nil // it gets its own explanation
-	r := own.Result(false)
+	r := findings.Result(&own, s)
 	if !explainer.Full {
 		r.Text = explain.ShortenMessage(r.Text)
 	}

@@ -5,91 +5,104 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"strings"
 
 	"github.com/spf13/cobra"
 
-	"github.com/celgate/celgate/go/cmd/celgate/internal/config"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/apiserver"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/display"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/draft"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/files"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/pipeline"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/repository"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/settings"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/snapshot"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/suite"
-	"github.com/celgate/celgate/go/cmd/celgate/internal/verdict"
 )
 
-func newInitCommand() *cobra.Command {
+func newInitCommand(s *settings.Settings) *cobra.Command {
 	var force bool
-	in := &inputs{request: verdict.Request{Operation: verdict.Apply, AsDeployed: true, Pods: true}}
 	command := &cobra.Command{
 		Use:   "init [DIR]",
-		Short: "Write a first " + config.FileName + " for a repository",
-		Long: `Look at the manifests, kustomizations and charts of a directory, and write a ` + config.FileName + ` for them. Defaults to the
+		Short: "Write a first " + settings.FileName + " for a repository",
+		Long: `Look at the manifests, kustomizations and charts of a directory, and write a ` + settings.FileName + ` for them. Defaults to the
 current directory.
 
-It skips custom resources without a CRD. It excludes files that a policy test expects to be denied, and excepts what
-cannot be built without a download or a plugin. It prints each such decision.`,
+It skips custom resources without a CRD. It excludes templates, test data, and files that a policy test expects to be
+denied. For a build that needs a download or a plugin, it adds an exception for just that cause. It prints each decision.`,
 		Example: "  celgate init && celgate check .",
 		Args:    cobra.MaximumNArgs(1),
 		RunE: func(command *cobra.Command, args []string) error {
-			file := config.FileName
-			if len(args) > 0 {
-				if file = filepath.Join(args[0], file); os.Chdir(args[0]) != nil {
-					return fmt.Errorf("%s is not a directory", args[0])
-				}
+			dir := cmp.Or(strings.Join(args, ""), ".")
+			if os.Chdir(dir) != nil { // all paths in the file are relative to it
+				return fmt.Errorf("%s is not a directory", dir)
 			}
-			if _, err := os.Stat(config.FileName); err == nil && !force {
-				return fmt.Errorf("%s exists. Use --force to replace it", file)
+			if existing := settings.In("."); existing != "" && !force {
+				return fmt.Errorf("%s exists. Use --force to replace it", filepath.Join(dir, existing))
 			}
-			draft, err := newDraft(command, in)
-			if err != nil {
+			if err := resolve(command, s, []string{"."}); err != nil {
 				return err
 			}
-			text, decisions := draft.Text()
-			if err := os.WriteFile(config.FileName, []byte(text), 0o666); err != nil {
-				return err
-			}
-			fmt.Fprintf(command.OutOrStdout(), "Wrote %s.\n", display.Printable(file))
-			for _, decision := range decisions {
-				fmt.Fprintf(command.OutOrStdout(), "  %s\n", display.Printable(decision))
-			}
-			_, err = fmt.Fprintf(command.OutOrStdout(), "Next, run `celgate check %s`.\n", display.Printable(filepath.Dir(file)))
-			return err
+			return writeSettings(command, s, dir)
 		},
 	}
-	command.Flags().BoolVar(&force, "force", false, "Replace an existing "+config.FileName)
-	addKustomizeFlags(command.Flags(), &in.cluster.Repository.Kustomize)
+	command.Flags().BoolVar(&force, "force", false, "Replace an existing "+settings.FileName)
+	s.AddBuildFlags(command.Flags())
 	return command
 }
 
-// newDraft checks the working directory.
-func newDraft(command *cobra.Command, in *inputs) (*config.Draft, error) {
-	progress := display.NewProgress(command.ErrOrStderr(), stderrIsTerminal())
-	defer progress.End()
-	progress.Say("reading files")
-	draft := &config.Draft{Exclude: map[string]string{}}
-	if _, err := snapshot.Read(defaultSnapshot); err == nil {
-		draft.Snapshot, in.cluster.Snapshot = defaultSnapshot, defaultSnapshot
+// writeSettings writes the file into the working directory, which the user knows as dir.
+func writeSettings(command *cobra.Command, s *settings.Settings, dir string) error {
+	d, err := newDraft(command, s)
+	if err != nil {
+		return err
 	}
-	r, checker, done, err := in.open(command.Context(), []string{"."})
+	text, decisions := d.Text()
+	file := cmp.Or(settings.In("."), settings.FileName)
+	if err := s.Files.WriteFile(file, []byte(text)); err != nil {
+		return err
+	}
+	out := command.OutOrStdout()
+	fmt.Fprintf(out, "Wrote %s.\n", display.Printable(filepath.Join(dir, file)))
+	for _, decision := range decisions {
+		fmt.Fprintf(out, "  %s\n", display.Printable(decision))
+	}
+	if above := settings.Find(".."); above != "" && !files.Exists(".git") {
+		warn(command, fmt.Sprintf("the settings of %s no longer apply when this directory is checked", filepath.Join(dir, above)))
+	}
+	_, err = fmt.Fprintf(out, "Next, run `celgate check %s`.\n", display.Printable(filepath.Clean(dir)))
+	return err
+}
+
+// newDraft checks the working directory.
+func newDraft(command *cobra.Command, s *settings.Settings) (*draft.Draft, error) {
+	d := &draft.Draft{}
+	if _, err := snapshot.Read(s.Files, snapshot.DefaultDir); err == nil {
+		d.Snapshot = snapshot.DefaultDir
+		s.Snapshot = snapshot.DefaultDir
+	}
+	// Test data may have broken CRDs and policies, which must not decide about the other objects.
+	scanned, err := repository.Scan(s.Files, s.Paths, repository.Options{})
 	if err != nil {
 		return nil, err
 	}
-	defer done()
-	objects := int64(0)
-	for v, err := range checker.All(command.Context(), r, &in.request) {
-		if err != nil {
-			return nil, err
-		}
-		draft.Add(v)
-		objects++
-		progress.Objects("checking "+cmp.Or(v.Target, "files"), objects, 0)
-	}
-	for _, skipped := range r.Skipped() {
-		if suite.IsFile(skipped.File) && skipped.Reason == repository.NoObjects {
-			for _, file := range suite.DeniedFiles(skipped.File) {
-				draft.Exclude[file] = "a test expects a denial"
+	for _, file := range scanned.Unclaimed() {
+		d.AddFile(scanned.Source(file))
+		if suite.IsFile(file.Name) {
+			for _, denied := range suite.DeniedFiles(s.Files, file.Name) {
+				d.Exclude(denied, "a test expects a denial")
 			}
 		}
 	}
-	draft.Charts = r.Charts()
-	return draft, nil
+	if s.Exclude, err = d.Exclusions(); err != nil {
+		return nil, err
+	}
+	p := newPipeline(command, s)
+	defer p.Close()
+	_, err = p.Check(command.Context(), pipeline.Observer{Verdict: func(v *cluster.Verdict, deployer string, _ *apiserver.Server) error {
+		d.Add(s.Files, v, deployer)
+		return nil
+	}})
+	return d, err
 }

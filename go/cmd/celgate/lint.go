@@ -2,20 +2,25 @@ package main
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/apiserver"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/display"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/findings"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/kubeversion"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/lint"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/live"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/manifests"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/report"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/repository"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/settings"
 )
 
-func newLintCommand() *cobra.Command {
+func newLintCommand(s *settings.Settings) *cobra.Command {
 	options := &lint.Options{}
-	var output string
 	command := &cobra.Command{
 		Use:   "lint [POLICIES...]",
 		Short: "Find policy mistakes that the API server accepts",
@@ -36,34 +41,74 @@ The exit status is 0 without findings, 1 with findings, and 2 if something canno
 					return fmt.Errorf("--ignore=%s is not a known rule", name)
 				}
 			}
-			if options.Policies = args; len(args) == 0 {
-				options.Policies = []string{"."}
-			}
-			options.Stdin = command.InOrStdin()
-			out, err := report.New(output, command.OutOrStdout(), colour())
-			if err != nil {
+			if err := resolveForPolicies(command, s, args); err != nil {
 				return err
 			}
-			return writeFindings(command, options, out, output)
+			if err := findLintSources(command, s, options); err != nil {
+				return err
+			}
+			return writeFindings(command, s, options)
 		},
 	}
 	flags := command.Flags()
-	flags.StringArrayVarP(&options.With, "with", "w", nil,
+	flags.StringArrayVarP(&s.With, "with", "w", nil,
 		"File or directory with other existing objects, such as params, CRDs and policies that are not linted")
 	flags.StringArrayVar(&options.Ignore, "ignore", nil, "Rule to skip. Can be repeated")
-	flags.StringVarP(&output, "output", "o", "text", "Output format. One of: text, json, junit, sarif, github")
+	s.AddConfigFlags(flags)
+	s.AddOutputFlag(flags, report.Formats...)
 	return command
 }
 
-// writeFindings writes the report. Human-readable output combines identical findings.
-func writeFindings(command *cobra.Command, options *lint.Options, out report.Writer, output string) error {
-	findings, checked, err := lint.Run(command.Context(), options)
+// findLintSources sets the files of options. They are taken as they are, without builds.
+func findLintSources(command *cobra.Command, s *settings.Settings, options *lint.Options) error {
+	linted, err := repository.Scan(s.Files, s.Paths, repository.Options{NoIgnore: true})
 	if err != nil {
 		return err
 	}
-	written, invalid := findings, 0
-	if output == "text" {
-		written = lint.Combine(findings)
+	options.Policies = linted.Sources(s.Variables)
+	warn(command, linted.Account().Unread()...)
+	if s.IsFromFile("with") {
+		options.CRDs = configuredCRDs(command, s)
+		return nil
+	}
+	others, err := repository.Scan(s.Files, s.With, repository.Options{NoIgnore: true})
+	if err != nil {
+		return err
+	}
+	options.With = others.Sources(s.Variables)
+	warn(command, others.Account().Unread()...)
+	return nil
+}
+
+// configuredCRDs takes only the CRDs from the key `with`. Lint would take its other objects for all of their kinds.
+func configuredCRDs(command *cobra.Command, s *settings.Settings) []*manifests.Document {
+	p := newPipeline(command, s)
+	defer p.Close()
+	offline := *s
+	offline.Snapshot = ""
+	offline.With = slices.DeleteFunc(slices.Clone(s.With), func(path string) bool { return path == live.Path })
+	existing, err := p.ReadExisting(command.Context(), &offline)
+	if err != nil {
+		warn(command, "the CRDs of "+s.File+" are not used: "+err.Error())
+		return nil
+	}
+	return slices.DeleteFunc(existing.With, func(d *manifests.Document) bool { return d.Object.GetKind() != "CustomResourceDefinition" })
+}
+
+// writeFindings writes the report. Human-readable output combines identical findings.
+func writeFindings(command *cobra.Command, s *settings.Settings, options *lint.Options) error {
+	out, err := newReport(command, s)
+	if err != nil {
+		return err
+	}
+	found, checked, err := lint.Run(command.Context(), options)
+	if err != nil {
+		return err
+	}
+	written := found
+	invalid := 0
+	if s.Output == "text" {
+		written = lint.Combine(found)
 	}
 	for _, finding := range written {
 		if finding.Rule == lint.Invalid {
@@ -74,13 +119,13 @@ func writeFindings(command *cobra.Command, options *lint.Options, out report.Wri
 		}
 	}
 	if checked == 0 && invalid == 0 {
-		return fmt.Errorf("no policies or bindings in %s", strings.Join(options.Policies, ", "))
+		return fmt.Errorf("no policies or bindings in %s", strings.Join(s.Paths, ", "))
 	}
-	results := &lintResults{checked, len(findings), apiserver.DescribeVersion()}
+	results := &lintResults{checked, len(found), apiserver.DescribeVersion()}
 	if results.Kubernetes != kubeversion.Built {
 		results.VersionNotes = append(results.VersionNotes, "the failing part of an expression is located by the engine of "+kubeversion.Built.String())
 	}
-	if lacksSummary(output) {
+	if lacksSummary(s.Output) {
 		fmt.Fprint(command.ErrOrStderr(), results.VersionText())
 	}
 	if err := out.Close(results); err != nil {
@@ -88,9 +133,9 @@ func writeFindings(command *cobra.Command, options *lint.Options, out report.Wri
 	}
 	switch {
 	case invalid > 0:
-		return exitStatus(exitUndecided)
-	case len(findings) > 0:
-		return exitStatus(exitDenied)
+		return exit(findings.Incomplete)
+	case len(found) > 0:
+		return exit(findings.Failed)
 	}
 	return nil
 }

@@ -1,4 +1,6 @@
 // Command celgate checks manifests as the API server would, without a cluster.
+//
+// Each subcommand has a file here. internal/pipeline connects the stages that they share.
 package main
 
 import (
@@ -10,6 +12,7 @@ import (
 	"runtime/debug"
 	"strings"
 	"syscall"
+	_ "time/tzdata" // as kube-apiserver does, for CronJobs. The image has no zoneinfo
 
 	"github.com/spf13/cobra"
 	baseversion "k8s.io/component-base/version"
@@ -17,8 +20,10 @@ import (
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/apiserver"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/display"
-	"github.com/celgate/celgate/go/cmd/celgate/internal/kubeversion"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/findings"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/settings"
 	_ "github.com/celgate/celgate/go/cmd/celgate/internal/startup"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/worker"
 )
 
 // version is set by the linker, or by `go install`.
@@ -32,18 +37,20 @@ func init() {
 
 func main() {
 	klog.SetLogger(klog.Logger{})
+	worker.ServeIfRequested()
 	endOnSignals()
 	err := newCommand().Execute()
-	if status := exitStatus(0); errors.As(err, &status) {
+	if status, ok := errors.AsType[exitStatus](err); ok {
 		os.Exit(int(status))
-	} else if err != nil {
+	}
+	if err != nil {
 		fmt.Fprintln(os.Stderr, "celgate:", display.Lines(err.Error()))
-		os.Exit(exitUndecided)
+		os.Exit(int(findings.Incomplete))
 	}
 }
 
 // endOnSignals makes SIGINT and SIGTERM terminate the process. That is the default, but a shell starts background jobs
-// with SIGINT ignored. Exiting at once is safe: nothing needs cleanup, and the result of a cancelled request cannot be
+// with SIGINT ignored. Exiting at once is safe: workers end with this process, writes are atomic, and the result of a cancelled request cannot be
 // mistaken for a verdict.
 func endOnSignals() {
 	for _, number := range []syscall.Signal{syscall.SIGINT, syscall.SIGTERM} {
@@ -69,12 +76,9 @@ func newCommand() *cobra.Command {
 	if strings.HasPrefix(filepath.Base(os.Args[0]), "kubectl-") {
 		root.Annotations = map[string]string{cobra.CommandDisplayNameAnnotation: "kubectl celgate"}
 	}
-	kubernetes := &versionFlag{}
-	root.PersistentFlags().Var(kubernetes, "kubernetes",
-		fmt.Sprintf("Version of Kubernetes to answer as, from %s to %s. Defaults to the cluster's if one is read, or %s",
-			kubeversion.Oldest, kubeversion.Newest, kubeversion.Built))
-	root.PersistentPreRunE = func(*cobra.Command, []string) error { return kubernetes.choose() }
-	root.AddCommand(newCheckCommand(), newTestCommand(), newExplainCommand(), newLintCommand(), newAuditCommand(), newUpgradeCommand(kubernetes),
-		newInitCommand(), newSnapshotCommand(), newSideCommand(), newBuilderCommand())
+	s := settings.New()
+	s.AddVersionFlag(root.PersistentFlags())
+	root.AddCommand(newCheckCommand(s), newTestCommand(s), newExplainCommand(s), newLintCommand(s), newAuditCommand(s), newUpgradeCommand(s),
+		newInitCommand(s), newSnapshotCommand(s))
 	return root
 }

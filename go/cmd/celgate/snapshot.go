@@ -11,20 +11,18 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/celgate/celgate/go/cmd/celgate/internal/config"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/display"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/files"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/kubeversion"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/live"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/manifests"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/policyset"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/settings"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/snapshot"
-	"github.com/celgate/celgate/go/cmd/celgate/internal/verdict"
 )
 
-const defaultSnapshot = ".celgate/snapshot"
-
-func newSnapshotCommand() *cobra.Command {
-	var connection live.Options
-	var policies []string
+func newSnapshotCommand(s *settings.Settings) *cobra.Command {
 	command := &cobra.Command{
 		Use:   "snapshot [DIR]",
 		Short: "Save what verdicts depend on from a cluster, to check without it",
@@ -32,51 +30,60 @@ func newSnapshotCommand() *cobra.Command {
 Pods and users get the cluster's verdicts, it also has ServiceAccounts, roles and their bindings, LimitRanges, ServiceCIDRs and
 the classes for priority, runtime, storage and ingress. It never has Secrets. The command is read-only.
 
-DIR defaults to the snapshot of ` + config.FileName + `, or ` + defaultSnapshot + `. An earlier snapshot there is replaced.`,
+DIR defaults to the snapshot of ` + settings.FileName + `, or ` + snapshot.DefaultDir + `. An earlier snapshot there is replaced.`,
 		Example: `  celgate snapshot --context production
-  celgate check --snapshot ` + defaultSnapshot + ` .`,
+  celgate check --snapshot ` + snapshot.DefaultDir + ` .`,
 		Args: cobra.MaximumNArgs(1),
 		RunE: func(command *cobra.Command, args []string) error {
-			settings := &config.Config{}
-			if file := config.Find("."); file != "" {
-				var err error
-				if settings, err = config.Read(file); err != nil {
-					return err
-				}
-			}
-			orSetting(command.Flags(), "policies", &policies, settings.Policies)
-			dir := cmp.Or(strings.Join(args, ""), settings.Snapshot, filepath.Join(settings.Dir, defaultSnapshot))
-			cluster, err := live.Connect(connection)
-			if err != nil {
+			if err := resolve(command, s, nil); err != nil {
 				return err
 			}
-			fmt.Fprintf(command.ErrOrStderr(), "Reading cluster %s. Access is read-only.\n", display.Printable(cluster.Name))
-			writer, err := readSnapshot(command, cluster, policies)
-			if err == nil {
-				err = writer.Write(dir)
-			}
-			if err == nil {
-				describeSnapshot(command.OutOrStdout(), writer, cluster, dir, filepath.Clean(dir) == filepath.Clean(settings.Snapshot))
-			}
-			return err
+			return saveSnapshot(command, s, strings.Join(args, ""))
 		},
 	}
-	connection.AddFlags(command.Flags())
-	command.Flags().StringArrayVarP(&policies, "policies", "p", nil, "File or directory with further policies, whose params are saved, too")
+	flags := command.Flags()
+	s.Connection.AddFlags(flags)
+	s.AddConfigFlags(flags)
+	s.AddBuildFlags(flags)
+	flags.StringArrayVarP(&s.Policies, "policies", "p", nil, "File or directory with further policies, whose params are saved, too")
 	return command
 }
 
-// readSnapshot collects the objects that `check -p cluster` reads.
-func readSnapshot(command *cobra.Command, cluster *live.Cluster, policies []string) (*snapshot.Writer, error) {
-	progress := display.NewProgress(command.ErrOrStderr(), stderrIsTerminal())
-	defer progress.End()
-	binary, emulated, err := cluster.Version(command.Context())
+// saveSnapshot writes the snapshot to the directory that the user has named, or to the default if named is "".
+func saveSnapshot(command *cobra.Command, s *settings.Settings, named string) error {
+	dir := cmp.Or(named, s.Snapshot, filepath.Join(filepath.Dir(s.File), snapshot.DefaultDir))
+	configured := s.Snapshot != "" && files.Canonical(dir) == files.Canonical(s.Snapshot)
+	if !s.Files.PassesSymlink(dir) {
+		s.Files.AllowWriting(dir)
+	}
+	s.Policies = append([]string{live.Path}, s.Policies...)
+	s.UseCluster()
+	p := newPipeline(command, s)
+	defer p.Close()
+	existing, err := readLive(command, p)
+	if err != nil {
+		return err
+	}
+	writer, err := collectSnapshot(command, existing, p.Progress)
+	if err != nil {
+		return err
+	}
+	if err := writer.Write(s.Files, dir); err != nil {
+		return err
+	}
+	describeSnapshot(command.OutOrStdout(), writer, existing.Connected.Name, dir, configured)
+	return nil
+}
+
+// collectSnapshot collects the objects that `check -p cluster` reads.
+func collectSnapshot(command *cobra.Command, existing cluster.Description, progress *display.Progress) (*snapshot.Writer, error) {
+	binary, emulated, err := existing.Connected.Version(command.Context())
 	if err != nil && !kubeversion.IsSelected() {
 		return nil, fmt.Errorf("%w. Pass it with --kubernetes", err)
 	}
-	writer, objects := &snapshot.Writer{}, int64(0)
-	described := &verdict.Cluster{Policies: append([]string{live.Path}, policies...), Live: cluster, Stdin: command.InOrStdin()}
-	described.Loaded = func(d *manifests.Document) {
+	writer := &snapshot.Writer{}
+	var objects int64
+	existing.Loaded = func(d *manifests.Document) {
 		// The URLs of webhooks may have credentials, and no verdict depends on them.
 		if d.Line == 0 && !strings.HasSuffix(d.Object.GetKind(), "WebhookConfiguration") {
 			writer.Add(d.Object)
@@ -84,23 +91,25 @@ func readSnapshot(command *cobra.Command, cluster *live.Cluster, policies []stri
 			progress.Objects("read", objects, 0)
 		}
 	}
-	checker, err := verdict.New(command.Context(), described, nil)
+	c, err := cluster.New(command.Context(), existing)
 	if err != nil {
 		return nil, err
 	}
-	defer checker.Close()
-	writer.Kubernetes, writer.Complete = kubeversion.Current(), writer.Secrets == 0 && len(cluster.Problems()) == 0
+	defer c.Close()
+	writer.Kubernetes = kubeversion.Current()
+	writer.Complete = writer.Secrets == 0 && len(existing.Connected.Problems()) == 0
 	if !kubeversion.IsSelected() && emulated != binary {
 		writer.Emulated = max(kubeversion.Minor(emulated), kubeversion.Oldest)
 	}
-	for _, warning := range checker.Warnings() {
-		fmt.Fprintf(command.ErrOrStderr(), "Warning: %s.\n", display.Printable(warning))
-	}
+	var ineffective policyset.Ineffective
+	ineffective.Add(c.Server().Policies())
+	progress.End()
+	warn(command, append(c.Warnings(), ineffective.Warnings()...)...)
 	return writer, nil
 }
 
-func describeSnapshot(out io.Writer, writer *snapshot.Writer, cluster *live.Cluster, dir string, configured bool) {
-	fmt.Fprintf(out, "Saved cluster %s (Kubernetes %s) to %s:\n", display.Printable(cluster.Name), writer.Kubernetes, display.Printable(dir))
+func describeSnapshot(out io.Writer, writer *snapshot.Writer, name, dir string, configured bool) {
+	fmt.Fprintf(out, "Saved cluster %s (Kubernetes %s) to %s:\n", display.Printable(name), writer.Kubernetes, display.Printable(dir))
 	for _, kind := range slices.Sorted(maps.Keys(writer.Kinds)) {
 		fmt.Fprintf(out, "%6d  %s\n", writer.Kinds[kind], display.Printable(kind))
 	}
@@ -109,6 +118,6 @@ func describeSnapshot(out io.Writer, writer *snapshot.Writer, cluster *live.Clus
 			display.Count(writer.Secrets, "Secret that is a param", "Secrets that are params"))
 	}
 	if !configured {
-		fmt.Fprintf(out, "Use it with --snapshot, or with `snapshot: %s` in %s.\n", display.Printable(dir), config.FileName)
+		fmt.Fprintf(out, "Use it with --snapshot, or with `snapshot: %s` in %s.\n", display.Printable(dir), settings.FileName)
 	}
 }

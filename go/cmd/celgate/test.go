@@ -1,7 +1,6 @@
 package main
 
 import (
-	"context"
 	"fmt"
 	"regexp"
 	"runtime"
@@ -10,15 +9,16 @@ import (
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/apiserver"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/display"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/findings"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/report"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/settings"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/suite"
-	"github.com/celgate/celgate/go/cmd/celgate/internal/verdict"
 )
 
-func newTestCommand() *cobra.Command {
-	var cluster verdict.Cluster
-	var output, only string
-	var update, showCoverage bool
+func newTestCommand(s *settings.Settings) *cobra.Command {
+	run := &suite.Run{}
+	var only string
+	var showCoverage bool
 	command := &cobra.Command{
 		Use:   "test [DIR...]",
 		Short: "Test policies against expectations in " + suite.FileName,
@@ -41,76 +41,86 @@ func newTestCommand() *cobra.Command {
     pods: true                         # the expectation is about the Pod
     stored: expected/pod.yaml          # the whole object, exactly; --update writes it
 
+The version of Kubernetes comes from celgate.yaml. So do the policies and the other objects, for a suite that names none.
+
 The exit status is 0 if all tests pass, 1 if any fails, and 2 if they cannot run.`,
 		Example: `  celgate test
   celgate test -p policies/ tests/
   celgate test -o junit >report.xml`,
-		RunE: func(command *cobra.Command, args []string) error {
-			if len(args) == 0 {
-				args = []string{"."}
-			}
-			out, err := report.New(output, command.OutOrStdout(), colour())
-			if err != nil {
-				return err
-			}
-			results := &testResults{}
-			run := &suite.Run{Cluster: cluster, Update: update, Notes: command.ErrOrStderr(), Report: func(r report.Result) error {
-				if update && r.Outcome == suite.Failed {
-					return nil
-				}
-				results.add(r.Outcome)
-				return out.Add(r)
-			}}
-			if only != "" {
-				if run.Only, err = regexp.Compile(only); err != nil {
-					return fmt.Errorf("--run: %w", err)
-				}
+		RunE: func(command *cobra.Command, args []string) (err error) {
+			if run.Only, err = regexp.Compile(only); err != nil {
+				return fmt.Errorf("--run: %w", err)
 			}
 			if showCoverage {
 				run.Coverage = &suite.Coverage{}
 			}
-			if err := runSuites(command.Context(), run, args); err != nil {
+			if err := resolveForPolicies(command, s, args); err != nil {
 				return err
 			}
-			if results.total() == 0 && !update {
-				return fmt.Errorf("--run=%s matches no test", only)
-			}
-			if run.Coverage != nil {
-				if err := run.Coverage.Write(command.ErrOrStderr()); err != nil {
-					return err
-				}
-			}
-			if results.VersionInfo = apiserver.DescribeVersion(); update || lacksSummary(output) {
-				fmt.Fprint(command.ErrOrStderr(), results.VersionText())
-			}
-			if !update {
-				if err := out.Close(results); err != nil {
-					return err
-				}
-			}
-			return results.status()
+			return runTests(command, s, run)
 		},
 	}
 	flags := command.Flags()
-	flags.StringArrayVarP(&cluster.Policies, "policies", "p", nil,
+	s.Connection.AddFlags(flags)
+	s.AddConfigFlags(flags)
+	s.AddBuildFlags(flags)
+	s.AddOutputFlag(flags, report.Formats...)
+	flags.StringArrayVarP(&s.Policies, "policies", "p", nil,
 		"File or directory with policies to add to those that the tests name, or \"cluster\" to read them from the cluster")
-	flags.StringArrayVarP(&cluster.With, "with", "w", nil, "File or directory with other existing objects, or \"cluster\" to read them from the cluster")
-	cluster.Connection.AddFlags(flags)
+	flags.StringArrayVarP(&s.With, "with", "w", nil, "File or directory with other existing objects, or \"cluster\" to read them from the cluster")
 	flags.StringVar(&only, "run", "", "Run only the tests whose names match this regular expression")
-	flags.BoolVar(&update, "update", false, "Write the actual results into the test files as expectations, instead of comparing them")
+	flags.BoolVar(&run.Update, "update", false, "Rewrite the expectations of the tests that fail, so that they pass")
 	flags.BoolVar(&showCoverage, "coverage", false, "Print the policies and expression results that no test covers to stderr")
-	flags.StringVarP(&output, "output", "o", "text", "Output format. One of: text, json, junit, sarif, github")
 	return command
 }
 
-// runSuites runs the tests of directories.
-func runSuites(ctx context.Context, run *suite.Run, paths []string) error {
-	suites, err := suite.Find(paths)
+func runTests(command *cobra.Command, s *settings.Settings, run *suite.Run) error {
+	out, err := newReport(command, s)
 	if err != nil {
 		return err
 	}
-	for _, s := range suites {
-		if err := run.Suite(ctx, s); err != nil {
+	results := &testResults{}
+	run.Notes = command.ErrOrStderr()
+	run.Report = func(r report.Result) error {
+		if run.Update && r.Outcome == suite.Failed {
+			return nil
+		}
+		results.add(r.Outcome)
+		return out.Add(r)
+	}
+	if err := runSuites(command, s, run); err != nil {
+		return err
+	}
+	if results.total() == 0 && !run.Update {
+		return fmt.Errorf("--run=%s matches no test", run.Only)
+	}
+	if run.Coverage != nil {
+		if err := run.Coverage.Write(command.ErrOrStderr()); err != nil {
+			return fmt.Errorf("writing the coverage: %w", err)
+		}
+	}
+	results.VersionInfo = apiserver.DescribeVersion()
+	if run.Update || lacksSummary(s.Output) {
+		fmt.Fprint(command.ErrOrStderr(), results.VersionText())
+	}
+	if !run.Update {
+		if err := out.Close(results); err != nil {
+			return fmt.Errorf("writing the summary: %w", err)
+		}
+	}
+	return results.status()
+}
+
+func runSuites(command *cobra.Command, s *settings.Settings, run *suite.Run) error {
+	suites, warnings, err := suite.Find(s.Files, s.Paths)
+	if err != nil {
+		return err
+	}
+	warn(command, warnings...)
+	run.Pipeline = newPipeline(command, s)
+	defer run.Pipeline.Close()
+	for _, path := range suites {
+		if err := run.Suite(command.Context(), path); err != nil {
 			return err
 		}
 		runtime.GC() // frees the suite's policies in the core, whose memory the collector does not count
@@ -143,9 +153,9 @@ func (r *testResults) total() int { return r.Passed + r.Failed + r.Broken }
 func (r *testResults) status() error {
 	switch {
 	case r.Broken > 0:
-		return exitStatus(exitUndecided)
+		return exit(findings.Incomplete)
 	case r.Failed > 0:
-		return exitStatus(exitDenied)
+		return exit(findings.Failed)
 	}
 	return nil
 }

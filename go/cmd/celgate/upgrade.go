@@ -6,18 +6,16 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/celgate/celgate/go/cmd/celgate/internal/display"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/files"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/findings"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/kubeversion"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/live"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/report"
-	"github.com/celgate/celgate/go/cmd/celgate/internal/upgrade"
-	"github.com/celgate/celgate/go/cmd/celgate/internal/upgrade/sides"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/settings"
 )
 
-// newUpgradeCommand takes the flag --kubernetes, of which --from is another name.
-func newUpgradeCommand(from *versionFlag) *cobra.Command {
+func newUpgradeCommand(s *settings.Settings) *cobra.Command {
 	var options upgradeOptions
-	in := &inputs{}
-	var to versionFlag
-	var output, failOn string
 	var all bool
 	command := &cobra.Command{
 		Use:   "upgrade [--from VERSION] --to VERSION [-p POLICIES] [FILE...]",
@@ -26,9 +24,11 @@ func newUpgradeCommand(from *versionFlag) *cobra.Command {
 messages, mutations, policies that no longer compile or are no longer served, and costs that come close to a limit.
 
 Objects come from files, directories or standard input ("-") as for check, with kustomizations, charts and celgate.yaml,
-and from the test suites among them. Without FILE they come from the cluster as for audit, unless only files are named
-with -p. The Pods of workloads in files are compared, too. Policies are also tried on the typical objects of lint.
-Nothing is written to a cluster.
+and from the test suites among them. The Pods of workloads in files are compared, too. Policies are also tried on the
+typical objects of lint.
+
+Without FILE and -p, the directory of celgate.yaml is compared. Without that file, or with -p cluster, --context or -A,
+the objects come from the cluster as for audit. Nothing is written to a cluster.
 
 The exit status is 0 if no decision changes, 1 if any does, and 2 if that cannot be told.`,
 		Example: `  celgate upgrade --to 1.37
@@ -37,78 +37,99 @@ The exit status is 0 if no decision changes, 1 if any does, and 2 if that cannot
   celgate upgrade --to 1.37 -p policies/ --context staging`,
 		RunE: func(command *cobra.Command, args []string) error {
 			switch {
-			case to.minor == 0:
+			case options.to == 0:
 				return errors.New("specify the new version with --to")
 			case command.Flags().Changed("from") && command.Flags().Changed("kubernetes"):
 				return errors.New("--from and --kubernetes are the same flag: give only one")
-			case all && in.cluster.Namespace != "":
+			case all && s.Namespace != "":
 				return errors.New("--namespace and --all-namespaces are mutually exclusive")
-			case failOn != "deny" && failOn != "warn":
-				return fmt.Errorf("--fail-on=%s must be deny or warn", failOn)
 			}
-			var err error
-			in.cluster.Stdin = command.InOrStdin()
-			if len(in.files.flag)+len(args)+len(in.configFile)+len(in.exclude) > 0 {
-				if options.Paths, err = in.resolve(command, args); err != nil {
-					return err
-				}
-			}
-			in.request.Pods = true
-			options.To = to.minor
-			options.Cluster = in.cluster
-			options.Request = in.request
-			summary, err := writeChanges(command, &options, output)
-			switch {
-			case err != nil:
+			if err := resolve(command, s, args); err != nil {
 				return err
-			case summary.Decisions > 0:
-				return exitStatus(exitDenied)
-			case summary.Unknown > 0:
-				return exitStatus(exitUndecided)
-			case summary.Risks > 0 && failOn == "warn":
-				return exitStatus(exitDenied)
 			}
-			return nil
+			if err := options.chooseObjects(s, all); err != nil {
+				return err
+			}
+			return writeChanges(command, s, options)
 		},
 	}
 	flags := command.Flags()
-	flags.Var(from, "from", "The current version, like --kubernetes. Defaults to that of celgate.yaml, the snapshot or the cluster, or the one before --to")
-	flags.Var(&to, "to", "The new version, such as 1.37")
-	in.addFlags(flags)
+	flags.Var((*settings.Version)(&s.Kubernetes), "from",
+		"The current version, like --kubernetes. Defaults to that of celgate.yaml, the snapshot or the cluster, or the one before --to")
+	flags.Var((*settings.Version)(&options.to), "to", "The new version, such as 1.37")
+	s.AddPipelineFlags(flags)
+	s.AddOutputFlag(flags, report.Formats...)
 	flags.Lookup("namespace").Usage = "Namespace for objects that specify none. Of a cluster's objects, compare only those in this namespace"
 	flags.BoolVarP(&all, "all-namespaces", "A", false, "Of a cluster's objects, compare all. This is the default")
-	flags.StringSliceVar(&options.Kinds, "kinds", nil, "Of a cluster's objects, compare only these resources, such as deployments.apps,pods")
-	flags.StringVarP(&output, "output", "o", "text", "Output format. One of: text, json, junit, sarif, github")
-	flags.StringVar(&failOn, "fail-on", "deny", "When to exit with status 1: \"deny\" if a decision changes, \"warn\" also for other changes except messages")
+	flags.StringSliceVar(&options.kinds, "kinds", nil, "Of a cluster's objects, compare only these resources, such as deployments.apps,pods")
+	flags.StringVar(&s.FailOn, "fail-on", s.FailOn, "When to exit with status 1: \"deny\" if a decision changes, \"warn\" also for other changes except messages")
 	return command
 }
 
-func writeChanges(command *cobra.Command, options *upgradeOptions, output string) (*upgrade.Summary, error) {
-	if err := options.Request.Validate(); err != nil {
-		return nil, err
+// upgradeOptions are what only upgrade has.
+type upgradeOptions struct {
+	to kubeversion.Minor
+	// ofCluster is true if the objects come from the real cluster. kinds limits them, as in audit.
+	ofCluster bool
+	kinds     []string
+}
+
+// chooseObjects decides whether the objects are those of files or of the real cluster.
+func (o *upgradeOptions) chooseObjects(s *settings.Settings, allNamespaces bool) error {
+	namesCluster := s.IsLive() || s.Connection.IsSet()
+	hasPolicyFlag := len(s.Policies) > 0 && !s.IsFromFile("policies")
+	selectsObjects := allNamespaces || len(o.kinds) > 0
+	switch {
+	case len(s.Paths) > 0, hasPolicyFlag && !namesCluster:
+	case s.File != "" && !namesCluster && !selectsObjects:
+		s.Paths = []string{files.Relative(files.Canonical("."), s.Scope)}
+	case s.Snapshot == "" || s.IsFromFile("snapshot"):
+		o.ofCluster = true
 	}
-	out, err := report.New(output, command.OutOrStdout(), colour())
-	if err != nil {
-		return nil, err
+	if !o.ofCluster && len(o.kinds) > 0 {
+		return errors.New("--kinds selects objects of a cluster, and does not work with files")
 	}
-	changes, summary, err := runUpgrade(command.Context(), *options, display.NewProgress(command.ErrOrStderr(), stderrIsTerminal()))
+	if o.ofCluster && s.IsFromFile("namespace") {
+		s.Namespace = "" // it is a default for manifests, and no selection
+	}
+	if o.ofCluster && s.IsFromFile("policies") {
+		s.Policies = []string{live.Path} // those of the repository may not be deployed yet
+	}
+	if o.ofCluster || s.Connection.IsSet() && !s.IsLive() {
+		s.UseCluster()
+	}
+	return nil
+}
+
+func writeChanges(command *cobra.Command, s *settings.Settings, options upgradeOptions) error {
+	out, err := newReport(command, s)
 	if err != nil {
-		return nil, err
+		return err
+	}
+	p := newPipeline(command, s)
+	changes, summary, err := runUpgrade(command.Context(), p, options)
+	p.Close()
+	if err != nil {
+		return err
 	}
 	for _, change := range changes {
 		if err := out.Add(change.Result(summary.From, summary.To)); err != nil {
-			return nil, err
+			return fmt.Errorf("writing the report: %w", err)
 		}
 	}
-	if lacksSummary(output) {
+	if lacksSummary(s.Output) {
 		fmt.Fprint(command.ErrOrStderr(), summary.Notes())
 	}
-	return summary, out.Close(summary)
-}
-
-// newSideCommand returns the command that upgrade starts for the new version.
-func newSideCommand() *cobra.Command {
-	return &cobra.Command{Use: sides.Command, Hidden: true, RunE: func(command *cobra.Command, _ []string) error {
-		return sides.Serve(command.Context(), command.InOrStdin(), command.OutOrStdout())
-	}}
+	if err := out.Close(summary); err != nil {
+		return fmt.Errorf("writing the summary: %w", err)
+	}
+	switch {
+	case summary.Decisions > 0:
+		return exit(findings.Failed)
+	case summary.Unknown > 0:
+		return exit(findings.Incomplete)
+	case summary.Risks > 0 && s.FailOn == settings.FailOnWarn:
+		return exit(findings.Failed)
+	}
+	return nil
 }

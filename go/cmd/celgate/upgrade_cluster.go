@@ -9,44 +9,44 @@ import (
 	"k8s.io/apiserver/pkg/authentication/user"
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/audit"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/deployer/kubectl"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/lint"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/live"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/manifests"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/settings"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/upgrade/sides"
-	"github.com/celgate/celgate/go/cmd/celgate/internal/verdict"
 )
 
 // compareCluster sends the objects of a cluster as audit does: as updates without a change, and as if they were created again.
-func (u *upgradeRun) compareCluster(ctx context.Context, o *upgradeOptions) error {
-	u.progress.Say("reading policies")
-	if err := u.load(ctx, &o.Cluster, nil); err != nil {
+func (u *upgradeRun) compareCluster(ctx context.Context) error {
+	u.Progress.Say("reading policies")
+	if _, err := u.load(ctx, u.Settings, kubectl.PlainFiles(nil)); err != nil {
 		return err
 	}
-	u.warnAboutInputs()
-	cluster := u.pair.Checker().Live()
+	cluster := u.pair.Cluster().Live()
 	known, err := cluster.Resources(ctx)
 	if err != nil {
 		return err
 	}
-	targets, _, err := audit.Targets(ctx, cluster, u.pair.Checker().Server(), audit.Options{Namespace: o.Cluster.Namespace, Kinds: o.Kinds})
+	targets, _, err := audit.Targets(ctx, cluster, u.pair.Cluster().Server(), audit.Options{Namespace: u.Settings.Namespace, Kinds: u.kinds})
 	if err != nil {
 		return err
 	}
 	u.comparison.MarkObjects()
-	u.warnAboutUser(&o.Request)
+	u.warnAboutUser()
 	for _, t := range targets {
 		work := &sides.Call{SkipMutations: !t.Mutated}
 		for _, resource := range known.Equivalent.EquivalentResourcesFor(t.GroupVersionResource, "") {
 			work.Equivalents = append(work.Equivalents, sides.Equivalent{Resource: resource, Kind: known.Equivalent.KindFor(resource, "")})
 		}
-		for page, err := range cluster.Pages(ctx, t.Resource, live.Selection{Namespace: o.Cluster.Namespace}, false) {
+		for page, err := range cluster.Pages(ctx, t.Resource, live.Selection{Namespace: u.Settings.Namespace}, false) {
 			if live.IsTimeout(err) {
 				return err
 			} else if err != nil {
 				cluster.Add(err)
 				break
 			}
-			work.Admissions = admissionsOf(t, &page, &o.Request)
+			work.Admissions = admissionsOf(t, &page, &u.Settings.Request)
 			if err := u.compare(ctx, work); err != nil {
 				return err
 			}
@@ -58,7 +58,7 @@ func (u *upgradeRun) compareCluster(ctx context.Context, o *upgradeOptions) erro
 	return nil
 }
 
-func admissionsOf(t *audit.Target, page *live.Page, request *verdict.Request) (all []lint.Request) {
+func admissionsOf(t *audit.Target, page *live.Page, request *settings.Request) (all []lint.Request) {
 	var sender *user.DefaultInfo
 	if request.User != "" {
 		sender = &user.DefaultInfo{Name: request.User, Groups: append(slices.Clone(request.Groups), user.AllAuthenticated)}
@@ -77,7 +77,7 @@ func (u *upgradeRun) checkLiveWebhooks(ctx context.Context) error {
 	if !u.current.live || !u.comparison.AffectsWebhooks() {
 		return nil
 	}
-	return u.pair.Checker().Live().Each(ctx, live.Webhooks, func(object *unstructured.Unstructured) error {
+	return u.pair.Cluster().Live().Each(ctx, live.Webhooks, func(object *unstructured.Unstructured) error {
 		u.comparison.CheckWebhooks(&manifests.Document{Place: manifests.Place{File: live.Path}, Object: object})
 		return nil
 	})

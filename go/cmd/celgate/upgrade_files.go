@@ -3,117 +3,123 @@ package main
 import (
 	"context"
 	"fmt"
-	"iter"
 	"path/filepath"
+	"slices"
 	"strings"
 
+	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/deployer/kubectl"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/deployment"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/findings"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/manifests"
-	"github.com/celgate/celgate/go/cmd/celgate/internal/repository"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/pipeline"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/upgrade"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/upgrade/sides"
-	"github.com/celgate/celgate/go/cmd/celgate/internal/verdict"
 )
 
 // comparePaths compares the suites among the paths, and then what check finds in them, except for the suites' objects.
-func (u *upgradeRun) comparePaths(ctx context.Context, o *upgradeOptions) error {
-	r, err := repository.Open(ctx, o.Paths, nil, o.Cluster.Texts, o.Cluster.Repository)
+func (u *upgradeRun) comparePaths(ctx context.Context) error {
+	content, err := u.Find()
 	if err != nil {
 		return err
 	}
-	defer r.Close()
-	used, err := u.compareSuites(ctx, r, &o.Cluster)
+	used, err := u.compareSuites(ctx, content)
 	if err != nil {
 		return err
 	}
-	var checked, others []manifests.Source
-	for _, source := range r.Files {
-		hasPolicies, isUsed := used[filepath.Clean(source.Name)]
-		if hasPolicies || !isUsed {
-			checked = append(checked, source)
-		}
-		if !isUsed {
-			others = append(others, source)
-		}
-	}
-	if len(others) == 0 && len(used) > 0 && !r.HasTargets() {
+	plain, hasOwnObjects := plainFiles(content, used)
+	if !hasOwnObjects && !content.HasBuilds() && len(used) > 0 {
+		u.comparison.Warn(content.Repository.Account().Unread()...)
 		return nil
 	}
-	if err := u.load(ctx, &o.Cluster, checked); err != nil {
+	if !hasOwnObjects && !content.HasBuilds() && len(u.Settings.Paths) > 0 && !u.Settings.IsFromFile("policies") && u.Settings.Snapshot == "" {
+		return fmt.Errorf("no objects in %s", strings.Join(u.Settings.Paths, ", "))
+	}
+	deployed, err := u.load(ctx, u.Settings, plain)
+	if err != nil {
 		return err
 	}
-	if err := u.compareEntries(ctx, r, manifests.All(others), &o.Request); err != nil {
+	summary := findings.NewSummary(u.Settings)
+	u.compareDeployed(slices.DeleteFunc(deployed, func(d sides.Deployed) bool { return d.Verdict.Entry.Excluded }), summary)
+	if err := u.compareBuilds(ctx, content, summary); err != nil {
 		return err
 	}
-	if len(o.Paths) > 0 && len(used) == 0 && !r.HasTargets() && len(manifests.Skipped(r.Files)) == len(r.Files) {
-		return fmt.Errorf("no objects in %s", strings.Join(o.Paths, ", "))
+	account := content.Repository.Account()
+	summary.Finish(account, nil)
+	for _, line := range summary.UncheckedLines() {
+		u.comparison.Warn("not compared: " + line)
 	}
-	if err := u.compareTargets(ctx, r, o); err != nil {
-		return err
-	}
-	u.warnAboutInputs()
-	u.comparison.Warn(r.Warnings()...)
-	u.warnAboutUser(&o.Request)
+	u.comparison.Warn(append(summary.ScopeWarnings(), account.Warnings...)...)
+	u.warnAboutUser()
 	return nil
 }
 
-// compareTargets compares each overlay and release with its own objects in place.
-func (u *upgradeRun) compareTargets(ctx context.Context, r *repository.Repository, o *upgradeOptions) error {
+// plainFiles reads the plain files, as the sides read none. Of the suites' files, it has those with policies as excluded
+// entries, which are in force but not sent. hasOwnObjects is true if there are other entries.
+func plainFiles(content *pipeline.Content, used map[string]bool) (plain *deployment.Deployment, hasOwnObjects bool) {
+	plain = kubectl.PlainFiles(nil)
+	for _, source := range content.Plain.Files {
+		hasPolicies, isUsed := used[filepath.Clean(source.Name)]
+		if isUsed && !hasPolicies {
+			continue
+		}
+		for document, err := range source.Documents(nil) {
+			entry := deployment.NewEntry(document, err)
+			entry.Excluded = isUsed
+			entry.Followed = err == nil && content.Followed[document.Place]
+			plain.Entries = append(plain.Entries, entry)
+			hasOwnObjects = hasOwnObjects || !isUsed
+		}
+	}
+	return plain, hasOwnObjects
+}
+
+// compareBuilds compares each overlay and release with its own objects in place.
+func (u *upgradeRun) compareBuilds(ctx context.Context, content *pipeline.Content, summary *findings.Summary) error {
 	outside := u.current
-	for target := range r.Targets(u.pair.Checker().Describe()) {
-		work := &sides.Call{}
-		for _, entry := range target.Entries {
-			if entry.Err == nil {
-				work.Target = append(work.Target, entry.Document)
-			}
+	for d := range content.Build(ctx, u.pair.Cluster()) {
+		scope := newUpgradeScope(d.Name, outside.live)
+		scope.add(outside.documents...)
+		deployed, err := u.enter(ctx, scope, nil, d)
+		if err != nil {
+			return fmt.Errorf("deploying %s: %w", d.Name, err)
 		}
-		if work.Target != nil {
-			scope := newUpgradeScope(target.Name, outside.live)
-			scope.add(outside.documents...)
-			if err := u.enter(ctx, scope, work, target.All); err != nil {
-				return fmt.Errorf("loading %s: %w", target.Name, err)
-			}
-		}
-		if err := u.compareEntries(ctx, r, target.All, &o.Request); err != nil {
-			return err
-		}
+		u.compareDeployed(deployed, summary)
+		u.warnAboutInputs()
+		u.warnAboutUser()
 	}
 	return nil
 }
 
-// documentsPerCall bounds the size of a call to the sides.
-const documentsPerCall = 64
-
-func (u *upgradeRun) compareEntries(ctx context.Context, r *repository.Repository, entries iter.Seq2[*manifests.Document, error], request *verdict.Request) error {
-	work := &sides.Call{Request: request}
-	for document, err := range entries {
-		if err != nil {
-			v := verdict.OfError(err)
-			if v == nil {
-				return err
-			}
+// compareDeployed compares the objects of a deployment. The summary gets those that the comparison does not report as unknown.
+func (u *upgradeRun) compareDeployed(deployed []sides.Deployed, summary *findings.Summary) {
+	for _, d := range deployed {
+		v := d.Verdict
+		if v.Decision != cluster.Undecided {
+			summary.Add(v)
+		}
+		switch {
+		case v.Entry.Failure != nil:
 			u.comparison.AddUnknown(v.Place, v.Object(), v.Message, "")
-			continue
-		}
-		if r.IsExcluded(document) || u.pair.Checker().Skips(document.Object) {
+		case v.Decision == cluster.Skipped:
 			u.comparison.Skip()
-			continue
-		}
-		u.current.noteShadowed(document)
-		existing := u.current.find(documentKeyOf(document))
-		isPolicy := verdict.IsPolicyOrBinding(document.Object)
-		isLoaded := existing != nil && existing.Place == document.Place
-		if isPolicy && isLoaded {
-			continue
-		}
-		if !isPolicy && !isLoaded && !u.current.hasParamKind(document) {
-			u.comparison.MarkObjects()
-		}
-		work.Documents = append(work.Documents, document)
-		if len(work.Documents) == documentsPerCall {
-			if err := u.compare(ctx, work); err != nil {
-				return err
-			}
-			work.Documents = nil
+		default:
+			u.compareObject(v.Entry.Document, d.Request)
 		}
 	}
-	return u.compare(ctx, work)
+	summary.EndDeployment(u.current.name, u.pair.Cluster().Server().Policies(), nil)
+}
+
+func (u *upgradeRun) compareObject(document *manifests.Document, request upgrade.Request) {
+	u.current.noteShadowed(document)
+	existing := u.current.find(documentKeyOf(document))
+	isPolicy := cluster.IsPolicyOrBinding(document.Object)
+	isLoaded := existing != nil && existing.Place == document.Place
+	if isPolicy && isLoaded {
+		return // checkManifests has compared it
+	}
+	if !isPolicy && !isLoaded && !u.current.hasParamKind(document) {
+		u.comparison.MarkObjects()
+	}
+	u.compareRequest(request)
 }

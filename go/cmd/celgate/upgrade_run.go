@@ -5,97 +5,64 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"slices"
-	"strings"
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/apiserver"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/display"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/kubeversion"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/live"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/manifests"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/pipeline"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/policyset"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/settings"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/snapshot"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/upgrade"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/upgrade/sides"
-	"github.com/celgate/celgate/go/cmd/celgate/internal/verdict"
 )
-
-// upgradeOptions select what is compared.
-type upgradeOptions struct {
-	// To is the new version. The old one is the selected version, or the cluster's, or the one before To.
-	To      kubeversion.Minor
-	Cluster verdict.Cluster
-	Request verdict.Request
-	// Paths are files and directories with objects, policies and test suites.
-	Paths []string
-	// Kinds limits the objects that are read from a cluster, as in audit.
-	Kinds []string
-}
 
 // upgradeRun sends the inputs to both sides, and passes their answers to the comparison.
 type upgradeRun struct {
+	*pipeline.Pipeline
+	upgradeOptions
 	comparison *upgrade.Comparison
 	pair       *sides.Pair
-	progress   *display.Progress
 	// scopes are all scopes so far, and current is the one that the sides have.
 	scopes   []*upgradeScope
 	current  *upgradeScope
-	texts    manifests.Texts
 	locators map[string]*manifests.Locator
 }
 
 // runUpgrade returns the changes, the most serious first.
-func runUpgrade(ctx context.Context, o upgradeOptions, progress *display.Progress) (changes []*upgrade.Change, summary *upgrade.Summary, err error) {
-	defer progress.End()
-	cluster := &o.Cluster
-	cluster.PoliciesOnly = len(o.Paths) == 0 && (len(cluster.Policies) == 0 || cluster.IsLive() || cluster.Connection.IsSet())
-	ofCluster := cluster.PoliciesOnly
-	if ofCluster || cluster.Connection.IsSet() && !cluster.IsLive() {
-		cluster.With = append(cluster.With, live.Path)
-		if len(cluster.Policies) == 0 {
-			cluster.Policies = []string{live.Path}
-		}
-	}
-	if !ofCluster && len(o.Kinds) > 0 {
-		return nil, nil, errors.New("--kinds selects objects of a cluster, and does not work with files")
-	}
-	assumed := !kubeversion.IsSelected() && !cluster.IsLive() && cluster.Snapshot == ""
-	if cluster.Texts, err = manifests.ReadPipes(slices.Concat(o.Paths, cluster.Policies, cluster.With, cluster.Old), cluster.Stdin); err != nil {
+func runUpgrade(ctx context.Context, p *pipeline.Pipeline, o upgradeOptions) (changes []*upgrade.Change, summary *upgrade.Summary, err error) {
+	s := p.Settings
+	assumed := !kubeversion.IsSelected() && !s.IsLive() && s.Snapshot == ""
+	if err := selectOldVersion(ctx, s, o.to); err != nil {
 		return nil, nil, err
 	}
-	if err := selectOldVersion(ctx, cluster, o.To); err != nil {
-		return nil, nil, err
-	}
-	u := &upgradeRun{
-		comparison: upgrade.New(kubeversion.Current(), o.To), progress: progress,
-		texts: cluster.Texts, locators: map[string]*manifests.Locator{},
-	}
+	u := &upgradeRun{Pipeline: p, upgradeOptions: o, comparison: upgrade.New(kubeversion.Current(), o.to), locators: map[string]*manifests.Locator{}}
 	if assumed {
 		u.comparison.Note(fmt.Sprintf("the old version is assumed to be %s. Select another with --from", kubeversion.Current()))
 	}
-	u.pair, err = sides.Start(ctx, o.To, func(d *manifests.Document) { u.current.add(d) })
-	if err != nil {
-		return nil, nil, fmt.Errorf("starting the process for Kubernetes %s: %w", o.To, err)
-	}
+	u.pair = sides.NewPair(o.to, s.Workers, func(d *manifests.Document) { u.current.add(d) })
 	defer u.pair.Close()
-	if err := u.compareAll(ctx, &o); err != nil {
+	if err := u.compareAll(ctx); err != nil {
 		return nil, nil, err
 	}
 	changes, summary = u.comparison.Finish()
 	return changes, summary, nil
 }
 
-func (u *upgradeRun) compareAll(ctx context.Context, o *upgradeOptions) error {
+func (u *upgradeRun) compareAll(ctx context.Context) error {
 	compareObjects := u.comparePaths
-	if o.Cluster.PoliciesOnly {
+	if u.ofCluster {
 		compareObjects = u.compareCluster
 	}
-	if err := compareObjects(ctx, o); err != nil {
+	if err := compareObjects(ctx); err != nil {
 		return err
 	}
 	if err := u.addShadowedScopes(ctx); err != nil {
 		return err
 	}
-	if u.comparison.IsEmpty() && !o.Cluster.IsLive() {
+	if u.comparison.IsEmpty() && !u.Settings.IsLive() {
 		return errors.New("there are no policies to compare. Pass them with -p FILE or -p cluster")
 	}
 	if apiserver.Engine() == "upstream" {
@@ -105,19 +72,19 @@ func (u *upgradeRun) compareAll(ctx context.Context, o *upgradeOptions) error {
 	return u.compareTypical(ctx)
 }
 
-func selectOldVersion(ctx context.Context, cluster *verdict.Cluster, to kubeversion.Minor) error {
+func selectOldVersion(ctx context.Context, s *settings.Settings, to kubeversion.Minor) error {
 	switch {
 	case kubeversion.IsSelected():
-	case cluster.Snapshot != "":
-		saved, err := snapshot.Read(cluster.Snapshot)
+	case s.Snapshot != "":
+		saved, err := snapshot.Read(s.Files, s.Snapshot)
 		if err != nil {
 			return err
 		}
 		if err := kubeversion.Select(cmp.Or(saved.Emulated, saved.Kubernetes)); err != nil {
 			return err
 		}
-	case cluster.IsLive():
-		connected, err := live.Connect(cluster.Connection)
+	case s.IsLive():
+		connected, err := live.Connect(s.Connection)
 		if err != nil {
 			return err
 		}
@@ -152,22 +119,28 @@ func (u *upgradeRun) compare(ctx context.Context, work *sides.Call) error {
 		return err
 	}
 	for _, r := range requests {
-		r.Place.File = cmp.Or(r.Place.File, live.Path)
-		r.Live = u.current.live
-		u.current.Compare(r)
+		u.compareRequest(r)
 	}
-	u.progress.Objects("compared", int64(u.comparison.Requests()), 0)
 	return nil
 }
 
-// warnAboutInputs passes on the warnings about the sides' cluster. A policy without a binding is still compared.
-// The checker has its warnings only as text.
-func (u *upgradeRun) warnAboutInputs() {
-	u.comparison.Warn(slices.DeleteFunc(u.pair.Checker().Warnings(), func(warning string) bool { return strings.HasPrefix(warning, verdict.UnboundWarning) })...)
+func (u *upgradeRun) compareRequest(r upgrade.Request) {
+	r.Place.File = cmp.Or(r.Place.File, live.Path)
+	r.Live = u.current.live
+	u.current.Compare(r)
+	u.Progress.Objects("compared", int64(u.comparison.Requests()), 0)
 }
 
-func (u *upgradeRun) warnAboutUser(request *verdict.Request) {
-	if readers := u.pair.Checker().Server().ReadingUser(); len(readers) > 0 && request.User == "" && u.comparison.HasObjects() {
+// warnAboutInputs passes on the warnings about the sides' cluster.
+func (u *upgradeRun) warnAboutInputs() {
+	var ineffective policyset.Ineffective
+	ineffective.Add(u.pair.Cluster().Server().Policies())
+	ineffective.Unbound = nil // they are still compared
+	u.comparison.Warn(append(u.pair.Cluster().Warnings(), ineffective.Warnings()...)...)
+}
+
+func (u *upgradeRun) warnAboutUser() {
+	if readers := u.pair.Cluster().Server().ReadingUser(); len(readers) > 0 && u.Settings.Request.User == "" && u.comparison.HasObjects() {
 		u.comparison.Warn("objects are sent by an administrator, and these policies depend on the user. Select another with --as: " + display.Names(readers))
 	}
 }

@@ -3,19 +3,21 @@ package main
 import (
 	"context"
 	"fmt"
-	"iter"
 	"slices"
 	"strings"
 
 	v1 "k8s.io/api/admissionregistration/v1"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
+	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/deployment"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/lint"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/manifests"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/policyset"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/repository"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/settings"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/upgrade"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/upgrade/sides"
-	"github.com/celgate/celgate/go/cmd/celgate/internal/verdict"
 )
 
 // upgradeScope has the objects that exist together: those of a cluster, a suite, the plain files, an overlay or a release.
@@ -41,7 +43,7 @@ type documentKey struct {
 
 func documentKeyOf(d *manifests.Document) documentKey {
 	key := documentKey{kind: d.Object.GroupVersionKind().GroupKind(), name: d.Object.GetName()}
-	if !verdict.IsPolicyOrBinding(d.Object) { // kustomize may give these a namespace, which the server ignores
+	if !cluster.IsPolicyOrBinding(d.Object) { // kustomize may give these a namespace, which the server ignores
 		key.namespace = d.Object.GetNamespace()
 	}
 	return key
@@ -77,60 +79,63 @@ func (s *upgradeScope) hasParamKind(d *manifests.Document) bool {
 	return slices.ContainsFunc(s.policies, func(p *policyset.Policy) bool { return lint.HasParamKind(p, d.Object) })
 }
 
-// load gives both sides a cluster, and makes it the current scope. checked are the files whose objects will be sent.
-func (u *upgradeRun) load(ctx context.Context, cluster *verdict.Cluster, checked []manifests.Source) error {
-	work := &sides.Call{Cluster: cluster}
-	for _, source := range checked {
-		work.Checked = append(work.Checked, source.Name)
+// load gives both sides the cluster of some settings, deploys plain files into it, and makes it the current scope.
+func (u *upgradeRun) load(ctx context.Context, s *settings.Settings, plain *deployment.Deployment) ([]sides.Deployed, error) {
+	existing, err := u.ReadExisting(ctx, s)
+	if err != nil {
+		return nil, &sides.InputError{Text: err.Error()}
 	}
-	scope := newUpgradeScope("", cluster.IsLive())
-	if err := u.enter(ctx, scope, work, manifests.All(checked)); err != nil {
-		return err
+	existing.PoliciesOnly = u.ofCluster
+	u.comparison.Warn(repository.Account{Skipped: existing.Skipped}.Unread()...)
+	scope := newUpgradeScope("", s.IsLive())
+	deployed, err := u.enter(ctx, scope, &existing.Description, plain)
+	if err != nil {
+		return nil, err
 	}
 	// A later -p deliberately overrides an earlier one. The order within a directory is accidental.
-	if len(cluster.Policies) == 1 && !scope.live && cluster.Snapshot == "" {
+	if len(s.Policies) == 1 && !scope.live && s.Snapshot == "" {
 		for _, d := range scope.replaced {
-			if len(cluster.With)+len(cluster.Old) == 0 || verdict.IsPolicyOrBinding(d.Object) {
+			if len(s.With)+len(s.Old) == 0 || cluster.IsPolicyOrBinding(d.Object) {
 				scope.noteShadowed(d)
 			}
 		}
 	}
-	return u.checkLiveWebhooks(ctx)
+	u.warnAboutInputs()
+	return deployed, u.checkLiveWebhooks(ctx)
 }
 
-// enter makes a call that loads objects into a scope, and adds the scope to the comparison. entries are
-// searched for further params.
-func (u *upgradeRun) enter(ctx context.Context, scope *upgradeScope, work *sides.Call, entries iter.Seq2[*manifests.Document, error]) error {
+// enter deploys into a scope on both sides, and adds the scope to the comparison. Unless existing is nil, the sides get a new cluster.
+func (u *upgradeRun) enter(ctx context.Context, scope *upgradeScope, existing *cluster.Description, d *deployment.Deployment) ([]sides.Deployed, error) {
 	inherited := len(scope.documents)
 	u.current = scope
-	if _, _, err := u.pair.Do(ctx, work); err != nil {
-		return err
+	deployed, err := u.pair.Deploy(ctx, &sides.Call{Cluster: existing, Deployment: d, Request: cluster.Request{Request: u.Settings.Request, Pods: true}})
+	if err != nil {
+		return nil, err
 	}
-	scope.policies = u.pair.Checker().Server().Policies().Policies
-	scope.addUnboundParams(entries)
+	scope.policies = u.pair.Cluster().Server().Policies().Policies
+	scope.addUnboundParams(d.Entries)
 	var policies []*upgrade.Policy
 	for _, policy := range scope.policies {
 		described, err := u.describePolicy(policy)
 		if err != nil {
-			return fmt.Errorf("reading policy %s: %w", policy.Name, err)
+			return nil, fmt.Errorf("reading policy %s: %w", policy.Name, err)
 		}
 		policies = append(policies, described)
 	}
-	var err error
 	if scope.Scope, err = u.comparison.NewScope(scope.name, policies); err != nil {
-		return err
+		return nil, err
 	}
 	u.scopes = append(u.scopes, scope)
-	return u.checkManifests(ctx, scope.documents[inherited:])
+	return deployed, u.checkManifests(ctx, scope.documents[inherited:])
 }
 
 // addUnboundParams adds the possible params of policies without a binding, which the sides do not load.
-func (s *upgradeScope) addUnboundParams(entries iter.Seq2[*manifests.Document, error]) {
+func (s *upgradeScope) addUnboundParams(entries []deployment.Entry) {
 	if !slices.ContainsFunc(s.policies, func(p *policyset.Policy) bool { return p.Spec.ParamKind != nil && len(p.Bindings) == 0 }) {
 		return
 	}
-	for d, err := range entries { // compareEntries reports the errors
-		if err == nil && s.hasParamKind(d) && s.find(documentKeyOf(d)) == nil {
+	for _, entry := range entries {
+		if d := entry.Document; d != nil && s.hasParamKind(d) && s.find(documentKeyOf(d)) == nil {
 			s.add(d)
 		}
 	}
@@ -147,17 +152,15 @@ func (u *upgradeRun) describePolicy(policy *policyset.Policy) (*upgrade.Policy, 
 			described.CRDs = append(described.CRDs, lint.Digest(other.Object.Object["spec"]))
 		}
 	}
-	if d.Line == 0 || d.Tool == manifests.Helm {
+	if d.Line == 0 || d.Rendered {
 		return described, nil
 	}
 	if u.locators[d.File] == nil {
-		sources, err := u.texts.Find([]string{d.File}, nil)
+		locator, err := manifests.NewLocator(u.Settings.Files, d.File)
 		if err != nil {
 			return nil, err
 		}
-		if u.locators[d.File], err = manifests.NewLocator(sources[0]); err != nil {
-			return nil, err
-		}
+		u.locators[d.File] = locator
 	}
 	described.Lines = u.locators[d.File].Locate(d)
 	return described, nil
@@ -171,7 +174,7 @@ func (u *upgradeRun) checkManifests(ctx context.Context, documents []*manifests.
 		if strings.HasSuffix(d.Object.GetKind(), "WebhookConfiguration") {
 			u.comparison.CheckWebhooks(d)
 		}
-		if verdict.IsPolicyOrBinding(d.Object) && d.Line > 0 { // a server converts what it has stored
+		if cluster.IsPolicyOrBinding(d.Object) && d.Line > 0 { // a server converts what it has stored
 			policies = append(policies, d)
 			work.Policies = append(work.Policies, d.Object)
 		}

@@ -8,13 +8,14 @@ import (
 	"reflect"
 	"slices"
 
+	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/deployer/kubectl"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/deployment"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/display"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/lint"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/manifests"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/policyset"
-	"github.com/celgate/celgate/go/cmd/celgate/internal/repository"
-	"github.com/celgate/celgate/go/cmd/celgate/internal/upgrade/sides"
-	"github.com/celgate/celgate/go/cmd/celgate/internal/verdict"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/settings"
 )
 
 // noteShadowed records a policy, binding or param that is not in force as it is written.
@@ -24,7 +25,7 @@ func (s *upgradeScope) noteShadowed(d *manifests.Document) {
 		return
 	}
 	takesAsParam := func(p *policyset.Policy) bool { return len(lint.ParamDigests(p, []*manifests.Document{d})) > 0 }
-	if verdict.IsPolicyOrBinding(d.Object) || existing != nil && slices.ContainsFunc(s.policies, takesAsParam) {
+	if cluster.IsPolicyOrBinding(d.Object) || existing != nil && slices.ContainsFunc(s.policies, takesAsParam) {
 		s.shadowed = append(s.shadowed, d)
 	}
 }
@@ -51,13 +52,12 @@ func (u *upgradeRun) addShadowedScope(ctx context.Context, outer, group *upgrade
 	merged := newUpgradeScope(group.name, outer.live)
 	merged.add(outer.documents...)
 	merged.add(group.documents...)
-	target := &repository.Target{}
+	unsent := kubectl.PlainFiles(nil)
 	for _, d := range merged.documents {
-		target.Entries = append(target.Entries, repository.Entry{Document: d})
+		unsent.Entries = append(unsent.Entries, deployment.Entry{Document: d, Excluded: true})
 	}
 	scope := newUpgradeScope(group.name, outer.live)
-	work := &sides.Call{Cluster: &verdict.Cluster{Complete: true}, Target: merged.documents}
-	if err := u.enter(ctx, scope, work, target.All); err != nil {
+	if _, err := u.enter(ctx, scope, &cluster.Description{Cluster: settings.Cluster{Complete: true}}, unsent); err != nil {
 		return err
 	}
 	for _, d := range group.documents {

@@ -6,20 +6,22 @@ import (
 	"path/filepath"
 	"slices"
 
+	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/deployer/kubectl"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/manifests"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/pipeline"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/repository"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/suite"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/upgrade/sides"
-	"github.com/celgate/celgate/go/cmd/celgate/internal/verdict"
 )
 
 // compareSuites returns the files of all suites. The value is true for those with policies, which also apply to other files.
-func (u *upgradeRun) compareSuites(ctx context.Context, r *repository.Repository, cluster *verdict.Cluster) (used map[string]bool, err error) {
+func (u *upgradeRun) compareSuites(ctx context.Context, content *pipeline.Content) (used map[string]bool, err error) {
 	var names []string
-	for _, source := range r.Files {
+	for _, source := range content.Plain.Files {
 		names = append(names, source.Name)
 	}
-	for _, skipped := range r.Skipped() {
+	for _, skipped := range content.Repository.Account().Skipped {
 		if skipped.Reason == repository.NoObjects {
 			names = append(names, skipped.File)
 		}
@@ -31,7 +33,7 @@ func (u *upgradeRun) compareSuites(ctx context.Context, r *repository.Repository
 		}
 		used[filepath.Clean(name)] = false
 		u.comparison.MarkObjects()
-		err := u.compareSuite(ctx, name, *cluster, used)
+		err := u.compareSuite(ctx, name, used)
 		if _, ok := errors.AsType[*sides.InputError](err); ok {
 			u.comparison.AddUnknown(manifests.Place{File: name, Line: 1}, "suite", err.Error(), "")
 		} else if err != nil {
@@ -42,19 +44,18 @@ func (u *upgradeRun) compareSuites(ctx context.Context, r *repository.Repository
 }
 
 // compareSuite sends the requests of a suite, and ignores its expectations. It adds the suite's files to used.
-func (u *upgradeRun) compareSuite(ctx context.Context, path string, cluster verdict.Cluster, used map[string]bool) error {
-	s, err := suite.Load(path)
+func (u *upgradeRun) compareSuite(ctx context.Context, path string, used map[string]bool) error {
+	s, err := suite.Load(u.Settings.Files, path)
 	if err != nil {
 		u.comparison.AddUnknown(manifests.Place{File: path, Line: 1}, "suite", err.Error(), "")
 		return nil
 	}
-	if err := u.load(ctx, s.Cluster(cluster), nil); err != nil {
+	if _, err := u.load(ctx, s.AddTo(*u.Settings), kubectl.PlainFiles(nil)); err != nil {
 		return err
 	}
-	u.warnAboutInputs()
 	use := func(documents []*manifests.Document) {
 		for _, d := range documents {
-			used[filepath.Clean(d.File)] = used[filepath.Clean(d.File)] || verdict.IsPolicyOrBinding(d.Object)
+			used[filepath.Clean(d.File)] = used[filepath.Clean(d.File)] || cluster.IsPolicyOrBinding(d.Object)
 		}
 	}
 	use(u.current.documents)

@@ -9,12 +9,13 @@ import (
 	v1 "k8s.io/api/admissionregistration/v1"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
+	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/lint"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/manifests"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/policyset"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/settings"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/upgrade"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/upgrade/sides"
-	"github.com/celgate/celgate/go/cmd/celgate/internal/verdict"
 )
 
 // compareTypical tries the policies of all scopes on the linter's objects, which reach what the user's may not.
@@ -40,7 +41,7 @@ func (u *upgradeRun) compareTypicalIn(ctx context.Context, scope *upgradeScope) 
 		return err
 	}
 	return lint.EachTypical(ctx, scope.documents, wanted, func(policy *manifests.Document, all []*lint.Typical) error {
-		u.progress.Say("trying " + policy.Object.GetName())
+		u.Progress.Say("trying " + policy.Object.GetName())
 		var trials []upgrade.Trial
 		for _, typical := range all {
 			requests, err := u.pair.Send(ctx, &sides.Call{Existing: typical.Existing, Admissions: typical.Requests})
@@ -86,15 +87,10 @@ func isCRDFor(policy *policyset.Policy, d *manifests.Document) bool {
 
 // loadOnlyCRDs gives the sides a cluster that has nothing but the CRDs among documents.
 func (u *upgradeRun) loadOnlyCRDs(ctx context.Context, documents []*manifests.Document) error {
-	empty := &verdict.Cluster{Complete: true, Texts: manifests.Texts{}}
+	empty := &cluster.Description{Cluster: settings.Cluster{Complete: true}}
 	for _, d := range documents {
-		if name := d.Object.GetName(); d.Object.GetKind() == "CustomResourceDefinition" {
-			text, err := d.Object.MarshalJSON()
-			if err != nil {
-				return fmt.Errorf("encoding CRD %s: %w", name, err)
-			}
-			empty.With = append(empty.With, name)
-			empty.Texts[name] = text
+		if d.Object.GetKind() == "CustomResourceDefinition" {
+			empty.With = append(empty.With, d)
 		}
 	}
 	u.current = newUpgradeScope("", false)

@@ -1,12 +1,10 @@
 package apiserver
 
 import (
-	"encoding/json"
 	"fmt"
 	"maps"
 	"time"
 
-	googleuuid "github.com/google/uuid"
 	apiextensionsv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
 	"k8s.io/apiextensions-apiserver/pkg/apiserver"
 	"k8s.io/apimachinery/pkg/api/meta"
@@ -14,7 +12,6 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
-	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apimachinery/pkg/util/uuid"
 	"k8s.io/client-go/tools/cache"
 	"k8s.io/kubernetes/pkg/api/legacyscheme"
@@ -46,11 +43,7 @@ func (s *Server) complete(object *unstructured.Unstructured, mapping *meta.RESTM
 	if mapping.Scope.Name() == meta.RESTScopeNameNamespace && object.GetNamespace() == "" {
 		object.SetNamespace(metav1.NamespaceDefault)
 	}
-	if object.GetUID() == "" && mapping.Resource.GroupResource() == definitions.GroupResource() {
-		// The handler of custom resources keeps a storage for each UID, so equal CRDs of many overlays share one.
-		spec, _ := json.Marshal(object.Object["spec"]) // decode reports the error
-		object.SetUID(types.UID(googleuuid.NewSHA1(googleuuid.Nil, spec).String()))
-	} else if object.GetUID() == "" {
+	if object.GetUID() == "" {
 		object.SetUID(uuid.NewUUID())
 	}
 	if created := object.GetCreationTimestamp(); created.IsZero() {
@@ -76,7 +69,8 @@ func (s *Server) Replace(object *unstructured.Unstructured) (restore func(), err
 // Checkpoint returns a function that removes all objects that are added from now on, and restores those that they replace.
 // Checkpoints nest. Changes to policies and params need Refresh.
 func (s *Server) Checkpoint() (rollback func()) {
-	undo, namespaces := s.objects.checkpoint(), maps.Clone(s.assumedNamespaces)
+	undo := s.objects.checkpoint()
+	namespaces := maps.Clone(s.assumedNamespaces)
 	return func() {
 		undo()
 		s.assumedNamespaces = namespaces
@@ -121,12 +115,27 @@ func (s *Server) Get(mapping *meta.RESTMapping, key string) (*unstructured.Unstr
 	if stored == nil {
 		return nil, nil
 	}
-	content, err := runtime.DefaultUnstructuredConverter.ToUnstructured(inVersion(stored, mapping.GroupVersionKind))
+	return toUnstructured(stored, mapping.GroupVersionKind)
+}
+
+// addInternal is like Add, for an object in the registry's form.
+func (s *Server) addInternal(stored runtime.Object, kind schema.GroupVersionKind) error {
+	object, err := toUnstructured(stored, kind)
+	if err != nil {
+		return err
+	}
+	object.SetManagedFields(stored.(metav1.Object).GetManagedFields())
+	object.SetResourceVersion("")
+	return s.Add(object)
+}
+
+func toUnstructured(stored runtime.Object, kind schema.GroupVersionKind) (*unstructured.Unstructured, error) {
+	content, err := runtime.DefaultUnstructuredConverter.ToUnstructured(inVersion(stored, kind))
 	if err != nil {
 		return nil, err
 	}
 	object := &unstructured.Unstructured{Object: content}
-	object.SetGroupVersionKind(mapping.GroupVersionKind)
+	object.SetGroupVersionKind(kind)
 	return object, nil
 }
 

@@ -4,7 +4,7 @@ import (
 	"context"
 	"fmt"
 	"io"
-	"strings"
+	"slices"
 	"sync"
 
 	"k8s.io/apiserver/pkg/admission"
@@ -49,20 +49,49 @@ func (s *Server) plugins() (plugins *admission.Plugins, err error) {
 		lifecycle.Register(plugins)
 		mutatingwebhook.Register(plugins)
 		validatingwebhook.Register(plugins)
-		s.mutating, s.validating = upstream.NewMutating(), upstream.NewValidating()
+		s.validating = upstream.NewValidating()
 	} else {
 		plugins = celgate.NewPlugins()
-		if s.mutating, err = mutatingpolicy.NewPlugin(nil); err != nil {
-			return nil, err
-		}
 		if s.validating, err = validatingpolicy.NewPlugin(nil); err != nil {
 			return nil, err
 		}
 	}
+	if s.mutating, err = s.newMutating(); err != nil {
+		return nil, err
+	}
 	kubeoptions.RegisterAllAdmissionPlugins(plugins)
+	for _, name := range webhookPlugins {
+		plugins.Register(lazyPrefix+name, func(io.Reader) (admission.Interface, error) { return s.newLazyWebhooks(plugins, name), nil })
+	}
 	plugins.Register(tracingMutatingName, func(io.Reader) (admission.Interface, error) { return s.mutating, nil })
 	plugins.Register(tracingValidatingName, func(io.Reader) (admission.Interface, error) { return s.validating, nil })
 	return plugins, nil
+}
+
+func (s *Server) newMutating() (policyPlugin, error) {
+	if s.Upstream {
+		return upstream.NewMutating(), nil
+	}
+	return mutatingpolicy.NewPlugin(nil)
+}
+
+// restartMutating replaces the mutating plugin, which looks for the schemas of new CRDs only every five seconds.
+func (s *Server) restartMutating() (err error) {
+	if s.stopMutating != nil {
+		s.stopMutating()
+	}
+	if s.mutating, err = s.newMutating(); err != nil {
+		return err
+	}
+	ctx, stop := context.WithCancel(s.ctx)
+	s.stopMutating = stop
+	s.schemasOutdated = false
+	s.initializers(ctx.Done()).Initialize(s.mutating)
+	if err := admission.ValidateInitialization(s.mutating); err != nil {
+		return fmt.Errorf("restarting the mutating plugin: %w", err)
+	}
+	s.mutating.Refresh(ctx)
+	return nil
 }
 
 // newAdmission builds the chain of plugins that kube-apiserver enables by default.
@@ -76,7 +105,8 @@ func (s *Server) newAdmission() (admission.Interface, error) {
 		case name == validatingpolicy.PluginName:
 			names = append(names, tracingValidatingName)
 		case name == resourcequota.PluginName && !s.Complete: // quota decisions depend on the cluster's current usage
-		case strings.HasSuffix(name, "AdmissionWebhook") && !s.hasWebhooks() && !s.Grows: // these plugins are slow to start
+		case slices.Contains(webhookPlugins, name):
+			names = append(names, lazyPrefix+name)
 		case !off.Has(name):
 			names = append(names, name)
 		}
@@ -85,11 +115,13 @@ func (s *Server) newAdmission() (admission.Interface, error) {
 	if err != nil {
 		return nil, err
 	}
-	initializers := admission.PluginInitializers{
-		initializer.New(s.client, s.dynamic, s.informers, s.authorizer, utilfeature.DefaultFeatureGate, kubeversion.Effective(), s.ctx.Done(), s.mapper),
-		controlplaneadmission.NewPluginInitializer(quota, exclusion.Excluded()),
-		webhookinitializer.NewPluginInitializer(webhookAnswers{s}.wrap, webhookAnswers{s}),
-		enableMutating{s},
+	s.initializers = func(stop <-chan struct{}) admission.PluginInitializers {
+		return admission.PluginInitializers{
+			initializer.New(s.client, s.dynamic, s.informers, s.authorizer, utilfeature.DefaultFeatureGate, kubeversion.Effective(), stop, s.mapper),
+			controlplaneadmission.NewPluginInitializer(quota, exclusion.Excluded()),
+			webhookinitializer.NewPluginInitializer(webhookAnswers{s}.wrap, webhookAnswers{s}),
+			enableMutating{s},
+		}
 	}
 	config, err := admission.ReadAdmissionConfiguration(names, "", nil)
 	if err != nil {
@@ -99,7 +131,7 @@ func (s *Server) newAdmission() (admission.Interface, error) {
 	if err != nil {
 		return nil, err
 	}
-	all, err := plugins.NewFromPlugins(names, config, initializers, s)
+	all, err := plugins.NewFromPlugins(names, config, s.initializers(s.ctx.Done()), s)
 	if err != nil {
 		return nil, fmt.Errorf("admission plugins: %w", err)
 	}

@@ -53,7 +53,8 @@ type Evaluated struct {
 	// Mutated and Validated are true if the request reached the mutating and the validating policies, respectively.
 	Mutated, Validated bool
 	// DeniedByPolicy is true if a policy plugin denied the request.
-	DeniedByPolicy bool
+	DeniedByPolicy      bool
+	DeniedByPodSecurity bool
 	// Changes are the changes by all mutating policies that the server would persist, in the request's API version.
 	Changes []changes.Change
 	// Request is the policies' input, with the object after mutation. It is nil if the request reached no policy.

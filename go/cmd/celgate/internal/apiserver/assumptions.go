@@ -95,7 +95,7 @@ func (s *Server) namespaceReader(evaluated *Evaluated) *policyset.Policy {
 			}
 		}
 	}
-	return s.selectingByNamespaceLabels(evaluated)
+	return s.SelectingByNamespaceLabels(evaluated)
 }
 
 // ReadsOf returns the values that an evaluation may have read.
@@ -139,9 +139,9 @@ func (s *Server) reads(p *policyset.Policy) *inputs {
 	return s.inputs[p.Object]
 }
 
-// selectingByNamespaceLabels returns a policy whose rules match the request and whose namespaceSelector uses a label
+// SelectingByNamespaceLabels returns a policy whose rules match the request and whose namespaceSelector uses a label
 // other than the namespace's name, or nil if there is none.
-func (s *Server) selectingByNamespaceLabels(e *Evaluated) *policyset.Policy {
+func (s *Server) SelectingByNamespaceLabels(e *Evaluated) *policyset.Policy {
 	for _, p := range s.policies.Policies {
 		selects := (p.Mutating || e.Validated) && slices.ContainsFunc(p.Bindings, func(b *policyset.Binding) bool {
 			return readsLabels(p.Spec.MatchConstraints) || readsLabels(b.Spec.MatchResources)
@@ -192,7 +192,8 @@ func (s *Server) noteMissingParams(current *exchange, p *policyset.Policy, b *po
 		// Since 1.37 the plugins ask the server for it, and their client records it.
 		name := cache.ObjectName{Name: ref.Name}
 		if mapping.Scope.Name() == meta.RESTScopeNameNamespace {
-			if name.Namespace = cmp.Or(ref.Namespace, current.answer.Request.GetNamespace()); name.Namespace == "" {
+			name.Namespace = cmp.Or(ref.Namespace, current.answer.Request.GetNamespace())
+			if name.Namespace == "" {
 				return
 			}
 		}

@@ -65,7 +65,8 @@ type clusterRoles struct{ rbaclisters.ClusterRoleLister }
 func (r clusterRoles) GetClusterRole(_ context.Context, name string) (*rbacv1.ClusterRole, error) {
 	role, err := r.Get(name)
 	if apierrors.IsNotFound(err) && bootstrapRoles()[name] != nil {
-		role, err = bootstrapRoles()[name], nil
+		role = bootstrapRoles()[name]
+		err = nil
 	}
 	if err != nil || role.AggregationRule == nil || len(role.Rules) > 0 {
 		return role, err

@@ -29,7 +29,8 @@ func (t roundTripper) RoundTrip(r *http.Request) (*http.Response, error) {
 // missing describes the object at a request path such as /api/v1/namespaces/shop/configmaps/limits.
 func missing(path string) string {
 	parts := strings.Split(path, "/")
-	name, resource := parts[len(parts)-1], parts[max(len(parts)-2, 0)]
+	name := parts[len(parts)-1]
+	resource := parts[max(len(parts)-2, 0)]
 	if at := slices.Index(parts, "namespaces"); at >= 0 && at+3 < len(parts) {
 		name = parts[at+1] + "/" + name
 	}

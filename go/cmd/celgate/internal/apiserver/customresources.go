@@ -3,8 +3,10 @@ package apiserver
 import (
 	"fmt"
 	"net/http"
+	"sync"
 	"time"
 
+	googleuuid "github.com/google/uuid"
 	"k8s.io/apiextensions-apiserver/pkg/apis/apiextensions"
 	apiextensionsv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
 	"k8s.io/apiextensions-apiserver/pkg/apiserver"
@@ -17,6 +19,7 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apiserver/pkg/registry/generic"
 	"k8s.io/apiserver/pkg/registry/rest"
 	genericapiserver "k8s.io/apiserver/pkg/server"
@@ -76,6 +79,31 @@ func (s *Server) convertsByWebhook(resource schema.GroupResource) bool {
 	return definition != nil && definition.Spec.Conversion != nil && definition.Spec.Conversion.Strategy == apiextensionsv1.WebhookConverter
 }
 
+// byKind and byGroup are the indexes of CRDs. Clusters with cloud providers have thousands.
+const (
+	byKind  = "kind"
+	byGroup = "group"
+)
+
+var definitionIndexes = cache.Indexers{
+	byKind: func(object any) ([]string, error) {
+		spec := &object.(*apiextensionsv1.CustomResourceDefinition).Spec
+		return []string{schema.GroupKind{Group: spec.Group, Kind: spec.Names.Kind}.String()}, nil
+	},
+	byGroup: func(object any) ([]string, error) {
+		return []string{object.(*apiextensionsv1.CustomResourceDefinition).Spec.Group}, nil
+	},
+}
+
+// definitionsBy returns the CRDs with a key in one of the indexes.
+func (s *Server) definitionsBy(index, key string) (all []*apiextensionsv1.CustomResourceDefinition) {
+	found, _ := s.definitions().indexer.ByIndex(index, key) // New has added the index
+	for _, definition := range found {
+		all = append(all, definition.(*apiextensionsv1.CustomResourceDefinition))
+	}
+	return all
+}
+
 // definedKinds returns all CRDs.
 func (s *Server) definedKinds() (all []*apiextensionsv1.CustomResourceDefinition) {
 	for _, found := range s.definitions().indexer.List() {
@@ -120,7 +148,38 @@ func (i definitionInformer) Informer() cache.SharedIndexInformer { return withou
 
 // Lister implements CustomResourceDefinitionInformer.
 func (i definitionInformer) Lister() crdlisters.CustomResourceDefinitionLister {
-	return crdlisters.NewCustomResourceDefinitionLister(i.informer.indexer)
+	return listerBySpec{crdlisters.NewCustomResourceDefinitionLister(i.informer.indexer), &sync.Map{}}
+}
+
+// listerBySpec derives the UID of a CRD from its spec. The handler keeps a storage for each UID and gets no events, so a
+// changed CRD needs a new UID, and equal CRDs of many overlays share one storage.
+type listerBySpec struct {
+	crdlisters.CustomResourceDefinitionLister
+	// last has a definitionBySpec for each name.
+	last *sync.Map
+}
+
+type definitionBySpec struct {
+	stored, derived *apiextensionsv1.CustomResourceDefinition
+}
+
+// Get implements CustomResourceDefinitionLister.
+func (l listerBySpec) Get(name string) (*apiextensionsv1.CustomResourceDefinition, error) {
+	stored, err := l.CustomResourceDefinitionLister.Get(name)
+	if err != nil {
+		return nil, err
+	}
+	if last, ok := l.last.Load(name); ok && last.(definitionBySpec).stored == stored {
+		return last.(definitionBySpec).derived, nil
+	}
+	spec, err := stored.Spec.Marshal()
+	if err != nil {
+		return nil, fmt.Errorf("encoding CRD %s: %w", name, err)
+	}
+	derived := *stored
+	derived.UID = types.UID(googleuuid.NewSHA1(googleuuid.Nil, spec).String())
+	l.last.Store(name, definitionBySpec{stored, &derived})
+	return &derived, nil
 }
 
 // withoutEvents is an informer that ignores event handlers. The custom resource handler would not be ready for events

@@ -33,7 +33,8 @@ type Admission struct {
 // stricter since an object was created. Validating policies are evaluated even if a mutating policy denies the request.
 // It only returns errors that no policy caused, such as an unknown namespace.
 func (s *Server) Evaluate(ctx context.Context, r *Admission) (*Evaluated, error) {
-	e, o := &Evaluated{}, interfacesOf(r)
+	e := &Evaluated{}
+	o := interfacesOf(r)
 	a := r.attributes(r.Object)
 	var err error
 	if !r.SkipMutations && s.mutating.Handles(r.Operation) && s.hasMutatingPolicies() {
@@ -49,7 +50,8 @@ func (s *Server) Evaluate(ctx context.Context, r *Admission) (*Evaluated, error)
 		return nil, err
 	}
 	err = s.validate(ctx, e, a, o)
-	if _, e.DeniedByPolicy = e.Trace.Denial(); err != nil && !e.DeniedByPolicy {
+	_, e.DeniedByPolicy = e.Trace.Denial()
+	if err != nil && !e.DeniedByPolicy {
 		return nil, err
 	}
 	return e, nil
@@ -92,7 +94,8 @@ func interfacesOf(r *Admission) admission.ObjectInterfaces {
 		EquivalentResourceMapper: r.Equivalent,
 	}
 	if !scheme.Recognizes(r.Kind) {
-		o.ObjectCreater, o.ObjectConvertor = customCreater{}, customConvertor{}
+		o.ObjectCreater = customCreater{}
+		o.ObjectConvertor = customConvertor{}
 	}
 	return o
 }

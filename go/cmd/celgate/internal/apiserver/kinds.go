@@ -1,8 +1,10 @@
 package apiserver
 
 import (
+	"cmp"
 	"slices"
 	"strings"
+	"sync"
 
 	apiextensionsv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
 	"k8s.io/apimachinery/pkg/runtime/schema"
@@ -11,7 +13,15 @@ import (
 )
 
 // Served returns all kinds that the server serves.
-func (s *Server) Served() (all []schema.GroupVersionKind) {
+func (s *Server) Served() []schema.GroupVersionKind { return s.served(s.definedKinds()) }
+
+// ServedNow returns a function for the current result of Served. Listing the built-in kinds takes long, and is often not needed.
+func (s *Server) ServedNow() func() []schema.GroupVersionKind {
+	custom := s.definedKinds()
+	return sync.OnceValue(func() []schema.GroupVersionKind { return s.served(custom) })
+}
+
+func (s *Server) served(custom []*apiextensionsv1.CustomResourceDefinition) (all []schema.GroupVersionKind) {
 	for _, provider := range s.providers() {
 		group, err := s.group(provider.GroupName())
 		if err != nil || group == nil {
@@ -25,21 +35,23 @@ func (s *Server) Served() (all []schema.GroupVersionKind) {
 			}
 		}
 	}
-	for _, definition := range s.definedKinds() {
+	for _, definition := range custom {
 		for _, version := range definition.Spec.Versions {
 			if version.Served {
 				all = append(all, schema.GroupVersionKind{Group: definition.Spec.Group, Version: version.Name, Kind: definition.Spec.Names.Kind})
 			}
 		}
 	}
-	slices.SortFunc(all, func(a, b schema.GroupVersionKind) int { return strings.Compare(a.String(), b.String()) })
+	slices.SortFunc(all, func(a, b schema.GroupVersionKind) int {
+		return cmp.Or(cmp.Compare(a.Group, b.Group), cmp.Compare(a.Version, b.Version), cmp.Compare(a.Kind, b.Kind))
+	})
 	return all
 }
 
-// CustomKinds returns the kinds of all CRDs.
-func (s *Server) CustomKinds() (all []schema.GroupKind) {
-	for _, definition := range s.definedKinds() {
-		all = append(all, schema.GroupKind{Group: definition.Spec.Group, Kind: definition.Spec.Names.Kind})
+// CustomKinds returns the kinds of the CRDs of a group.
+func (s *Server) CustomKinds(group string) (all []string) {
+	for _, definition := range s.definitionsBy(byGroup, group) {
+		all = append(all, definition.Spec.Names.Kind)
 	}
 	return all
 }

@@ -21,14 +21,14 @@ type restMapper struct {
 	builtIn *sync.Map
 }
 
-// of returns the mapper of one group.
-func (m restMapper) of(name string) (*meta.DefaultRESTMapper, error) {
+// of returns the mapper of a built-in group, or else of some CRDs.
+func (m restMapper) of(name string, custom []*apiextensionsv1.CustomResourceDefinition) (*meta.DefaultRESTMapper, error) {
 	group, err := m.server.group(name)
 	if err != nil {
 		return nil, err
 	}
 	if group == nil {
-		return m.custom(name), nil
+		return customMapper(custom), nil
 	}
 	if known, ok := m.builtIn.Load(name); ok {
 		return known.(*meta.DefaultRESTMapper), nil
@@ -59,14 +59,9 @@ func (m restMapper) of(name string) (*meta.DefaultRESTMapper, error) {
 	return mapper, nil
 }
 
-// custom returns the mapper for the custom resources of a group.
-func (m restMapper) custom(name string) *meta.DefaultRESTMapper {
+func customMapper(custom []*apiextensionsv1.CustomResourceDefinition) *meta.DefaultRESTMapper {
 	mapper := meta.NewDefaultRESTMapper(nil)
-	for _, object := range m.server.definitions().indexer.List() {
-		definition := object.(*apiextensionsv1.CustomResourceDefinition)
-		if definition.Spec.Group != name {
-			continue
-		}
+	for _, definition := range custom {
 		scope := meta.RESTScopeRoot
 		if definition.Spec.Scope == apiextensionsv1.NamespaceScoped {
 			scope = meta.RESTScopeNamespace
@@ -75,7 +70,8 @@ func (m restMapper) custom(name string) *meta.DefaultRESTMapper {
 			if !served.Served {
 				continue
 			}
-			version, names := schema.GroupVersion{Group: name, Version: served.Name}, definition.Spec.Names
+			version := schema.GroupVersion{Group: definition.Spec.Group, Version: served.Name}
+			names := definition.Spec.Names
 			singular := names.Singular
 			if singular == "" {
 				singular = strings.ToLower(names.Kind)
@@ -88,7 +84,7 @@ func (m restMapper) custom(name string) *meta.DefaultRESTMapper {
 
 // KindFor implements meta.RESTMapper.
 func (m restMapper) KindFor(resource schema.GroupVersionResource) (schema.GroupVersionKind, error) {
-	mapper, err := m.of(resource.Group)
+	mapper, err := m.of(resource.Group, m.server.definitionsBy(byGroup, resource.Group))
 	if err != nil {
 		return schema.GroupVersionKind{}, err
 	}
@@ -97,7 +93,7 @@ func (m restMapper) KindFor(resource schema.GroupVersionResource) (schema.GroupV
 
 // RESTMapping implements meta.RESTMapper.
 func (m restMapper) RESTMapping(kind schema.GroupKind, versions ...string) (*meta.RESTMapping, error) {
-	mapper, err := m.of(kind.Group)
+	mapper, err := m.of(kind.Group, m.server.definitionsBy(byKind, kind.String()))
 	if err != nil {
 		return nil, err
 	}

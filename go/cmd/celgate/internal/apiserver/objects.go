@@ -46,6 +46,18 @@ func (o *objects) table(prefix string) *table {
 	return t
 }
 
+// copyTo adds all objects to another server's. They are shared, as they are never modified.
+func (o *objects) copyTo(other *objects) {
+	o.lock.RLock()
+	defer o.lock.RUnlock()
+	other.version = o.version
+	for prefix, t := range o.tables {
+		for key, object := range t.byKey {
+			other.table(prefix).restore(key, object)
+		}
+	}
+}
+
 // get returns nil if there is no such object.
 func (t *table) get(key string) runtime.Object {
 	t.all.lock.RLock()
@@ -93,7 +105,7 @@ func (t *table) restore(key string, object runtime.Object) {
 	}
 }
 
-// checkpoint returns a function that reverts all later calls of put. Checkpoints nest.
+// checkpoint returns a function that reverts all later changes. Checkpoints nest.
 func (o *objects) checkpoint() (rollback func()) {
 	o.checkpoints++
 	mark := len(o.undo)
@@ -101,7 +113,8 @@ func (o *objects) checkpoint() (rollback func()) {
 		for _, undo := range slices.Backward(o.undo[mark:]) {
 			undo()
 		}
-		o.undo, o.checkpoints = slices.Delete(o.undo, mark, len(o.undo)), o.checkpoints-1
+		o.undo = slices.Delete(o.undo, mark, len(o.undo))
+		o.checkpoints = o.checkpoints - 1
 	}
 }
 
@@ -109,6 +122,9 @@ func (t *table) remove(key string) {
 	t.all.lock.Lock()
 	old := t.byKey[key]
 	delete(t.byKey, key)
+	if t.all.checkpoints > 0 {
+		t.all.undo = append(t.all.undo, func() { t.restore(key, old) })
+	}
 	t.all.version++
 	watchers := t.watchers
 	t.all.lock.Unlock()

@@ -130,7 +130,8 @@ const maxTries = 1000
 func withSchemas(do func()) {
 	for range maxTries {
 		missed := schemasMissed.Load()
-		if do(); missed == schemasMissed.Load() {
+		do()
+		if missed == schemasMissed.Load() {
 			return
 		}
 		time.Sleep(time.Millisecond)

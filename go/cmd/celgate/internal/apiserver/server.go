@@ -4,7 +4,9 @@ package apiserver
 
 import (
 	"context"
+	"maps"
 	"net/http"
+	"net/netip"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -12,6 +14,7 @@ import (
 	"k8s.io/apimachinery/pkg/api/meta"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apimachinery/pkg/util/sets"
 	"k8s.io/apiserver/pkg/admission"
 	"k8s.io/apiserver/pkg/authorization/authorizer"
@@ -43,8 +46,6 @@ type Server struct {
 	Complete bool
 	// Upstream selects upstream's policy engine. It is set in builds without the core.
 	Upstream bool
-	// Grows is true if objects of any kind may be added after Start.
-	Grows bool
 
 	objects        *objects
 	storageFactory *serverstorage.DefaultStorageFactory
@@ -65,6 +66,15 @@ type Server struct {
 	inputs               map[runtime.Object]*inputs
 	// assumedNamespaces are the namespaces of which only the name is known.
 	assumedNamespaces map[string]bool
+	// initializers returns what plugins get, with the channel that stops their goroutines.
+	initializers func(stop <-chan struct{}) admission.PluginInitializers
+	// schemasOutdated is true if CRDs have changed since the mutating plugin has started. stopMutating may be nil.
+	schemasOutdated bool
+	stopMutating    context.CancelFunc
+	// serviceRanges are the known ranges of Service IPs.
+	serviceRanges []netip.Prefix
+	// arbitrary has the addresses and ports that the server has picked for stored Services.
+	arbitrary map[types.UID][]string
 	// ctx stops the plugins' background goroutines.
 	ctx    context.Context
 	cancel context.CancelFunc
@@ -88,6 +98,7 @@ func New() (*Server, error) {
 	s := &Server{
 		Upstream: Engine() == "upstream", objects: newObjects(), enabled: controlplane.DefaultAPIResourceConfigSource(), assumedNamespaces: map[string]bool{},
 		groups: apiGroups{handlers: map[schema.GroupResource]http.Handler{}}, inputs: map[runtime.Object]*inputs{},
+		arbitrary: map[types.UID][]string{},
 	}
 	s.ctx, s.cancel = context.WithCancel(context.Background())
 	s.custom = sync.OnceValues(s.newCustomResources)
@@ -104,6 +115,9 @@ func New() (*Server, error) {
 	}
 	s.equivalent = runtime.NewEquivalentResourceRegistryWithIdentity(s.prefix)
 	s.informers = newInformerFactory(s)
+	if err := s.definitions().AddIndexers(definitionIndexes); err != nil {
+		return nil, err
+	}
 	client := &restclient.Config{Host: "http://in-process", Transport: roundTripper{s}, QPS: -1}
 	if s.client, err = kubernetes.NewForConfig(client); err != nil {
 		return nil, err
@@ -191,6 +205,11 @@ func (s *Server) handlerFor(resource schema.GroupResource) (http.Handler, error)
 	if s.definition(resource) != nil {
 		return s.custom()
 	}
+	if resource == (schema.GroupResource{Resource: "services"}) {
+		if err := s.useServiceCIDRs(); err != nil {
+			return nil, err
+		}
+	}
 	if resource.Resource == "events" { // installing both groups registers their events as equivalent
 		for _, group := range []string{"", "events.k8s.io"} {
 			if _, err := s.builtInHandler(schema.GroupResource{Group: group, Resource: resource.Resource}); err != nil {
@@ -220,14 +239,27 @@ func (s *Server) Authorizer() authorizer.Authorizer { return s.authorizer }
 
 // Start starts the admission plugins with the objects added so far. The server can then answer requests.
 func (s *Server) Start() (err error) {
-	if err := s.useServiceCIDRs(); err != nil {
-		return err
-	}
+	s.table(definitions.GroupResource()).watch(func(_, _ runtime.Object) { s.schemasOutdated = true })
+	s.schemasOutdated = false
 	if s.admission, err = s.newAdmission(); err != nil {
 		return err
 	}
 	s.Refresh()
 	return nil
+}
+
+// Clone returns a started server with the same objects. Neither sees the later changes of the other.
+func (s *Server) Clone() (*Server, error) {
+	clone, err := New()
+	if err != nil {
+		return nil, err
+	}
+	clone.Complete = s.Complete
+	clone.Upstream = s.Upstream
+	clone.assumedNamespaces = maps.Clone(s.assumedNamespaces)
+	clone.arbitrary = maps.Clone(s.arbitrary)
+	s.objects.copyTo(clone.objects)
+	return clone, clone.Start()
 }
 
 // Refresh makes changes to policies and params take effect immediately.

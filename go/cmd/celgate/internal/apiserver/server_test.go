@@ -31,6 +31,7 @@ import (
 	"k8s.io/client-go/restmapper"
 	"k8s.io/client-go/tools/clientcmd"
 
+	"github.com/celgate/celgate/go/cmd/celgate/internal/files"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/kubeversion"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/manifests"
 	"github.com/celgate/celgate/go/testing/testserver"
@@ -111,11 +112,8 @@ func connect(t *testing.T) *real {
 
 func read(t *testing.T, file string) (objects []*unstructured.Unstructured) {
 	t.Helper()
-	sources, err := manifests.Find([]string{file}, nil)
-	if err != nil {
-		t.Fatal(err)
-	}
-	for document, err := range sources[0].Documents(nil) {
+	source := manifests.Source{Files: files.New(file), Name: file, Named: true}
+	for document, err := range source.Documents(nil) {
 		if err != nil {
 			t.Fatal(err)
 		}

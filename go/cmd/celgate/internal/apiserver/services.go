@@ -6,6 +6,7 @@ import (
 	"net/http"
 	"net/netip"
 	"slices"
+	"strconv"
 
 	utilnet "k8s.io/apimachinery/pkg/util/net"
 	"k8s.io/apiserver/pkg/registry/rest"
@@ -42,9 +43,13 @@ func (s *Server) useServiceCIDRs() error {
 			ranges = append(ranges, own...)
 		}
 	}
-	if len(ranges) == 0 {
+	if slices.Equal(ranges, s.serviceRanges) {
 		return nil
 	}
+	s.serviceRanges = ranges
+	s.groups.handlersLock.Lock()
+	defer s.groups.handlersLock.Unlock()
+	delete(s.groups.handlers, api.Resource("services"))
 	group, err := s.group("")
 	if err != nil {
 		return err
@@ -70,7 +75,9 @@ func (s *Server) addServices(served map[string]rest.Storage, ranges []netip.Pref
 	services, status, proxy, err := servicestore.NewREST(s, familyOf(ranges[0]), allocators, nodePorts{server: s}, nil,
 		served["pods"].(servicestore.PodStorage), http.DefaultTransport)
 	if err == nil {
-		served["services"], served["services/status"], served["services/proxy"] = services, status, connected{proxy, proxy}
+		served["services"] = services
+		served["services/status"] = status
+		served["services/proxy"] = connected{proxy, proxy}
 	}
 	return err
 }
@@ -95,6 +102,14 @@ func (s *Server) services() iter.Seq[*api.Service] {
 	}
 }
 
+// isArbitrary reports whether this server has picked an address or port for a Service. A real server would pick another,
+// so a later Service may ask for this one.
+func (s *Server) isArbitrary(service *api.Service, value string) bool {
+	return slices.Contains(s.arbitrary[service.UID], value)
+}
+
+func (s *Session) notePicked(value string) { s.picked = append(s.picked, value) }
+
 // addresses allocates the cluster IPs of one family. It is stateless: an IP is taken if an existing Service has it.
 type addresses struct {
 	ipallocator.Interface // nil: methods that are not overridden must not be called
@@ -109,7 +124,7 @@ func (a *addresses) taken() map[string]bool {
 	taken := map[string]bool{}
 	for service := range a.server.services() {
 		for _, ip := range service.Spec.ClusterIPs {
-			taken[ip] = true
+			taken[ip] = taken[ip] || !a.server.isArbitrary(service, ip)
 		}
 	}
 	return taken
@@ -146,6 +161,7 @@ func (a *addresses) AllocateNext() (net.IP, error) {
 		// The first address is reserved for the "kubernetes" Service.
 		for address := prefix.Addr().Next().Next(); isUsable(prefix, address); address = address.Next() {
 			if !taken[address.String()] {
+				a.server.session.Load().notePicked(address.String())
 				return address.AsSlice(), nil
 			}
 		}
@@ -172,9 +188,12 @@ type nodePorts struct {
 func (n nodePorts) taken() map[int]bool {
 	taken := map[int]bool{}
 	for service := range n.server.services() {
-		taken[int(service.Spec.HealthCheckNodePort)] = true
+		ports := []int{int(service.Spec.HealthCheckNodePort)}
 		for _, port := range service.Spec.Ports {
-			taken[int(port.NodePort)] = true
+			ports = append(ports, int(port.NodePort))
+		}
+		for _, port := range ports {
+			taken[port] = taken[port] || !n.server.isArbitrary(service, strconv.Itoa(port))
 		}
 	}
 	for _, port := range n.server.current.Load().ports {
@@ -205,6 +224,7 @@ func (n nodePorts) AllocateNext() (int, error) {
 	taken := n.taken()
 	for port := nodePortRange.Base + nodePortRange.Size - 7; nodePortRange.Contains(port); port-- {
 		if !taken[port] {
+			n.server.session.Load().notePicked(strconv.Itoa(port))
 			return port, n.Allocate(port)
 		}
 	}

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"cmp"
 	"context"
+	"fmt"
 	"io"
 	"maps"
 	"net/http"
@@ -20,9 +21,11 @@ import (
 	"k8s.io/apiserver/pkg/audit"
 	"k8s.io/apiserver/pkg/endpoints/request"
 	"k8s.io/client-go/tools/cache"
+	"k8s.io/kubernetes/pkg/apis/admissionregistration"
+	api "k8s.io/kubernetes/pkg/apis/core"
 )
 
-// Session is a sequence of requests that see each other's writes. The writes are discarded when it ends.
+// Session is a sequence of requests that see each other's writes. The writes are discarded when it ends, unless Commit follows.
 type Session struct {
 	server *Server
 	// Answers are the answers to all requests so far.
@@ -31,6 +34,8 @@ type Session struct {
 	AssumesReferences bool
 	preparing         bool
 	restores          []func()
+	// picked are the addresses and ports that the server has picked for Services.
+	picked []string
 	// rollback removes the objects that were assumed to exist.
 	rollback func()
 
@@ -58,10 +63,48 @@ func (s *Session) End() {
 	for _, restore := range slices.Backward(s.restores) {
 		restore()
 	}
-	if s.rollback(); len(s.restores) > 0 {
+	s.rollback()
+	if len(s.restores) > 0 {
 		s.server.refreshPlugins()
 	}
 	s.server.busy.Unlock()
+}
+
+// Commit makes the writes of a session that has ended visible to later sessions, until a checkpoint is rolled back. Changes to
+// policies and params need Refresh.
+func (s *Session) Commit() error {
+	for ref, object := range s.written {
+		if object == nil {
+			ref.table.remove(ref.key)
+		} else if err := s.commit(ref, object); err != nil {
+			return fmt.Errorf("storing %s: %w", ref.key, err)
+		}
+	}
+	return nil
+}
+
+func (s *Session) commit(ref objectRef, object runtime.Object) error {
+	switch object := object.(type) {
+	case *api.Service:
+		s.server.arbitrary[object.UID] = append(slices.Clip(s.server.arbitrary[object.UID]), s.picked...)
+	case *api.Namespace:
+		delete(s.server.assumedNamespaces, object.Name)
+		if err := s.server.AddDefaultAccount(object.Name); err != nil {
+			return err
+		}
+	// Add establishes CRDs, and redirects webhooks.
+	case *apiextensions.CustomResourceDefinition:
+		return s.server.addInternal(object, definitions.GroupVersion().WithKind("CustomResourceDefinition"))
+	case *admissionregistration.MutatingWebhookConfiguration:
+		return s.server.addInternal(object, admissionregistrationv1.SchemeGroupVersion.WithKind("MutatingWebhookConfiguration"))
+	case *admissionregistration.ValidatingWebhookConfiguration:
+		return s.server.addInternal(object, admissionregistrationv1.SchemeGroupVersion.WithKind("ValidatingWebhookConfiguration"))
+	}
+	// Plugins cache by resourceVersion, so the table must assign a new one.
+	if err := meta.NewAccessor().SetResourceVersion(object, ""); err != nil {
+		return err
+	}
+	return ref.table.put(ref.key, object)
 }
 
 // Check answers one request and discards its writes.

@@ -5,9 +5,11 @@ import (
 	"slices"
 
 	"k8s.io/apimachinery/pkg/api/equality"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apiserver/pkg/admission"
 	"k8s.io/apiserver/pkg/warning"
+	"k8s.io/kubernetes/plugin/pkg/admission/security/podsecurity"
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/changes"
 	"github.com/celgate/celgate/go/internal/trace"
@@ -42,8 +44,23 @@ func (s *Server) Decorate(plugin admission.Interface, name string) admission.Int
 		return tracingMutations{plugin, s}
 	case tracingValidatingName:
 		return tracingValidations{plugin, s}
+	case podsecurity.PluginName:
+		return tracingPodSecurity{plugin.(admission.ValidationInterface), s}
 	}
 	return plugin
+}
+
+type tracingPodSecurity struct {
+	admission.ValidationInterface
+	server *Server
+}
+
+// Validate implements admission.ValidationInterface.
+func (t tracingPodSecurity) Validate(ctx context.Context, a admission.Attributes, o admission.ObjectInterfaces) error {
+	err := t.ValidationInterface.Validate(ctx, a, o)
+	current := t.server.current.Load()
+	current.update(func() { current.answer.DeniedByPodSecurity = apierrors.IsForbidden(err) })
+	return err
 }
 
 type tracingMutations struct {
@@ -80,6 +97,11 @@ func (s *Server) mutate(ctx context.Context, e *Evaluated, a admission.Attribute
 	if !s.hasMutatingPolicies() || a.GetObject() == nil {
 		return nil
 	}
+	if s.schemasOutdated && s.definition(a.GetResource().GroupResource()) != nil {
+		if err := s.restartMutating(); err != nil {
+			return err
+		}
+	}
 	before := a.GetObject().DeepCopyObject()
 	defer noteFallbacks(&e.Trace)
 	if err := s.mutating.Dispatch(ctx, traced{a, &e.Trace}, o); err != nil {
@@ -105,7 +127,9 @@ func (s *Server) mutate(ctx context.Context, e *Evaluated, a admission.Attribute
 // validate evaluates the validating policies. The server does that twice for some deletions.
 func (s *Server) validate(ctx context.Context, e *Evaluated, a admission.Attributes, o admission.ObjectInterfaces) error {
 	e.Trace.Evaluations = slices.DeleteFunc(e.Trace.Evaluations, func(evaluation *trace.Evaluation) bool { return !evaluation.Mutating })
-	e.Validated, e.Request, e.Interfaces = true, a, o
+	e.Validated = true
+	e.Request = a
+	e.Interfaces = o
 	err := s.validating.Dispatch(ctx, traced{a, &e.Trace}, o)
 	e.DeniedByPolicy = err != nil
 	return err
@@ -126,7 +150,8 @@ func (s *Server) validateDenied(ctx context.Context, current *exchange, a admiss
 	defer s.current.Store(current)
 	silent := warning.WithWarningRecorder(ctx, warningRecorder(func(string, string) {}))
 	_ = s.validate(silent, &trial.answer.Evaluated, withoutAnnotations{a}, o) // the trace has the denial
-	if s.noteUnknowns(trial); len(trial.answer.Unknown) == 0 {
+	s.noteUnknowns(trial)
+	if len(trial.answer.Unknown) == 0 {
 		current.answer.Evaluated = trial.answer.Evaluated
 		current.answer.DeniedByPolicy = false
 	}
@@ -141,7 +166,8 @@ func (s *Server) ChangesOf(e *Evaluated, m trace.Mutation) (stored, pruned []cha
 		stored, err = changes.Of(m.Before, m.After, e.Interfaces)
 		return stored, nil, err
 	}
-	before, after := before.DeepCopy(), m.After.(*unstructured.Unstructured).DeepCopy()
+	before = before.DeepCopy()
+	after := m.After.(*unstructured.Unstructured).DeepCopy()
 	for _, object := range []*unstructured.Unstructured{before, after} {
 		if err := s.setDefaults(object, resource); err != nil {
 			return nil, nil, err

@@ -51,7 +51,8 @@ func DescribeVersion() VersionInfo {
 	if kubeversion.Current() == kubeversion.Built {
 		return info
 	}
-	policies, server := fmt.Sprintf("policies are evaluated as in Kubernetes %s", kubeversion.Current()), kubeversion.Built.String()
+	policies := fmt.Sprintf("policies are evaluated as in Kubernetes %s", kubeversion.Current())
+	server := kubeversion.Built.String()
 	if Engine() == "upstream" {
 		policies = fmt.Sprintf("this build lacks the core, so policies are evaluated as in Kubernetes %s and not %s", kubeversion.Built, kubeversion.Current())
 	}

@@ -1,15 +1,20 @@
 package apiserver
 
 import (
+	"context"
 	"encoding/json"
 	"errors"
 	"io"
 	"net/http"
 	"net/url"
 	"strings"
+	"sync"
 
 	admissionv1 "k8s.io/api/admission/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apiserver/pkg/admission"
+	mutatingwebhook "k8s.io/apiserver/pkg/admission/plugin/webhook/mutating"
+	validatingwebhook "k8s.io/apiserver/pkg/admission/plugin/webhook/validating"
 	"k8s.io/apiserver/pkg/util/webhook"
 	"k8s.io/client-go/rest"
 )
@@ -19,6 +24,44 @@ type webhookAnswers struct{ server *Server }
 
 func (s *Server) hasWebhooks() bool {
 	return len(s.objects.table("validatingwebhookconfigurations").list(""))+len(s.objects.table("mutatingwebhookconfigurations").list("")) > 0
+}
+
+var webhookPlugins = []string{mutatingwebhook.PluginName, validatingwebhook.PluginName}
+
+// lazyPrefix precedes the name of a webhook plugin in that of its lazyWebhooks.
+const lazyPrefix = "Lazy"
+
+// lazyWebhooks starts a webhook plugin once there is a webhook. These plugins are slow to start.
+type lazyWebhooks struct {
+	server *Server
+	plugin func() (admission.Interface, error)
+}
+
+func (s *Server) newLazyWebhooks(plugins *admission.Plugins, name string) lazyWebhooks {
+	return lazyWebhooks{s, sync.OnceValues(func() (admission.Interface, error) {
+		return plugins.InitPlugin(name, nil, s.initializers(s.ctx.Done()))
+	})}
+}
+
+// Handles implements admission.Interface.
+func (l lazyWebhooks) Handles(admission.Operation) bool { return l.server.hasWebhooks() }
+
+// Admit implements admission.MutationInterface.
+func (l lazyWebhooks) Admit(ctx context.Context, a admission.Attributes, o admission.ObjectInterfaces) error {
+	plugin, err := l.plugin()
+	if err != nil {
+		return err
+	}
+	return admission.NewChainHandler(plugin).Admit(ctx, a, o)
+}
+
+// Validate implements admission.ValidationInterface.
+func (l lazyWebhooks) Validate(ctx context.Context, a admission.Attributes, o admission.ObjectInterfaces) error {
+	plugin, err := l.plugin()
+	if err != nil {
+		return err
+	}
+	return admission.NewChainHandler(plugin).Validate(ctx, a, o)
 }
 
 // nameWebhooks rewrites each webhook's URL to contain its name, so that webhookAnswers can identify it.

@@ -11,9 +11,9 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/apiserver"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/live"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/manifests"
-	"github.com/celgate/celgate/go/cmd/celgate/internal/verdict"
 )
 
 const secret = "aHVudGVyMg=="
@@ -60,7 +60,14 @@ spec:
 // audited returns the result for objects in YAML, with policies and some more.
 func audited(t *testing.T, more, objects string) *Result {
 	t.Helper()
-	checker, err := verdict.New(t.Context(), &verdict.Cluster{Policies: []string{"-"}, Stdin: strings.NewReader(policies + more)}, nil)
+	var described cluster.Description
+	for document, err := range manifests.Read("-", strings.NewReader(policies+more), nil) {
+		if err != nil {
+			t.Fatal(err)
+		}
+		described.Policies = append(described.Policies, document)
+	}
+	checker, err := cluster.New(t.Context(), described)
 	if err != nil {
 		t.Fatal(err)
 	}

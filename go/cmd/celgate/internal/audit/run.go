@@ -11,16 +11,14 @@ import (
 	"k8s.io/apiserver/pkg/admission"
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/apiserver"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/display"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/live"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/policyset"
-	"github.com/celgate/celgate/go/cmd/celgate/internal/verdict"
 )
 
 // Options select what is audited.
 type Options struct {
-	// Policies is like verdict.Cluster.Policies. It defaults to the cluster's policies.
-	Policies []string
 	// Namespace is empty for all namespaces.
 	Namespace string
 	// Kinds are resource names as kubectl accepts them. The default is all resources that policies match.
@@ -38,31 +36,31 @@ type auditor struct {
 }
 
 // Run checks all objects that policies can match. Only the findings and a few pages of objects stay in memory.
-func Run(ctx context.Context, cluster *live.Cluster, o Options, progress *display.Progress) (*Result, error) {
+func Run(ctx context.Context, existing cluster.Description, o Options, progress *display.Progress) (*Result, error) {
 	defer progress.End()
-	known, err := cluster.Resources(ctx)
+	connected := existing.Connected
+	known, err := connected.Resources(ctx)
 	if err != nil {
 		return nil, err
 	}
 	progress.Say("reading policies")
-	described := &verdict.Cluster{Policies: o.Policies, With: []string{live.Path}, Live: cluster, PoliciesOnly: true}
-	if len(o.Policies) == 0 {
-		described.Policies = []string{live.Path}
-	}
-	checker, err := verdict.New(ctx, described, nil)
+	existing.PoliciesOnly = true
+	c, err := cluster.New(ctx, existing)
 	if err != nil {
 		return nil, err
 	}
-	defer checker.Close()
+	defer c.Close()
+	var ineffective policyset.Ineffective
+	ineffective.Add(c.Server().Policies())
 	result := &Result{
-		Cluster: cluster.Name, Time: time.Now().UTC().Truncate(time.Second), Namespace: o.Namespace, Policies: []*Policy{},
-		Warnings: checker.Warnings(),
+		Cluster: connected.Name, Time: time.Now().UTC().Truncate(time.Second), Namespace: o.Namespace, Policies: []*Policy{},
+		Warnings: append(c.Warnings(), ineffective.Warnings()...),
 	}
-	a := &auditor{cluster: cluster, server: checker.Server(), known: known, collect: newCollector(checker.Server(), result), result: result, progress: progress}
+	a := &auditor{cluster: connected, server: c.Server(), known: known, collect: newCollector(c.Server(), result), result: result, progress: progress}
 	if readers := a.server.ReadingUser(); len(readers) > 0 {
 		result.Warnings = append(result.Warnings, "the audit assumes that "+apiserver.DefaultUser+", and these policies depend on that: "+display.Names(readers))
 	}
-	targets, warnings, err := Targets(ctx, cluster, a.server, o)
+	targets, warnings, err := Targets(ctx, connected, a.server, o)
 	if err != nil {
 		return nil, err
 	}
@@ -72,7 +70,7 @@ func Run(ctx context.Context, cluster *live.Cluster, o Options, progress *displa
 			return nil, err
 		}
 	}
-	result.Problems = cluster.Problems()
+	result.Problems = connected.Problems()
 	result.VersionInfo = apiserver.DescribeVersion()
 	result.sort()
 	return result, nil

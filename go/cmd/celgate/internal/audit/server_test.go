@@ -21,7 +21,9 @@ import (
 	"k8s.io/client-go/rest"
 	"k8s.io/client-go/restmapper"
 
+	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/display"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/files"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/live"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/manifests"
 	"github.com/celgate/celgate/go/testing/testserver"
@@ -58,11 +60,7 @@ func (c *objectClient) of(object *unstructured.Unstructured) (dynamic.ResourceIn
 // create creates the objects of a file. It waits for definitions and namespaces that are new.
 func (c *objectClient) create(t *testing.T, file string) (created []*unstructured.Unstructured) {
 	t.Helper()
-	sources, err := manifests.Find([]string{file}, nil)
-	if err != nil {
-		t.Fatal(err)
-	}
-	for document, err := range sources[0].Documents(nil) {
+	for document, err := range source(file).Documents(nil) {
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -155,7 +153,7 @@ func TestSameObjectsAreDeniedAsByServer(t *testing.T) {
 	var result *Result
 	for deadline := time.Now().Add(time.Minute); result == nil || len(result.Problems) == 0; time.Sleep(500 * time.Millisecond) {
 		if cluster, err = live.New("test", config); err == nil {
-			result, err = Run(t.Context(), cluster, Options{}, display.NewProgress(io.Discard, false))
+			result, err = Run(t.Context(), existing(t, cluster), Options{}, display.NewProgress(io.Discard, false))
 		}
 		if err != nil || time.Now().After(deadline) {
 			t.Fatalf("no problem is reported: %v", err)
@@ -166,10 +164,27 @@ func TestSameObjectsAreDeniedAsByServer(t *testing.T) {
 	}
 }
 
+func source(file string) manifests.Source {
+	return manifests.Source{Files: files.New(file), Name: file, Named: true}
+}
+
+// existing describes a cluster with the policies of files, or with its own.
+func existing(t *testing.T, connected *live.Cluster, policies ...string) cluster.Description {
+	d := cluster.Description{IsLive: true, Connected: connected, LivePolicies: len(policies) == 0}
+	for _, file := range policies {
+		documents, err := manifests.Collect([]manifests.Source{source(file)})
+		if err != nil {
+			t.Fatal(err)
+		}
+		d.Policies = append(d.Policies, documents...)
+	}
+	return d
+}
+
 // audit returns the objects that are denied.
 func audit(t *testing.T, cluster *live.Cluster, policies ...string) map[string]bool {
 	t.Helper()
-	result, err := Run(context.Background(), cluster, Options{Policies: policies}, display.NewProgress(io.Discard, false))
+	result, err := Run(context.Background(), existing(t, cluster, policies...), Options{}, display.NewProgress(io.Discard, false))
 	if err != nil {
 		t.Fatal(err)
 	}

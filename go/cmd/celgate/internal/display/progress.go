@@ -46,7 +46,8 @@ func (p *Progress) Say(text string) {
 		defer p.lock.Unlock()
 		if p.pending == timer {
 			fmt.Fprintf(p.out, "\r\x1b[K%s", Shorten(Printable(text), lineWidth))
-			p.open, p.next = true, time.Now().Add(100*time.Millisecond)
+			p.open = true
+			p.next = time.Now().Add(100 * time.Millisecond)
 		}
 	})
 	p.pending = timer
@@ -68,7 +69,8 @@ func (p *Progress) Objects(source string, done, total int64) {
 	if total > done {
 		text = fmt.Sprintf("%s: %d of %d objects", source, done, total)
 	}
-	if p.Say(text); p.terminal || time.Now().Before(p.next) {
+	p.Say(text)
+	if p.terminal || time.Now().Before(p.next) {
 		return
 	}
 	if done > 0 {
@@ -81,7 +83,8 @@ func (p *Progress) Objects(source string, done, total int64) {
 func (p *Progress) End() {
 	p.lock.Lock()
 	defer p.lock.Unlock()
-	if p.cancel(); p.open {
+	p.cancel()
+	if p.open {
 		fmt.Fprint(p.out, "\r\x1b[K")
 		p.open = false
 	}

@@ -24,7 +24,7 @@ func (p *policyExplainer) explainEvaluation(e *trace.Evaluation) (*Evaluation, e
 	}
 	for i := range e.Failures {
 		if e.Failures[i].Index < 0 {
-			explained.Errors = append(explained.Errors, failureText(p.redactor.failure(p.policy, e, &e.Failures[i])))
+			explained.Errors = append(explained.Errors, failureText(p.redactor.Failure(p.policy, e, &e.Failures[i])))
 		}
 	}
 	if e.State != trace.Applied || p.failureOf(e, trace.Whole) != nil {
@@ -83,8 +83,8 @@ func (p *policyExplainer) addChanges(explained *Evaluation, e *trace.Evaluation)
 		if err != nil {
 			return fmt.Errorf("listing the changes of a mutation: %w", err)
 		}
-		explained.Changes = append(explained.Changes, p.redactor.changes(stored)...)
-		explained.Pruned = append(explained.Pruned, p.redactor.changes(pruned)...)
+		explained.Changes = append(explained.Changes, p.redactor.Changes(stored)...)
+		explained.Pruned = append(explained.Pruned, p.redactor.Changes(pruned)...)
 	}
 	return nil
 }
@@ -92,7 +92,7 @@ func (p *policyExplainer) addChanges(explained *Evaluation, e *trace.Evaluation)
 // failureOf returns the redacted failure with an index, or nil.
 func (p *policyExplainer) failureOf(e *trace.Evaluation, index int) *trace.Failure {
 	if at := slices.IndexFunc(e.Failures, func(f trace.Failure) bool { return f.Index == index }); at >= 0 {
-		return p.redactor.failure(p.policy, e, &e.Failures[at])
+		return p.redactor.Failure(p.policy, e, &e.Failures[at])
 	}
 	return nil
 }

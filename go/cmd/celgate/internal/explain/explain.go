@@ -17,7 +17,7 @@ import (
 	"github.com/celgate/celgate/go/cmd/celgate/internal/changes"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/evaluator"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/policyset"
-	"github.com/celgate/celgate/go/cmd/celgate/internal/secrets"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/redact"
 	"github.com/celgate/celgate/go/internal/trace"
 )
 
@@ -25,8 +25,6 @@ import (
 type Explanation struct {
 	Mutating []*Policy `json:"mutatingPolicies,omitempty"`
 	Policies []*Policy `json:"policies"`
-
-	derived secrets.Values
 }
 
 // Policy is the explanation of a policy.
@@ -110,7 +108,7 @@ func (e *Explainer) Explain(ctx context.Context, request *apiserver.Evaluated) (
 		return nil, fmt.Errorf("adding namespace %s: %w", request.Request.GetNamespace(), err)
 	}
 	policies := e.server.Policies()
-	redactor, err := newRedactor(request, policies)
+	redactor, err := redact.New(request, policies)
 	if err != nil {
 		return nil, fmt.Errorf("finding the values of Secrets: %w", err)
 	}
@@ -133,8 +131,6 @@ func (e *Explainer) Explain(ctx context.Context, request *apiserver.Evaluated) (
 			explanation.Policies = append(explanation.Policies, explained)
 		}
 	}
-	redactor.addDerivedTexts(&request.Trace, policies)
-	explanation.derived = *redactor.values
 	return explanation, nil
 }
 
@@ -144,7 +140,7 @@ type policyExplainer struct {
 	ctx      context.Context
 	request  *apiserver.Evaluated
 	policy   *policyset.Policy
-	redactor *redactor
+	redactor *redact.Redactor
 	// brief skips the evaluation of subexpressions.
 	brief bool
 }

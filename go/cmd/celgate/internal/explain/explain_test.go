@@ -15,6 +15,8 @@ import (
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/apiserver"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/manifests"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/redact"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/secrets"
 )
 
 func TestMain(m *testing.M) {
@@ -83,7 +85,8 @@ func patch(fields string) string {
 		fmt.Sprintf(`reinvocationPolicy: Never, mutations: [{patchType: JSONPatch, jsonPatch: {expression: "[JSONPatch{%s}]"}}]`, fields), "")
 }
 
-func explainUpdate(t *testing.T, policies, old, updated string) (*Explanation, *apiserver.Evaluated) {
+// explainUpdate also returns the texts of the trace, as a verdict would show them.
+func explainUpdate(t *testing.T, policies, old, updated string) (_ *Explanation, texts string) {
 	server := must(apiserver.New())
 	must(0, server.AddDefaults())
 	for _, object := range readObjects(param + policies) {
@@ -97,7 +100,12 @@ func explainUpdate(t *testing.T, policies, old, updated string) (*Explanation, *
 		Namespace: "default", Name: "s", Equivalent: runtime.NewEquivalentResourceRegistry(),
 		Object: must(apiserver.Decode(object)), OldObject: must(apiserver.Decode(readObjects(old)[0])),
 	}))
-	return must(New(server).Explain(t.Context(), evaluated)), evaluated
+	var values secrets.Values
+	must(0, redact.AddSecrets(&values, evaluated, server.Policies()))
+	for _, e := range evaluated.Trace.Evaluations {
+		texts += values.Hide(fmt.Sprint(e.Failures, e.Annotations))
+	}
+	return must(New(server).Explain(t.Context(), evaluated)), texts
 }
 
 func TestTextShowsWhatDecides(t *testing.T) {
@@ -153,11 +161,8 @@ func TestSecretsAreHidden(t *testing.T) {
 		{"failing patch", patch("op: 'remove', path: '/' + " + part), "error: (not shown)"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			explanation, evaluated := explainUpdate(t, c.policies, oldSecret, secret)
-			output := explanation.Text(true) + explanation.Text(false) + string(must(json.Marshal(explanation)))
-			for _, e := range evaluated.Trace.Evaluations {
-				output += explanation.HideDerived(fmt.Sprint(e.Failures, e.Annotations))
-			}
+			explanation, texts := explainUpdate(t, c.policies, oldSecret, secret)
+			output := explanation.Text(true) + explanation.Text(false) + string(must(json.Marshal(explanation))) + texts
 			if leak.MatchString(output) || !strings.Contains(output, c.want) {
 				t.Errorf("want %q and no secret in:\n%s", c.want, output)
 			}

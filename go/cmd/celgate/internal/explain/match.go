@@ -74,7 +74,7 @@ func (p *policyExplainer) whyUnmatched(constraints *admissionregistrationv1.Matc
 			fmt.Sprintf("namespaceSelector requires %s, but namespace %s has %s",
 				metav1.FormatLabelSelector(constraints.NamespaceSelector), a.GetNamespace(), p.namespaceLabels(a))},
 		{admissionregistrationv1.MatchResources{ObjectSelector: constraints.ObjectSelector}, fmt.Sprintf("objectSelector requires %s, but the object has %s",
-			metav1.FormatLabelSelector(constraints.ObjectSelector), p.redactor.values.Hide(objectLabels(a)))},
+			metav1.FormatLabelSelector(constraints.ObjectSelector), p.redactor.Hide(objectLabels(a)))},
 	}
 	for _, candidate := range parts {
 		if matches, _, _, err := p.matcher.Matches(a, o, (*criteria)(&candidate.part)); err == nil && !matches {

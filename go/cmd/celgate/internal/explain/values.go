@@ -10,6 +10,8 @@ import (
 	"github.com/google/cel-go/common/types/traits"
 	"google.golang.org/protobuf/types/known/structpb"
 	"k8s.io/apiserver/pkg/cel/mutation"
+
+	"github.com/celgate/celgate/go/cmd/celgate/internal/redact"
 )
 
 // operation is a JSON patch operation that an expression returns.
@@ -21,7 +23,7 @@ type operation struct {
 }
 
 // operationsOf returns the operations of a JSON patch, or nil for other values.
-func (r *redactor) operationsOf(value ref.Val, tainted bool) (operations []operation) {
+func operationsOf(r *redact.Redactor, value ref.Val, tainted bool) (operations []operation) {
 	list, ok := value.(traits.Lister)
 	if !ok {
 		return nil
@@ -31,13 +33,13 @@ func (r *redactor) operationsOf(value ref.Val, tainted bool) (operations []opera
 		if !ok {
 			return nil
 		}
-		op := operation{Op: r.text(patch.Op, tainted), Path: r.text(patch.Path, tainted), From: r.text(patch.From, tainted)}
+		op := operation{Op: r.Text(patch.Op, tainted), Path: r.Text(patch.Path, tainted), From: r.Text(patch.From, tainted)}
 		if patch.Val != nil {
 			converted, err := patch.Val.ConvertToNative(reflect.TypeFor[*structpb.Value]())
 			if err != nil {
 				return nil
 			}
-			if op.Value, err = json.Marshal(r.tree(converted.(*structpb.Value).AsInterface(), tainted)); err != nil {
+			if op.Value, err = json.Marshal(r.Tree(converted.(*structpb.Value).AsInterface(), tainted)); err != nil {
 				return nil
 			}
 		}
@@ -50,18 +52,18 @@ func (r *redactor) operationsOf(value ref.Val, tainted bool) (operations []opera
 const maxText = 120
 
 // textOf returns a redacted value as JSON, or "" if it has no JSON form, such as an authorizer.
-func (r *redactor) textOf(value ref.Val, tainted bool) string {
+func textOf(r *redact.Redactor, value ref.Val, tainted bool) string {
 	var content any
-	if operations := r.operationsOf(value, tainted); operations != nil {
+	if operations := operationsOf(r, value, tainted); operations != nil {
 		content = operations
 	} else if converted, err := value.ConvertToNative(reflect.TypeFor[*structpb.Value]()); err == nil {
-		content = r.tree(converted.(*structpb.Value).AsInterface(), tainted)
+		content = r.Tree(converted.(*structpb.Value).AsInterface(), tainted)
 	} else if list, ok := value.(traits.Lister); ok {
 		return fmt.Sprintf("a list of %v", list.Size().Value())
 	} else if _, none := value.Value().(*types.Err); none {
 		return "" // an authorizer
 	} else if printable, ok := value.Value().(fmt.Stringer); ok {
-		content = r.text(printable.String(), tainted)
+		content = r.Text(printable.String(), tainted)
 	} else {
 		return ""
 	}

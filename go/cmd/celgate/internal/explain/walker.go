@@ -15,6 +15,7 @@ import (
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/evaluator"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/policyset"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/redact"
 	"github.com/celgate/celgate/go/internal/trace"
 )
 
@@ -51,7 +52,7 @@ var macros = map[string]ref.Val{"all": types.False, "exists": types.True, "exist
 type walker struct {
 	compiler   *evaluator.Compiler
 	activation *evaluator.Activation
-	redactor   *redactor
+	redactor   *redact.Redactor
 	evaluation *trace.Evaluation
 	policy     *policyset.Policy
 	// brief skips all evaluation. The activation is then nil.
@@ -78,7 +79,7 @@ func (s *scope) bind(text string) string {
 // explain explains a top-level expression. In brief mode it reports the expected value without evaluating.
 func (w *walker) explain(text, expected string) *Value {
 	if w.brief {
-		return &Value{Expression: w.redactor.values.Hide(text), Text: expected}
+		return &Value{Expression: w.redactor.Hide(text), Text: expected}
 	}
 	value := w.evaluate(text, text, nil)
 	if tree := policyset.Parse(text); tree != nil {
@@ -103,19 +104,19 @@ func (w *walker) value(text string) (ref.Val, error) {
 
 // evaluate evaluates text, and labels the result with shown.
 func (w *walker) evaluate(shown, text string, s *scope) *Value {
-	v := &Value{Expression: w.redactor.values.Hide(shown)}
+	v := &Value{Expression: w.redactor.Hide(shown)}
 	tainted := w.isTainted(text, s)
 	result, err := w.value(s.bind(text))
 	if err != nil {
-		v.Error = w.redactor.text(err.Error(), tainted)
+		v.Error = w.redactor.Text(err.Error(), tainted)
 		return v
 	}
-	v.Text = w.redactor.textOf(result, tainted && !isSize(text))
+	v.Text = textOf(w.redactor, result, tainted && !isSize(text))
 	return v
 }
 
 func (w *walker) isTainted(text string, s *scope) bool {
-	return w.redactor.isTainted(w.policy, w.evaluation, s.bind(text))
+	return w.redactor.IsTainted(w.policy, w.evaluation, s.bind(text))
 }
 
 // isSize reports whether an expression is a call of size. The size of a secret may be shown.
@@ -284,7 +285,7 @@ func (w *walker) macro(call ast.CallExpr, decisive ref.Val, s *scope, depth int)
 			return append(found, &Value{Expression: "further elements", Text: "…"})
 		}
 		explained := w.evaluate(fmt.Sprintf("%s, with %s = %s", predicate, variable, element), predicate, inner)
-		explained.element = w.redactor.values.Hide(variable + " = " + element)
+		explained.element = w.redactor.Hide(variable + " = " + element)
 		explained.Parts = w.parts(call.Args()[1], inner, depth+1)
 		found = append(found, explained)
 	}
@@ -306,7 +307,7 @@ func (w *walker) elements(target string, s *scope) (elements []string) {
 	case traits.Mapper:
 		tainted := w.isTainted(target, s)
 		for keys := value.Iterator(); keys.HasNext() == types.True; {
-			if key, ok := keys.Next().(types.String); ok && w.redactor.text(string(key), tainted) == string(key) {
+			if key, ok := keys.Next().(types.String); ok && w.redactor.Text(string(key), tainted) == string(key) {
 				elements = append(elements, fmt.Sprintf("%q", string(key)))
 			}
 		}

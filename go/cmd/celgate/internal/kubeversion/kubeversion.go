@@ -93,16 +93,19 @@ const maxSkew = 3
 
 // apply selects the core's version, and sets upstream's --emulated-version as near to emulated as it can.
 func apply(minor, emulated Minor) error {
-	selection.fixed, serverversion.Minor = true, uint32(minor)
+	selection.fixed = true
+	serverversion.Minor = uint32(minor)
 	if emulated == Built {
 		return nil
 	}
 	flags := pflag.NewFlagSet("", pflag.ContinueOnError)
 	registry := compatibility.DefaultComponentGlobalsRegistry
 	registry.AddFlags(flags)
-	name, value := "emulated-version", max(emulated, Built-maxSkew)
+	name := "emulated-version"
+	value := max(emulated, Built-maxSkew)
 	if emulated > Built { // a newer server lets new expressions use all of this version's libraries
-		name, value = "min-compatibility-version", Built
+		name = "min-compatibility-version"
+		value = Built
 	}
 	err := flags.Set(name, basecompatibility.DefaultKubeComponent+"="+value.String())
 	if err == nil {

@@ -102,7 +102,7 @@ func TestAdvice(t *testing.T) {
 	defer l.server.Close()
 	requests := variedRequests(l)
 	findingsOf := func(text string) []Finding {
-		findings, _, err := Run(t.Context(), &Options{Policies: []string{"-"}, Stdin: strings.NewReader(text)})
+		findings, _, err := Run(t.Context(), &Options{Policies: textSource(text)})
 		return must(findings, err)
 	}
 	for _, c := range cases {

@@ -57,7 +57,7 @@ func TestDocs(t *testing.T) {
 
 func docsSection(t *testing.T, c *adviceCase) string {
 	text := c.Policy.text("p")
-	findings, _, err := Run(t.Context(), &Options{Policies: []string{"-"}, Stdin: strings.NewReader(text + param)})
+	findings, _, err := Run(t.Context(), &Options{Policies: textSource(text + param)})
 	at := slices.IndexFunc(must(findings, err), func(f Finding) bool { return f.Rule == c.Rule })
 	if at < 0 {
 		t.Fatalf("rule %s finds nothing in its case: %v", c.Rule, findings)

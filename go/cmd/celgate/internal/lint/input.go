@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"net/http"
 	"net/url"
+	"slices"
 	"strings"
 
 	v1 "k8s.io/api/admissionregistration/v1"
@@ -87,28 +88,24 @@ type binding struct {
 
 // read reads all files.
 func (l *linter) read(options *Options) error {
-	for _, group := range []struct {
-		paths []string
-		with  bool
-	}{{options.Policies, false}, {options.With, true}} {
-		sources, err := manifests.Find(group.paths, options.Stdin)
-		if err != nil {
-			return err
+	for _, crd := range options.CRDs {
+		if err := l.classify(&document{crd, manifests.Fields{}, true}); err != nil {
+			return &manifests.Error{Place: crd.Place, Err: err}
 		}
-		for _, source := range sources {
-			lines, err := manifests.NewLocator(source)
-			if err != nil {
-				return err
-			}
-			if err := l.readSource(source, lines, group.with); err != nil {
-				return err
-			}
+	}
+	for i, source := range slices.Concat(options.Policies, options.With) {
+		if err := l.readSource(source, i >= len(options.Policies)); err != nil {
+			return err
 		}
 	}
 	return nil
 }
 
-func (l *linter) readSource(source manifests.Source, lines *manifests.Locator, with bool) error {
+func (l *linter) readSource(source manifests.Source, with bool) error {
+	lines, err := manifests.NewLocator(source.Files, source.Name)
+	if err != nil {
+		return err
+	}
 	for found, err := range source.Documents(nil) {
 		if unreadable := (*manifests.Error)(nil); errors.As(err, &unreadable) {
 			l.add(Finding{Place: unreadable.Place, Rule: Invalid, Effect: unreadable.Err.Error()})

@@ -11,7 +11,6 @@ import (
 	"cmp"
 	"context"
 	"fmt"
-	"io"
 	"slices"
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/manifests"
@@ -37,13 +36,13 @@ const Invalid = "invalid"
 
 // Options select what is linted.
 type Options struct {
-	// Policies are files, directories or "-" with policies, bindings and other objects. Findings are about them.
-	Policies []string
-	// With are files or directories with other existing objects.
-	With []string
+	// Policies have policies, bindings and other objects. Findings are about them.
+	Policies []manifests.Source
+	// With and CRDs have other existing objects.
+	With []manifests.Source
+	CRDs []*manifests.Document
 	// Ignore are names of rules.
 	Ignore []string
-	Stdin  io.Reader
 }
 
 // Run returns the findings sorted by position, and the number of policies and bindings. NoBinding and Finalizer

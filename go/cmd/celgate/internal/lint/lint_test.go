@@ -11,6 +11,9 @@ import (
 	"testing"
 
 	"k8s.io/klog/v2"
+
+	"github.com/celgate/celgate/go/cmd/celgate/internal/files"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/manifests"
 )
 
 func TestMain(m *testing.M) {
@@ -21,6 +24,16 @@ func TestMain(m *testing.M) {
 // want is a comment at the end of a line that has findings: "# want: rule", or "// want: rule" in CEL. A text in quotes is
 // part of the effect of one of them, or the end of its advice.
 var want = regexp.MustCompile(`(?:#|//) want: ([a-z -]+?)(?: "(.+)")?$`)
+
+func fileSource(name string) []manifests.Source {
+	return []manifests.Source{{Files: files.New(name), Name: name, Named: true}}
+}
+
+func textSource(text string) []manifests.Source {
+	sources := fileSource(files.Stdin)
+	sources[0].Files.AllowArgument(files.Stdin, strings.NewReader(text))
+	return sources
+}
 
 // TestRules compares the findings in each file of testdata with its comments. Each file has the name of a rule, a policy
 // or binding with the mistake, and one without it.
@@ -45,7 +58,7 @@ func TestRules(t *testing.T) {
 			if !slices.ContainsFunc(expected, func(line string) bool { return strings.HasSuffix(line, " "+rule.Name) }) {
 				t.Errorf("%s expects no finding of its rule", file)
 			}
-			options := &Options{Policies: []string{file}}
+			options := &Options{Policies: fileSource(file)}
 			if rule.Name != NoBinding {
 				options.Ignore = []string{NoBinding}
 			}
@@ -97,8 +110,7 @@ spec:
   validationActions: [Deni]
 `
 	findings, _, err := Run(context.Background(), &Options{
-		Policies: []string{"-"}, With: []string{"testdata/optional-field.yaml"}, Ignore: []string{ParamNotFoundAction},
-		Stdin: strings.NewReader(text),
+		Policies: textSource(text), With: fileSource("testdata/optional-field.yaml"), Ignore: []string{ParamNotFoundAction},
 	})
 	if err != nil {
 		t.Fatal(err)

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"errors"
 	"fmt"
+	"io"
 	"regexp"
 
 	yamlv3 "go.yaml.in/yaml/v3"
@@ -18,38 +19,53 @@ var errAliases = fmt.Errorf("the YAML aliases of this file expand to more than %
 func IsAliasLimit(err error) bool { return errors.Is(err, errAliases) }
 
 // AliasLimit sums the expanded size of the aliases in the documents of one file.
-type AliasLimit struct{ used int }
+type AliasLimit struct {
+	// Inline also counts the aliases in strings. Kustomize parses inline patches as YAML.
+	Inline bool
+	used   int
+}
 
-// Check fails if a document takes the file over the limit. It expands nothing.
-func (l *AliasLimit) Check(document []byte) error {
-	if !bytes.Contains(document, []byte("*")) || !anchor.Match(document) {
+// Check fails if the documents of a text take the file over the limit. It expands nothing.
+func (l *AliasLimit) Check(text []byte) error {
+	if !bytes.Contains(text, []byte("*")) || !anchor.Match(text) {
 		return nil
 	}
-	var root yamlv3.Node
-	if err := yamlv3.Unmarshal(document, &root); err != nil {
-		return err
-	}
+	decoder := yamlv3.NewDecoder(bytes.NewReader(text))
 	sizes := map[*yamlv3.Node]int{}
-	var measure func(node *yamlv3.Node) int
-	measure = func(node *yamlv3.Node) int {
-		if node.Kind == yamlv3.AliasNode {
-			// An anchor precedes its aliases. An alias inside its own anchor counts as zero: the parser rejects it.
-			l.used = min(l.used+sizes[node.Alias], maxAliased+1)
-			return sizes[node.Alias]
+	for {
+		var root yamlv3.Node
+		if err := decoder.Decode(&root); errors.Is(err, io.EOF) {
+			return nil
+		} else if err != nil {
+			return err
 		}
-		size := nodeBytes + len(node.Value)
-		for _, child := range node.Content {
-			size = min(size+measure(child), maxAliased+1)
+		l.measure(&root, sizes)
+		if l.used > maxAliased && (len(sizes) > 0 || l.Inline) {
+			return errAliases
 		}
-		if node.Anchor != "" {
-			sizes[node] = size
-		}
-		return size
 	}
-	if measure(&root); l.used > maxAliased && len(sizes) > 0 {
-		return errAliases
+}
+
+// measure returns the expanded size of a node. sizes has those of the anchors so far.
+func (l *AliasLimit) measure(node *yamlv3.Node, sizes map[*yamlv3.Node]int) int {
+	if node.Kind == yamlv3.AliasNode {
+		// An anchor precedes its aliases. An alias inside its own anchor counts as zero: the parser rejects it.
+		l.used = min(l.used+sizes[node.Alias], maxAliased+1)
+		return sizes[node.Alias]
 	}
-	return nil
+	if l.Inline {
+		inner := AliasLimit{used: l.used}
+		_ = inner.Check([]byte(node.Value)) // most strings are no YAML
+		l.used = inner.used
+	}
+	size := nodeBytes + len(node.Value)
+	for _, child := range node.Content {
+		size = min(size+l.measure(child, sizes), maxAliased+1)
+	}
+	if node.Anchor != "" {
+		sizes[node] = size
+	}
+	return size
 }
 
 // nodeBytes accounts for the quotes and separators of a JSON value.

@@ -16,6 +16,7 @@ import (
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/labels"
 	utiljson "k8s.io/apimachinery/pkg/util/json"
 	"k8s.io/cli-runtime/pkg/resource"
 	"sigs.k8s.io/yaml"
@@ -40,21 +41,22 @@ type Document struct {
 	Object *unstructured.Unstructured
 	// BuiltFrom is the directory of the kustomization or chart that has produced the object, or "".
 	BuiltFrom string
-	Tool      Tool
+	// Rendered is true if the file is a template, in which the lines of fields are unknown.
+	Rendered bool
 	// Substituted is true if variables were replaced. Unresolved are those without a value, which are still in the object.
 	Substituted bool
 	Unresolved  []string
 }
 
-// Tool is the program that deploys an object.
-type Tool int
-
-// The tools.
-const (
-	Kubectl Tool = iota
-	Helm
-	Flux
-)
+// AddMetadata sets labels and annotations, as deployers do to mark their objects.
+func (d *Document) AddMetadata(newLabels, newAnnotations map[string]string) {
+	if len(newLabels) > 0 {
+		d.Object.SetLabels(labels.Merge(d.Object.GetLabels(), newLabels))
+	}
+	if len(newAnnotations) > 0 {
+		d.Object.SetAnnotations(labels.Merge(d.Object.GetAnnotations(), newAnnotations))
+	}
+}
 
 // Error reports an unreadable document. The other documents of its file can still be read.
 type Error struct {
@@ -85,7 +87,9 @@ var helmSource = regexp.MustCompile(`\A\s*# Source: (\S[^\n]*)`)
 // objects of these kinds, and may omit errors.
 func (r Reader) Read(file string, stream io.Reader, kinds []string) iter.Seq2[*Document, error] {
 	return func(yield func(*Document, error) bool) {
-		chunks, aliases, template := newSplitter(stream), &AliasLimit{}, ""
+		chunks := newSplitter(stream)
+		aliases := &AliasLimit{}
+		template := ""
 		for {
 			chunk, line, err := chunks.next()
 			if errors.Is(err, io.EOF) {
@@ -112,7 +116,10 @@ func (r Reader) Read(file string, stream io.Reader, kinds []string) iter.Seq2[*D
 				if unreadable, ok := errors.AsType[*Error](err); ok && template != "" {
 					unreadable.Place = Place{template, 1}
 				} else if err == nil {
-					if document.Substituted, document.Unresolved = r.Variables != nil, unresolved; template != "" {
+					document.Substituted = r.Variables != nil
+					document.Unresolved = unresolved
+					document.Rendered = template != ""
+					if document.Rendered {
 						document.Place = Place{template, 1} // Helm does not tell which line has produced what
 					}
 				}
@@ -162,6 +169,10 @@ func parse(place Place, chunk []byte, aliases *AliasLimit) iter.Seq2[*Document, 
 				}
 			}
 		}
+		if err := checkLarge(chunk); err != nil {
+			yield(nil, &Error{place, err})
+			return
+		}
 		if err := aliases.Check(chunk); err != nil {
 			yield(nil, syntaxError(place, chunk, err))
 			return
@@ -180,6 +191,33 @@ func parse(place Place, chunk []byte, aliases *AliasLimit) iter.Seq2[*Document, 
 		}
 	}
 }
+
+// The YAML parser takes some 500 bytes for each value. It gets a document above largeDocument bytes only if that may be an
+// object, and has at most maxValues values.
+const (
+	largeDocument = 1 << 20
+	maxValues     = 3_000_000
+)
+
+func checkLarge(chunk []byte) error {
+	if len(chunk) < largeDocument {
+		return nil
+	}
+	content := bytes.TrimSpace(chunk[startOf(chunk):])
+	switch {
+	case len(content) == 0 || content[0] == '#':
+		return nil
+	case content[0] == '[' || bytes.HasPrefix(content, []byte("- ")) || bytes.HasPrefix(content, []byte("-\n")):
+		return errNotMapping
+	case !bytes.Contains(content, []byte("apiVersion")) && !topLevelField.Match(content) && !textResemblesObject(content[:min(len(content), 256)]):
+		return foreignError{errors.New("not a Kubernetes object: apiVersion is not set")}
+	case bytes.Count(content, []byte("\n"))+bytes.Count(content, []byte(",")) > maxValues:
+		return fmt.Errorf("the document has more than %d lines and commas, which is the limit. Split it, or exclude it", maxValues)
+	}
+	return nil
+}
+
+var topLevelField = regexp.MustCompile(`\n(kind|metadata):`)
 
 // startOf returns the offset of the first line that is neither blank nor a comment.
 func startOf(chunk []byte) int {
@@ -241,6 +279,9 @@ func decodingError(value []byte, err error) error {
 	}
 	if strings.Contains(err.Error(), "unable to get type info") {
 		return errors.New("an item of the list has no apiVersion or no kind")
+	}
+	if mayBeSecret(value) { // the error may quote the document
+		return errors.New("it has a Secret that cannot be decoded. Check apiVersion, kind and metadata")
 	}
 	return errors.New(strings.TrimPrefix(err.Error(), "unable to decode "+strconv.Quote(streamName)+": "))
 }

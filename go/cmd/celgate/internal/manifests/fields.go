@@ -6,6 +6,8 @@ import (
 	"strings"
 
 	yamlv3 "go.yaml.in/yaml/v3"
+
+	"github.com/celgate/celgate/go/cmd/celgate/internal/files"
 )
 
 // Fields has the lines of an object's fields. The zero value knows none.
@@ -65,8 +67,8 @@ type Locator struct {
 }
 
 // NewLocator returns the locator for a file.
-func NewLocator(source Source) (*Locator, error) {
-	text, err := source.Text()
+func NewLocator(fsys *files.FS, name string) (*Locator, error) {
+	text, err := ReadText(fsys, name)
 	return &Locator{lines: bytes.Split(text, []byte("\n")), roots: map[int]*yamlv3.Node{}}, err
 }
 

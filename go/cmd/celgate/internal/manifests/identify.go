@@ -16,6 +16,11 @@ import (
 // foreignError reports a document that is meant for another program, such as a Helm chart's values.
 type foreignError struct{ error }
 
+var (
+	errNotMapping = foreignError{errors.New("not a Kubernetes object: the document is not a mapping")}
+	errEncrypted  = foreignError{errors.New("SOPS has encrypted the whole file. Encrypt only the data, with --encrypted-regex '^(data|stringData)$'")}
+)
+
 func isForeign(err error) bool {
 	_, ok := errors.AsType[foreignError](err)
 	return ok
@@ -26,7 +31,7 @@ func isForeign(err error) bool {
 func identify(value []byte) error {
 	var fields map[string]json.RawMessage
 	if json.Unmarshal(value, &fields) != nil {
-		return foreignError{errors.New("not a Kubernetes object: the document is not a mapping")}
+		return errNotMapping
 	}
 	var version, kind string
 	var problems []string
@@ -44,7 +49,7 @@ func identify(value []byte) error {
 	}
 	if len(problems) == 0 {
 		if strings.HasPrefix(version, Encrypted) {
-			return foreignError{errors.New("SOPS has encrypted the whole file. Encrypt only the data, with --encrypted-regex '^(data|stringData)$'")}
+			return errEncrypted
 		}
 		parsed, err := schema.ParseGroupVersion(version)
 		if err == nil && isConfiguration(parsed.WithKind(kind), fields) {
@@ -119,12 +124,15 @@ func similarKey(fields map[string]json.RawMessage, name string) string {
 // IsMisspelling reports whether word differs from name only in case and at most one typo: a substituted, missing or
 // extra letter, or a transposition.
 func IsMisspelling(word, name string) bool {
-	word, name = strings.ToLower(word), strings.ToLower(name)
+	word = strings.ToLower(word)
+	name = strings.ToLower(name)
 	for word != "" && name != "" && word[0] == name[0] {
-		word, name = word[1:], name[1:]
+		word = word[1:]
+		name = name[1:]
 	}
 	for word != "" && name != "" && word[len(word)-1] == name[len(name)-1] {
-		word, name = word[:len(word)-1], name[:len(name)-1]
+		word = word[:len(word)-1]
+		name = name[:len(name)-1]
 	}
 	return len(word) <= 1 && len(name) <= 1 || len(word) == 2 && len(name) == 2 && word[0] == name[1] && word[1] == name[0]
 }

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"unicode/utf8"
 
 	yamlv3 "go.yaml.in/yaml/v3"
 	"golang.org/x/text/encoding/unicode"
@@ -67,7 +68,7 @@ func (s *splitter) next() (text []byte, first int, err error) {
 			}
 			// kubectl rejects a document that begins on the separator's line.
 			s.done = true
-			return nil, s.line - 1, fmt.Errorf("invalid Yaml document separator: %s", after)
+			return nil, s.line - 1, errors.New("invalid Yaml document separator: the line has text after ---")
 		}
 		chunk.Write(line)
 		if s.done {
@@ -122,6 +123,9 @@ func LinesOf(text []byte, field string) []int {
 
 // Normalize returns text in UTF-8 whose lines end with \n.
 func Normalize(text []byte) ([]byte, error) {
+	if utf8.Valid(text) && bytes.IndexByte(text, '\r') < 0 && bytes.IndexByte(text, 0) < 0 {
+		return bytes.TrimPrefix(text, []byte("\ufeff")), nil
+	}
 	lines := newSplitter(bytes.NewReader(text))
 	var normal []byte
 	for {

@@ -15,8 +15,15 @@ import (
 	"github.com/celgate/celgate/go/cmd/celgate/internal/display"
 )
 
+// unflushed is a format that is of no use without its end.
+type unflushed struct{}
+
+// Flush implements Writer.
+func (unflushed) Flush() error { return nil }
+
 // jsonWriter streams results, so that a report need not fit in memory.
 type jsonWriter struct {
+	unflushed
 	out     io.Writer
 	started bool
 }
@@ -25,7 +32,8 @@ type jsonWriter struct {
 func (w *jsonWriter) Add(r Result) error {
 	before := ",\n"
 	if !w.started {
-		before, w.started = "{\"results\": [\n", true
+		before = "{\"results\": [\n"
+		w.started = true
 	}
 	line, err := display.JSON(r.Details)
 	if err != nil {
@@ -51,6 +59,7 @@ func (w *jsonWriter) Close(summary fmt.Stringer) error {
 
 // junitWriter writes a suite for each file.
 type junitWriter struct {
+	unflushed
 	out     io.Writer
 	results []Result
 }
@@ -93,7 +102,8 @@ func uniqueName(r *Result, taken map[string]bool) string {
 	if taken[name] {
 		name = display.Printable(fmt.Sprintf("%s (%s)", r.Title, r.Place))
 	}
-	for n, placed := 2, name; taken[name]; n++ {
+	placed := name
+	for n := 2; taken[name]; n++ {
 		name = fmt.Sprintf("%s #%d", placed, n)
 	}
 	taken[name] = true
@@ -104,7 +114,8 @@ func uniqueName(r *Result, taken map[string]bool) string {
 func uri(file string) string {
 	location := url.URL{Path: filepath.ToSlash(file)}
 	if filepath.IsAbs(file) {
-		location.Scheme, location.Path = "file", "/"+strings.TrimPrefix(location.Path, "/")
+		location.Scheme = "file"
+		location.Path = "/" + strings.TrimPrefix(location.Path, "/")
 	}
 	return location.String()
 }
@@ -114,6 +125,7 @@ var sarifLevels = map[Level]string{Notice: "note", Warning: "warning", Error: "e
 
 // sarifWriter writes the results that are not OK, with a rule for each policy.
 type sarifWriter struct {
+	unflushed
 	out     io.Writer
 	results []Result
 }
@@ -131,11 +143,8 @@ func (w *sarifWriter) Add(r Result) error {
 func (w *sarifWriter) Close(fmt.Stringer) error {
 	run := sarif.NewRunWithInformationURI("celgate", "https://github.com/celgate/celgate")
 	for _, r := range w.results {
-		rule := r.Rule
-		if rule == "" {
-			rule = r.Outcome
-		}
-		run.AddRule(rule).WithDescription(cmp.Or(r.RuleDescription, rule))
+		rule := display.Printable(cmp.Or(r.Rule, r.Outcome))
+		run.AddRule(rule).WithDescription(display.Printable(cmp.Or(r.RuleDescription, rule)))
 		location := sarif.NewPhysicalLocation().WithArtifactLocation(sarif.NewSimpleArtifactLocation(uri(r.File)))
 		if r.Line > 0 {
 			location.WithRegion(sarif.NewSimpleRegion(r.Line, r.Line))

@@ -35,6 +35,8 @@ type Result struct {
 	RuleDescription string
 	// Text is the explanation. It may have several lines.
 	Text string
+	// Group is the same for results with one cause, which text output prints once. It may be empty.
+	Group string
 	// Details is the value that JSON output contains.
 	Details any
 }
@@ -42,6 +44,8 @@ type Result struct {
 // Writer writes a report. Close ends it with a summary, which text formats print as a string and JSON marshals.
 type Writer interface {
 	Add(Result) error
+	// Flush writes the results that text output has kept back, for a run that ends without a summary.
+	Flush() error
 	Close(summary fmt.Stringer) error
 }
 
@@ -52,7 +56,7 @@ var Formats = []string{"text", "json", "junit", "sarif", "github"}
 func New(format string, out io.Writer, colour bool) (Writer, error) {
 	switch format {
 	case "text":
-		return &text{out, colour}, nil
+		return &text{out: out, colour: colour, groups: map[string]*group{}}, nil
 	case "json":
 		return &jsonWriter{out: out}, nil
 	case "junit":
@@ -60,42 +64,10 @@ func New(format string, out io.Writer, colour bool) (Writer, error) {
 	case "sarif":
 		return &sarifWriter{out: out}, nil
 	case "github":
-		return &github{text{out, false}}, nil
+		return &github{text{out: out}}, nil
 	default:
 		return nil, fmt.Errorf("--output=%s must be one of %s", format, strings.Join(Formats, ", "))
 	}
-}
-
-// text writes the results that are not OK, and the summary.
-type text struct {
-	out    io.Writer
-	colour bool
-}
-
-// Add implements Writer.
-func (t *text) Add(r Result) error {
-	if r.Level == OK {
-		return nil
-	}
-	outcome := r.Outcome
-	if t.colour {
-		outcome = map[Level]string{Notice: "\x1b[36m", Warning: "\x1b[33m", Error: "\x1b[31m"}[r.Level] + outcome + "\x1b[0m"
-	}
-	_, err := fmt.Fprintf(t.out, "%s  %s  %s\n%s", display.Printable(r.Place.String()), display.Printable(r.Title), outcome, indented(r.Text))
-	return err
-}
-
-// Close implements Writer.
-func (t *text) Close(summary fmt.Stringer) error {
-	_, err := fmt.Fprintln(t.out, display.Lines(summary.String()))
-	return err
-}
-
-func indented(text string) string {
-	if text == "" {
-		return ""
-	}
-	return "  " + strings.ReplaceAll(display.Lines(text), "\n", "\n  ") + "\n"
 }
 
 // github writes workflow commands, which GitHub shows beside the lines of a pull request, and then the summary.
@@ -118,8 +90,8 @@ func (g *github) Add(r Result) error {
 
 // Close implements Writer. Nobody reads the log of a job that passes, so warnings about inputs become annotations, too.
 func (g *github) Close(summary fmt.Stringer) error {
-	if warned, ok := summary.(interface{ InputWarnings() []string }); ok {
-		for _, warning := range warned.InputWarnings() {
+	if warned, ok := summary.(interface{ Annotations() []string }); ok {
+		for _, warning := range warned.Annotations() {
 			if _, err := fmt.Fprintf(g.out, "::warning title=celgate::%s\n", data(display.Printable(warning))); err != nil {
 				return err
 			}

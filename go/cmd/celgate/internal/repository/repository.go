@@ -1,78 +1,43 @@
-// Package repository finds what would be deployed from directories: plain manifests, kustomizations, Helm charts, and
-// what Flux's Kustomizations make of them.
+// Package repository lists the files below the paths of a run, and accounts for each: it is checked, used by a build, or
+// skipped for a stated reason. A file is checked as a plain manifest unless a deployer claims it, so none can get lost.
 package repository
 
 import (
-	"cmp"
-	"context"
-	"errors"
-	"io"
-	"maps"
-	"os"
-	"path/filepath"
+	"fmt"
 	"slices"
-	"strings"
 	"sync"
 
-	"github.com/celgate/celgate/go/cmd/celgate/internal/display"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/cause"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/files"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/manifests"
 )
 
-// Options say how directories are read.
-type Options struct {
-	// Root is the repository's root. It defaults to that of the git checkout, or to the directory that is read.
-	Root    string
-	Exclude Patterns `json:"-"`
-	// NoIgnore includes the files that git ignores.
-	NoIgnore  bool
-	Variables manifests.Variables
-	Charts    []Chart
-	Kustomize KustomizeOptions
-	// Existing is true for directories with existing objects, such as policies. Their files count even if no
-	// kustomization lists them, and Flux's Kustomizations are not followed.
-	Existing bool
-}
-
-// Repository is the content of some paths. It must be closed.
+// Repository is the content of some paths. Its methods are safe for concurrent use.
 type Repository struct {
-	options Options
-	// Files are the plain manifests, which belong to no kustomization or chart.
-	Files []manifests.Source
-
-	kustomizations []*kustomization
-	charts         []string
-	flux           []*fluxKustomization
-	// foreign has the sources that stand for other repositories.
-	foreign map[source]bool
-	// byPath has the kustomizations, and directories the names of all directories, by their canonical paths.
-	byPath      map[string]*kustomization
+	files *files.FS
+	// entries has all files that may have manifests, in the order of the walk, and what the walk has skipped.
+	entries []*File
+	byPath  map[string][]*File
+	// directories has the names of the walked directories by their canonical paths. named are those that the user has named.
 	directories map[string]string
-	files       []file
-	// generated has what Flux lists for directories without a kustomization.
-	generated map[string]bool
-	// lists caches these by directory, as making one parses its files.
-	lists map[string][]string
+	named       map[string]bool
+	// others counts the files that kubectl would not read.
+	others int
 
-	// ctx ends the workers, which build in the background. built has their kustomizations.
-	ctx     context.Context
-	cancel  context.CancelFunc
-	workers sync.WaitGroup
-	builder builder
-	built   <-chan *Target
-
-	skipped  []SkippedFile
+	lock     sync.Mutex
 	warnings []string
-	// unrendered are the charts that were skipped for the lack of helm.
-	unrendered []string
 }
 
-// file is a file by its name for the user and its canonical path.
-type file struct{ name, path string }
+// File is a file, a pipe, or a directory that is skipped as a whole.
+type File struct {
+	// Name is for the user. Path is its entry in a canonical directory.
+	Name, Path string
+	// Named is true if the user has named the file. It is then checked, whatever else uses it.
+	Named bool
 
-// SkippedFile is a file or directory that is not checked.
-type SkippedFile struct {
-	File   string `json:"file"`
-	Reason Reason `json:"reason"`
+	// skipped is empty for a file that is checked. It does not count once a build has used the file.
+	skipped Reason
+	used    bool
 }
 
 // Reason says why a file is skipped. Scripts may depend on the texts.
@@ -80,220 +45,152 @@ type Reason string
 
 // The reasons.
 const (
-	NoObjects  Reason = "no objects"
-	Ignored    Reason = "ignored by git"
-	Excluded   Reason = "excluded"
-	Unlisted   Reason = "not in the kustomization"
-	Unused     Reason = "unused component or library chart"
-	NoHelm     Reason = "helm is missing"
-	BrokenLink Reason = "broken symlink"
+	NoObjects       Reason = "no objects"
+	Ignored         Reason = "ignored by git"
+	Excluded        Reason = "excluded"
+	Unlisted        Reason = "not in the kustomization"
+	NotATemplate    Reason = "not a template of the chart"
+	Unused          Reason = "unused component or library chart"
+	NotBuilt        Reason = "part of something that is not built"
+	NoHelm          Reason = "helm is missing"
+	BrokenLink      Reason = "broken symlink"
+	LinkedDirectory Reason = "symlink to a directory"
+	Encrypted       Reason = "encrypted as a whole"
+	OtherSnapshot   Reason = "part of a snapshot that is not in use"
 )
 
-// Open finds the content of files, directories and "-". texts replace the files of their names.
-func Open(ctx context.Context, paths []string, stdin io.Reader, texts manifests.Texts, options Options) (*Repository, error) {
-	r := &Repository{
-		options: options, directories: map[string]string{}, byPath: map[string]*kustomization{}, generated: map[string]bool{}, lists: map[string][]string{},
+// Cause returns the cause if the file may have objects that are deployed unchecked, and otherwise "".
+func (r Reason) Cause() cause.Cause {
+	switch r {
+	case Unlisted, NotATemplate, OtherSnapshot:
+		return cause.Unlisted
+	case NoHelm:
+		return cause.NeedsHelm
+	case BrokenLink, LinkedDirectory:
+		return cause.Symlink
+	case Encrypted:
+		return cause.Encrypted
 	}
-	var sources []manifests.Source
+	return ""
+}
+
+// Unclaimed returns the files that are neither skipped nor claimed so far.
+func (r *Repository) Unclaimed() (unclaimed []*File) {
+	r.lock.Lock()
+	defer r.lock.Unlock()
+	for _, file := range r.entries {
+		if file.skipped == "" {
+			unclaimed = append(unclaimed, file)
+		}
+	}
+	return unclaimed
+}
+
+// Claim keeps a file from being checked as a plain manifest. It is reported with the reason unless a build uses it.
+func (r *Repository) Claim(file *File, reason Reason) {
+	if !file.Named {
+		r.skip(file, reason)
+	}
+}
+
+// ClaimIfManifest is like Claim, but a file without objects is reported as such.
+func (r *Repository) ClaimIfManifest(file *File, reason Reason) {
+	if !file.Named && r.Source(file).HasObjects() {
+		r.skip(file, reason)
+	}
+}
+
+func (r *Repository) skip(file *File, reason Reason) {
+	r.lock.Lock()
+	defer r.lock.Unlock()
+	file.skipped = reason
+}
+
+// MarkUsed records that a build has read the files with some canonical paths.
+func (r *Repository) MarkUsed(paths ...string) {
+	r.lock.Lock()
+	defer r.lock.Unlock()
 	for _, path := range paths {
-		_, isText := texts[path]
-		if name := filepath.Base(path); !isText && (isKustomization(name) || name == chartFile) && exists(path) {
-			path = filepath.Dir(path)
+		for _, file := range r.byPath[path] {
+			file.used = file.skipped != Excluded // the objects of an excluded file are left out of the build's
 		}
-		if info, err := os.Stat(path); err == nil && info.IsDir() && !isText && path != "-" {
-			found, err := r.scan(path)
-			if err != nil {
-				return nil, err
-			}
-			sources = append(sources, found...)
-			continue
-		}
-		named, err := texts.Find([]string{path}, stdin)
-		switch {
-		case err != nil:
-			return nil, err
-		case named[0].IsPipe:
-			named[0].Template = (&templates{}).find
-		case options.Exclude.Match(path):
-			r.skip(path, Excluded)
-			continue
-		}
-		sources = append(sources, named...)
 	}
-	r.assign(sources)
-	r.ctx, r.cancel = context.WithCancel(ctx)
-	r.built = r.ahead(r.overlays)
-	return r, nil
 }
 
-// Close ends all builds.
-func (r *Repository) Close() {
-	r.cancel()
-	r.workers.Wait()
+// Source returns a file for reading. If it turns out to have no objects, it is accounted for as skipped.
+func (r *Repository) Source(file *File) manifests.Source {
+	return manifests.Source{Files: r.files, Name: file.Name, Named: file.Named, Skipped: func(encrypted bool) {
+		if encrypted {
+			r.skip(file, Encrypted)
+		} else {
+			r.skip(file, NoObjects)
+		}
+	}}
 }
 
-// assign decides which files are plain manifests, and which kustomizations are built by themselves.
-func (r *Repository) assign(sources []manifests.Source) {
-	listed := map[string]bool{}
-	for _, k := range r.kustomizations {
-		r.byPath[k.path] = k
-		for _, path := range k.references {
-			listed[path] = true
+// Sources returns the unclaimed files for reading.
+func (r *Repository) Sources(variables manifests.Variables) (sources []manifests.Source) {
+	for _, file := range r.Unclaimed() {
+		source := r.Source(file)
+		source.Variables = variables
+		sources = append(sources, source)
+	}
+	return sources
+}
+
+// DirName returns the user's name for a canonical directory, or "" if it was not walked.
+func (r *Repository) DirName(path string) string { return r.directories[path] }
+
+// IsNamed reports whether the user has named a canonical directory.
+func (r *Repository) IsNamed(path string) bool { return r.named[path] }
+
+// Warn adds a warning for the summary.
+func (r *Repository) Warn(warning string) {
+	r.lock.Lock()
+	defer r.lock.Unlock()
+	if !slices.Contains(r.warnings, warning) {
+		r.warnings = append(r.warnings, warning)
+	}
+}
+
+// Account says what has become of the files.
+type Account struct {
+	// Checked files are plain manifests. Used files were read by builds. Others have no extension of a manifest.
+	Checked, Used, Others int
+	Skipped               []SkippedFile
+	Warnings              []string
+}
+
+// SkippedFile is a file or directory that is not checked.
+type SkippedFile struct {
+	File   string `json:"file"`
+	Reason Reason `json:"reason"`
+}
+
+// Unread returns a warning for each skipped path that may have objects, for subcommands that have no summary of these.
+func (a Account) Unread() (warnings []string) {
+	for _, skipped := range a.Skipped {
+		if skipped.Reason.Cause() != "" {
+			warnings = append(warnings, fmt.Sprintf("%s is not read (%s)", skipped.File, skipped.Reason))
 		}
 	}
-	if !r.options.Existing {
-		r.findFlux()
-	}
-	r.findRoots(listed)
-	var unlisted []string
-	for _, source := range sources {
-		source.Variables = r.options.Variables
-		path := canonical(source.Name)
+	return warnings
+}
+
+// Account is complete once all files have been read and all builds have run.
+func (r *Repository) Account() Account {
+	r.lock.Lock()
+	defer r.lock.Unlock()
+	account := Account{Others: r.others, Warnings: slices.Clone(r.warnings)}
+	for _, file := range r.entries {
 		switch {
-		case source.Named:
-			r.Files = append(r.Files, source)
-		case listed[path], r.generated[path]:
-		case !r.options.Existing && hasAncestor(path, func(dir string) bool { return r.byPath[dir] != nil }):
-			if !source.HasObjects() {
-				r.skip(source.Name, NoObjects)
-				continue
-			}
-			r.skip(source.Name, Unlisted)
-			unlisted = append(unlisted, source.Name)
+		case file.skipped == "":
+			account.Checked++
+		case file.used:
+			account.Used++
 		default:
-			r.Files = append(r.Files, source)
+			account.Skipped = append(account.Skipped, SkippedFile{file.Name, file.skipped})
 		}
 	}
-	r.skipped = slices.DeleteFunc(r.skipped, func(s SkippedFile) bool { return s.Reason == Ignored && listed[canonical(s.File)] })
-	if len(unlisted) > 0 {
-		r.warnings = append(r.warnings, "no kustomization lists these files, so they are not checked: "+someOf(unlisted))
-	}
-}
-
-// findRoots marks the kustomizations that nothing else builds. One of a cycle becomes a root, and fails.
-func (r *Repository) findRoots(listed map[string]bool) {
-	reached, deployed := map[*kustomization]bool{}, maps.Clone(r.generated)
-	var reach func(path string)
-	reach = func(path string) {
-		if k := r.byPath[path]; k != nil && !reached[k] {
-			reached[k] = true
-			for _, path := range k.references {
-				reach(path)
-			}
-		}
-	}
-	for _, f := range r.flux {
-		deployed[f.path] = true
-		for _, component := range f.Components {
-			reach(canonical(filepath.Join(f.path, component)))
-		}
-	}
-	for path := range deployed {
-		reach(path)
-	}
-	for _, wanted := range []func(*kustomization) bool{
-		func(k *kustomization) bool { return !deployed[k.path] && (k.named || !listed[k.path]) },
-		func(k *kustomization) bool { return !reached[k] },
-	} {
-		for _, k := range r.kustomizations {
-			if wanted(k) && !k.isComponent {
-				k.isRoot = true
-				reach(k.path)
-			}
-		}
-		for _, k := range r.kustomizations {
-			if k.isComponent && !reached[k] && !listed[k.path] {
-				r.skip(k.file, Unused)
-				reach(k.path)
-			}
-		}
-	}
-}
-
-// HasTargets reports whether anything is built or rendered.
-func (r *Repository) HasTargets() bool { return len(r.kustomizations)+len(r.charts)+len(r.flux) > 0 }
-
-// Charts returns the directories of all charts.
-func (r *Repository) Charts() []string { return r.charts }
-
-// IsExcluded reports whether an object comes from a file that the user has excluded. A kustomization reads it regardless.
-func (r *Repository) IsExcluded(d *manifests.Document) bool {
-	return d.BuiltFrom != "" && r.options.Exclude.Match(d.File)
-}
-
-func (r *Repository) skip(name string, reason Reason) {
-	r.skipped = append(r.skipped, SkippedFile{name, reason})
-}
-
-// Skipped returns the files that are not checked. All files and targets must have been read.
-func (r *Repository) Skipped() []SkippedFile {
-	skipped := slices.Clone(r.skipped)
-	for _, name := range manifests.Skipped(r.Files) {
-		skipped = append(skipped, SkippedFile{name, NoObjects})
-	}
-	for _, chart := range r.unrendered {
-		skipped = append(skipped, SkippedFile{filepath.Join(chart, chartFile), NoHelm})
-	}
-	return skipped
-}
-
-// Warnings returns why less is checked than the user may expect. All targets must have been read.
-func (r *Repository) Warnings() []string {
-	if len(r.unrendered) == 0 {
-		return r.warnings
-	}
-	return append(slices.Clone(r.warnings), "helm is not in PATH, so these charts are skipped: "+someOf(r.unrendered))
-}
-
-// someOf returns the first names, and counts the others.
-func someOf(names []string) string {
-	const shown = 3
-	text := display.FirstNames(names, shown)
-	if len(names) > shown {
-		text += ", which --verbose lists"
-	}
-	return text
-}
-
-// canonical returns the absolute path without symlinks, as far as it exists.
-func canonical(path string) string {
-	absolute, err := filepath.Abs(path)
-	if err != nil {
-		return path
-	}
-	resolved, _ := filepath.EvalSymlinks(absolute)
-	if resolved == "" && filepath.Dir(absolute) != absolute {
-		return filepath.Join(canonical(filepath.Dir(absolute)), filepath.Base(absolute))
-	}
-	return cmp.Or(resolved, absolute)
-}
-
-func exists(path string) bool {
-	_, err := os.Stat(path)
-	return !errors.Is(err, os.ErrNotExist)
-}
-
-// contains reports whether a path is dir or lies below it. Both are canonical.
-func contains(dir, path string) bool {
-	return path == dir || strings.HasPrefix(path, strings.TrimSuffix(dir, string(filepath.Separator))+string(filepath.Separator))
-}
-
-func hasAncestor(path string, wanted func(dir string) bool) bool {
-	for dir := filepath.Dir(path); dir != path; dir, path = filepath.Dir(dir), dir {
-		if wanted(dir) {
-			return true
-		}
-	}
-	return false
-}
-
-// GitRoot returns the root of the git checkout that has a directory, or "".
-func GitRoot(dir string) (root string) {
-	hasAncestor(filepath.Join(canonical(dir), "file"), func(dir string) bool {
-		if exists(filepath.Join(dir, ".git")) {
-			root = dir
-		}
-		return root != ""
-	})
-	return root
+	return account
 }

@@ -1,118 +1,140 @@
 package repository
 
 import (
-	"cmp"
+	"errors"
 	"fmt"
 	"io/fs"
-	"os"
 	"path/filepath"
 	"slices"
 
+	"github.com/celgate/celgate/go/cmd/celgate/internal/files"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/manifests"
-	"github.com/celgate/celgate/go/cmd/celgate/internal/snapshot"
 )
 
-// scanner walks one directory that the user has named.
+// Options say which files of a directory count.
+type Options struct {
+	Exclude files.Patterns
+	// NoIgnore includes the files that git ignores.
+	NoIgnore bool
+	// Markers are the names of files that describe their directory, such as Chart.yaml. Naming one names the directory.
+	Markers []string
+}
+
+// ErrEmpty is the error for a named directory without manifests.
+var ErrEmpty = errors.New("has no files that end in .yaml, .yml or .json")
+
+// Scan lists files, directories and pipes. Like kubectl, it follows no symlink to a directory that it finds.
+func Scan(fsys *files.FS, paths []string, options Options) (*Repository, error) {
+	r := &Repository{files: fsys, byPath: map[string][]*File{}, directories: map[string]string{}, named: map[string]bool{}}
+	s := &scanner{Repository: r, Options: options}
+	for _, path := range paths {
+		if err := s.scan(path); err != nil {
+			return nil, err
+		}
+	}
+	r.entries = slices.DeleteFunc(r.entries, func(file *File) bool {
+		return file.skipped == LinkedDirectory && r.directories[files.Canonical(file.Path)] != ""
+	})
+	return r, nil
+}
+
 type scanner struct {
 	*Repository
-	ignore  *ignoreRules
-	sources []manifests.Source
+	Options
 }
 
-// scan records the kustomizations and charts below a directory, and returns the other files.
-func (r *Repository) scan(dir string) ([]manifests.Source, error) {
-	path := canonical(dir)
-	r.options.Root = canonical(cmp.Or(r.options.Root, GitRoot(dir), dir))
-	if r.options.Exclude.match(path, true) {
-		r.skip(dir, Excluded)
-		return nil, nil
+// scan lists a path that the user has named.
+func (s *scanner) scan(name string) error {
+	if slices.Contains(s.Markers, filepath.Base(name)) && files.Exists(name) && !files.IsDir(name) {
+		name = filepath.Dir(name)
+		s.files.AllowReference(name)
 	}
-	s, found := &scanner{Repository: r}, len(r.kustomizations)+len(r.charts)+len(r.skipped)
-	if !r.options.NoIgnore {
-		s.ignore = newIgnoreRules(path)
+	path := files.Canonical(name)
+	isPipe := s.files.IsPipe(name)
+	if !isPipe && files.Exists(name) && s.Exclude.Match(name) {
+		s.add(&File{Name: name, Path: path, skipped: Excluded})
+		return nil
 	}
-	again := r.directories[path] != ""
-	if err := s.walk(filepath.Clean(dir), path); err != nil {
-		return nil, err
+	if isPipe || !files.IsDir(name) {
+		stream, err := s.files.Open(name)
+		if err != nil {
+			return err
+		}
+		s.add(&File{Name: name, Path: path, Named: true})
+		return stream.Close()
 	}
-	for _, k := range r.kustomizations {
-		k.named = k.named || k.path == path
+	s.named[path] = true
+	if s.directories[path] != "" {
+		return nil
 	}
-	if !again && len(s.sources) == 0 && found == len(r.kustomizations)+len(r.charts)+len(r.skipped) {
-		return nil, fmt.Errorf("%s has no files that end in .yaml, .yml or .json", dir)
+	if err := s.walk(filepath.Clean(name), path, s.rulesAbove(path)); err != nil {
+		return err
 	}
-	return s.sources, nil
+	if !slices.ContainsFunc(s.entries, func(file *File) bool { return files.Within(path, file.Path) }) {
+		return fmt.Errorf("%s %w", name, ErrEmpty)
+	}
+	return nil
 }
 
-// walk visits a directory with the name dir and the canonical path. It follows no symlink to a directory.
-func (s *scanner) walk(dir, path string) error {
+func (s *scanner) add(file *File) {
+	s.entries = append(s.entries, file)
+	s.byPath[file.Path] = append(s.byPath[file.Path], file)
+}
+
+// walk visits a directory with the name dir and the canonical path.
+func (s *scanner) walk(dir, path string, rules ignoreRules) error {
 	if s.directories[path] != "" {
 		return nil
 	}
 	s.directories[path] = dir
-	entries, err := os.ReadDir(path)
-	if pathErr, ok := err.(*fs.PathError); ok {
-		return fmt.Errorf("%s: %w", dir, pathErr.Err)
+	entries, err := s.files.ReadDir(dir)
+	if err != nil {
+		return err
 	}
-	if at := slices.IndexFunc(entries, func(e fs.DirEntry) bool { return !e.IsDir() && isKustomization(e.Name()) }); at >= 0 {
-		if k := readKustomization(filepath.Join(dir, entries[at].Name()), path); k != nil {
-			s.kustomizations = append(s.kustomizations, k)
-			entries = slices.Delete(entries, at, at+1)
-		}
-	}
-	if chart := readChart(path); chart != nil {
-		entries = slices.DeleteFunc(entries, func(e fs.DirEntry) bool { return partOfChart.MatchString(e.Name()) })
-		if chart.Type == "library" {
-			s.skip(filepath.Join(dir, chartFile), Unused)
-		} else {
-			s.charts = append(s.charts, dir)
-		}
-	}
-	if !s.options.Existing && exists(filepath.Join(path, snapshot.IndexFile)) {
-		s.skip(filepath.Join(dir, snapshot.IndexFile), NoObjects)
-		return nil
-	}
-	defer s.ignore.enter(path)()
+	rules = s.rulesIn(path, rules)
 	for _, entry := range entries {
-		name, inner := filepath.Join(dir, entry.Name()), filepath.Join(path, entry.Name())
-		switch {
-		case entry.Name() == ".git", !entry.IsDir() && !manifests.HasExtension(name):
-		case s.options.Exclude.match(inner, entry.IsDir()):
-			s.skip(withSlash(name, entry), Excluded)
-		case s.ignore.match(inner, entry.IsDir()):
-			s.skip(withSlash(name, entry), Ignored)
-		case entry.IsDir():
-			if err := s.walk(name, inner); err != nil {
-				return err
-			}
-		case entry.Type()&fs.ModeSymlink != 0 && !exists(inner):
-			s.skip(name, BrokenLink)
-		case isSpecial(inner):
-			s.skip(name, NoObjects)
-		default:
-			s.sources, s.files = append(s.sources, manifests.File(name)), append(s.files, file{name, inner})
+		if entry.Name() == ".git" {
+			continue
+		}
+		file := &File{Name: filepath.Join(dir, entry.Name()), Path: filepath.Join(path, entry.Name())}
+		if err := s.visit(file, entry, rules); err != nil {
+			return err
 		}
 	}
 	return nil
 }
 
-func withSlash(name string, entry fs.DirEntry) string {
+func (s *scanner) visit(file *File, entry fs.DirEntry, rules ignoreRules) error {
+	isLink := entry.Type()&fs.ModeSymlink != 0
+	isDir := entry.IsDir() || isLink && files.IsDir(file.Path)
+	isBroken := isLink && !files.Exists(file.Path)
+	mayBeDir := isDir || isBroken && filepath.Ext(file.Name) == ""
+	isMarker := !isDir && slices.Contains(s.Markers, entry.Name())
+	switch {
+	case !mayBeDir && !isMarker && !manifests.HasExtension(file.Name):
+		s.others++
+		return nil
+	case isBroken && !s.Exclude.MatchPath(file.Path, mayBeDir) && !s.isIgnored(rules, file.Path, false):
+		file.skipped = BrokenLink
+	case isMarker && !isBroken: // without it, the other files of its directory would be taken for plain manifests
+	case s.Exclude.MatchPath(file.Path, mayBeDir):
+		file.skipped = Excluded
+	case s.isIgnored(rules, file.Path, entry.IsDir()):
+		file.skipped = Ignored
+	case entry.IsDir():
+		return s.walk(file.Name, file.Path, rules)
+	case isDir:
+		file.skipped = LinkedDirectory
+	case !isLink && !entry.Type().IsRegular():
+		file.skipped = NoObjects
+	}
 	if entry.IsDir() {
-		return name + string(filepath.Separator)
+		file.Name += string(filepath.Separator)
 	}
-	return name
-}
-
-// isSpecial reports whether a path leads to something other than a regular file, such as a device, whose reading may never end.
-func isSpecial(path string) bool {
-	info, err := os.Stat(path)
-	return err == nil && !info.Mode().IsRegular()
-}
-
-// readText returns the normalized text of a regular file.
-func readText(path string) ([]byte, error) {
-	if isSpecial(path) {
-		return nil, fmt.Errorf("%s is not a regular file", path)
+	s.add(file)
+	if isLink {
+		target := files.Canonical(file.Path)
+		s.byPath[target] = append(s.byPath[target], file)
 	}
-	return manifests.File(path).Text()
+	return nil
 }

@@ -89,6 +89,13 @@ func (v *Values) AddTree(value any) {
 	}
 }
 
+// AddAll adds the values of another set.
+func (v *Values) AddAll(other *Values) {
+	for form := range other.forms {
+		v.addForm(form)
+	}
+}
+
 // Add adds a value.
 func (v *Values) Add(value string) {
 	v.addForm(base64.StdEncoding.EncodeToString([]byte(value)))

@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"io/fs"
 	"maps"
-	"os"
 	"path"
 	"path/filepath"
 	"slices"
@@ -16,12 +15,16 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"sigs.k8s.io/yaml"
 
+	"github.com/celgate/celgate/go/cmd/celgate/internal/files"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/kubeversion"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/manifests"
 )
 
 // IndexFile describes a snapshot.
 const IndexFile = "celgate-snapshot.yaml"
+
+// DefaultDir is where a repository has its snapshot.
+const DefaultDir = ".celgate/snapshot"
 
 // format is the version of the files (docs/maintaining.md).
 const format = 1
@@ -39,30 +42,41 @@ type Snapshot struct {
 	Sources []manifests.Source `json:"-"`
 }
 
-// Read returns the snapshot in a directory.
-func Read(dir string) (*Snapshot, error) {
-	index, s := filepath.Join(dir, IndexFile), &Snapshot{}
-	err := manifests.ReadSettings(index, s)
-	switch {
-	case errors.Is(err, fs.ErrNotExist):
+// Read returns the index of the snapshot in a directory.
+func Read(fsys *files.FS, dir string) (*Snapshot, error) {
+	index := filepath.Join(dir, IndexFile)
+	text, err := manifests.ReadText(fsys, index)
+	if errors.Is(err, fs.ErrNotExist) {
 		return nil, fmt.Errorf("%s is not a snapshot, as it has no %s. `celgate snapshot` writes one", dir, IndexFile)
-	case s.Format > format:
-		return nil, fmt.Errorf("%s has the format %d, which needs a newer celgate", index, s.Format)
-	case err == nil && (s.Format != format || s.Kubernetes == 0):
-		err = errors.New("format or kubernetes is missing")
 	}
 	if err != nil {
-		return nil, fmt.Errorf("%s: %w", index, err)
+		return nil, err
 	}
-	var paths []string
+	s := &Snapshot{}
+	value, err := manifests.DecodeSettings(text)
+	if err == nil {
+		err = manifests.DecodeStrict(value, s)
+	}
+	switch {
+	case s.Format > format:
+		return nil, fmt.Errorf("%s has the format %d, which needs a newer celgate", index, s.Format)
+	case err != nil:
+		return nil, fmt.Errorf("%s: %w", index, err)
+	case s.Format != format || s.Kubernetes == 0:
+		return nil, fmt.Errorf("%s: format or kubernetes is missing", index)
+	}
 	for _, name := range s.Files {
 		if !filepath.IsLocal(name) {
 			return nil, fmt.Errorf("%s: the file %q is outside the snapshot", index, name)
 		}
-		paths = append(paths, filepath.Join(dir, name))
+		s.Sources = append(s.Sources, manifests.Source{Files: fsys, Name: filepath.Join(dir, name), Named: true})
 	}
-	s.Sources, err = manifests.Find(paths, nil)
-	return s, err
+	return s, nil
+}
+
+// FollowVersion selects the snapshot's version of Kubernetes, unless the user has chosen one. It may return a warning.
+func (s *Snapshot) FollowVersion() (warning string, err error) {
+	return kubeversion.Follow(s.Kubernetes, cmp.Or(s.Emulated, s.Kubernetes))
 }
 
 // Writer collects the objects of a new snapshot.
@@ -84,7 +98,8 @@ func (w *Writer) Add(object *unstructured.Unstructured) {
 		return
 	}
 	if w.byFile == nil {
-		w.byFile, w.Kinds = map[string][]*unstructured.Unstructured{}, map[string]int{}
+		w.byFile = map[string][]*unstructured.Unstructured{}
+		w.Kinds = map[string]int{}
 	}
 	file := strings.ToLower(kind.String()) + ".yaml"
 	switch {
@@ -101,44 +116,63 @@ func (w *Writer) Add(object *unstructured.Unstructured) {
 }
 
 // Write replaces the snapshot in a directory. It refuses a directory that has other files but no snapshot.
-func (w *Writer) Write(dir string) error {
-	before := &Snapshot{}
-	if entries, _ := os.ReadDir(dir); len(entries) > 0 {
-		if err := manifests.ReadSettings(filepath.Join(dir, IndexFile), before); err != nil {
-			return fmt.Errorf("%s is not empty, and has no snapshot to replace: %s: %w", dir, IndexFile, err)
-		}
+func (w *Writer) Write(fsys *files.FS, dir string) error {
+	before, err := Read(fsys, dir)
+	if err != nil && hasFiles(fsys, dir) {
+		return fmt.Errorf("%s is not empty, and has no snapshot to replace: %w", dir, err)
 	}
-	if err := os.MkdirAll(filepath.Join(dir, "crds"), 0o777); err != nil {
-		return err
-	}
-	root, err := os.OpenRoot(dir) // names come from the cluster and from the old index
+	contents, err := w.contents(dir)
 	if err != nil {
 		return err
 	}
-	defer root.Close()
-	w.Format, w.Files = format, slices.SortedFunc(maps.Keys(w.byFile), func(a, b string) int {
+	if err := fsys.WriteFiles(contents); err != nil || before == nil {
+		return err
+	}
+	for _, name := range before.Files {
+		if w.byFile[path.Clean(name)] != nil || path.Clean(name) == IndexFile || !manifests.HasExtension(name) {
+			continue
+		}
+		if err := fsys.Remove(filepath.Join(dir, name)); err != nil {
+			return fmt.Errorf("removing an outdated file: %w", err)
+		}
+	}
+	return nil
+}
+
+// hasFiles ignores empty directories, which a failed write leaves behind.
+func hasFiles(fsys *files.FS, dir string) bool {
+	entries, _ := fsys.ReadDir(dir) // writing reports the error
+	return slices.ContainsFunc(entries, func(entry fs.DirEntry) bool {
+		return !entry.IsDir() || hasFiles(fsys, filepath.Join(dir, entry.Name()))
+	})
+}
+
+// contents returns all files of the snapshot. The index is last, so that it never lists a file that is missing.
+func (w *Writer) contents(dir string) (contents []files.Content, err error) {
+	w.Format = format
+	w.Files = slices.SortedFunc(maps.Keys(w.byFile), func(a, b string) int {
 		return cmp.Or(cmp.Compare(path.Dir(b), path.Dir(a)), cmp.Compare(a, b))
 	})
 	for _, name := range w.Files {
-		if err := writeObjects(root, name, w.byFile[name]); err != nil {
-			return err
+		file := filepath.Join(dir, name)
+		if !files.Within(files.Canonical(dir), files.Canonical(file)) {
+			return nil, fmt.Errorf("%s is not written, as it leads outside the snapshot", file)
 		}
+		text, err := encode(w.byFile[name])
+		if err != nil {
+			return nil, fmt.Errorf("encoding %s: %w", file, err)
+		}
+		contents = append(contents, files.Content{Name: file, Data: text})
 	}
 	index, err := yaml.Marshal(w.Snapshot)
-	if err == nil {
-		err = root.WriteFile(IndexFile, append([]byte("# Written by `celgate snapshot`.\n"), index...), 0o666)
+	if err != nil {
+		return nil, fmt.Errorf("encoding %s: %w", IndexFile, err)
 	}
-	for _, name := range before.Files {
-		if w.byFile[name] == nil && err == nil && manifests.HasExtension(name) {
-			if err = root.Remove(name); errors.Is(err, fs.ErrNotExist) {
-				err = nil
-			}
-		}
-	}
-	return err
+	index = append([]byte("# Written by `celgate snapshot`.\n"), index...)
+	return append(contents, files.Content{Name: filepath.Join(dir, IndexFile), Data: index}), nil
 }
 
-func writeObjects(root *os.Root, name string, objects []*unstructured.Unstructured) error {
+func encode(objects []*unstructured.Unstructured) ([]byte, error) {
 	slices.SortFunc(objects, func(a, b *unstructured.Unstructured) int {
 		return cmp.Or(cmp.Compare(a.GetNamespace(), b.GetNamespace()), cmp.Compare(a.GetName(), b.GetName()))
 	})
@@ -146,9 +180,9 @@ func writeObjects(root *os.Root, name string, objects []*unstructured.Unstructur
 	for _, object := range objects {
 		document, err := yaml.Marshal(object.Object)
 		if err != nil {
-			return err
+			return nil, err
 		}
 		text = append(append(text, "---\n"...), document...)
 	}
-	return root.WriteFile(name, text, 0o666)
+	return text, nil
 }

@@ -9,13 +9,13 @@ import (
 
 	v1 "k8s.io/api/admissionregistration/v1"
 
-	"github.com/celgate/celgate/go/cmd/celgate/internal/verdict"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster"
 	"github.com/celgate/celgate/go/internal/trace"
 )
 
 // objectResult is the verdict on one object of a test, and the policies that match its request.
 type objectResult struct {
-	*verdict.Verdict
+	*cluster.Verdict
 	Matched []string `json:"matched,omitempty"`
 	// reached is true if the request reached the policies under test.
 	reached bool
@@ -103,7 +103,7 @@ func (t *Test) observe(o *objectResult) (Expectation, []string) {
 		}
 		return Denied, texts
 	}
-	if o.Decision == verdict.Denied && (t.Policy == "" || !byPolicy || denial.Mutating) {
+	if o.Decision == cluster.Denied && (t.Policy == "" || !byPolicy || denial.Mutating) {
 		return Denied, []string{o.Message}
 	}
 	var warnings, annotations []string

@@ -9,13 +9,13 @@ import (
 	utiljson "k8s.io/apimachinery/pkg/util/json"
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/changes"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/secrets"
-	"github.com/celgate/celgate/go/cmd/celgate/internal/verdict"
 )
 
 // resultOf returns the object that the server would store, or nil if there is none.
 func resultOf(o *objectResult) (object map[string]any) {
-	if o.Decision != verdict.Admitted || utiljson.Unmarshal(o.Stored, &object) != nil {
+	if o.Decision != cluster.Admitted || utiljson.Unmarshal(o.Stored, &object) != nil {
 		return nil
 	}
 	return object

@@ -63,7 +63,7 @@ func decodeSuite(text string) (suite map[string]any, tests []map[string]any, err
 	if err != nil {
 		return nil, nil, err
 	}
-	data, err := yaml.YAMLToJSON(normalized)
+	data, err := manifests.DecodeSettings(normalized)
 	if err != nil {
 		return nil, nil, err
 	}

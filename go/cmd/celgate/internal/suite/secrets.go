@@ -7,24 +7,15 @@ import (
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
-	"github.com/celgate/celgate/go/cmd/celgate/internal/apiserver"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/secrets"
-	"github.com/celgate/celgate/go/cmd/celgate/internal/verdict"
 )
 
 // secretsOf returns the values of the Secrets that a test sends or expects, and of those that policies could read.
-func (t *Test) secretsOf(r Requests, verdicts []*verdict.Verdict) *secrets.Values {
-	// A Pod may have a value that a policy has copied into its workload, so all evaluations count.
-	var all apiserver.Evaluated
+func (t *Test) secretsOf(r Requests, verdicts []*cluster.Verdict) *secrets.Values {
+	values := &secrets.Values{}
 	for _, v := range verdicts {
-		all.Trace.Evaluations = append(all.Trace.Evaluations, v.Evaluated.Trace.Evaluations...)
-	}
-	values := all.Secrets()
-	for _, v := range verdicts {
-		if request := v.Evaluated.Request; request != nil {
-			values.AddObject(request.GetObject())
-			values.AddObject(request.GetOldObject())
-		}
+		values.AddAll(v.Secrets)
 	}
 	// The server may reject a manifest before admission, and quote it.
 	for _, document := range slices.Concat(r.Objects, r.Old) {

@@ -6,24 +6,21 @@ import (
 	"fmt"
 	"io/fs"
 	"maps"
-	"os"
 	"path/filepath"
 	"reflect"
 	"slices"
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/changes"
-	"github.com/celgate/celgate/go/cmd/celgate/internal/manifests"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/secrets"
-	"github.com/celgate/celgate/go/cmd/celgate/internal/verdict"
 )
 
 // compareStored returns how the stored objects differ from those of the test's file. The order of lists matters.
 func (s *Suite) compareStored(test *Test) (differences []string, err error) {
-	sources, err := manifests.Find([]string{s.relative(test.Stored)}, nil)
-	if err != nil {
+	expected, err := s.read(test.Stored)
+	if errors.Is(err, fs.ErrNotExist) {
 		return nil, fmt.Errorf("stored: %w. `celgate test --update` writes it", err)
 	}
-	expected, err := manifests.Collect(sources)
 	if err != nil {
 		return nil, fmt.Errorf("stored: %w", err)
 	}
@@ -76,7 +73,7 @@ func (s *Suite) writeStored(test *Test) error {
 	}
 	var text bytes.Buffer
 	for _, o := range test.objectResults {
-		if o.Decision != verdict.Admitted {
+		if o.Decision != cluster.Admitted {
 			return nil
 		}
 		if err := o.WriteStored(&text); err != nil {
@@ -86,7 +83,7 @@ func (s *Suite) writeStored(test *Test) error {
 	if !filepath.IsLocal(test.Stored) {
 		return fmt.Errorf("stored: %s is not written, as it is outside the suite's directory", test.Stored)
 	}
-	existing, err := os.ReadFile(s.relative(test.Stored))
+	existing, err := s.files.ReadFile(s.relative(test.Stored))
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return fmt.Errorf("stored: %w", err)
 	}
@@ -94,8 +91,5 @@ func (s *Suite) writeStored(test *Test) error {
 	if err != nil {
 		return fmt.Errorf("stored: %s is not updated: %w. Delete it to have it written again", test.Stored, err)
 	}
-	if err := os.MkdirAll(filepath.Dir(s.relative(test.Stored)), 0o777); err != nil {
-		return err
-	}
-	return os.WriteFile(s.relative(test.Stored), written, 0o666)
+	return s.files.WriteFile(s.relative(test.Stored), written)
 }

@@ -5,16 +5,16 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"io/fs"
-	"os"
 	"path/filepath"
 	"slices"
 
 	utiljson "k8s.io/apimachinery/pkg/util/json"
 
+	"github.com/celgate/celgate/go/cmd/celgate/internal/files"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/manifests"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/repository"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/secrets"
-	"github.com/celgate/celgate/go/cmd/celgate/internal/verdict"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/settings"
 )
 
 // FileName is the name of a suite's file.
@@ -31,7 +31,8 @@ type Suite struct {
 	Pods  bool   `json:"pods"`
 	Tests []Test `json:"-"`
 
-	path string
+	files *files.FS
+	path  string
 	// raw is the file as it was read.
 	raw []byte
 }
@@ -47,9 +48,9 @@ type Test struct {
 	// Old is the old version of the object: a file name or an inline object.
 	Old json.RawMessage `json:"old"`
 
-	Operation   verdict.Operation `json:"operation"`
-	Subresource string            `json:"subresource"`
-	User        User              `json:"user"`
+	Operation   settings.Operation `json:"operation"`
+	Subresource string             `json:"subresource"`
+	User        User               `json:"user"`
 	// ServerSide and ForceConflicts are kubectl's flags.
 	ServerSide     bool `json:"serverSide"`
 	ForceConflicts bool `json:"forceConflicts"`
@@ -103,51 +104,57 @@ func IsFile(path string) bool {
 	return filepath.Base(path) == FileName || filepath.Base(path) == "celgate-test.yml"
 }
 
-// Find returns the suite files that paths name. Directories are searched recursively for celgate-test.yaml.
-func Find(paths []string) ([]string, error) {
-	var suites []string
+// Find returns the suite files that paths name, and warnings about what it could not search. Directories are searched
+// recursively for celgate-test.yaml.
+func Find(fsys *files.FS, paths []string) (suites, warnings []string, err error) {
 	for _, path := range paths {
-		found := len(suites)
-		err := filepath.WalkDir(path, func(file string, entry fs.DirEntry, err error) error {
-			if err != nil {
-				return err
-			}
-			if entry.IsDir() || file != path && !IsFile(file) {
-				return nil
-			}
-			suites = append(suites, file)
-			return nil
-		})
+		errNone := fmt.Errorf("%s has no %s", path, FileName)
+		scanned, err := repository.Scan(fsys, []string{path}, repository.Options{NoIgnore: true})
+		if errors.Is(err, repository.ErrEmpty) {
+			return nil, nil, errNone
+		}
 		if err != nil {
-			return nil, err
+			return nil, nil, err
 		}
-		if len(suites) == found {
-			return nil, fmt.Errorf("%s has no %s", path, FileName)
+		before := len(suites)
+		for _, file := range scanned.Unclaimed() {
+			if file.Named || IsFile(file.Name) {
+				suites = append(suites, file.Name)
+			}
 		}
+		for _, skipped := range scanned.Account().Skipped {
+			if IsFile(skipped.File) { // a broken link or a pipe, which Load reports
+				suites = append(suites, skipped.File)
+			}
+		}
+		if len(suites) == before {
+			return nil, nil, errNone
+		}
+		warnings = append(warnings, scanned.Account().Unread()...)
 	}
-	return suites, nil
+	return suites, warnings, nil
 }
 
 // DeniedFiles returns the files with the objects that a suite expects to be denied as they are.
-func DeniedFiles(path string) (files []string) {
-	s, _ := Load(path) // `celgate test` reports the error
+func DeniedFiles(fsys *files.FS, path string) (denied []string) {
+	s, _ := Load(fsys, path) // `celgate test` reports the error
 	for _, test := range s.Tests {
 		var file string
 		if test.Expect == Denied && len(test.Patch) == 0 && json.Unmarshal(test.Object, &file) == nil {
-			files = append(files, s.relative(file))
+			denied = append(denied, s.relative(file))
 		}
 	}
-	return files
+	return denied
 }
 
 // Load reads a suite's file.
-func Load(path string) (*Suite, error) {
-	s := &Suite{path: path}
+func Load(fsys *files.FS, path string) (*Suite, error) {
+	s := &Suite{files: fsys, path: path}
 	return s, s.load()
 }
 
 func (s *Suite) load() error {
-	raw, err := os.ReadFile(s.path)
+	raw, err := s.files.ReadFile(s.path)
 	if err != nil {
 		return err
 	}

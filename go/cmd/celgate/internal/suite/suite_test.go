@@ -7,8 +7,8 @@ import (
 
 	v1 "k8s.io/api/admissionregistration/v1"
 
+	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/secrets"
-	"github.com/celgate/celgate/go/cmd/celgate/internal/verdict"
 	"github.com/celgate/celgate/go/internal/trace"
 )
 
@@ -37,7 +37,7 @@ func TestAMistakeBreaksOnlyItsTest(t *testing.T) {
 func TestExpectationsOfAWarning(t *testing.T) {
 	evaluation := &trace.Evaluation{Policy: "replicas"}
 	evaluation.Fail("too many", []v1.ValidationAction{v1.Warn})
-	o := &objectResult{Verdict: &verdict.Verdict{Decision: verdict.Admitted}, Matched: []string{"replicas", "labels"}, reached: true}
+	o := &objectResult{Verdict: &cluster.Verdict{Decision: cluster.Admitted}, Matched: []string{"replicas", "labels"}, reached: true}
 	o.Evaluated.Trace.Evaluations = []*trace.Evaluation{evaluation}
 	for _, c := range []struct {
 		test Test

@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"cmp"
 	"fmt"
-	"os"
 	"slices"
 	"strings"
 )
@@ -30,11 +29,7 @@ func (s *Suite) update() error {
 	if bytes.Equal(written, s.raw) {
 		return nil
 	}
-	info, err := os.Stat(s.path)
-	if err != nil {
-		return err
-	}
-	return os.WriteFile(s.path, written, info.Mode().Perm())
+	return s.files.WriteFile(s.path, written)
 }
 
 // updates returns the fields that must change for the test to expect a result.

@@ -46,8 +46,8 @@ func (s *Summary) count(c *Change) {
 	}
 }
 
-// InputWarnings lets reports show the warnings prominently.
-func (s *Summary) InputWarnings() []string { return s.Warnings }
+// Annotations lets reports show the warnings prominently.
+func (s *Summary) Annotations() []string { return s.Warnings }
 
 // Notes returns a line for each warning and note.
 func (s *Summary) Notes() string {

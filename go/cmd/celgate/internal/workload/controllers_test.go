@@ -31,8 +31,10 @@ import (
 	"k8s.io/kubernetes/pkg/controller/statefulset"
 	"sigs.k8s.io/yaml"
 
+	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/files"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/manifests"
-	"github.com/celgate/celgate/go/cmd/celgate/internal/verdict"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/settings"
 	"github.com/celgate/celgate/go/testing/testserver"
 )
 
@@ -71,7 +73,7 @@ func startControllers(ctx context.Context, config *rest.Config) {
 }
 
 func create(t *testing.T, client dynamic.Interface, file string) (documents []*manifests.Document) {
-	for document, err := range manifests.File(file).Documents(nil) {
+	for document, err := range (manifests.Source{Files: files.New(file), Name: file}).Documents(nil) {
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -119,17 +121,18 @@ func TestSamePodsAsControllers(t *testing.T) {
 	startControllers(t.Context(), config)
 	workloads := create(t, client, "testdata/workloads.yaml")
 
-	checker := must(verdict.New(t.Context(), &verdict.Cluster{With: []string{"testdata/cluster.yaml"}, Complete: true}, nil))
+	existing := must(manifests.Collect([]manifests.Source{{Files: files.New("testdata"), Name: "testdata/cluster.yaml"}}))
+	checker := must(cluster.New(t.Context(), cluster.Description{With: existing, Cluster: settings.Cluster{Complete: true}}))
 	defer checker.Close()
 	for _, document := range workloads {
 		name := document.Object.GetName()
 		t.Run(name, func(t *testing.T) {
-			v := must(checker.Check(t.Context(), document, &verdict.Request{Operation: verdict.Create, Pods: true}))
-			if v.Pod == nil || (v.Pod.Decision == verdict.Denied) != strings.HasPrefix(name, "denied") {
-				t.Fatalf("%s: %s", v.Result(true).Outcome, v.Result(true).Text)
+			v := must(checker.Send(t.Context(), document, cluster.Request{Request: settings.Request{Operation: settings.Create}, Pods: true}))
+			if v.Pod == nil || (v.Pod.Decision == cluster.Denied) != strings.HasPrefix(name, "denied") {
+				t.Fatalf("%s: %s, and the Pod: %+v", v.Decision, v.Message, v.Pod)
 			}
 			pod, refusal := await(t, client, typed, document.Object)
-			if v.Pod.Decision == verdict.Denied {
+			if v.Pod.Decision == cluster.Denied {
 				if want := withoutNames(v.Pod.Message); !strings.Contains(withoutNames(refusal), want) {
 					t.Errorf("the controller reports %q, want %q", refusal, want)
 				}

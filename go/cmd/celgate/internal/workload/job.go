@@ -43,8 +43,8 @@ func jobPod(job *batchv1.Job, owner *metav1.OwnerReference) (*corev1.Pod, error)
 	if job.Spec.CompletionMode == nil || *job.Spec.CompletionMode != batchv1.IndexedCompletion {
 		return pod, nil
 	}
-	pod.GenerateName = truncate(job.Name, names.MaxGeneratedNameLength-len("-0-"))+"-0-"
-	pod.Spec.Hostname = job.Name+"-0"
+	pod.GenerateName = truncate(job.Name, names.MaxGeneratedNameLength-len("-0-")) + "-0-"
+	pod.Spec.Hostname = job.Name + "-0"
 	pod.Labels[batchv1.JobCompletionIndexAnnotation] = "0"
 	pod.Annotations[batchv1.JobCompletionIndexAnnotation] = "0"
 	if job.Spec.BackoffLimitPerIndex != nil {

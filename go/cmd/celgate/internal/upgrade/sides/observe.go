@@ -1,25 +1,27 @@
 package sides
 
 import (
+	"crypto/sha256"
 	"fmt"
 	"slices"
 	"strings"
 
 	v1 "k8s.io/api/admissionregistration/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/apiserver"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/policyset"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/secrets"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/upgrade"
-	"github.com/celgate/celgate/go/cmd/celgate/internal/verdict"
 	"github.com/celgate/celgate/go/internal/trace"
 )
 
-// observe converts a verdict. It hides the given values, and those of the Secrets that the policies could read.
-func observe(server *apiserver.Server, v *verdict.Verdict, hidden redactor) (o *upgrade.Observation, err error) {
-	hidden = append(slices.Clip(hidden), v.Evaluated.Secrets())
+// observe converts a verdict. It hides the values of Secrets.
+func observe(server *apiserver.Server, v *cluster.Verdict) (o *upgrade.Observation, err error) {
 	o = &upgrade.Observation{
 		Object: v.Object(), Kind: v.Kind, Decision: upgrade.Response(v.Decision),
-		Message: hidden.hide(v.Message), Validated: v.Evaluated.Validated,
+		Message: v.Secrets.Hide(v.Message), Validated: v.Evaluated.Validated,
 	}
 	for _, e := range v.Evaluated.Trace.Evaluations {
 		policy := server.Policies().Of(e)
@@ -28,9 +30,9 @@ func observe(server *apiserver.Server, v *verdict.Verdict, hidden redactor) (o *
 		}
 		outcomes, err := outcomesOf(server, &v.Evaluated, policy, e)
 		if err != nil {
-			return nil, hidden.hideError(fmt.Errorf("listing the changes of policy %s: %w", policy.Name, err))
+			return nil, fmt.Errorf("listing the changes of policy %s: %s", policy.Name, v.Secrets.Hide(err.Error()))
 		}
-		hidden.hideOutcomes(outcomes)
+		hideOutcomes(v.Secrets, outcomes)
 		o.Evaluations = append(o.Evaluations, &upgrade.Evaluation{
 			EvaluationKey: upgrade.EvaluationKey{
 				Policy:  upgrade.PolicyKey{Kind: policy.Kind(), Name: policy.Name},
@@ -41,7 +43,7 @@ func observe(server *apiserver.Server, v *verdict.Verdict, hidden redactor) (o *
 		})
 	}
 	if v.Pod != nil {
-		o.Pod, err = observe(server, v.Pod, hidden)
+		o.Pod, err = observe(server, v.Pod)
 	}
 	return o, err
 }
@@ -97,4 +99,23 @@ func fieldOf(policy *policyset.Policy, e *trace.Evaluation, index int) string {
 		return fmt.Sprintf("spec.mutations[%d]", index)
 	}
 	return fmt.Sprintf("spec.validations[%d]", index)
+}
+
+// hideOutcomes leaves a digest of each text that it changes, so that outcomes with different values still differ.
+func hideOutcomes(values *secrets.Values, outcomes map[string]upgrade.Outcome) {
+	for field, outcome := range outcomes {
+		if text := values.Hide(outcome.Text); text != outcome.Text {
+			outcome.Digest = fmt.Sprintf("%x", sha256.Sum256([]byte(outcome.Text)))
+			outcome.Text = text
+			outcomes[field] = outcome
+		}
+	}
+}
+
+func secretsOf(objects []*unstructured.Unstructured) *secrets.Values {
+	values := &secrets.Values{}
+	for _, object := range objects {
+		values.AddObject(object)
+	}
+	return values
 }

@@ -4,7 +4,9 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"sync"
 
+	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/upgrade"
 )
 
@@ -40,4 +42,34 @@ func (s *Pair) Send(ctx context.Context, call *Call) ([]upgrade.Request, error) 
 		r.Name = object.GetName()
 	}
 	return requests, nil
+}
+
+// Deployed is an entry of a deployment: the old version's verdict, and what both versions do with it.
+type Deployed struct {
+	Verdict *cluster.Verdict
+	Request upgrade.Request
+}
+
+// Deploy returns what both versions do with the Deployment of a call. Deployers send in the same order on both sides.
+func (s *Pair) Deploy(ctx context.Context, call *Call) ([]Deployed, error) {
+	before, after, err := s.Do(ctx, call)
+	if err != nil {
+		return nil, err
+	}
+	again := sync.OnceValues(func() (*Reply, error) {
+		return s.repeat(ctx, &Call{Deployment: call.Deployment, Request: call.Request})
+	})
+	deployed := make([]Deployed, len(before.verdicts))
+	for i, v := range before.verdicts {
+		r := upgrade.Request{Place: v.Place, Title: v.Object(), Kind: v.GroupVersionKind(), Name: v.Name, Before: before.Observations[i], After: after.Observations[i]}
+		if !upgrade.SameOutcomes(r.Before, r.After) {
+			reply, err := again()
+			if err != nil {
+				return nil, fmt.Errorf("deploying %s again: %w", r.Title, err)
+			}
+			r.Again = reply.Observations[i]
+		}
+		deployed[i] = Deployed{v, r}
+	}
+	return deployed, nil
 }

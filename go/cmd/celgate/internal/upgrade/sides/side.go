@@ -17,27 +17,30 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/apiserver"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/deployer"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/deployment"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/lint"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/manifests"
-	"github.com/celgate/celgate/go/cmd/celgate/internal/repository"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/pipeline"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/redact"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/secrets"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/upgrade"
-	"github.com/celgate/celgate/go/cmd/celgate/internal/verdict"
 )
 
 // Call is work that both sides do. Its parts are optional, and are done in this order.
 type Call struct {
-	// Cluster replaces the side's cluster. Checked are the files whose objects will be sent.
-	Cluster *verdict.Cluster
-	Checked []string
-	// Target has the objects of an overlay or release. They replace those of the previous one.
-	Target []*manifests.Document
+	// Cluster replaces the side's cluster.
+	Cluster *cluster.Description
+	// Deployment is deployed with Request. It replaces the previous one, unless that has the plain files.
+	Deployment *deployment.Deployment
 	// Policies are policies and bindings to validate.
 	Policies []*unstructured.Unstructured
 	// Existing objects exist during this call only.
 	Existing []*unstructured.Unstructured
 	// Documents are sent as by check.
 	Documents []*manifests.Document
-	Request   *verdict.Request
+	Request   cluster.Request
 	// Admissions go directly to the policies, as in audit.
 	Admissions []lint.Request
 	// Equivalents are the resources that serve the objects of Admissions, with their kinds.
@@ -54,7 +57,7 @@ type Equivalent struct {
 // objects returns the objects that an error may quote.
 func (c *Call) objects() []*unstructured.Unstructured {
 	objects := slices.Clone(c.Existing)
-	for _, d := range slices.Concat(c.Target, c.Documents) {
+	for _, d := range c.Documents {
 		objects = append(objects, d.Object)
 	}
 	for _, request := range c.Admissions {
@@ -67,16 +70,21 @@ func (c *Call) objects() []*unstructured.Unstructured {
 type Reply struct {
 	// Refusals has an error or "" for each of Policies.
 	Refusals []string
-	// Observations has one for each of Documents and Admissions.
+	// Observations has one for each entry of Deployment, and for each of Documents and Admissions.
 	Observations []*upgrade.Observation
 	Error        string
+	// verdicts are those on the entries of Deployment.
+	verdicts []*cluster.Verdict
 }
 
 // side answers calls as the version that this process has selected.
 type side struct {
-	checker *verdict.Checker
-	// leave removes the objects of the current target. It may be nil.
-	leave func()
+	cluster *cluster.Cluster
+	// rollback, which may be nil, removes the last deployment. isShared is true if that has the plain files.
+	rollback func()
+	isShared bool
+	// repeating is true while a call runs for the second time.
+	repeating bool
 	// loaded gets the existing objects. It may be nil.
 	loaded func(*manifests.Document)
 }
@@ -90,19 +98,19 @@ func (s *side) answer(ctx context.Context, message []byte) *Reply {
 		err = s.do(ctx, &c, r)
 	}
 	if err != nil {
-		r.Error = redactorFor(c.objects()...).hide(err.Error())
+		r.Error = secretsOf(c.objects()).Hide(err.Error())
 	}
 	return r
 }
 
 func (s *side) do(ctx context.Context, c *Call, r *Reply) error {
 	if c.Cluster != nil {
-		if err := s.load(ctx, c); err != nil {
+		if err := s.load(ctx, *c.Cluster); err != nil {
 			return err
 		}
 	}
-	if c.Target != nil {
-		if err := s.enter(ctx, c.Target); err != nil {
+	if c.Deployment != nil {
+		if err := s.deploy(ctx, c, r); err != nil {
 			return err
 		}
 	}
@@ -110,18 +118,18 @@ func (s *side) do(ctx context.Context, c *Call, r *Reply) error {
 		r.Refusals = append(r.Refusals, s.validate(policy))
 	}
 	for _, object := range c.Existing {
-		restore, err := s.checker.Replace(object)
+		restore, err := s.cluster.Replace(object)
 		if err != nil {
 			return fmt.Errorf("%s %s: %w", object.GetKind(), object.GetName(), err)
 		}
 		defer restore()
 	}
 	for _, document := range c.Documents {
-		v, err := s.checker.Check(ctx, document, c.Request)
+		v, err := s.cluster.Send(ctx, document, c.Request)
 		if err != nil {
 			return err
 		}
-		o, err := observe(s.checker.Server(), v, redactorFor(document.Object))
+		o, err := observe(s.cluster.Server(), v)
 		if err != nil {
 			return fmt.Errorf("%s: %w", document.Place, err)
 		}
@@ -141,38 +149,41 @@ func (s *side) do(ctx context.Context, c *Call, r *Reply) error {
 	return nil
 }
 
-func (s *side) load(ctx context.Context, c *Call) error {
+func (s *side) load(ctx context.Context, existing cluster.Description) (err error) {
 	s.close()
-	checked, err := c.Cluster.Texts.Find(c.Checked, nil)
-	if err != nil {
-		return err
+	existing.Stored = true
+	existing.Loaded = func(d *manifests.Document) {
+		if s.loaded != nil && !s.repeating {
+			s.loaded(d)
+		}
 	}
-	for i := range checked {
-		checked[i].Variables = c.Cluster.Repository.Variables
-	}
-	c.Cluster.Stored = true
-	c.Cluster.Loaded = s.loaded
-	s.checker, err = verdict.New(ctx, c.Cluster, checked)
+	s.cluster, err = cluster.New(ctx, existing)
 	return err
 }
 
-func (s *side) enter(ctx context.Context, documents []*manifests.Document) (err error) {
-	if s.leave != nil {
-		s.leave()
+func (s *side) deploy(ctx context.Context, c *Call, r *Reply) error {
+	if s.rollback != nil && (s.repeating || !s.isShared) {
+		s.rollback()
 	}
-	target := &repository.Target{Name: documents[0].BuiltFrom}
-	for _, d := range documents {
-		target.Entries = append(target.Entries, repository.Entry{Document: d})
+	s.rollback = s.cluster.Checkpoint()
+	s.isShared = c.Deployment.IsShared()
+	report := func(v *cluster.Verdict) error {
+		o, err := observe(s.cluster.Server(), v)
+		if err != nil {
+			return fmt.Errorf("%s: %w", v.Place, err)
+		}
+		r.Observations = append(r.Observations, o)
+		r.verdicts = append(r.verdicts, v.Outline())
+		return nil
 	}
-	s.leave, err = s.checker.Enter(ctx, target)
-	return err
+	return pipeline.Deploy(ctx, c.Deployment, &deployer.Target{Cluster: s.cluster, Request: c.Request, Report: report})
 }
 
 func (s *side) close() {
-	if s.checker != nil {
-		s.checker.Close()
-		s.checker = nil
-		s.leave = nil
+	if s.cluster != nil {
+		s.cluster.Close()
+		s.cluster = nil
+		s.rollback = nil
 	}
 }
 
@@ -183,7 +194,7 @@ func (s *side) validate(policy *unstructured.Unstructured) string {
 	}
 	policy.SetAPIVersion(admissionregistrationv1.SchemeGroupVersion.String())
 	policy.SetResourceVersion("")
-	if err := verdict.TryCreate(s.checker.Server(), policy); err != nil && !meta.IsNoMatchError(err) {
+	if err := cluster.TryCreate(s.cluster.Server(), policy); err != nil && !meta.IsNoMatchError(err) {
 		return err.Error()
 	}
 	return ""
@@ -211,22 +222,26 @@ func (s *side) evaluate(ctx context.Context, request *lint.Request, a *apiserver
 	if request.OldObject != nil {
 		a.OldObject, errs[1] = apiserver.Decode(request.OldObject)
 	}
-	v := &verdict.Verdict{Kind: object.GetKind(), Namespace: object.GetNamespace(), Name: object.GetName(), Decision: verdict.Admitted}
+	v := &cluster.Verdict{Kind: object.GetKind(), Namespace: object.GetNamespace(), Name: object.GetName(), Decision: cluster.Admitted}
 	if err := errors.Join(errs[:]...); err != nil {
 		return nil, fmt.Errorf("%s: %w", v.Object(), err)
 	}
-	evaluated, err := s.checker.Server().Evaluate(ctx, a)
+	evaluated, err := s.cluster.Server().Evaluate(ctx, a)
 	switch {
 	case apierrors.IsNotFound(err):
-		v.Decision = verdict.Undecided
+		v.Decision = cluster.Undecided
 		v.Message = "its namespace was unknown when the comparison began"
 	case err != nil:
 		return nil, fmt.Errorf("%s: %w", v.Object(), err)
 	default:
 		v.Evaluated = *evaluated
 		if evaluated.DeniedByPolicy {
-			v.Decision = verdict.Denied
+			v.Decision = cluster.Denied
 		}
 	}
-	return observe(s.checker.Server(), v, nil)
+	v.Secrets = &secrets.Values{}
+	if err := redact.AddSecrets(v.Secrets, &v.Evaluated, s.cluster.Server().Policies()); err != nil {
+		return nil, fmt.Errorf("%s: %w", v.Object(), err)
+	}
+	return observe(s.cluster.Server(), v)
 }

@@ -1,0 +1,51 @@
+// Package cause names the reasons for which something gets no verdict. The names appear in JSON output and in the
+// exceptions of celgate.yaml, so they never change.
+package cause
+
+// Cause is why an object, a file or a build is not checked.
+type Cause string
+
+// The causes.
+const (
+	NotRendered     Cause = "not-rendered"
+	NeedsDownload   Cause = "needs-download"
+	NeedsPlugin     Cause = "needs-plugin"
+	NeedsHelm       Cause = "needs-helm"
+	BuildFailed     Cause = "build-failed"
+	NoCRD           Cause = "no-crd"
+	SkippedKind     Cause = "skipped-kind"
+	UnknownKind     Cause = "unknown-kind"
+	UnknownObject   Cause = "unknown-object"
+	UnknownVariable Cause = "unknown-variable"
+	Encrypted       Cause = "encrypted"
+	Unreadable      Cause = "unreadable"
+	Unlisted        Cause = "unlisted"
+	Symlink         Cause = "symlink"
+	Other           Cause = "other"
+)
+
+// Description explains a cause to users.
+type Description struct {
+	Cause Cause
+	// Text completes "not checked, as …". Advice is a sentence without its period.
+	Text, Advice string
+}
+
+// All describes the causes, in the order of a summary.
+var All = []Description{
+	{NotRendered, "celgate does not render the source", "Render it, and pipe the result into `celgate check -`"},
+	{NeedsDownload, "a download is needed", "Allow it with --enable-remote or --enable-helm, or run `helm dependency build`"},
+	{NeedsPlugin, "a plugin of kustomize is needed", "Allow it with --enable-plugins"},
+	{NeedsHelm, "helm is not in PATH", "Install helm"},
+	{BuildFailed, "the build fails", "Correct the files, or exclude them"},
+	{NoCRD, "the CRD is unknown", "Add it with --with or a snapshot"},
+	{SkippedKind, "the kind is skipped", "Remove it from --skip-kind or skipKinds"},
+	{UnknownKind, "the server has no such kind or version", "Correct apiVersion or kind"},
+	{UnknownObject, "the verdict depends on an unknown object", "Add it with --with or a snapshot"},
+	{UnknownVariable, "the verdict depends on a variable", "Give it a value under `variables` in celgate.yaml"},
+	{Encrypted, "SOPS has encrypted what the verdict depends on", "Pipe the decrypted file into `celgate check -`"},
+	{Unreadable, "the text cannot be read", "Correct the file, or exclude it"},
+	{Unlisted, "the surrounding kustomization, chart or snapshot does not deploy it", "Name the file to check it, or exclude it"},
+	{Symlink, "the symlink is broken or leads to a directory", "Name the directory to check it, or exclude the link"},
+	{Other, "the request cannot be made", "The finding says why"},
+}

@@ -1,0 +1,110 @@
+// Package cluster is the cluster that deployers send objects to: an in-process API server with the existing objects. It
+// answers each object with a Verdict. It reads no file and prints nothing.
+package cluster
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+
+	"k8s.io/apimachinery/pkg/api/meta"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/client-go/tools/cache"
+
+	"github.com/celgate/celgate/go/cmd/celgate/internal/apiserver"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/deployment"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/live"
+)
+
+// Cluster has objects and decides requests. It is not safe for concurrent use, but can be cloned.
+type Cluster struct {
+	description *Description
+	server      *apiserver.Server
+	// live is the real cluster that is read, or nil.
+	live *live.Cluster
+	// namespace is the default namespace.
+	namespace string
+	state
+}
+
+// state is what a checkpoint restores, beside the server's objects.
+type state struct {
+	// oldVersions has the old versions of objects that come from files or differ from what the server has.
+	oldVersions map[objectKey]*oldVersion
+	declared    map[objectKey]declaration
+	// encrypted has the fields that SOPS has encrypted in existing objects.
+	encrypted map[encryptedKey][]unknownValue
+	// shared are the plain files, or nil.
+	shared *deployment.Deployment
+	params live.Params
+	// hasServices is true once the real cluster's Services are loaded.
+	hasServices bool
+	warnings    []string
+}
+
+func (s state) clone() state {
+	s.oldVersions = maps.Clone(s.oldVersions)
+	s.declared = maps.Clone(s.declared)
+	s.encrypted = maps.Clone(s.encrypted)
+	s.params = s.params.Clone()
+	s.warnings = slices.Clip(s.warnings)
+	return s
+}
+
+// Checkpoint returns a function that takes the cluster back to its current state. Checkpoints nest.
+func (c *Cluster) Checkpoint() (rollback func()) {
+	restoreObjects := c.server.Checkpoint()
+	before := c.state
+	c.state = before.clone()
+	return func() {
+		restoreObjects()
+		c.server.Refresh()
+		c.state = before
+	}
+}
+
+// Clone returns an independent cluster with the same objects. The caller must close it. If a real cluster is read, both
+// share its connection and cannot be used at the same time.
+func (c *Cluster) Clone() (*Cluster, error) {
+	server, err := c.server.Clone()
+	if err != nil {
+		return nil, fmt.Errorf("copying the cluster: %w", err)
+	}
+	return &Cluster{description: c.description, server: server, live: c.live, namespace: c.namespace, state: c.state.clone()}, nil
+}
+
+// Close frees the server.
+func (c *Cluster) Close() { c.server.Close() }
+
+// Live returns the real cluster that is read, or nil.
+func (c *Cluster) Live() *live.Cluster { return c.live }
+
+// Namespace returns the namespace for objects that specify none.
+func (c *Cluster) Namespace() string { return c.namespace }
+
+// Server returns the server that decides.
+func (c *Cluster) Server() *apiserver.Server { return c.server }
+
+// objectKey is an object's resource and "namespace/name" or "name".
+type objectKey struct{ resource, name string }
+
+func keyOf(mapping *meta.RESTMapping, object *unstructured.Unstructured) objectKey {
+	return objectKey{mapping.Resource.GroupResource().String(), cache.MetaObjectToName(object).String()}
+}
+
+// locate returns the REST mapping of an object, and defaults its namespace.
+func (c *Cluster) locate(object *unstructured.Unstructured) (*meta.RESTMapping, error) {
+	mapping, err := c.server.Find(object.GroupVersionKind())
+	if err == nil {
+		c.setNamespace(mapping, object)
+	}
+	return mapping, err
+}
+
+func (c *Cluster) setNamespace(mapping *meta.RESTMapping, object *unstructured.Unstructured) {
+	if mapping.Scope.Name() == meta.RESTScopeNameRoot {
+		object.SetNamespace("")
+	} else if object.GetNamespace() == "" {
+		object.SetNamespace(c.namespace)
+	}
+}

@@ -1,0 +1,123 @@
+package cluster
+
+import (
+	"bytes"
+	"encoding/base64"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+
+	"github.com/celgate/celgate/go/cmd/celgate/internal/manifests"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/policyset"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/settings"
+	"github.com/celgate/celgate/go/internal/trace"
+)
+
+// isEncrypted reports whether SOPS has encrypted values of an object.
+func isEncrypted(object *unstructured.Unstructured) bool {
+	sops, _ := object.Object["sops"].(map[string]any)
+	return sops["version"] != nil || sops["mac"] != nil
+}
+
+// isEncryptedFile reports whether a value is an encrypted file that kustomize has put into a Secret.
+func isEncryptedFile(encoded string) bool {
+	decoded, _ := base64.StdEncoding.DecodeString(encoded)
+	return bytes.Contains(decoded, []byte(manifests.Encrypted))
+}
+
+// encryptedKey identifies an existing object by what a policy knows about it.
+type encryptedKey struct{ kind, namespace, name string }
+
+// addKnownPart adds an existing object, of which it takes ownership. SOPS marks all documents of a file, also those in which
+// it has encrypted nothing, such as a Namespace beside a Secret.
+//
+// For namespaces and params, checkEncryptedInputs knows who reads which field. Other plugins read the kinds in declaring, so
+// such an object with an encrypted value is left out, with a warning.
+func (c *Cluster) addKnownPart(document *manifests.Document, object *unstructured.Unstructured, encrypted []unknownValue) (added bool, err error) {
+	key := encryptedKey{object.GetKind(), object.GetNamespace(), object.GetName()}
+	matters := func(u unknownValue) bool { return len(u.path) < 3 || u.path[2] != "annotations" }
+	if key.kind != "Namespace" && slices.Contains(declaring, key.kind) && slices.ContainsFunc(encrypted, matters) {
+		err = errors.New("it has encrypted values")
+	} else {
+		err = c.add(object)
+	}
+	if err != nil && len(encrypted) > 0 {
+		c.warnf("%s %s (%s) is not in force for other objects, as SOPS has encrypted %s", key.kind, key.name, document.Place, encrypted[0].field())
+		return false, nil
+	}
+	if err != nil {
+		return false, fmt.Errorf("%s %s: %w", key.kind, key.name, err)
+	}
+	delete(c.encrypted, key)
+	if len(encrypted) > 0 {
+		c.encrypted[key] = encrypted
+	} else {
+		c.loaded(document)
+	}
+	return true, nil
+}
+
+// checkEncryptedInputs makes a verdict undecided if it depends on an encrypted value of a param, the namespace or the old object.
+func (c *Cluster) checkEncryptedInputs(v *Verdict) {
+	if len(c.encrypted) == 0 || !v.Evaluated.Validated && !v.Evaluated.DeniedByPolicy && !v.Evaluated.DeniedByPodSecurity {
+		return
+	}
+	inputs := c.encryptedAs("namespaceObject", encryptedKey{"Namespace", "", v.Namespace})
+	for _, u := range inputs {
+		if reader := c.labelReader(v, u.path); reader != "" {
+			v.setUnknownValues([]unknownValue{u}, reader+" reads")
+			return
+		}
+	}
+	if v.Operation != settings.Create {
+		inputs = append(inputs, c.encryptedAs("oldObject", encryptedKey{v.Kind, v.Namespace, v.Name})...)
+	}
+	denial, byPolicy := v.Denial()
+	for _, e := range v.Evaluated.Trace.Evaluations {
+		if v.Decision == Denied && !e.Mutating && (!byPolicy || e.Policy != denial.Policy) {
+			continue
+		}
+		read := slices.Concat(inputs, c.encryptedParams(e))
+		read = slices.DeleteFunc(read, func(u unknownValue) bool { return !c.server.ReadsOf(e).Includes(u.path) })
+		if len(read) > 0 {
+			v.setUnknownValues(read, "policy "+e.Policy+" reads")
+			return
+		}
+	}
+}
+
+// labelReader returns what selects by a label of the namespace, or "" if the path is not that of such a label.
+func (c *Cluster) labelReader(v *Verdict, path policyset.Path) string {
+	if len(path) != 4 || path[2] != "labels" {
+		return ""
+	}
+	if v.Kind == "Pod" && strings.HasPrefix(path[3], "pod-security.kubernetes.io/") {
+		return "Pod Security"
+	}
+	if policy := c.server.SelectingByNamespaceLabels(&v.Evaluated); policy != nil {
+		return "policy " + policy.Name
+	}
+	return ""
+}
+
+func (c *Cluster) encryptedParams(e *trace.Evaluation) []unknownValue {
+	param, ok := e.Param.(metav1.Object)
+	policy := c.server.Policies().Of(e)
+	if !ok || policy == nil || policy.Spec.ParamKind == nil {
+		return nil
+	}
+	return c.encryptedAs("params", encryptedKey{policy.Spec.ParamKind.Kind, param.GetNamespace(), param.GetName()})
+}
+
+// encryptedAs returns the encrypted values of an existing object, as a policy reaches them through a variable.
+func (c *Cluster) encryptedAs(variable string, key encryptedKey) (values []unknownValue) {
+	for _, u := range c.encrypted[key] {
+		u.path = append(policyset.Path{variable}, u.path[1:]...)
+		values = append(values, u)
+	}
+	return values
+}

@@ -1,0 +1,102 @@
+package cluster
+
+import (
+	"cmp"
+	"context"
+
+	"k8s.io/apimachinery/pkg/runtime/schema"
+
+	"github.com/celgate/celgate/go/cmd/celgate/internal/manifests"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/settings"
+	"github.com/celgate/celgate/go/internal/trace"
+)
+
+// Subject returns what exceptions are matched against.
+func (v *Verdict) Subject() settings.Subject {
+	return settings.Subject{
+		File: v.File, BuiltFrom: v.BuiltFrom, Namespace: v.Namespace, Name: v.Name, Kinds: []schema.GroupVersionKind{v.GroupVersionKind()},
+	}
+}
+
+// addExceptions adds exceptions to a verdict, and reports whether there are any.
+func (v *Verdict) addExceptions(exceptions settings.Exceptions) bool {
+	v.Applied = append(v.Applied, exceptions...)
+	v.Exceptions = v.Applied.Reasons()
+	return len(exceptions) > 0
+}
+
+// sendWithExceptions is sendKnown with the request's exceptions for the object, or for its workload if that is not nil.
+//
+// A denial ends a request, so an excepted one would hide later findings. effective is the verdict without the excepted
+// policies that deny the object.
+func (c *Cluster) sendWithExceptions(
+	ctx context.Context, document *manifests.Document, r *Request, workload *Verdict, send func(*attempt) error,
+) (v, effective *Verdict, err error) {
+	v, err = c.sendKnown(ctx, document, r, send)
+	if err != nil || len(r.Exceptions) == 0 || v.Decision == Admitted && !v.IsWarned() && !v.IsAudited() {
+		return v, v, err
+	}
+	subject := cmp.Or(workload, v).Subject()
+	subject.Kinds = append(subject.Kinds, v.GroupVersionKind())
+	exceptions := r.Exceptions.About(subject)
+	v.Excepted = v.addExceptions(exceptions.OfCause(v.Cause))
+	if v.Excepted {
+		return v, v, nil
+	}
+	var ignored []trace.Violation
+	sendIgnoring := func(a *attempt) error {
+		for _, denial := range ignored {
+			a.session.IgnorePolicy(denial.Policy, denial.Mutating)
+		}
+		return send(a)
+	}
+	for effective = v; ; {
+		allExcepted := v.exceptViolations(effective, exceptions)
+		denial, byPolicy := effective.Denial()
+		if !byPolicy || len(exceptions.OfPolicy(denial.Policy)) == 0 {
+			return v.conclude(effective, exceptions, allExcepted), effective, nil
+		}
+		ignored = append(ignored, denial)
+		if effective, err = c.sendKnown(ctx, document, r, sendIgnoring); err != nil {
+			return nil, nil, err
+		}
+	}
+}
+
+// exceptViolations adds the exceptions for the violations of an attempt, and reports whether each violation has one.
+func (v *Verdict) exceptViolations(attempt *Verdict, exceptions settings.Exceptions) (all bool) {
+	if _, byPolicy := attempt.Denial(); !byPolicy && attempt.Decision != Admitted {
+		return false
+	}
+	all = true
+	for violation := range attempt.Evaluated.Trace.Violations() {
+		all = v.addExceptions(exceptions.OfPolicy(violation.Policy)) && all
+	}
+	return all
+}
+
+// conclude returns the verdict to report, given the one without the excepted policies.
+func (v *Verdict) conclude(effective *Verdict, exceptions settings.Exceptions, allExcepted bool) *Verdict {
+	switch {
+	case effective == v:
+		v.Excepted = v.Decision == Admitted && allExcepted && len(v.ServerWarnings()) == 0
+	case effective.Decision == Admitted:
+		v.Excepted = true
+	case effective.Decision == Undecided: // nothing that counts is known to be denied
+		effective.Secrets.AddAll(v.Secrets)
+		effective.addExceptions(v.Applied)
+		effective.Excepted = effective.addExceptions(exceptions.OfCause(effective.Cause))
+		denial, _ := v.Denial()
+		effective.Hint = "Excepted: " + denial.DenialText()
+		return effective
+	default:
+		v.Secrets.AddAll(effective.Secrets)
+		v.Remaining = effective
+		message := effective.Message
+		if denial, byPolicy := effective.Denial(); byPolicy {
+			message = denial.DenialText()
+		}
+		v.Hint = "Also, without an exception: " + message
+	}
+	return v
+}

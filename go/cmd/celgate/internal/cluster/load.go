@@ -1,0 +1,213 @@
+package cluster
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"reflect"
+	"slices"
+
+	admissionregistrationv1 "k8s.io/api/admissionregistration/v1"
+	"k8s.io/apimachinery/pkg/api/meta"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/util/uuid"
+
+	"github.com/celgate/celgate/go/cmd/celgate/internal/apiserver"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/display"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/live"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/manifests"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/secrets"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/settings"
+)
+
+// Description says what a cluster has before anything is deployed. It can be sent to a worker.
+type Description struct {
+	settings.Cluster
+	// These are existing objects. Later ones replace earlier ones, and all replace those of a real cluster. Old has the old
+	// versions of objects that are updated.
+	Snapshot, Policies, With, Old []*manifests.Document
+	// IsLive is true if the cluster of Connection is read, and LivePolicies if its policies are, too.
+	IsLive, LivePolicies bool
+	// Connected, which may be nil, is used instead of a new connection.
+	Connected *live.Cluster `json:"-"`
+	// PoliciesOnly is true if only policies are evaluated, so that nothing else is read from a real cluster.
+	PoliciesOnly bool
+	// Stored is true if the policies and bindings of files already exist, even if the server would not accept them now.
+	Stored bool
+	// PolicyPaths are where the user expects policies, and Warnings are about reading the objects.
+	PolicyPaths, Warnings []string
+	// Loaded, which may be nil, gets a copy of each existing object.
+	Loaded func(*manifests.Document) `json:"-"`
+}
+
+// DefaultNamespace returns the namespace for objects that specify none.
+func (d *Description) DefaultNamespace() string {
+	if d.Connected != nil {
+		return cmp.Or(d.Namespace, d.Connected.Namespace)
+	}
+	return cmp.Or(d.Namespace, metav1.NamespaceDefault)
+}
+
+// New returns a running cluster. The caller must close it.
+func New(ctx context.Context, d Description) (c *Cluster, err error) {
+	if d.IsLive && d.Connected == nil {
+		if d.Connected, err = live.Connect(d.Connection); err != nil {
+			return nil, err
+		}
+	}
+	server, err := apiserver.New()
+	if err != nil {
+		return nil, fmt.Errorf("creating the API server: %w", err)
+	}
+	server.Complete = d.Complete
+	c = &Cluster{description: &d, server: server, live: d.Connected, namespace: d.DefaultNamespace(), state: state{
+		oldVersions: map[objectKey]*oldVersion{}, declared: map[objectKey]declaration{}, encrypted: map[encryptedKey][]unknownValue{},
+		warnings: slices.Clip(d.Warnings),
+	}}
+	if err := c.load(ctx); err != nil {
+		c.Close()
+		return nil, err
+	}
+	d.Snapshot = nil // the server has its own copies
+	return c, nil
+}
+
+func (c *Cluster) load(ctx context.Context) error {
+	d := c.description
+	for _, document := range d.Snapshot {
+		c.loaded(document)
+		if err := c.add(document.Object.DeepCopy()); err != nil {
+			return &manifests.Error{Place: document.Place, Err: err}
+		}
+	}
+	if err := c.addLiveObjects(ctx); err != nil {
+		return err
+	}
+	if err := c.addExisting(); err != nil {
+		return err
+	}
+	if err := c.addLiveParams(ctx); err != nil {
+		return err
+	}
+	if c.live == nil || !c.server.Complete {
+		if err := c.server.AddDefaults(); err != nil {
+			return fmt.Errorf("adding the objects of every cluster: %w", err)
+		}
+	}
+	if err := c.server.Start(); err != nil {
+		return fmt.Errorf("starting the API server: %w", err)
+	}
+	if d.Stored {
+		return nil
+	}
+	return c.validatePolicies(slices.Concat(d.Policies, d.With))
+}
+
+// definitionsFirst orders CRDs before other objects, so that custom kinds are known when their objects are added.
+func definitionsFirst(a, b *manifests.Document) int {
+	rank := func(d *manifests.Document) int {
+		if d.Object.GetKind() == "CustomResourceDefinition" {
+			return 0
+		}
+		return 1
+	}
+	return rank(a) - rank(b)
+}
+
+// addExisting adds the existing objects from files. Later objects replace earlier ones of the same name.
+func (c *Cluster) addExisting() error {
+	d := c.description
+	origins := map[*manifests.Document]oldVersion{}
+	for _, document := range d.Policies {
+		origins[document] = oldVersion{ofPolicies: true}
+	}
+	for _, document := range d.Old {
+		origins[document] = oldVersion{isOld: true}
+	}
+	documents := slices.Concat(d.Policies, d.With, d.Old)
+	slices.SortStableFunc(documents, definitionsFirst)
+	var replaced []string
+	for _, document := range documents {
+		key, object, err := c.addDocument(document)
+		if err != nil {
+			return &manifests.Error{Place: document.Place, Err: hideSecrets(err, document.Object)}
+		}
+		if object == nil {
+			continue
+		}
+		version := origins[document]
+		version.object = object
+		version.place = document.Place
+		if earlier := c.oldVersions[key]; earlier != nil && earlier.isOld == version.isOld && !reflect.DeepEqual(earlier.object, object) {
+			replaced = append(replaced, fmt.Sprintf("%s %s (%s and %s)", object.GetKind(), key.name, earlier.place, version.place))
+		}
+		c.oldVersions[key] = &version
+	}
+	if len(replaced) > 0 {
+		c.warnf("objects are defined twice, and the later definition is used: %s", display.Names(replaced))
+	}
+	return nil
+}
+
+// addDocument adds an existing object and returns it. The object is nil if it is left out.
+func (c *Cluster) addDocument(document *manifests.Document) (objectKey, *unstructured.Unstructured, error) {
+	object, encrypted := c.asStored(document)
+	mapping, err := c.server.FindStored(object)
+	switch {
+	case meta.IsNoMatchError(err) && (c.skipCause(object) != "" || isEncrypted(document.Object)):
+		return objectKey{}, nil, nil // a policy that needs it is undecided
+	case meta.IsNoMatchError(err):
+		return objectKey{}, nil, errors.New(c.unknownKind(object))
+	case err != nil:
+		return objectKey{}, nil, err
+	}
+	c.setNamespace(mapping, object)
+	added, err := c.addKnownPart(document, object.DeepCopy(), encrypted)
+	if !added {
+		return objectKey{}, nil, err
+	}
+	return keyOf(mapping, object), object, nil
+}
+
+func hideSecrets(err error, object *unstructured.Unstructured) error {
+	var values secrets.Values
+	values.AddObject(object)
+	return errors.New(values.Hide(err.Error()))
+}
+
+// asStored returns a copy of a document's object, and its encrypted values. With Description.Stored, a policy or binding
+// looks as if it were read from a server. Its older versions have the same fields.
+func (c *Cluster) asStored(document *manifests.Document) (object *unstructured.Unstructured, encrypted []unknownValue) {
+	object, unknown := withPlaceholders(document)
+	if c.description.Stored && IsPolicyOrBinding(object) && apiserver.HasType(object.GroupVersionKind()) {
+		object.SetAPIVersion(admissionregistrationv1.SchemeGroupVersion.String())
+		object.SetUID(uuid.NewUUID())
+	}
+	return object, slices.DeleteFunc(unknown, func(u unknownValue) bool { return len(u.variables) > 0 })
+}
+
+func (c *Cluster) loaded(d *manifests.Document) {
+	if c.description.Loaded != nil {
+		c.description.Loaded(&manifests.Document{Place: d.Place, Rendered: d.Rendered, Object: d.Object.DeepCopy()})
+	}
+}
+
+// add adds an object from a file to the server, which takes ownership of it.
+func (c *Cluster) add(object *unstructured.Unstructured) error {
+	c.params.Observe(object)
+	if err := c.server.Add(object); err != nil || object.GetKind() != "Namespace" {
+		return err
+	}
+	return c.server.AddDefaultAccount(object.GetName())
+}
+
+func (c *Cluster) paramKinds() (kinds []string) {
+	for _, policy := range c.server.Policies().InForce() {
+		if kind := policy.Spec.ParamKind; kind != nil && !slices.Contains(kinds, kind.Kind) {
+			kinds = append(kinds, kind.Kind)
+		}
+	}
+	return kinds
+}

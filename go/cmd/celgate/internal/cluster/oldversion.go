@@ -1,0 +1,134 @@
+package cluster
+
+import (
+	"context"
+	"errors"
+
+	"k8s.io/apimachinery/pkg/api/meta"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+
+	"github.com/celgate/celgate/go/cmd/celgate/internal/apiserver"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/files"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/kubeclient"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/live"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/manifests"
+)
+
+// oldVersion is the state of an object before it is checked.
+type oldVersion struct {
+	// object is nil if it does not exist.
+	object *unstructured.Unstructured
+	// place is empty unless a file has the object.
+	place manifests.Place
+	// isOld is true if the user supplied it as the old version.
+	isOld bool
+	// ofPolicies is true if it comes from --policies. Such directories often contain test manifests that were never applied.
+	ofPolicies bool
+	// deployed is true if a deployer has stored or deleted the object, so that the server has the old version.
+	deployed bool
+}
+
+// isStored reports whether the object was read from a server. Otherwise it is a manifest that somebody has applied.
+func (old *oldVersion) isStored() bool { return old.object != nil && old.object.GetUID() != "" }
+
+// oldVersionOf returns the old version of a checked object, from files, the cluster or the default objects of every cluster.
+func (c *Cluster) oldVersionOf(ctx context.Context, mapping *meta.RESTMapping, object *unstructured.Unstructured, place manifests.Place) (*oldVersion, error) {
+	key := keyOf(mapping, object)
+	known := c.oldVersions[key]
+	if known != nil && known.deployed {
+		existing, err := c.server.Get(mapping, key.name)
+		return &oldVersion{object: existing, deployed: true}, err
+	}
+	// The same directory may be passed for its namespaces and for its manifests. Reapplying these unchanged would check nothing.
+	if known != nil && (known.isOld || !known.ofPolicies && !samePlace(known.place, place)) {
+		return known, nil
+	}
+	if c.live != nil {
+		existing, err := c.live.Get(ctx, object.GroupVersionKind(), object.GetNamespace(), object.GetName())
+		if err != nil && !live.IsTimeout(err) {
+			err = undecidablef("%s", err)
+		}
+		return &oldVersion{object: existing}, err
+	}
+	if known != nil {
+		return &oldVersion{ofPolicies: known.ofPolicies}, nil
+	}
+	existing, err := c.server.Get(mapping, key.name)
+	return &oldVersion{object: existing}, err
+}
+
+func samePlace(a, b manifests.Place) bool { return a.Line == b.Line && files.Same(a.File, b.File) }
+
+// original returns the manifest that an update uses to find the fields to remove, or nil to use the object's annotation.
+func (old *oldVersion) original(object *unstructured.Unstructured) *unstructured.Unstructured {
+	if old.isStored() && (!old.isOld || kubeclient.WasApplied(old.object) && object.GetUID() == "") {
+		return nil
+	}
+	return old.object
+}
+
+// establish sets up an object's old version, or its absence, in a session. A manifest is applied in the same way as
+// the checked object will be.
+func (c *Cluster) establish(session *apiserver.Session, old *oldVersion, mapping *meta.RESTMapping, key objectKey, r *Request) error {
+	resource := mapping.Resource.GroupResource()
+	if old.deployed {
+		return nil
+	}
+	if old.object == nil {
+		session.Remove(resource, key.name)
+		return nil
+	}
+	own, err := c.server.Find(old.object.GroupVersionKind())
+	if err != nil {
+		return err
+	}
+	if err := session.Put(own, old.object); err != nil || old.isStored() {
+		return err
+	}
+	client, err := kubeclient.New(session.Transport("", nil), own, kubeclient.Options{ServerSide: r.ServerSide, FieldManager: r.FieldManager})
+	if err != nil {
+		return err
+	}
+	manifest := old.object.DeepCopy()
+	unstructured.RemoveNestedField(manifest.Object, "spec", "ephemeralContainers") // no Pod is created with them
+	unstructured.RemoveNestedField(manifest.Object, "metadata", "resourceVersion")
+	create := client.Create
+	if r.Applies() {
+		create = client.Apply
+	}
+	err = session.Prepare(resource, key.name, func() error {
+		_, err := create(manifest)
+		return err
+	})
+	defer func() { session.Answers = nil }()
+	if refusal := refusalOf(session); err != nil && refusal != nil && len(refusal.Unknown) > 0 {
+		return missing(refusal.Unknown...)
+	} else if err != nil {
+		return undecidablef("the old version of %s %s is invalid: %s", old.object.GetKind(), old.object.GetName(), messageOf(refusal, err))
+	}
+	return nil
+}
+
+// Replace puts an object into the cluster, as the old version of one that is updated, until restore is called.
+func (c *Cluster) Replace(object *unstructured.Unstructured) (restore func(), err error) {
+	object = object.DeepCopy()
+	mapping, err := c.server.FindStored(object)
+	if meta.IsNoMatchError(err) {
+		err = errors.New(c.unknownKind(object))
+	}
+	if err != nil {
+		return nil, err
+	}
+	c.setNamespace(mapping, object)
+	undo, err := c.server.Replace(object.DeepCopy())
+	if err != nil {
+		return nil, err
+	}
+	key := keyOf(mapping, object)
+	before := c.oldVersions[key]
+	c.oldVersions[key] = &oldVersion{object: object, isOld: true}
+	return func() {
+		undo()
+		c.oldVersions[key] = before
+	}, nil
+}

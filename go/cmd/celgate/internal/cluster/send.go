@@ -1,0 +1,204 @@
+package cluster
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	admissionregistrationv1 "k8s.io/api/admissionregistration/v1"
+	apiextensionsv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/client-go/tools/cache"
+
+	"github.com/celgate/celgate/go/cmd/celgate/internal/apiserver"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/cause"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/deployment"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/display"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/kubeclient"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/manifests"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/redact"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/secrets"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/settings"
+)
+
+// Request says how an object is sent.
+type Request struct {
+	settings.Request
+	// Pods is true if the Pod of a workload is checked, too.
+	Pods bool
+	// Store is true if an admitted request takes effect, so that later requests see it.
+	Store bool
+	// InFileOrder is true if the tool does not send namespaces and CRDs first.
+	InFileOrder bool
+	Exceptions  settings.Exceptions `json:"-"`
+}
+
+// undecidable is an error that says why there is no verdict, and what the user can do.
+type undecidable struct {
+	cause cause.Cause
+	text  string
+}
+
+func (u *undecidable) Error() string { return u.text }
+
+func undecidablef(format string, args ...any) error {
+	return &undecidable{cause.Other, fmt.Sprintf(format, args...)}
+}
+
+// missing names unknown objects and says how to supply them.
+func missing(unknown ...string) *undecidable {
+	if slices.Contains(unknown, apiserver.ConversionWebhook) {
+		return &undecidable{cause.UnknownObject, "unknown: " + apiserver.ConversionWebhook + ", which celgate does not call. " +
+			"The object, the existing object or a policy uses another version of the resource"}
+	}
+	return &undecidable{cause.UnknownObject, fmt.Sprintf("unknown: %s. Add it with --with FILE, or use --complete if the cluster does not have it",
+		display.Printable(strings.Join(unknown, ", ")))}
+}
+
+// attempt holds the state for checking one object.
+type attempt struct {
+	*Cluster
+	*Request
+	ctx     context.Context
+	session *apiserver.Session
+	// object is the copy of the document's object that is sent.
+	object  *unstructured.Unstructured
+	verdict *Verdict
+	// result and refused are the client's result and error.
+	result  kubeclient.Result
+	refused error
+}
+
+// SendEntry returns the verdict on an entry of a deployment. A failure is undecided.
+func (c *Cluster) SendEntry(ctx context.Context, entry deployment.Entry, r Request) (v *Verdict, err error) {
+	switch {
+	case entry.Failure != nil:
+		v = &Verdict{Place: entry.Failure.Place, Secrets: &secrets.Values{}}
+		v.setUndecided(&undecidable{entry.Failure.Cause, entry.Failure.Message()})
+		v.Excepted = v.addExceptions(r.Exceptions.About(v.Subject()).OfCause(v.Cause))
+	case entry.Excluded:
+		v = newVerdict(entry.Document)
+		v.Decision = Skipped
+	case c.skipCause(entry.Document.Object) != "":
+		v = c.skip(entry.Document)
+		v.Excepted = v.addExceptions(r.Exceptions.About(v.Subject()).OfCause(v.Cause))
+	default:
+		if v, err = c.Send(ctx, entry.Document, r); err != nil {
+			return nil, err
+		}
+	}
+	v.Entry = entry
+	return v, nil
+}
+
+func (c *Cluster) skip(document *manifests.Document) *Verdict {
+	v := newVerdict(document)
+	v.Decision = Skipped
+	v.Cause = c.skipCause(document.Object)
+	if kind := document.Object.GroupVersionKind(); c.lacksDefinition(kind) {
+		v.IdlePolicies = c.policiesNaming(kind)
+	}
+	return v
+}
+
+// Send decides the request for an object.
+func (c *Cluster) Send(ctx context.Context, document *manifests.Document, r Request) (*Verdict, error) {
+	if err := r.Validate(); err != nil {
+		return nil, err
+	}
+	if err := c.addServices(ctx, document.Object); err != nil {
+		return nil, fmt.Errorf("reading the cluster's Services: %w", err)
+	}
+	v, effective, err := c.sendWithExceptions(ctx, document, &r, nil, (*attempt).send)
+	if err != nil {
+		return nil, err
+	}
+	if r.Store && effective.Decision == Admitted && !r.DryRun {
+		if err := c.store(effective); err != nil {
+			return nil, fmt.Errorf("%s: %w", document.Place, err)
+		}
+	}
+	if r.Pods && r.Subresource == "" && r.Operation != settings.Delete {
+		v.Pod, err = c.checkPod(ctx, document, r.Exceptions, v, effective)
+	}
+	return v, err
+}
+
+// store makes an admitted request take effect.
+func (c *Cluster) store(v *Verdict) error {
+	mapping, err := c.server.Find(v.GroupVersionKind())
+	if err != nil {
+		return v.session.Commit() // a Scale or an Eviction, which changes another object
+	}
+	key := objectKey{mapping.Resource.GroupResource().String(), cache.NewObjectName(v.Namespace, v.Name).String()}
+	configuresServer := mapping.Resource.Group == admissionregistrationv1.GroupName || mapping.Resource.Group == apiextensionsv1.GroupName
+	if configuresServer && c.isDeclared(key) {
+		return nil // Declare has decided which version is in force
+	}
+	if err := v.session.Commit(); err != nil {
+		return err
+	}
+	c.oldVersions[key] = &oldVersion{deployed: true}
+	if configuresServer || slices.Contains(c.paramKinds(), v.Kind) {
+		c.server.Refresh()
+	}
+	return nil
+}
+
+// sendKnown returns the verdict on the requests that send makes, unless it depends on a value that is not known.
+func (c *Cluster) sendKnown(ctx context.Context, document *manifests.Document, r *Request, send func(*attempt) error) (*Verdict, error) {
+	object, unknown := withPlaceholders(document)
+	v, err := c.attempt(ctx, document, object, r, send)
+	if err != nil || v.Decision == Undecided {
+		return v, err
+	}
+	c.checkEncryptedInputs(v)
+	if len(unknown) == 0 || v.Decision == Undecided {
+		return v, nil
+	}
+	return v, c.checkUnknownValues(v, unknown, func(omitted []unknownValue) (*Verdict, error) {
+		object, _ := withPlaceholders(document)
+		return c.attempt(ctx, document, without(object, omitted), r, send)
+	})
+}
+
+// attempt runs send in a session of its own, which leaves the cluster unchanged.
+func (c *Cluster) attempt(
+	ctx context.Context, document *manifests.Document, object *unstructured.Unstructured, r *Request, send func(*attempt) error,
+) (*Verdict, error) {
+	v := newVerdict(document)
+	if r.Operation != settings.Apply {
+		v.Operation = r.Operation
+	}
+	v.session = c.server.Begin()
+	defer v.session.End()
+	a := &attempt{Cluster: c, Request: r, ctx: ctx, session: v.session, object: object, verdict: v}
+	err := send(a)
+	v.Namespace = object.GetNamespace()
+	if unknown, ok := errors.AsType[*undecidable](err); ok {
+		v.setUndecided(unknown)
+		return v, nil
+	}
+	if err == nil {
+		err = a.decide()
+	}
+	if err == nil {
+		err = redact.AddSecrets(v.Secrets, &v.Evaluated, c.server.Policies())
+	}
+	if err != nil {
+		return nil, fmt.Errorf("%s: %s", document.Place, v.Secrets.Hide(err.Error()))
+	}
+	return v, nil
+}
+
+func newVerdict(d *manifests.Document) *Verdict {
+	v := &Verdict{
+		Place: d.Place, BuiltFrom: d.BuiltFrom, APIVersion: d.Object.GetAPIVersion(), Kind: d.Object.GetKind(), Namespace: d.Object.GetNamespace(),
+		Name: cmp.Or(d.Object.GetName(), d.Object.GetGenerateName()), Entry: deployment.Entry{Document: d}, Secrets: &secrets.Values{},
+	}
+	v.Secrets.AddObject(d.Object)
+	return v
+}

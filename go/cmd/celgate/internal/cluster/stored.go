@@ -1,0 +1,98 @@
+package cluster
+
+import (
+	"fmt"
+	"io"
+	"regexp"
+	"strings"
+
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	utiljson "k8s.io/apimachinery/pkg/util/json"
+	"k8s.io/apiserver/pkg/storage/names"
+	"sigs.k8s.io/yaml"
+
+	"github.com/celgate/celgate/go/cmd/celgate/internal/secrets"
+)
+
+const zeroUID = "00000000-0000-0000-0000-000000000000"
+
+var tokenVolume = regexp.MustCompile(`"kube-api-access-[a-z0-9]{5}"`)
+
+// StoredObject returns the object as it would be stored, or nil. It is the same in each run: the server's bookkeeping is
+// left out, and random texts are replaced.
+func (v *Verdict) StoredObject() (map[string]any, error) {
+	var stored unstructured.Unstructured
+	if v.Decision != Admitted || stored.UnmarshalJSON(v.Stored) != nil || stored.GetKind() == "Status" {
+		return nil, nil
+	}
+	text := tokenVolume.ReplaceAllString(string(v.Stored), `"kube-api-access-xxxxx"`)
+	for _, m := range append([]metav1.Object{&stored}, v.owners...) {
+		if m.GetUID() != "" {
+			text = strings.ReplaceAll(text, string(m.GetUID()), zeroUID)
+		}
+		prefix := m.GetGenerateName()
+		prefix = prefix[:min(len(prefix), names.MaxGeneratedNameLength)]
+		if prefix != "" && len(m.GetName()) == len(prefix+randomSuffix) {
+			text = strings.ReplaceAll(text, m.GetName(), prefix+randomSuffix)
+		}
+	}
+	var object map[string]any
+	if err := utiljson.Unmarshal([]byte(text), &object); err != nil {
+		return nil, err
+	}
+	for _, field := range []string{"uid", "resourceVersion", "creationTimestamp", "managedFields"} {
+		unstructured.RemoveNestedField(object, "metadata", field)
+	}
+	unstructured.RemoveNestedField(object, "metadata", "annotations", corev1.LastAppliedConfigAnnotation)
+	if annotations, _, _ := unstructured.NestedMap(object, "metadata", "annotations"); len(annotations) == 0 {
+		unstructured.RemoveNestedField(object, "metadata", "annotations")
+	}
+	removeTimes(object["status"])
+	if v.APIVersion == "v1" && v.Kind == "Secret" {
+		v.hideForeignData(object)
+	}
+	return object, nil
+}
+
+func removeTimes(value any) {
+	switch value := value.(type) {
+	case map[string]any:
+		for name, inner := range value {
+			removeTimes(inner)
+			if strings.HasPrefix(name, "last") && strings.HasSuffix(name, "Time") {
+				delete(value, name)
+			}
+		}
+	case []any:
+		for _, element := range value {
+			removeTimes(element)
+		}
+	}
+}
+
+// hideForeignData hides the values of a Secret that its manifest does not have in plain text.
+func (v *Verdict) hideForeignData(secret map[string]any) {
+	data, _ := secret["data"].(map[string]any)
+	for key := range data {
+		encoded, inData, _ := unstructured.NestedString(v.Entry.Document.Object.Object, "data", key)
+		plain, inStringData, _ := unstructured.NestedString(v.Entry.Document.Object.Object, "stringData", key)
+		if !inData && !inStringData || strings.HasPrefix(encoded+plain, "ENC[") {
+			data[key] = secrets.Hidden
+		}
+	}
+}
+
+// WriteStored writes StoredObject as a YAML document, if there is one. It is for files, and has the values of a Secret's manifest.
+func (v *Verdict) WriteStored(out io.Writer) error {
+	object, err := v.StoredObject()
+	if object == nil {
+		return err
+	}
+	text, err := yaml.Marshal(object)
+	if err == nil {
+		_, err = fmt.Fprintf(out, "---\n%s", text)
+	}
+	return err
+}

@@ -1,0 +1,72 @@
+package cluster
+
+import (
+	"cmp"
+	"runtime"
+	"slices"
+	"sync"
+
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+
+	"github.com/celgate/celgate/go/cmd/celgate/internal/apiserver"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/kubeclient"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/manifests"
+)
+
+// documentsPerServer is the number of policies and bindings that justifies the startup cost of another server.
+const documentsPerServer = 32
+
+// validatePolicies fails if the server would not accept a policy or binding. Those that were read from a server are valid.
+//
+// Upstream's validation compiles each expression with cel-go, which dominates the load time. It reads no other objects,
+// so empty servers can share the work.
+func (c *Cluster) validatePolicies(documents []*manifests.Document) error {
+	documents = slices.DeleteFunc(documents, func(d *manifests.Document) bool { return d.Object.GetUID() != "" || !IsPolicyOrBinding(d.Object) })
+	servers := []*apiserver.Server{c.server}
+	for len(servers) < min(runtime.GOMAXPROCS(0), len(documents)/documentsPerServer) {
+		server, err := apiserver.New()
+		if err != nil {
+			return err
+		}
+		defer server.Close()
+		if err := server.Start(); err != nil {
+			return err
+		}
+		servers = append(servers, server)
+	}
+	pending := make(chan int, len(documents))
+	errs := make([]error, len(documents))
+	for i := range documents {
+		pending <- i
+	}
+	close(pending)
+	var workers sync.WaitGroup
+	for _, server := range servers {
+		workers.Go(func() {
+			for i := range pending {
+				if err := TryCreate(server, documents[i].Object.DeepCopy()); err != nil {
+					errs[i] = &manifests.Error{Place: documents[i].Place, Err: err}
+				}
+			}
+		})
+	}
+	workers.Wait()
+	return cmp.Or(errs...)
+}
+
+// TryCreate creates a cluster-scoped object, and returns the error if the server rejects it.
+func TryCreate(server *apiserver.Server, object *unstructured.Unstructured) error {
+	mapping, err := server.Find(object.GroupVersionKind())
+	if err != nil {
+		return err
+	}
+	object.SetNamespace("")
+	session := server.Begin()
+	defer session.End()
+	session.Remove(mapping.Resource.GroupResource(), object.GetName())
+	client, err := kubeclient.New(session.Transport("", nil), mapping, kubeclient.Options{})
+	if err == nil {
+		_, err = client.Create(object)
+	}
+	return err
+}

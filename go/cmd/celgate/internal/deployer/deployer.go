@@ -1,0 +1,85 @@
+// Package deployer says what a deployer is. Each package below it has the deployer for one tool.
+//
+// To add a deployer, implement Deployer in a new package here, and list it in pipeline.deployers.
+package deployer
+
+import (
+	"context"
+
+	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/deployment"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/kustomize"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/manifests"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/repository"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/settings"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/worker"
+)
+
+// Deployer deploys as one tool does.
+type Deployer interface {
+	// Name is the value of Deployment.Deployer.
+	Name() string
+	// Find claims the tool's files in the repository, and returns plans to build them.
+	Find(*Workspace) []deployment.Plan
+	// Deploy sends the objects of a deployment. It must report a verdict for each entry.
+	Deploy(context.Context, *deployment.Deployment, *Target) error
+}
+
+// Workspace is where deployers find and build their deployments.
+type Workspace struct {
+	Settings   *settings.Settings
+	Repository *repository.Repository
+	Workers    *worker.Pool
+	// Existing is true for directories with existing objects, such as policies. Their files count even if no
+	// kustomization lists them, and what controllers would deploy for them does not.
+	Existing bool
+	// Followed has the objects in plain files for which Entry.Followed holds.
+	Followed map[manifests.Place]bool
+
+	kustomizations *kustomize.Set
+}
+
+// Kustomizations returns the kustomizations, which several tools deploy. The first call claims their files.
+func (w *Workspace) Kustomizations() *kustomize.Set {
+	if w.kustomizations == nil {
+		w.kustomizations = kustomize.Find(w.Settings, w.Repository, w.Workers)
+	}
+	return w.kustomizations
+}
+
+// Target is where a deployment is sent.
+type Target struct {
+	Cluster *cluster.Cluster
+	// Request is what the user has asked for. A deployer adapts a copy to its tool.
+	Request cluster.Request
+	// Report gets each verdict while the cluster has the deployment's objects.
+	Report func(*cluster.Verdict) error
+}
+
+// Deploys reports whether the objects are created or updated. Deletions and requests to subresources are only tried, each on its own object.
+func (t *Target) Deploys() bool {
+	return t.Request.Subresource == "" && t.Request.Operation != settings.Delete
+}
+
+// Send sends an entry and reports its verdict.
+func (t *Target) Send(ctx context.Context, entry deployment.Entry, request cluster.Request) error {
+	v, err := t.Cluster.SendEntry(ctx, entry, request)
+	if err != nil {
+		return err
+	}
+	return t.Report(v)
+}
+
+// ForHook adapts a request to a hook of Helm or Argo CD that has a generated name. Both tools create it, as it cannot be applied.
+func ForHook(entry deployment.Entry, request cluster.Request) cluster.Request {
+	if !request.AsDeployed || entry.Document == nil || entry.Document.Object.GetName() != "" {
+		return request
+	}
+	annotations := entry.Document.Object.GetAnnotations()
+	if annotations["argocd.argoproj.io/hook"] != "" || annotations["helm.sh/hook"] != "" {
+		request.Operation = settings.Create
+		request.ServerSide = false
+		request.ForceConflicts = false
+	}
+	return request
+}

@@ -1,0 +1,60 @@
+// Package kubectl deploys plain files and kustomize overlays, as `kubectl apply -f` and `kubectl apply -k` do.
+package kubectl
+
+import (
+	"context"
+	"path/filepath"
+
+	"github.com/celgate/celgate/go/cmd/celgate/internal/deployer"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/deployment"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/kustomize"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/manifests"
+)
+
+// Deployer takes what no other deployer has claimed.
+type Deployer struct{}
+
+var _ deployer.Deployer = Deployer{}
+
+// Name is the deployer's name.
+const Name = "kubectl"
+
+// Name implements deployer.Deployer.
+func (Deployer) Name() string { return Name }
+
+// Find implements deployer.Deployer. Each overlay is a deployment.
+func (Deployer) Find(w *deployer.Workspace) (plans []deployment.Plan) {
+	set := w.Kustomizations()
+	for _, overlay := range set.TakeOverlays(func(*kustomize.Kustomization) bool { return true }) {
+		plans = append(plans, func(ctx context.Context, _ deployment.Server) []*deployment.Deployment {
+			entries := set.Build(ctx, overlay.Path, nil).Entries(w.Settings.Variables)
+			return []*deployment.Deployment{{Name: filepath.Dir(overlay.File.Name), Deployer: Name, Entries: entries}}
+		})
+	}
+	if !w.Existing {
+		set.ClaimUnlisted()
+	}
+	return plans
+}
+
+// PlainFiles returns the deployment of some files.
+func PlainFiles(sources []manifests.Source) *deployment.Deployment {
+	return &deployment.Deployment{Deployer: Name, Files: sources}
+}
+
+// Deploy implements deployer.Deployer.
+func (Deployer) Deploy(ctx context.Context, d *deployment.Deployment, target *deployer.Target) error {
+	request := target.Request
+	request.InFileOrder = true
+	// Plain files may be alternatives, such as examples or one file for each environment, so none updates another.
+	request.Store = target.Deploys() && !d.IsShared()
+	if err := target.Cluster.Declare(ctx, d, request); err != nil {
+		return err
+	}
+	for entry := range d.All {
+		if err := target.Send(ctx, entry, deployer.ForHook(entry, request)); err != nil {
+			return err
+		}
+	}
+	return nil
+}

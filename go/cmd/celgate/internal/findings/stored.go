@@ -1,0 +1,54 @@
+package findings
+
+import (
+	"fmt"
+	"io"
+	"strings"
+
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"sigs.k8s.io/yaml"
+
+	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/display"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/secrets"
+)
+
+// WriteStored prints an admitted object as the server would store it, as a YAML document without the values of Secrets.
+func WriteStored(out io.Writer, v *cluster.Verdict) error {
+	object, err := v.StoredObject()
+	if object == nil {
+		return err
+	}
+	if secrets.IsSecret(object) || len(v.Changes) > 0 {
+		object = withoutSecrets(object, v.Secrets)
+	}
+	text, err := yaml.Marshal(object)
+	if err != nil {
+		return fmt.Errorf("encoding %s: %w", v.Object(), err)
+	}
+	// A line of a string could be a workflow command. JSON is YAML, too, and can escape it without changing the value.
+	if display.Lines(string(text)) != strings.TrimRight(string(text), "\n") {
+		line, err := display.JSON(object)
+		if err != nil {
+			return err
+		}
+		text = append(line, '\n')
+	}
+	_, err = fmt.Fprintf(out, "---\n%s", text)
+	return err
+}
+
+// withoutSecrets keeps what identifies the object, even if a value such as a user name equals it.
+func withoutSecrets(object map[string]any, values *secrets.Values) map[string]any {
+	original := unstructured.Unstructured{Object: object}
+	shown := unstructured.Unstructured{Object: values.HideTree(object).(map[string]any)}
+	shown.SetGroupVersionKind(original.GroupVersionKind())
+	shown.SetNamespace(original.GetNamespace())
+	shown.SetName(original.GetName())
+	if data, ok := shown.Object["data"].(map[string]any); ok && secrets.IsSecret(object) {
+		for key := range data {
+			data[key] = secrets.Hidden
+		}
+	}
+	return shown.Object
+}

@@ -1,0 +1,253 @@
+// Package findings turns verdicts into what the user learns from them: results for a report, a summary, and the exit status.
+package findings
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	v1 "k8s.io/api/admissionregistration/v1"
+
+	"github.com/celgate/celgate/go/cmd/celgate/internal/apiserver"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/cause"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/display"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/files"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/manifests"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/policyset"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/repository"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/settings"
+)
+
+// Summary counts verdicts, and collects what is not checked, warnings and assumptions. docs/output.schema.json describes its JSON.
+type Summary struct {
+	Unchecked []*Unchecked `json:"unchecked,omitempty"`
+
+	Admitted  int `json:"admitted"`
+	Warned    int `json:"warned"`
+	Audited   int `json:"audited"`
+	Denied    int `json:"denied"`
+	Undecided int `json:"undecided"`
+	// Unchanged objects are among the admitted ones.
+	Unchanged int `json:"unchanged,omitempty"`
+	// Excepted objects would be denied or undecided without an exception. They are in no other count.
+	Excepted int `json:"excepted,omitempty"`
+	// Changed objects are admitted after MutatingAdmissionPolicies have changed them.
+	Changed int       `json:"-"`
+	Pods    PodCounts `json:"pods,omitzero"`
+	// Causes counts the objects and Pods that are denied or undecided, and SkippedKinds the objects that are not sent.
+	Causes       counts `json:"causes,omitempty"`
+	SkippedKinds counts `json:"skippedKinds,omitempty"`
+	// Webhooks are the webhooks that would be called.
+	Webhooks []string `json:"webhooks,omitempty"`
+	// Policies is the number of policies that have a binding.
+	Policies int `json:"policies"`
+	// SkippedFiles have no objects. Skipped has them with all other files that are not checked.
+	SkippedFiles []string                 `json:"skippedFiles,omitempty"`
+	Skipped      []repository.SkippedFile `json:"skipped,omitempty"`
+	Files        FileCounts               `json:"files,omitzero"`
+	// Warnings are about the inputs, and not about an object.
+	Warnings    []string `json:"warnings,omitempty"`
+	Assumptions []string `json:"assumptions,omitempty"`
+	apiserver.VersionInfo
+
+	settings *settings.Settings
+	used     map[*settings.Exception]bool
+	policies policyUse
+	facts    []apiserver.Assumption
+	subjects map[string]map[string]bool
+	// places has the position of each object of the current deployment, and repeated the objects that occur more than once.
+	places   map[string]manifests.Place
+	repeated []string
+}
+
+// PodCounts counts the verdicts on the Pods of workloads.
+type PodCounts struct {
+	Checked   int `json:"checked"`
+	Warned    int `json:"warned"`
+	Denied    int `json:"denied"`
+	Undecided int `json:"undecided"`
+}
+
+// FileCounts accounts for the files below the checked paths.
+type FileCounts struct {
+	Checked int `json:"checked"`
+	Used    int `json:"used"`
+	Skipped int `json:"skipped"`
+	Others  int `json:"others"`
+}
+
+// NewSummary returns an empty summary.
+func NewSummary(s *settings.Settings) *Summary {
+	return &Summary{
+		settings: s, used: map[*settings.Exception]bool{}, subjects: map[string]map[string]bool{}, places: map[string]manifests.Place{},
+		policies: policyUse{inForce: map[policyName]bool{}, matched: map[policyName]bool{}},
+	}
+}
+
+func count(counter *int, holds bool) {
+	if holds {
+		*counter++
+	}
+}
+
+func appendNew(list []string, elements ...string) []string {
+	for _, element := range elements {
+		if !slices.Contains(list, element) {
+			list = append(list, element)
+		}
+	}
+	return list
+}
+
+// Add counts a verdict.
+func (s *Summary) Add(v *cluster.Verdict) {
+	s.addUnchecked(v)
+	s.policies.addVerdict(v)
+	if v.Decision == cluster.Skipped {
+		s.SkippedKinds.add(v.Kind + " of " + v.APIVersion)
+		return
+	}
+	admitted := v.Decision == cluster.Admitted
+	count(&s.Admitted, admitted)
+	count(&s.Warned, admitted && v.IsWarned() && !v.Excepted)
+	count(&s.Audited, admitted && v.IsAudited() && !v.Excepted)
+	count(&s.Changed, admitted && len(v.Changes) > 0)
+	count(&s.Unchanged, v.Unchanged)
+	count(&s.Excepted, !admitted && v.Excepted)
+	count(&s.Denied, v.Decision == cluster.Denied && !v.Excepted)
+	count(&s.Undecided, v.Decision == cluster.Undecided && !v.Excepted)
+	s.addDetails(v, "")
+	s.addPlace(v)
+	if pod := v.Pod; pod != nil {
+		s.Pods.Checked++
+		count(&s.Pods.Warned, pod.Decision == cluster.Admitted && len(pod.Causing(v1.Warn)) > 0 && !pod.Excepted)
+		count(&s.Pods.Denied, pod.Decision == cluster.Denied && !pod.Excepted)
+		count(&s.Pods.Undecided, pod.Decision == cluster.Undecided && !pod.Excepted)
+		s.addDetails(pod, "Pods of workloads ")
+	}
+}
+
+func (s *Summary) addDetails(v *cluster.Verdict, prefix string) {
+	if v.Decision != cluster.Admitted && !v.Excepted {
+		s.Causes.add(prefix + causeText(v))
+	}
+	s.markUsed(v.Applied)
+	s.Webhooks = appendNew(s.Webhooks, v.Webhooks...)
+	s.Assume(v.Assumptions)
+}
+
+// Assume adds assumptions.
+func (s *Summary) Assume(assumptions []apiserver.Assumption) {
+	for _, a := range assumptions {
+		if s.subjects[a.Fact] == nil {
+			s.facts = append(s.facts, a)
+			s.subjects[a.Fact] = map[string]bool{}
+		}
+		s.subjects[a.Fact][a.Subject] = true
+	}
+}
+
+func (s *Summary) markUsed(exceptions settings.Exceptions) {
+	for _, e := range exceptions {
+		s.used[e] = true
+	}
+}
+
+// addPlace records the position of a named object, to warn about objects that are deployed twice.
+func (s *Summary) addPlace(v *cluster.Verdict) {
+	if v.Entry.Document == nil || v.Entry.Document.Object.GetName() == "" {
+		return
+	}
+	key := v.GroupVersionKind().Group + "/" + v.Object()
+	if first, ok := s.places[key]; !ok {
+		s.places[key] = v.Place
+	} else if first != v.Place || v.BuiltFrom == "" {
+		s.repeated = append(s.repeated, fmt.Sprintf("%s (%s and %s)", v.Object(), first, v.Place))
+	}
+}
+
+// EndDeployment follows the verdicts on a deployment, with the policies and warnings of its cluster. The plain files come
+// first, and have the name "".
+func (s *Summary) EndDeployment(name string, policies *policyset.Set, warnings []string) {
+	s.policies.addDeployment(name, policies, s.Total() > 0)
+	s.Warnings = appendNew(s.Warnings, warnings...)
+	clear(s.places)
+}
+
+// Finish completes the summary with the account of the checked paths, and with the skipped files among the existing objects.
+func (s *Summary) Finish(account repository.Account, otherSkipped []repository.SkippedFile) {
+	s.Policies = len(s.policies.inForce)
+	s.VersionInfo = apiserver.DescribeVersion()
+	s.SkippedKinds = s.SkippedKinds.sorted()
+	s.Files = FileCounts{account.Checked, account.Used, len(account.Skipped), account.Others}
+	s.Skipped = slices.Concat(otherSkipped, account.Skipped)
+	slices.SortStableFunc(s.Skipped, func(a, b repository.SkippedFile) int { return cmp.Compare(a.File, b.File) })
+	s.Skipped = slices.Compact(s.Skipped)
+	for _, skipped := range s.Skipped {
+		s.addSkipped(skipped)
+		if skipped.Reason == repository.NoObjects {
+			s.SkippedFiles = append(s.SkippedFiles, skipped.File)
+		}
+	}
+	for _, fact := range s.facts {
+		s.Assumptions = append(s.Assumptions, s.assumptionText(fact))
+	}
+	hasUnseenObjects := slices.ContainsFunc(s.Unchecked, func(u *Unchecked) bool { return u.Cause == cause.NotRendered })
+	s.Warnings = appendNew(s.Warnings, s.policies.warnings(hasUnseenObjects)...)
+	s.Warnings = appendNew(s.Warnings, account.Warnings...)
+	s.warnAboutObjects(account)
+	s.warnAboutExceptions()
+}
+
+// maxRepeated is the number of repeated objects that a warning names. Each takes a line.
+const maxRepeated = 2
+
+func (s *Summary) warnAboutObjects(account repository.Account) {
+	if s.Total() == 0 && len(account.Skipped)+len(s.SkippedKinds) > 0 {
+		s.Warnings = append(s.Warnings, "nothing is checked, as everything is skipped")
+	}
+	if len(s.repeated) > 0 {
+		s.Warnings = append(s.Warnings, "objects that occur twice would overwrite each other in one cluster: "+display.FirstNames(s.repeated, maxRepeated))
+	}
+}
+
+// warnAboutExceptions names the unused exceptions, unless they may be for files that were not checked.
+func (s *Summary) warnAboutExceptions() {
+	var unused []string
+	for _, e := range s.settings.Exceptions {
+		coversAll := func(path string) bool {
+			dir := files.Canonical(path)
+			return files.Within(dir, s.settings.Scope) || e.Path != "" && e.Files.OnlyWithin(dir)
+		}
+		if !s.used[e] && slices.ContainsFunc(s.settings.Paths, coversAll) {
+			unused = append(unused, fmt.Sprintf("%s (%q)", e.Place, display.Shorten(e.Reason, 40)))
+		}
+	}
+	if len(unused) > 0 {
+		s.Warnings = append(s.Warnings, "these exceptions match nothing: "+display.Names(unused))
+	}
+}
+
+// Total is the number of verdicts.
+func (s *Summary) Total() int { return s.Admitted + s.Denied + s.Undecided + s.Excepted }
+
+// NeedObjects fails if nothing was checked, and the user has not asked for that.
+func (s *Summary) NeedObjects() error {
+	isDeliberate := func(skipped repository.SkippedFile) bool {
+		return skipped.Reason == repository.NoHelm || skipped.Reason == repository.Excluded
+	}
+	if s.Total() > 0 || len(s.SkippedKinds) > 0 || slices.ContainsFunc(s.Skipped, isDeliberate) {
+		return nil
+	}
+	text := "no objects in " + strings.Join(s.settings.Paths, ", ")
+	if len(s.Skipped) > len(s.SkippedFiles) {
+		text += s.skippedText()
+	}
+	for _, line := range s.UncheckedLines() {
+		text += "\n" + notChecked + line
+	}
+	return errors.New(text)
+}

@@ -1,0 +1,137 @@
+package kustomize
+
+import (
+	"bytes"
+	"cmp"
+	"errors"
+	"fmt"
+	"io"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+
+	yamlv3 "go.yaml.in/yaml/v3"
+	"sigs.k8s.io/kustomize/api/konfig"
+	"sigs.k8s.io/kustomize/api/provider"
+	"sigs.k8s.io/kustomize/api/types"
+
+	"github.com/celgate/celgate/go/cmd/celgate/internal/cause"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/deployment"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/files"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/manifests"
+)
+
+// noise matches the parts of kustomize's errors that hide the cause, or that quote whole inputs.
+var noise = regexp.MustCompile(`(?s)` + strings.Join([]string{
+	`^(.*recursed accumulation of path '[^']*': )?(accumulating resources: )?(accumulation err='accumulating resources from )?`, // for each level of bases
+	`': must build at directory: .*`, // it tries a file that fails as a directory
+	" with config: `\n.*\n`", `literal sources \[.*\]: `, `\npatch: .*`, ` from \[patch: ".*`,
+	`evalsymlink failure on '[^']*' : lstat `,
+}, "|"))
+
+// credentials matches the user and the tokens in a URL.
+var credentials = regexp.MustCompile(`(//)[^/\s]*@|(?i:(token=))[^&\s"']*`)
+
+// describe returns the failure of a build, with the flag that would help.
+func (f *buildFiles) describe(err error) *deployment.Failure {
+	failure := &deployment.Failure{Cause: cause.BuildFailed}
+	switch {
+	case errors.Is(err, errRemote):
+		failure.Cause = cause.NeedsDownload
+		failure.Needs = "--enable-remote"
+	case types.IsErrOnlyBuiltinPluginsAllowed(err):
+		failure.Cause = cause.NeedsPlugin
+		failure.Needs = "--enable-plugins"
+	// Kustomize has no types for the next two errors.
+	case strings.Contains(err.Error(), "must specify --enable-helm"):
+		failure.Cause = cause.NeedsDownload
+		failure.Needs = "--enable-helm"
+		err = errors.New("it has helmCharts, which helm may download")
+	case strings.Contains(err.Error(), "is not in or below"):
+		failure.Text = ". `loadRestrictor: none` in celgate.yaml allows that, as Flux does"
+	}
+	// A build that needs a flag stops early, and an exception for that must not hide mistakes in the local files.
+	// For syntax errors, kustomize tells neither the line nor the likely cause.
+	local := f.newFiles(false)
+	mistake := local.findMistake(f.Dir)
+	if _, isSyntax := errors.AsType[*manifests.Error](mistake); isSyntax || mistake != nil && failure.Needs != "" {
+		failure = &deployment.Failure{Cause: cause.BuildFailed}
+		err = mistake
+	}
+	text := noise.ReplaceAllString(err.Error(), "")
+	text = strings.ReplaceAll(text, f.Root+string(filepath.Separator), "")
+	text = credentials.ReplaceAllString(text, "$1$2")
+	failure.Text = f.hideSecrets(text) + failure.Text
+	return failure
+}
+
+// findMistake reads a kustomization with its local files and bases, and returns the first that is missing or malformed.
+func (f *buildFiles) findMistake(dir string) error {
+	if f.kustomizations[dir] != nil {
+		return nil
+	}
+	file := cmp.Or(fileIn(dir), filepath.Join(dir, konfig.DefaultKustomizationFileName()))
+	if _, err := f.ReadFile(file); err != nil && !errors.Is(err, errRemote) {
+		return cmp.Or(f.checkSyntax(file), err)
+	}
+	k := f.kustomizations[dir]
+	if k == nil {
+		return nil
+	}
+	for _, reference := range referencesOf(k) {
+		if isRemote(reference) {
+			continue
+		}
+		if err := f.checkReference(files.Canonical(resolve(dir, reference)), k, reference); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (f *buildFiles) checkReference(path string, k *types.Kustomization, reference string) error {
+	switch {
+	case files.IsDir(path):
+		return f.findMistake(path)
+	case !files.Exists(path) && len(k.HelmCharts) > 0 && !slices.Contains(k.Resources, reference):
+		return nil // values may come with the chart
+	}
+	text, err := f.ReadFile(path)
+	if err != nil || f.generatorFiles[path] {
+		return err
+	}
+	if err := f.checkSyntax(path); err != nil || !slices.Contains(k.Resources, reference) {
+		return err
+	}
+	if _, err := provider.NewDefaultDepProvider().GetResourceFactory().SliceFromBytes(text); err != nil {
+		return fmt.Errorf("%s: each document needs a kind and a metadata.name", path) // the error would quote the document
+	}
+	return nil
+}
+
+// checkSyntax returns a *manifests.Error if kustomize's parser rejects a file.
+func (f *buildFiles) checkSyntax(path string) error {
+	text, _ := manifests.ReadText(f.source, path) // the caller reports the error
+	if _, err := decodeAll(text); err == nil || filepath.Ext(path) == ".json" {
+		return nil
+	}
+	if wrong := manifests.CheckSyntax(path, text); wrong != nil {
+		return wrong
+	}
+	return nil
+}
+
+// decodeAll returns the YAML documents of a text up to the first error. It expands no aliases.
+func decodeAll(text []byte) (documents []*yamlv3.Node, err error) {
+	decoder := yamlv3.NewDecoder(bytes.NewReader(text))
+	for {
+		var document yamlv3.Node
+		if err := decoder.Decode(&document); errors.Is(err, io.EOF) {
+			return documents, nil
+		} else if err != nil {
+			return documents, err
+		}
+		documents = append(documents, document.Content...)
+	}
+}

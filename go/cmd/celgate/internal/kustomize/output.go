@@ -1,0 +1,79 @@
+package kustomize
+
+import (
+	"bytes"
+	"context"
+	"path/filepath"
+
+	"sigs.k8s.io/yaml"
+
+	"github.com/celgate/celgate/go/cmd/celgate/internal/cause"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/deployment"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/files"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/manifests"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/worker"
+)
+
+var buildTask = worker.Register("kustomize", func(_ context.Context, b *build) (*buildResult, error) { return b.run(), nil })
+
+// Output is the result of a build, before variables are substituted.
+type Output struct {
+	result *buildResult
+	// dir is the user's name for the directory, and place is for what has no better origin.
+	dir     string
+	place   manifests.Place
+	exclude files.Patterns
+}
+
+// Build builds a canonical directory among the checked paths. changes may be nil.
+func (s *Set) Build(ctx context.Context, dir string, changes *Changes) *Output {
+	request := &build{Kustomize: s.settings.Kustomize, Dir: dir, Root: s.settings.Root, Allowed: s.settings.Files.Allowed(), Changes: changes}
+	output := &Output{dir: s.repository.DirName(dir), exclude: s.settings.Exclude}
+	if changes != nil {
+		request.LoadAnywhere = request.LoadAnywhere || changes.LoadAnywhere
+		output.place = changes.Place
+	}
+	if k := s.At(dir); k != nil {
+		output.place = manifests.Place{File: k.File.Name, Line: 1}
+	}
+	result, err := buildTask.Run(ctx, s.workers, request)
+	if err != nil {
+		result = &buildResult{Failure: &deployment.Failure{Cause: cause.BuildFailed, Text: err.Error()}}
+	}
+	s.repository.MarkUsed(result.Read...)
+	output.result = result
+	return output
+}
+
+// Entries returns the objects with the values of variables, or the failure.
+func (o *Output) Entries(variables manifests.Variables) (entries []deployment.Entry) {
+	if failure := o.result.Failure; failure != nil {
+		failure.Place = o.place
+		failure.What = "kustomization"
+		return []deployment.Entry{{Failure: failure}}
+	}
+	reader := manifests.Reader{Variables: variables}
+	for _, object := range o.result.Objects {
+		origin := o.place
+		if object.File != "" {
+			origin = manifests.Place{File: filepath.Join(o.dir, object.File), Line: object.Line}
+		}
+		// Flux substitutes in YAML, where a variable without quotes can become a number.
+		text := []byte(object.JSON)
+		if variables != nil && bytes.Contains(text, []byte("$")) {
+			text, _ = yaml.JSONToYAML(text) // it is valid JSON
+		}
+		for document, err := range reader.Read(origin.File, bytes.NewReader(text), nil) {
+			entry := deployment.NewEntry(document, err)
+			if err != nil {
+				entry.Failure.Place = origin
+			} else {
+				document.Place = origin
+				document.BuiltFrom = o.dir
+				entry.Excluded = o.exclude.Match(origin.File)
+			}
+			entries = append(entries, entry)
+		}
+	}
+	return entries
+}

@@ -1,0 +1,99 @@
+// Package pipeline connects the stages of the command. Data goes one way:
+//
+//	settings → repository → deployment → deployer → cluster → findings → report
+//
+// Each stage is a package. The settings are listed in settings/settings.go, and the exit status is computed in findings/status.go.
+package pipeline
+
+import (
+	"context"
+	"runtime"
+	"slices"
+
+	"github.com/celgate/celgate/go/cmd/celgate/internal/apiserver"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/deployer"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/deployer/flux"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/deployer/helm"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/deployer/kubectl"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/deployment"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/display"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/findings"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/kustomize"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/settings"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/worker"
+)
+
+// deployers claim the files of a repository in this order. kubectl takes what is left. Add a new deployer here.
+var deployers = []deployer.Deployer{helm.Deployer{}, flux.Deployer{}, kubectl.Deployer{}}
+
+// markers are the files that describe their directory to a deployer.
+var markers = append([]string{helm.ChartFile}, kustomize.FileNames...)
+
+// maxWidth bounds the builds and the clusters that run at once. Each takes some 100 MB.
+const maxWidth = 8
+
+func width() int { return min(runtime.GOMAXPROCS(0), maxWidth) }
+
+// Pipeline has what all stages of a run share. It must be closed.
+type Pipeline struct {
+	Settings *settings.Settings
+	Progress *display.Progress
+	workers  *worker.Pool
+}
+
+// New returns the pipeline for resolved settings.
+func New(s *settings.Settings, progress *display.Progress) *Pipeline {
+	return &Pipeline{Settings: s, Progress: progress, workers: worker.NewPool(width(), s.Workers)}
+}
+
+// Close ends the workers, and clears the line of progress.
+func (p *Pipeline) Close() {
+	p.Progress.End()
+	p.workers.Close()
+}
+
+// Observer gets the verdicts of a run, one at a time and in the same order in each run.
+type Observer struct {
+	// Verdict gets the name of the deployer, and the server that has decided.
+	Verdict func(v *cluster.Verdict, deployer string, server *apiserver.Server) error
+	// NeedsServer is true if Verdict uses the server, which then still has the deployment's objects. Otherwise deployments are
+	// checked concurrently, and the server may be nil.
+	NeedsServer bool
+	// SkipPods is true if the Pods of workloads are not checked.
+	SkipPods bool
+}
+
+// Check deploys the paths of the settings.
+func (p *Pipeline) Check(ctx context.Context, observer Observer) (*findings.Summary, error) {
+	p.Progress.Say("reading files and policies")
+	content, err := p.Find()
+	if err != nil {
+		return nil, err
+	}
+	existing, err := p.ReadExisting(ctx, p.Settings)
+	if err != nil {
+		return nil, err
+	}
+	c, err := cluster.New(ctx, existing.Description)
+	if err != nil {
+		return nil, err
+	}
+	defer c.Close()
+	r := &run{Pipeline: p, Observer: observer, content: content, summary: findings.NewSummary(p.Settings)}
+	if err := r.deploy(ctx, c, content.Plain); err != nil {
+		return nil, err
+	}
+	if err := r.deployEach(ctx, c, content.Build(ctx, c)); err != nil {
+		return nil, err
+	}
+	p.Progress.End()
+	r.summary.Finish(content.Repository.Account(), existing.Skipped)
+	return r.summary, nil
+}
+
+// Deploy sends a deployment with its deployer.
+func Deploy(ctx context.Context, d *deployment.Deployment, target *deployer.Target) error {
+	at := slices.IndexFunc(deployers, func(candidate deployer.Deployer) bool { return candidate.Name() == d.Deployer })
+	return deployers[at].Deploy(ctx, d, target)
+}

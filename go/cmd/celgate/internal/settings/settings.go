@@ -1,0 +1,136 @@
+// Package settings resolves flags and celgate.yaml into the one value that all subcommands use.
+//
+// This file lists the settings, and names the package in which each takes effect. flags.go binds them to flags, file.go
+// to the keys of celgate.yaml, and resolve.go combines both.
+package settings
+
+import (
+	"path/filepath"
+	"slices"
+	"time"
+
+	"github.com/celgate/celgate/go/cmd/celgate/internal/files"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/kubeversion"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/live"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/manifests"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/worker"
+)
+
+// Settings are all settings of a run. Paths are relative to the working directory, or absolute.
+type Settings struct {
+	// File is the celgate.yaml in use, or "". Scope is the canonical directory of the repository that it describes.
+	File, Scope string
+	// Root is the repository's canonical root. Files gives access to it, and to the other paths that settings name.
+	Root  string
+	Files *files.FS
+
+	// Which files are read: repository/scan.go.
+	Paths    []string
+	Exclude  files.Patterns
+	NoIgnore bool
+
+	// How they are built: manifests/variables.go, deployer/helm, kustomize/build.go, worker.
+	Variables manifests.Variables
+	Charts    []Chart
+	Kustomize Kustomize
+	Workers   worker.Limits
+
+	// What exists before anything is deployed: pipeline/existing.go. The paths may be live.Path for the real cluster.
+	Policies, With, Old []string
+	Snapshot            string
+	// NeedsCluster is true if the subcommand always reads the real cluster, so that live.Path cannot mean a directory.
+	NeedsCluster bool
+	// Kubernetes is 0 unless it is chosen: kubeversion.
+	Kubernetes kubeversion.Minor
+	Cluster
+	// How objects are sent: the packages in deployer, and cluster/request.go.
+	Request Request
+
+	// What counts: cluster/exceptions.go and findings/status.go.
+	Exceptions Exceptions
+	Pods       bool
+	Strict     bool
+	FailOn     string
+
+	// What is printed: findings/result.go and report.
+	Output       string
+	All, Verbose bool
+
+	arguments arguments
+	// fromFile has the keys whose values come from File.
+	fromFile map[string]bool
+}
+
+// IsFromFile reports whether a key of celgate.yaml has set its setting.
+func (s *Settings) IsFromFile(key string) bool { return s.fromFile[key] }
+
+// UsesConfig is false if the user has asked to ignore celgate.yaml.
+func (s *Settings) UsesConfig() bool { return !s.arguments.noConfig }
+
+// InScope returns the path in Scope that corresponds to a path beside File.
+func (s *Settings) InScope(path string) string {
+	if s.File == "" || path == "" {
+		return path
+	}
+	return filepath.Join(s.Scope, files.Relative(files.Canonical(filepath.Dir(s.File)), files.Canonical(path)))
+}
+
+// IsLive reports whether a real cluster is read.
+func (s *Settings) IsLive() bool {
+	return slices.Contains(s.Policies, live.Path) || slices.Contains(s.With, live.Path)
+}
+
+// UseCluster adds the real cluster's objects in place of the snapshot of celgate.yaml, and its policies unless others are given.
+func (s *Settings) UseCluster() {
+	s.NeedsCluster = true
+	s.With = append(s.With, live.Path)
+	if len(s.Policies) == 0 {
+		s.Policies = []string{live.Path}
+	}
+	if s.IsFromFile("snapshot") {
+		s.Snapshot = ""
+	}
+}
+
+// Cluster has the settings that take effect in cluster/load.go and cluster/kinds.go.
+type Cluster struct {
+	Connection live.Options
+	// Complete is true if the cluster has no other objects than the known ones.
+	Complete bool
+	// Namespace is for objects that specify none. It defaults to the namespace of the cluster's context, or "default".
+	Namespace string
+	// SkipUnknown skips the objects whose CRD is unknown. SkipKinds are further kinds to skip.
+	SkipUnknown bool
+	SkipKinds   []string
+}
+
+// Kustomize allows what builds may not do by default.
+type Kustomize struct {
+	Remote, Plugins, Helm bool
+	// LoadAnywhere lets a kustomization read files outside its directory, but within the repository.
+	LoadAnywhere bool
+}
+
+// Chart is a release of a chart. Several may have the same path.
+type Chart struct {
+	Path      string   `json:"path"`
+	Release   string   `json:"release"`
+	Namespace string   `json:"namespace"`
+	Values    []string `json:"values"`
+}
+
+// The values of FailOn.
+const (
+	FailOnDeny = "deny"
+	FailOnWarn = "warn"
+)
+
+// New returns the defaults.
+func New() *Settings {
+	return &Settings{
+		Workers:  worker.Limits{Memory: 1 << 30, Time: 2 * time.Minute},
+		Request:  Request{Operation: Apply},
+		FailOn:   FailOnDeny,
+		fromFile: map[string]bool{},
+	}
+}
