@@ -20,6 +20,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/apimachinery/pkg/util/sets"
 	"k8s.io/apiserver/pkg/registry/generic"
 	"k8s.io/apiserver/pkg/registry/rest"
 	genericapiserver "k8s.io/apiserver/pkg/server"
@@ -49,6 +50,32 @@ func (definitionsProvider) NewRESTStorage(_ serverstorage.APIResourceConfigSourc
 		definitions.Resource + "/status": customresourcedefinition.NewStatusREST(apiserver.Scheme, storage),
 	}
 	return group, nil
+}
+
+// customHandler is upstream's handler of custom resources, with the resources that it has served.
+type customHandler struct {
+	lock    sync.Mutex
+	handler http.Handler
+	served  sets.Set[schema.GroupResource]
+}
+
+// maxServed is the number of resources after which the handler is replaced. It keeps the compiled schemas of each, and
+// copies its whole index to add one.
+const maxServed = 256
+
+func (s *Server) customHandlerFor(resource schema.GroupResource) (http.Handler, error) {
+	s.custom.lock.Lock()
+	defer s.custom.lock.Unlock()
+	if s.custom.handler == nil || len(s.custom.served) == maxServed && !s.custom.served.Has(resource) {
+		handler, err := s.newCustomResources()
+		if err != nil {
+			return nil, fmt.Errorf("creating the handler of custom resources: %w", err)
+		}
+		s.custom.handler = handler
+		s.custom.served = sets.New[schema.GroupResource]()
+	}
+	s.custom.served.Insert(resource)
+	return s.custom.handler, nil
 }
 
 // newCustomResources returns the handler of all custom resources.

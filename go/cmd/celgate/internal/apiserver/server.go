@@ -61,7 +61,7 @@ type Server struct {
 	admission      admission.Interface
 	// mutating and validating are the policy plugins, which are also part of the admission chain.
 	mutating, validating policyPlugin
-	custom               func() (http.Handler, error)
+	custom               customHandler
 	policies             *policyset.Set
 	inputs               map[runtime.Object]*inputs
 	// assumedNamespaces are the namespaces of which only the name is known.
@@ -101,7 +101,6 @@ func New() (*Server, error) {
 		arbitrary: map[types.UID][]string{},
 	}
 	s.ctx, s.cancel = context.WithCancel(context.Background())
-	s.custom = sync.OnceValues(s.newCustomResources)
 	etcd := serveroptions.NewEtcdOptions(storagebackend.NewDefaultConfig("/registry", nil))
 	etcd.DefaultStorageMediaType = runtime.ContentTypeProtobuf // as in kube-apiserver
 	config := kubeapiserver.NewStorageFactoryConfig()
@@ -203,7 +202,7 @@ func (s *Server) serve(w http.ResponseWriter, r *http.Request) {
 
 func (s *Server) handlerFor(resource schema.GroupResource) (http.Handler, error) {
 	if s.definition(resource) != nil {
-		return s.custom()
+		return s.customHandlerFor(resource)
 	}
 	if resource == (schema.GroupResource{Resource: "services"}) {
 		if err := s.useServiceCIDRs(); err != nil {

@@ -24,7 +24,7 @@ type Kustomization struct {
 	File        *repository.File
 	Path        string
 	IsComponent bool
-	// references are the absolute paths of the local files and directories that it lists.
+	// references are the absolute paths of the local files and directories that it lists. Find makes them canonical.
 	references []string
 }
 

@@ -45,7 +45,7 @@ func Find(s *settings.Settings, r *repository.Repository, workers *worker.Pool) 
 		set.addReferences(k)
 	}
 	for _, file := range set.Files {
-		if len(set.listed) > 0 && set.listed[files.Canonical(file.Path)] {
+		if set.listed[file.Path] || len(set.listed) > 0 && set.listed[files.Canonical(file.Path)] {
 			r.Claim(file, repository.NotBuilt)
 		}
 	}
@@ -75,10 +75,11 @@ func (s *Set) add(file *repository.File) {
 
 // addReferences records what a kustomization lists, and reads its bases outside the checked paths.
 func (s *Set) addReferences(k *Kustomization) {
-	for _, written := range k.references {
+	for i, written := range k.references {
 		path := files.Canonical(written)
+		k.references[i] = path
 		s.listed[path] = true
-		if s.byPath[path] != nil {
+		if s.byPath[path] != nil || !files.IsDir(path) {
 			continue
 		}
 		file := fileIn(path)
@@ -122,7 +123,7 @@ func (s *Set) visit(path string, seen map[string]bool, do func(path string)) {
 	do(path)
 	if k := s.byPath[path]; k != nil {
 		for _, reference := range k.references {
-			s.visit(files.Canonical(reference), seen, do)
+			s.visit(reference, seen, do)
 		}
 	}
 }

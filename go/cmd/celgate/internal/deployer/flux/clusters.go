@@ -80,8 +80,8 @@ type clusterBuilder struct {
 	// built has the directories that were built for any cluster, and seen the Kustomizations of this one.
 	built map[string]bool
 	seen  map[[3]string]bool
-	// searched is the number of entries that newKustomizations has looked at, and parts the number of builds.
-	searched, parts int
+	// scanned is the number of entries that newKustomizations has looked at, and parts the number of builds.
+	scanned, parts int
 }
 
 func (l *layout) newBuilder(dir string, built map[string]bool) *clusterBuilder {
@@ -92,8 +92,8 @@ func (b *clusterBuilder) isNew(k *kustomization) bool { return !b.seen[k.key()] 
 
 // newKustomizations returns the Kustomizations for this repository among the entries that were added since the last call.
 func (b *clusterBuilder) newKustomizations() (found []*kustomization) {
-	for ; b.searched < len(b.Entries); b.searched++ {
-		entry := &b.Entries[b.searched]
+	for ; b.scanned < len(b.Entries); b.scanned++ {
+		entry := &b.Entries[b.scanned]
 		if k := b.parse(entry.Document); b.isForRepository(k) {
 			entry.Followed = true
 			found = append(found, k)

@@ -39,8 +39,9 @@ type layout struct {
 	foreign map[source]bool
 	// overlays are the kustomize overlays that have Flux Kustomizations, and that Flux itself does not deploy.
 	overlays []*kustomize.Kustomization
-	// resources caches the results of resourcesOf.
+	// resources caches the results of resourcesOf, and searched those of mayHaveObjects.
 	resources map[string][]string
+	searched  map[string]bool
 }
 
 // Find implements deployer.Deployer.
@@ -48,11 +49,11 @@ func (Deployer) Find(w *deployer.Workspace) []deployment.Plan {
 	if w.Existing {
 		return nil
 	}
-	l := &layout{Workspace: w, set: w.Kustomizations(), resources: map[string][]string{}}
+	l := &layout{Workspace: w, set: w.Kustomizations(), resources: map[string][]string{}, searched: map[string]bool{}}
 	l.choose(l.readObjects())
 	l.claim()
 	l.overlays = l.set.TakeOverlays(func(overlay *kustomize.Kustomization) bool {
-		return l.set.AnyResource(overlay, func(path string) bool { return l.mentions(path, kustomize.FluxGroup+"/v") })
+		return l.set.AnyResource(overlay, l.mayHaveObjects)
 	})
 	if len(l.written)+len(l.overlays) == 0 {
 		return nil
@@ -60,15 +61,21 @@ func (Deployer) Find(w *deployer.Workspace) []deployment.Plan {
 	return []deployment.Plan{l.buildClusters}
 }
 
-func (l *layout) mentions(file, text string) bool {
-	content, err := manifests.ReadText(l.Settings.Files, file)
-	return err == nil && bytes.Contains(content, []byte(text))
+// mayHaveObjects reports whether a file may have a Kustomization or a GitRepository. It avoids parsing most files.
+func (l *layout) mayHaveObjects(path string) bool {
+	found, known := l.searched[path]
+	if !known {
+		text, _ := manifests.ReadText(l.Settings.Files, path) // the file reports the error when it is checked
+		found = bytes.Contains(text, []byte(kustomize.FluxGroup+"/v")) || bytes.Contains(text, []byte("GitRepository"))
+		l.searched[path] = found
+	}
+	return found
 }
 
 // readObjects returns Flux's Kustomizations and GitRepositories. Their files report their own errors when they are checked.
 func (l *layout) readObjects() (documents []*manifests.Document) {
 	for _, file := range l.set.Files {
-		if !l.mentions(file.Name, ".toolkit.fluxcd.io/v") {
+		if !l.mayHaveObjects(file.Path) {
 			continue
 		}
 		for document, err := range l.Repository.Source(file).Documents([]string{"Kustomization", "GitRepository"}) {
