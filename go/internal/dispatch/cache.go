@@ -75,11 +75,16 @@ func (c *Cache[P]) Set(entries []Entry[P]) { c.table.Store(newPlanTable(entries)
 
 // with returns a table with one more entry.
 func (t *planTable[P]) with(added Entry[P]) *planTable[P] {
-	entries := []Entry[P]{added}
-	if t != nil && t.size < maxPlans {
-		entries = append(entries, slices.Concat(t.buckets...)...)
+	if t == nil || t.size >= maxPlans {
+		return newPlanTable([]Entry[P]{added})
 	}
-	return newPlanTable(entries)
+	if len(t.buckets) < 2*(t.size+1) {
+		return newPlanTable(append(slices.Concat(t.buckets...), added))
+	}
+	next := &planTable[P]{buckets: slices.Clone(t.buckets), size: t.size + 1}
+	at := added.hash & uint32(len(t.buckets)-1)
+	next.buckets[at] = append(slices.Clip(t.buckets[at]), added)
+	return next
 }
 
 func newPlanTable[P any](entries []Entry[P]) *planTable[P] {
