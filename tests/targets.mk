@@ -19,6 +19,7 @@ go_test = $(GO) test -vet=off -timeout=30m -parallel=8 -skip='inputs-$(call test
 .PHONY: test
 test: server demo-program celgate-module
 	@$(MAKE) --no-print-directory -j2 -o lib -o server -o demo-program -o celgate-module test-rust-quick test-quick
+	@echo "make test: all tests passed"
 
 .PHONY: test-all
 test-all: test test-go test-server test-celgate test-rust test-c conformance test-differential test-examples test-restarts test-two-servers \
@@ -31,7 +32,7 @@ test-quick: server demo-program celgate-module
 	cd go/testing && $(go_test) ./harness ./plugins/...
 	cd benchmarks && $(go_test) ./corpus ./realistic
 	$(server_test) . ./internal/bootstrap ./internal/controllers ./internal/e2e ./internal/manifests ./internal/policystatus
-	$(celgate_test) . ./internal/changes ./internal/settings ./internal/lint ./internal/live ./internal/policyset
+	$(celgate_test) . $(addprefix ./internal/,changes files lint live manifests pipeline policyset repository secrets settings worker)
 	$(compare_cases) --sample=23
 	$(BIN)/demo
 
@@ -64,9 +65,12 @@ lint-go: patched-apiserver
 test-rust:
 	$(CARGO) test --workspace --locked
 
-# Leaves out the hostile policies of rust/policy/tests/memory.rs, which take most of the time.
+# Leaves out the hostile policies of rust/policy/tests/memory.rs, which take most of the time. The Go tests print at the same
+# time, so the log is shown only for a failure. Cargo would warn about the jobserver in MAKEFLAGS, which it cannot reach.
 test-rust-quick:
-	nice $(CARGO) test --workspace --locked --quiet -- --skip stays_within_its_bound
+	@mkdir -p build
+	MAKEFLAGS= MFLAGS= nice $(CARGO) test --workspace --locked --quiet -- --skip stays_within_its_bound >build/test-rust.log 2>&1 || { cat build/test-rust.log; exit 1; }
+	@awk '/^test result:/ { passed += $$4 } END { print "test result: ok. " passed " passed; 0 failed (Rust)" }' build/test-rust.log
 
 # Runs the fuzz targets with their seeds, without a fuzzer. test-rust includes this.
 .PHONY: test-fuzz

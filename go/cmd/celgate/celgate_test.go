@@ -6,6 +6,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"strconv"
+	"strings"
 	"testing"
 
 	"github.com/rogpeppe/go-internal/testscript"
@@ -28,9 +29,9 @@ func TestCommands(t *testing.T) {
 	})
 }
 
-var update = flag.Bool("update", false, "write what the scripts' commands print into their files")
+var update = flag.Bool("update", false, "write what the scripts' commands print into their files, and the generated docs")
 
-// status runs celgate with the arguments after the first, which is the exit status that it must have.
+// status runs celgate with the arguments after the first, which is the exit status that it must have. JSON output must follow the schema.
 func status(ts *testscript.TestScript, _ bool, args []string) {
 	code := 0
 	if err := ts.Exec("celgate", args[1:]...); err != nil {
@@ -42,5 +43,8 @@ func status(ts *testscript.TestScript, _ bool, args []string) {
 	}
 	if strconv.Itoa(code) != args[0] {
 		ts.Fatalf("exit status %d, want %s", code, args[0])
+	}
+	if output := ts.ReadFile("stdout"); strings.Contains(strings.Join(args, " "), "-o json") {
+		ts.Check(validateOutput(args[1], output))
 	}
 }

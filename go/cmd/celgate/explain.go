@@ -90,16 +90,19 @@ func explainAll(command *cobra.Command, s *settings.Settings, options explainOpt
 	return summary.NeedObjects()
 }
 
+// explainedVerdict is a line of JSON output.
+type explainedVerdict struct {
+	*cluster.Verdict
+	*explain.Explanation
+}
+
 func writeExplanation(command *cobra.Command, s *settings.Settings, v *cluster.Verdict, explainer *explain.Explainer) error {
 	explanation, err := explainer.Explain(command.Context(), &v.Evaluated)
 	if err != nil {
 		return err
 	}
 	if s.Output == "json" {
-		line, err := display.JSON(struct {
-			*cluster.Verdict
-			*explain.Explanation
-		}{v.Redacted(), explanation})
+		line, err := display.JSON(explainedVerdict{v.Redacted(), explanation})
 		if err != nil {
 			return err
 		}

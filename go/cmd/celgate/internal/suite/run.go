@@ -50,7 +50,7 @@ func (r *Run) Suite(ctx context.Context, path string) error {
 		place := manifests.Place{File: path, Line: 1}
 		return r.Report(report.Result{
 			Place: place, Level: report.Error, Title: "suite", Outcome: Broken, Text: err.Error(),
-			Details: details{Place: place, Name: "suite", Outcome: Broken, Text: err.Error()},
+			Details: Details{Place: place, Name: "suite", Outcome: Broken, Text: err.Error()},
 		})
 	}
 	s, err := Load(r.Pipeline.Settings.Files, path)
@@ -121,8 +121,8 @@ func (t *Test) checkPolicyExists(policies []string) error {
 	return fmt.Errorf("policy %s does not exist. Known policies: %s", t.Policy, cmp.Or(strings.Join(policies, ", "), "none"))
 }
 
-// details is the result of a test in JSON output.
-type details struct {
+// Details is the result of a test in JSON output.
+type Details struct {
 	manifests.Place
 	Name    string          `json:"name"`
 	Outcome string          `json:"outcome"`
@@ -159,7 +159,7 @@ func (s *Suite) result(test *Test) report.Result {
 	for _, o := range test.objectResults {
 		shown = append(shown, &objectResult{Verdict: o.Redacted(), Matched: o.Matched})
 	}
-	result.Details = details{result.Place, test.Name, result.Outcome, result.Text, shown}
+	result.Details = Details{result.Place, test.Name, result.Outcome, result.Text, shown}
 	return result
 }
 
