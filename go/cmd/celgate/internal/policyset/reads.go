@@ -20,6 +20,18 @@ const anyKey = "*"
 type Reads struct {
 	// whole are read with all that they contain. Of the others, only a string's text or a collection's size or keys matter.
 	whole, shallow []Path
+	// tested are the values of which only the presence or the type matters.
+	tested []Path
+}
+
+// Tests reports whether it may matter that a value, or a part of it, exists.
+func (r *Reads) Tests(value Path) bool {
+	return slices.ContainsFunc(r.tested, func(tested Path) bool { return len(tested) >= len(value) && value.Overlaps(tested) })
+}
+
+// TestsKeys reports whether it may matter which keys a map has.
+func (r *Reads) TestsKeys(value Path) bool {
+	return slices.ContainsFunc(r.tested, func(tested Path) bool { return len(tested) > len(value) && value.Overlaps(tested) })
 }
 
 // Includes reports whether a value, or a part of it, may be read.
@@ -174,7 +186,8 @@ func (a *readAnalysis) call(call celast.CallExpr, s scope) []Path {
 		return a.union(args, s)
 	case name == operators.Has, name == "hasValue", name == "type",
 		(name == operators.Equals || name == operators.NotEquals) && args[1].AsLiteral() == types.NullValue:
-		a.union(args, s)
+		origins := a.union(args, s)
+		a.tested = append(a.tested, origins...)
 	case name == "size", name == operators.In:
 		for _, arg := range args[:len(args)-1] {
 			a.use(arg, s)

@@ -39,3 +39,14 @@ func TestReads(t *testing.T) {
 		}
 	}
 }
+
+func TestPresenceTests(t *testing.T) {
+	for expression, want := range map[string][2]bool{
+		"has(object.data.a)": {true, true}, "object.data[?'a'].hasValue()": {true, true}, "has(object.data)": {true, false}, "object != null": {},
+	} {
+		reads := new(Policy).ReadsOf(expression)
+		if got := [2]bool{reads.Tests(Path{"object", "data"}), reads.TestsKeys(Path{"object", "data"})}; got != want {
+			t.Errorf("%s: got %v, want %v", expression, got, want)
+		}
+	}
+}
