@@ -58,7 +58,7 @@ func writeKeys(t *testing.T, page io.Writer) {
 		t.Fatal(err)
 	}
 	fmt.Fprint(page, "\n## celgate.yaml\n\nA flag replaces its key, also if the value is a list. [celgate.schema.json](celgate.schema.json) is the schema for editors.\n"+
-		"`test` uses some keys only for [suites that name no policies](policies.md#share-settings-between-suites). `lint` takes only the version\n"+
+		"`test` uses most keys only for [suites that need them](policies.md#share-settings-between-suites). `lint` takes only the version\n"+
 		"from `snapshot`, and only the CRDs from `with`.\n\n| key | flag | used by | meaning |\n| --- | --- | --- | --- |\n")
 	for _, key := range settings.Keys {
 		users := slices.DeleteFunc(slices.Sorted(maps.Keys(keysOf)), func(name string) bool { return !slices.Contains(keysOf[name], key.Name) })

@@ -95,7 +95,7 @@ func (b *schemaBuilder) object(t reflect.Type) jsonObject {
 	properties, required := jsonObject{}, []string{}
 	for _, field := range reflect.VisibleFields(t) {
 		name, options, _ := strings.Cut(field.Tag.Get("json"), ",")
-		if name == "" || name == "-" {
+		if name == "" || name == "-" || t.Field(field.Index[0]).Tag.Get("json") == "-" {
 			continue
 		}
 		property := b.of(field.Type)

@@ -2,6 +2,7 @@ package main
 
 import (
 	"fmt"
+	"path/filepath"
 	"regexp"
 	"runtime"
 
@@ -9,6 +10,7 @@ import (
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/apiserver"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/display"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/files"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/findings"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/report"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/settings"
@@ -120,6 +122,9 @@ func runSuites(command *cobra.Command, s *settings.Settings, run *suite.Run) err
 	run.Pipeline = newPipeline(command, s)
 	defer run.Pipeline.Close()
 	for _, path := range suites {
+		if closest := settings.Find(filepath.Dir(path)); closest != "" && s.UsesConfig() && !s.HasNamedConfig() && !files.Same(closest, s.File) {
+			warn(command, fmt.Sprintf("%s does not use %s, as only the settings at or above the first path apply", path, closest))
+		}
 		if err := run.Suite(command.Context(), path); err != nil {
 			return err
 		}

@@ -156,7 +156,7 @@ func (u *upgradeRun) describePolicy(policy *policyset.Policy) (*upgrade.Policy, 
 		return described, nil
 	}
 	if u.locators[d.File] == nil {
-		locator, err := manifests.NewLocator(u.Settings.Files, d.File)
+		locator, err := manifests.NewLocator(u.Settings.Files.WithReference(d.File), d.File)
 		if err != nil {
 			return nil, err
 		}

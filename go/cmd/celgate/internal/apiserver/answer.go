@@ -18,6 +18,7 @@ import (
 	"k8s.io/client-go/kubernetes/scheme"
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/changes"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/secrets"
 	"github.com/celgate/celgate/go/internal/trace"
 )
 
@@ -60,6 +61,8 @@ type Evaluated struct {
 	// Request is the policies' input, with the object after mutation. It is nil if the request reached no policy.
 	Request    admission.Attributes
 	Interfaces admission.ObjectInterfaces
+	// Inherited, which may be nil, has the secret values that a workload may have passed on to the object.
+	Inherited *secrets.Values
 }
 
 // exchange is the state of an in-flight request. Its methods are no-ops on a nil receiver.
@@ -161,6 +164,7 @@ func (r *response) toClient(request *http.Request) *http.Response {
 func (e *exchange) finish(r *response) (*Answer, error) {
 	a := &e.answer
 	a.Code = r.code
+	slices.Sort(a.Webhooks) // validating ones are called concurrently
 	warnings, errs := utilnet.ParseWarningHeaders(r.header["Warning"])
 	if len(errs) > 0 {
 		return nil, fmt.Errorf("warnings: %w", errs[0])

@@ -87,15 +87,19 @@ func (s *Server) noteNamespace(current *exchange, name string) {
 // namespaceReader returns a policy that reads more of the request's namespace than its name, or nil.
 func (s *Server) namespaceReader(evaluated *Evaluated) *policyset.Policy {
 	for _, e := range evaluated.Trace.Evaluations {
-		if p := s.policies.Of(e); p != nil && s.reads(p).namespace {
-			for _, field := range []string{"labels", "annotations", "uid", "creationTimestamp"} {
-				if s.ReadsOf(e).Includes(policyset.Path{"namespaceObject", "metadata", field}) {
-					return p
-				}
-			}
+		if p := s.policies.Of(e); p != nil && s.reads(p).namespace && readsMoreThanName(s.ReadsOf(e)) {
+			return p
 		}
 	}
-	return s.SelectingByNamespaceLabels(evaluated)
+	return s.SelectingByNamespaceLabels(evaluated, func(key string) bool { return key != corev1.LabelMetadataName })
+}
+
+func readsMoreThanName(reads *policyset.Reads) bool {
+	path := func(field string) policyset.Path { return policyset.Path{"namespaceObject", "metadata", field} }
+	isRead := func(field string) bool { return reads.Includes(path(field)) }
+	// Every namespace has the field labels, as its name is one.
+	return slices.ContainsFunc([]string{"labels", "annotations", "uid", "creationTimestamp"}, isRead) ||
+		reads.TestsKeys(path("labels")) || reads.Tests(path("annotations"))
 }
 
 // ReadsOf returns the values that an evaluation may have read.
@@ -139,12 +143,12 @@ func (s *Server) reads(p *policyset.Policy) *inputs {
 	return s.inputs[p.Object]
 }
 
-// SelectingByNamespaceLabels returns a policy whose rules match the request and whose namespaceSelector uses a label
-// other than the namespace's name, or nil if there is none.
-func (s *Server) SelectingByNamespaceLabels(e *Evaluated) *policyset.Policy {
+// SelectingByNamespaceLabels returns a policy whose rules match the request and whose namespaceSelector uses one of
+// some labels, or nil if there is none.
+func (s *Server) SelectingByNamespaceLabels(e *Evaluated, wanted func(key string) bool) *policyset.Policy {
 	for _, p := range s.policies.Policies {
 		selects := (p.Mutating || e.Validated) && slices.ContainsFunc(p.Bindings, func(b *policyset.Binding) bool {
-			return readsLabels(p.Spec.MatchConstraints) || readsLabels(b.Spec.MatchResources)
+			return readsLabels(p.Spec.MatchConstraints, wanted) || readsLabels(b.Spec.MatchResources, wanted)
 		})
 		if selects && p.Spec.MatchConstraints != nil && slices.ContainsFunc(p.Spec.MatchConstraints.ResourceRules, func(rule v1.NamedRuleWithOperations) bool {
 			rule.APIVersions = []string{"*"} // an equivalent version may match
@@ -156,17 +160,17 @@ func (s *Server) SelectingByNamespaceLabels(e *Evaluated) *policyset.Policy {
 	return nil
 }
 
-func readsLabels(constraints *v1.MatchResources) bool {
+func readsLabels(constraints *v1.MatchResources, wanted func(key string) bool) bool {
 	if constraints == nil || constraints.NamespaceSelector == nil {
 		return false
 	}
 	for key := range constraints.NamespaceSelector.MatchLabels {
-		if key != corev1.LabelMetadataName {
+		if wanted(key) {
 			return true
 		}
 	}
 	return slices.ContainsFunc(constraints.NamespaceSelector.MatchExpressions, func(r metav1.LabelSelectorRequirement) bool {
-		return r.Key != corev1.LabelMetadataName
+		return wanted(r.Key)
 	})
 }
 

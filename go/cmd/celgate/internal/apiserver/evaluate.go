@@ -38,12 +38,13 @@ func (s *Server) Evaluate(ctx context.Context, r *Admission) (*Evaluated, error)
 	a := r.attributes(r.Object)
 	var err error
 	if !r.SkipMutations && s.mutating.Handles(r.Operation) && s.hasMutatingPolicies() {
-		withSchemas(func() {
+		withSchemas(func() bool {
 			a = r.attributes(r.Object.DeepCopyObject())
 			if err = s.mutate(ctx, e, a, o); err == nil && a.GetReinvocationContext().ShouldReinvoke() {
 				a.GetReinvocationContext().SetIsReinvoke()
 				err = s.mutate(ctx, e, a, o)
 			}
+			return e.hasFailedMutation()
 		})
 	}
 	if _, denied := e.Trace.Denial(); err != nil && !denied {

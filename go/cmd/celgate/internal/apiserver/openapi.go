@@ -20,6 +20,8 @@ import (
 	"k8s.io/kube-openapi/pkg/handler3"
 	"k8s.io/kube-openapi/pkg/spec3"
 	openapiutil "k8s.io/kube-openapi/pkg/util"
+
+	"github.com/celgate/celgate/go/internal/trace"
 )
 
 // openAPIPath serves the schemas of all versions. The MutatingAdmissionPolicy plugin reads them.
@@ -126,16 +128,23 @@ var schemasMissed atomic.Int64
 // maxTries limits the retries of a request while the plugin is still loading schemas.
 const maxTries = 1000
 
-// withSchemas retries do until it runs without a missing schema.
-func withSchemas(do func()) {
+// withSchemas retries do until it runs without a missing schema. All servers of the process count their misses together, so
+// do reports whether its own mutations may have failed, and must undo its effects when it is called again.
+func withSchemas(do func() (failed bool)) {
 	for range maxTries {
 		missed := schemasMissed.Load()
-		do()
-		if missed == schemasMissed.Load() {
+		failed := do()
+		if !failed || missed == schemasMissed.Load() {
 			return
 		}
 		time.Sleep(time.Millisecond)
 	}
+}
+
+// hasFailedMutation reports whether a mutating policy has failed, even if its failurePolicy ignores that.
+func (e *Evaluated) hasFailedMutation() bool {
+	hasFailed := func(evaluation *trace.Evaluation) bool { return evaluation.Mutating && len(evaluation.Failures) > 0 }
+	return e.DeniedByPolicy && !e.Validated || slices.ContainsFunc(e.Trace.Evaluations, hasFailed)
 }
 
 func init() {

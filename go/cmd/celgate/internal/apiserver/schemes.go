@@ -63,6 +63,15 @@ func codecsOf(group string) serializer.CodecFactory { return typesOf(group).code
 // IsBuiltIn reports whether Kubernetes itself has an API group. The server need not serve it.
 func IsBuiltIn(group string) bool { return schemeOf(group).IsGroupRegistered(group) }
 
+// BuiltInGroups returns the API groups for which IsBuiltIn holds.
+var BuiltInGroups = sync.OnceValue(func() []string {
+	groups := []string{definitions.Group, apiregistration.GroupName}
+	for _, version := range legacyscheme.Scheme.PreferredVersionAllGroups() {
+		groups = append(groups, version.Group)
+	}
+	return groups
+})
+
 // HasType reports whether Kubernetes has the Go type of a kind. The server need not serve it.
 func HasType(kind schema.GroupVersionKind) bool { return schemeOf(kind.Group).Recognizes(kind) }
 

@@ -5,6 +5,7 @@ import "github.com/celgate/celgate/go/cmd/celgate/internal/secrets"
 // Secrets returns the values of the Secrets that the policies could read: the object, its old version, and params.
 func (e *Evaluated) Secrets() *secrets.Values {
 	values := &secrets.Values{}
+	values.AddAll(e.Inherited)
 	if e.Request != nil {
 		values.AddObject(e.Request.GetObject())
 		values.AddObject(e.Request.GetOldObject())

@@ -85,6 +85,8 @@ func (s *Session) Commit() error {
 
 func (s *Session) commit(ref objectRef, object runtime.Object) error {
 	switch object := object.(type) {
+	case *api.ResourceQuota:
+		return nil // the plugin caches the latest usage, which would outlive a checkpoint
 	case *api.Service:
 		s.server.arbitrary[object.UID] = append(slices.Clip(s.server.arbitrary[object.UID]), s.picked...)
 	case *api.Namespace:
@@ -254,14 +256,19 @@ func (s *Session) do(r *http.Request) (answer *Answer, received *response, err e
 			return nil, nil, err
 		}
 	}
-	withSchemas(func() {
+	written := maps.Clone(s.written)
+	var assumed []Assumption // their objects stay until the session ends
+	withSchemas(func() bool {
+		s.lock.Lock()
+		s.written = maps.Clone(written)
+		s.lock.Unlock()
 		ctx := audit.WithAuditContext(request.WithUser(r.Context(), administrator))
 		if err = audit.AuditContextFrom(ctx).Init(audit.RequestAuditConfig{Level: auditapi.LevelMetadata}, nil); err != nil {
-			return
+			return false
 		}
 		sent := r.Clone(ctx)
 		sent.Body = io.NopCloser(bytes.NewReader(body))
-		current := &exchange{preparing: s.preparing, answer: Answer{Method: r.Method}}
+		current := &exchange{preparing: s.preparing, answer: Answer{Method: r.Method, Assumptions: assumed}}
 		s.server.current.Store(current)
 		defer s.server.current.Store(nil)
 		received = &response{header: http.Header{}}
@@ -269,6 +276,8 @@ func (s *Session) do(r *http.Request) (answer *Answer, received *response, err e
 		current.answer.Annotations = audit.AuditContextFrom(ctx).GetEventAnnotations()
 		s.server.noteUnknowns(current)
 		answer, err = current.finish(received)
+		assumed = current.answer.Assumptions
+		return current.answer.hasFailedMutation()
 	})
 	if err == nil {
 		s.Answers = append(s.Answers, answer)

@@ -20,6 +20,7 @@ const (
 	Encrypted       Cause = "encrypted"
 	Unreadable      Cause = "unreadable"
 	Unlisted        Cause = "unlisted"
+	Unused          Cause = "unused"
 	Symlink         Cause = "symlink"
 	Other           Cause = "other"
 )
@@ -33,7 +34,7 @@ type Description struct {
 
 // All describes the causes, in the order of a summary.
 var All = []Description{
-	{NotRendered, "celgate does not render the source", "Render it, and pipe the result into `celgate check -`"},
+	{NotRendered, "celgate does not render the source", "Check the whole repository if it has the source. Otherwise pipe the rendered objects into `celgate check -`"},
 	{NeedsDownload, "a download is needed", "Allow it with --enable-remote or --enable-helm, or run `helm dependency build`"},
 	{NeedsPlugin, "a plugin of kustomize is needed", "Allow it with --enable-plugins"},
 	{NeedsHelm, "helm is not in PATH", "Install helm"},
@@ -45,7 +46,8 @@ var All = []Description{
 	{UnknownVariable, "the verdict depends on a variable", "Give it a value under `variables` in celgate.yaml"},
 	{Encrypted, "SOPS has encrypted what the verdict depends on", "Pipe the decrypted file into `celgate check -`"},
 	{Unreadable, "the text cannot be read", "Correct the file, or exclude it"},
-	{Unlisted, "the surrounding kustomization, chart or snapshot does not deploy it", "Name the file to check it, or exclude it"},
+	{Unlisted, "the surrounding kustomization, chart or snapshot is not known to deploy it", "Name the file to check it, or exclude it"},
+	{Unused, "a component or library chart is not built by itself", "Check what uses it, or exclude it"},
 	{Symlink, "the symlink is broken or leads to a directory", "Name the directory to check it, or exclude the link"},
 	{Other, "the request cannot be made", "The finding says why"},
 }

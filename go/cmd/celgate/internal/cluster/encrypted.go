@@ -39,8 +39,7 @@ type encryptedKey struct{ kind, namespace, name string }
 // such an object with an encrypted value is left out, with a warning.
 func (c *Cluster) addKnownPart(document *manifests.Document, object *unstructured.Unstructured, encrypted []unknownValue) (added bool, err error) {
 	key := encryptedKey{object.GetKind(), object.GetNamespace(), object.GetName()}
-	matters := func(u unknownValue) bool { return len(u.path) < 3 || u.path[2] != "annotations" }
-	if key.kind != "Namespace" && slices.Contains(declaring, key.kind) && slices.ContainsFunc(encrypted, matters) {
+	if len(hiddenFromPlugins(key.kind, encrypted)) > 0 {
 		err = errors.New("it has encrypted values")
 	} else {
 		err = c.add(object)
@@ -55,20 +54,42 @@ func (c *Cluster) addKnownPart(document *manifests.Document, object *unstructure
 	delete(c.encrypted, key)
 	if len(encrypted) > 0 {
 		c.encrypted[key] = encrypted
-	} else {
+	}
+	if len(encrypted) == 0 || slices.Contains(declaring, key.kind) { // placeholders must not serve as params elsewhere
 		c.loaded(document)
 	}
 	return true, nil
 }
 
+// hiddenFromPlugins returns the encrypted values without which an object cannot be in force for others.
+func hiddenFromPlugins(kind string, unknown []unknownValue) []unknownValue {
+	if kind == "Namespace" || !slices.Contains(declaring, kind) {
+		return nil
+	}
+	return slices.DeleteFunc(slices.Clone(unknown), func(u unknownValue) bool { return len(u.variables) > 0 || u.isIn("annotations") })
+}
+
+// isIn reports whether a value is one of an object's labels or annotations.
+func (u *unknownValue) isIn(field string) bool {
+	return len(u.path) == 4 && u.path[1] == "metadata" && u.path[2] == field
+}
+
 // checkEncryptedInputs makes a verdict undecided if it depends on an encrypted value of a param, the namespace or the old object.
 func (c *Cluster) checkEncryptedInputs(v *Verdict) {
+	if v.Operation == settings.Update && v.Decision == Denied && !v.Evaluated.DeniedByPolicy {
+		for _, u := range c.encrypted[encryptedKey{v.Kind, v.Namespace, v.Name}] {
+			if u.isNamedBy(v) {
+				v.setUnknownValues([]unknownValue{u}, "the server compares with its old value")
+				return
+			}
+		}
+	}
 	if len(c.encrypted) == 0 || !v.Evaluated.Validated && !v.Evaluated.DeniedByPolicy && !v.Evaluated.DeniedByPodSecurity {
 		return
 	}
 	inputs := c.encryptedAs("namespaceObject", encryptedKey{"Namespace", "", v.Namespace})
 	for _, u := range inputs {
-		if reader := c.labelReader(v, u.path); reader != "" {
+		if reader := c.labelReader(v, u); reader != "" {
 			v.setUnknownValues([]unknownValue{u}, reader+" reads")
 			return
 		}
@@ -83,6 +104,7 @@ func (c *Cluster) checkEncryptedInputs(v *Verdict) {
 		}
 		read := slices.Concat(inputs, c.encryptedParams(e))
 		read = slices.DeleteFunc(read, func(u unknownValue) bool { return !c.server.ReadsOf(e).Includes(u.path) })
+		read = append(read, c.encryptedParamLabels(e)...)
 		if len(read) > 0 {
 			v.setUnknownValues(read, "policy "+e.Policy+" reads")
 			return
@@ -90,15 +112,15 @@ func (c *Cluster) checkEncryptedInputs(v *Verdict) {
 	}
 }
 
-// labelReader returns what selects by a label of the namespace, or "" if the path is not that of such a label.
-func (c *Cluster) labelReader(v *Verdict, path policyset.Path) string {
-	if len(path) != 4 || path[2] != "labels" {
+// labelReader returns what selects by a label of the namespace, or "" if the value is not such a label.
+func (c *Cluster) labelReader(v *Verdict, u unknownValue) string {
+	if !u.isIn("labels") {
 		return ""
 	}
-	if v.Kind == "Pod" && strings.HasPrefix(path[3], "pod-security.kubernetes.io/") {
+	if v.Kind == "Pod" && strings.HasPrefix(u.path[3], "pod-security.kubernetes.io/") {
 		return "Pod Security"
 	}
-	if policy := c.server.SelectingByNamespaceLabels(&v.Evaluated); policy != nil {
+	if policy := c.server.SelectingByNamespaceLabels(&v.Evaluated, func(key string) bool { return key == u.path[3] }); policy != nil {
 		return "policy " + policy.Name
 	}
 	return ""
@@ -111,6 +133,32 @@ func (c *Cluster) encryptedParams(e *trace.Evaluation) []unknownValue {
 		return nil
 	}
 	return c.encryptedAs("params", encryptedKey{policy.Spec.ParamKind.Kind, param.GetNamespace(), param.GetName()})
+}
+
+// encryptedParamLabels returns the encrypted labels by which an evaluation's binding selects its params.
+func (c *Cluster) encryptedParamLabels(e *trace.Evaluation) (values []unknownValue) {
+	policy := c.server.Policies().Of(e)
+	if policy == nil || policy.Spec.ParamKind == nil {
+		return nil
+	}
+	binding := policy.Binding(e.Binding)
+	if binding == nil || binding.Spec.ParamRef == nil {
+		return nil
+	}
+	selector, err := metav1.LabelSelectorAsSelector(binding.Spec.ParamRef.Selector)
+	if err != nil {
+		return nil
+	}
+	requirements, _ := selector.Requirements()
+	for _, requirement := range requirements {
+		isSelected := func(u unknownValue) bool { return u.isIn("labels") && u.path[3] == requirement.Key() }
+		for key, encrypted := range c.encrypted {
+			if key.kind == policy.Spec.ParamKind.Kind && slices.ContainsFunc(encrypted, isSelected) {
+				values = append(values, unknownValue{path: policyset.Path{"params", "metadata", "labels", requirement.Key()}})
+			}
+		}
+	}
+	return values
 }
 
 // encryptedAs returns the encrypted values of an existing object, as a policy reaches them through a variable.

@@ -3,7 +3,10 @@ package cluster
 import (
 	"cmp"
 	"context"
+	"slices"
+	"strings"
 
+	v1 "k8s.io/api/admissionregistration/v1"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/manifests"
@@ -82,6 +85,12 @@ func (v *Verdict) conclude(effective *Verdict, exceptions settings.Exceptions, a
 		v.Excepted = v.Decision == Admitted && allExcepted && len(v.ServerWarnings()) == 0
 	case effective.Decision == Admitted:
 		v.Excepted = true
+		isOpen := func(found trace.Violation) bool { return len(exceptions.OfPolicy(found.Policy)) == 0 }
+		v.StillWarned = len(effective.ServerWarnings()) > 0 || slices.ContainsFunc(effective.Causing(v1.Warn), isOpen)
+		v.Secrets.AddAll(effective.Secrets)
+		if v.StillWarned && !slices.Equal(v.Warnings, effective.Warnings) {
+			v.Hint = "Also, without an exception: " + strings.Join(effective.Warnings, "; ")
+		}
 	case effective.Decision == Undecided: // nothing that counts is known to be denied
 		effective.Secrets.AddAll(v.Secrets)
 		effective.addExceptions(v.Applied)

@@ -44,8 +44,13 @@ func (c *Cluster) lacksDefinition(kind schema.GroupVersionKind) bool {
 	return !slices.ContainsFunc(c.server.CustomKinds(kind.Group), func(known string) bool { return manifests.IsMisspelling(kind.Kind, known) })
 }
 
-// misspellsBuiltIn reports whether a kind is a built-in one in a group such as apps.k8s.io or networking.k8s.com.
+// misspellsBuiltIn reports whether a kind is a built-in one in a group such as apps.k8s.io, networking.k8s.com or networking.k8.io.
 func misspellsBuiltIn(kind schema.GroupVersionKind) bool {
+	for _, group := range apiserver.BuiltInGroups() {
+		if manifests.IsMisspelling(kind.Group, group) && apiserver.HasType(schema.GroupVersionKind{Group: group, Version: kind.Version, Kind: kind.Kind}) {
+			return true
+		}
+	}
 	first, rest, _ := strings.Cut(kind.Group, ".")
 	withoutDomain := strings.TrimSuffix(kind.Group, path.Ext(kind.Group))
 	return rest == "k8s.io" && apiserver.HasType(schema.GroupVersionKind{Group: strings.TrimPrefix(first, "core"), Version: kind.Version, Kind: kind.Kind}) ||

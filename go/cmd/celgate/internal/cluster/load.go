@@ -163,6 +163,9 @@ func (c *Cluster) addDocument(document *manifests.Document) (objectKey, *unstruc
 	case err != nil:
 		return objectKey{}, nil, err
 	}
+	if hidden := hiddenFromPlugins(object.GetKind(), encrypted); len(hidden) > 0 && IsPolicyOrBinding(object) {
+		return objectKey{}, nil, fmt.Errorf("%s %s: SOPS has encrypted %s. Pass the decrypted file", object.GetKind(), object.GetName(), hidden[0].field())
+	}
 	c.setNamespace(mapping, object)
 	added, err := c.addKnownPart(document, object.DeepCopy(), encrypted)
 	if !added {
@@ -190,7 +193,8 @@ func (c *Cluster) asStored(document *manifests.Document) (object *unstructured.U
 
 func (c *Cluster) loaded(d *manifests.Document) {
 	if c.description.Loaded != nil {
-		c.description.Loaded(&manifests.Document{Place: d.Place, Rendered: d.Rendered, Object: d.Object.DeepCopy()})
+		object, _ := withPlaceholders(d)
+		c.description.Loaded(&manifests.Document{Place: d.Place, Rendered: d.Rendered, Object: object})
 	}
 }
 

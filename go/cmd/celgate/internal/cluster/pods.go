@@ -29,15 +29,13 @@ func (c *Cluster) checkPod(ctx context.Context, document *manifests.Document, ex
 	if err != nil {
 		return nil, fmt.Errorf("%s: the Pod of %s: %w", document.Place, parent.Object(), err)
 	}
-	request := &Request{Request: settings.Request{Operation: settings.Create, User: user}, Exceptions: exceptions}
+	request := &Request{Request: settings.Request{Operation: settings.Create, User: user}, Exceptions: exceptions, inherited: parent.Secrets}
 	var v, effective, excepted *Verdict
 	child := *document
 	for _, child.Object = range children {
 		if v, effective, err = c.sendWithExceptions(ctx, &child, request, root, (*attempt).sendAsController); err != nil {
 			return nil, err
 		}
-		v.Secrets.AddAll(parent.Secrets) // a mutation may have copied a param into the template
-		effective.Secrets.AddAll(parent.Secrets)
 		v.replaceRandomName(child.Object)
 		if effective.Decision != Admitted {
 			return v, nil

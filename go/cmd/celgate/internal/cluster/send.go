@@ -34,6 +34,8 @@ type Request struct {
 	// InFileOrder is true if the tool does not send namespaces and CRDs first.
 	InFileOrder bool
 	Exceptions  settings.Exceptions `json:"-"`
+	// inherited has the secret values of the workload, as a mutation may have copied a param into its template.
+	inherited *secrets.Values
 }
 
 // undecidable is an error that says why there is no verdict, and what the user can do.
@@ -156,6 +158,9 @@ func (c *Cluster) sendKnown(ctx context.Context, document *manifests.Document, r
 		return v, err
 	}
 	c.checkEncryptedInputs(v)
+	if hidden := hiddenFromPlugins(v.Kind, unknown); len(hidden) > 0 && v.Decision == Admitted {
+		v.setUnknownValues(hidden, "other objects depend on")
+	}
 	if len(unknown) == 0 || v.Decision == Undecided {
 		return v, nil
 	}
@@ -184,6 +189,10 @@ func (c *Cluster) attempt(
 	}
 	if err == nil {
 		err = a.decide()
+	}
+	v.Secrets.AddAll(r.inherited)
+	if v.Evaluated.Request != nil {
+		v.Evaluated.Inherited = r.inherited
 	}
 	if err == nil {
 		err = redact.AddSecrets(v.Secrets, &v.Evaluated, c.server.Policies())

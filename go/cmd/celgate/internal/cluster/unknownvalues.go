@@ -1,6 +1,7 @@
 package cluster
 
 import (
+	"crypto/sha256"
 	"encoding/base64"
 	"fmt"
 	"net/http"
@@ -16,6 +17,7 @@ import (
 	"github.com/celgate/celgate/go/cmd/celgate/internal/display"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/manifests"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/policyset"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/settings"
 )
 
 // unknownValue is a string that is replaced before an object is deployed: SOPS has encrypted it, or it has variables.
@@ -34,8 +36,11 @@ func (u *unknownValue) field() string {
 	return strings.TrimPrefix(strings.Join(u.path, "."), "object.")
 }
 
-// placeholder stands for encrypted data. Some types of Secrets need JSON.
-var placeholder = base64.StdEncoding.EncodeToString([]byte("{}"))
+// placeholder replaces an encrypted value of a Secret. Some types of Secrets need JSON. It differs for each ciphertext, or a
+// changed Secret would seem unchanged.
+func placeholder(ciphertext string) string {
+	return fmt.Sprintf(`{"%x":{}}`, sha256.Sum256([]byte(ciphertext)))
+}
 
 // withPlaceholders returns a copy of a document's object as far as it is known, and the values that are not.
 func withPlaceholders(d *manifests.Document) (object *unstructured.Unstructured, unknown []unknownValue) {
@@ -59,9 +64,9 @@ func withPlaceholders(d *manifests.Document) (object *unstructured.Unstructured,
 		unknown = append(unknown, value)
 		switch {
 		case hidden && isData && path[1] == "data":
-			return placeholder
+			return base64.StdEncoding.EncodeToString([]byte(placeholder(text)))
 		case hidden && isData:
-			return "{}"
+			return placeholder(text)
 		}
 		return text
 	})
@@ -183,7 +188,11 @@ func isUndecodable(v *Verdict) bool {
 
 // isNamedBy reports whether a denial is about the value's field, or quotes the value. A Status has rejected values only in its text.
 func (u *unknownValue) isNamedBy(v *Verdict) bool {
-	isAboutField := func(detail metav1.StatusCause) bool { return listIndex.ReplaceAllString(detail.Field, "") == u.field() }
+	isAboutField := func(detail metav1.StatusCause) bool {
+		field := listIndex.ReplaceAllString(detail.Field, "")
+		isImmutable := detail.Type == metav1.CauseTypeForbidden && v.Operation == settings.Update // it names a whole map or struct
+		return field == u.field() || isImmutable && strings.HasPrefix(u.field(), field+".")
+	}
 	if !u.literal && v.Status != nil && v.Status.Details != nil && slices.ContainsFunc(v.Status.Details.Causes, isAboutField) {
 		return true
 	}

@@ -44,7 +44,8 @@ func (c *Cluster) validatePolicies(documents []*manifests.Document) error {
 	for _, server := range servers {
 		workers.Go(func() {
 			for i := range pending {
-				if err := TryCreate(server, documents[i].Object.DeepCopy()); err != nil {
+				object, _ := withPlaceholders(documents[i])
+				if err := TryCreate(server, object); err != nil {
 					errs[i] = &manifests.Error{Place: documents[i].Place, Err: err}
 				}
 			}

@@ -84,6 +84,8 @@ type Verdict struct {
 	// Applied are the exceptions whose reasons are in Exceptions. Remaining, which may be nil, is the denial that they leave.
 	Applied   settings.Exceptions `json:"-"`
 	Remaining *Verdict            `json:"-"`
+	// StillWarned is true if a denial is excepted, but a warning is not.
+	StillWarned bool `json:"-"`
 	// IdlePolicies are the policies for a skipped object's kind, which lacks a CRD.
 	IdlePolicies []string `json:"-"`
 	// Secrets are the values that the verdict's texts may quote. Print only what Redacted returns.

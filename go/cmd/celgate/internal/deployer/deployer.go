@@ -1,6 +1,7 @@
 // Package deployer says what a deployer is. Each package below it has the deployer for one tool.
 //
-// To add a deployer, implement Deployer in a new package here, and list it in pipeline.deployers.
+// To add a deployer, implement Deployer in a new package here, and list it in `deployers` in pipeline/pipeline.go. If a file
+// marks the tool's directories, as Chart.yaml does, add its name to `markers` there.
 package deployer
 
 import (

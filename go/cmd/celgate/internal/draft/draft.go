@@ -61,6 +61,10 @@ func (d *Draft) isExcluded(path string) bool {
 
 // Add takes note of a verdict.
 func (d *Draft) Add(fsys *files.FS, v *cluster.Verdict, deployer string) {
+	if v.Entry.Excluded { // a build that is not test data deploys it
+		delete(d.excluded, testDirOf(v.File))
+		delete(d.excluded, v.File)
+	}
 	path := cmp.Or(v.BuiltFrom, v.File)
 	isOverlay := deployer == kubectl.Name && v.BuiltFrom != ""
 	d.notes = append(d.notes, note{
@@ -140,5 +144,5 @@ func isTemplate(fsys *files.FS, v *cluster.Verdict) bool {
 // action matches the markup of common template languages, and actionLine a line with nothing else.
 var (
 	action     = regexp.MustCompile(`(?s)\{\{.*?\}\}|\{%.*?%\}|<%.*?%>`)
-	actionLine = regexp.MustCompile(`(?m)^\s*((\{\{[^{}]*\}\}|\{%[^{}]*%\}|<%[^<>]*%>) *)+$`)
+	actionLine = regexp.MustCompile(`(?m)^ *(\{\{|\{%|<%).*(\}\}|%\}|%>) *$`)
 )

@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"io"
 	"io/fs"
+	"maps"
 	"os"
 	"path/filepath"
 	"slices"
@@ -23,7 +24,7 @@ const MaxSize = 128 << 20
 
 // The reasons for which a file is refused.
 var (
-	ErrOutside    = errors.New("it is outside the repository. --root sets another root")
+	ErrOutside    = errors.New("it is outside the repository. --root allows a larger directory")
 	ErrNotRegular = errors.New("it is not a regular file")
 	ErrTooLarge   = fmt.Errorf("it is larger than %d MiB, which is the limit", MaxSize>>20)
 )
@@ -64,12 +65,22 @@ func (f *FS) AllowNamed(name string) {
 	f.Allow(name)
 }
 
-// AllowReference allows a path that celgate.yaml or a suite names, unless it reaches its target through a symlink of the
+// AllowReference allows a path that a file names, unless it reaches its target through a symlink of the
 // repository. So `../policies` works, but a link that replaces `policies` cannot redirect it.
 func (f *FS) AllowReference(name string) {
 	if !f.PassesSymlink(name) {
 		f.AllowNamed(name)
 	}
+}
+
+// WithReference returns a read-only file system that also allows a reference. What celgate.yaml or a suite names is readable
+// only through that, and not for the builds and symlinks of the repository.
+func (f *FS) WithReference(name string) *FS {
+	f.lock.RLock()
+	wider := &FS{readable: slices.Clip(f.readable), pipes: maps.Clone(f.pipes)}
+	f.lock.RUnlock()
+	wider.AllowReference(name)
+	return wider
 }
 
 // PassesSymlink reports whether a path has a symlink that lies in a readable directory.

@@ -3,6 +3,7 @@ package findings
 import (
 	"cmp"
 	"fmt"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -54,7 +55,7 @@ func groupOf(v *cluster.Verdict, all bool) string {
 	parts := []any{v.Decision, v.Excepted, v.Cause, v.Exceptions, reasonOf(v), v.ServerWarnings(), groupOf(v.Remaining, all)}
 	for violation := range v.Evaluated.Trace.Violations() {
 		if all || !violation.Causes(v1.Deny) {
-			parts = append(parts, violation.Policy, violation.Index, violation.IsError)
+			parts = append(parts, violation.Policy, violation.Index, withoutObject(v, violation.Message))
 		}
 	}
 	if showsPod(v) {
@@ -74,13 +75,28 @@ func reasonOf(v *cluster.Verdict) any {
 	case v.Entry.Failure != nil:
 		return cmp.Or(v.Entry.Failure.Needs, v.Message)
 	case byPolicy:
-		return []any{denial.Policy, denial.Index, denial.IsError}
-	case v.Decision != cluster.Denied || v.Status == nil || v.Status.Details == nil:
+		return []any{denial.Policy, denial.Index, withoutObject(v, denial.Message)}
+	case v.Decision != cluster.Denied:
 		return v.Message
-	case len(v.Status.Details.Causes) > 0:
+	case v.Status != nil && v.Status.Details != nil && len(v.Status.Details.Causes) > 0:
 		return v.Status.Details.Causes
 	}
-	return strings.Replace(v.Status.Message, strconv.Quote(v.Status.Details.Name), "", 1)
+	return withoutObject(v, v.Message)
+}
+
+var word = regexp.MustCompile(`\w([\w.-]*\w)?`)
+
+// withoutObject removes the object's name and namespace, and numbers, from a message. One expression can report several causes,
+// and only its message tells them apart.
+func withoutObject(v *cluster.Verdict, message string) string {
+	return word.ReplaceAllStringFunc(message, func(found string) string {
+		_, notNumber := strconv.Atoi(found)
+		isGenerated := strings.HasSuffix(v.Name, "-") && strings.HasPrefix(found, v.Name)
+		if found == v.Name || found == v.Namespace || notNumber == nil || isGenerated {
+			return ""
+		}
+		return found
+	})
 }
 
 // Count is the number of objects or files that have something in common.

@@ -60,8 +60,8 @@ func (p *policyUse) scopeWarnings() []string {
 	if len(p.withOwn) == 0 || !p.hasOthers {
 		return nil
 	}
-	return []string{"the policies in " + display.Names(p.withOwn) +
-		" apply only to the objects that are deployed with them. Pass them with -p to apply them to all"}
+	return []string{"the policies deployed by " + display.Names(p.withOwn) +
+		" apply only to the objects that are deployed with them. Pass their files with -p to apply them to all"}
 }
 
 // warnings names the policies that have matched nothing only if their objects may be among those that were not rendered.

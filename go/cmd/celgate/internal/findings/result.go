@@ -102,6 +102,9 @@ func ownResult(v *cluster.Verdict, all bool) report.Result {
 		r.Level = report.Notice
 		r.Outcome = r.Outcome + " (excepted)"
 	}
+	if v.StillWarned {
+		r.Level = report.Warning
+	}
 	if len(reasons) > 0 {
 		r.Rule = reasons[0].Policy
 		r.RuleDescription = "The object violates the admission policy " + reasons[0].Policy

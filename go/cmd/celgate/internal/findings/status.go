@@ -24,7 +24,7 @@ func (s *Summary) Status() Status {
 		return Incomplete
 	case s.Denied+pods.Denied > 0:
 		return Failed
-	case s.Warned+pods.Warned > 0 && s.settings.FailOn == settings.FailOnWarn:
+	case s.Warned+s.stillWarned+pods.Warned > 0 && s.settings.FailOn == settings.FailOnWarn:
 		return Failed
 	}
 	return Passed

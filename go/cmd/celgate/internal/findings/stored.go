@@ -20,7 +20,7 @@ func WriteStored(out io.Writer, v *cluster.Verdict) error {
 		return err
 	}
 	if secrets.IsSecret(object) || len(v.Changes) > 0 {
-		object = withoutSecrets(object, v.Secrets)
+		object = withoutSecrets(object, v)
 	}
 	text, err := yaml.Marshal(object)
 	if err != nil {
@@ -39,12 +39,15 @@ func WriteStored(out io.Writer, v *cluster.Verdict) error {
 }
 
 // withoutSecrets keeps what identifies the object, even if a value such as a user name equals it.
-func withoutSecrets(object map[string]any, values *secrets.Values) map[string]any {
+func withoutSecrets(object map[string]any, v *cluster.Verdict) map[string]any {
 	original := unstructured.Unstructured{Object: object}
-	shown := unstructured.Unstructured{Object: values.HideTree(object).(map[string]any)}
+	shown := unstructured.Unstructured{Object: v.Secrets.HideTree(object).(map[string]any)}
 	shown.SetGroupVersionKind(original.GroupVersionKind())
 	shown.SetNamespace(original.GetNamespace())
 	shown.SetName(original.GetName())
+	if len(v.Changes) == 0 {
+		shown.SetLabels(original.GetLabels())
+	}
 	if data, ok := shown.Object["data"].(map[string]any); ok && secrets.IsSecret(object) {
 		for key := range data {
 			data[key] = secrets.Hidden

@@ -56,8 +56,10 @@ type Summary struct {
 	settings *settings.Settings
 	used     map[*settings.Exception]bool
 	policies policyUse
-	facts    []apiserver.Assumption
-	subjects map[string]map[string]bool
+	// stillWarned counts the excepted objects that have a warning without an exception.
+	stillWarned int
+	facts       []apiserver.Assumption
+	subjects    map[string]map[string]bool
 	// places has the position of each object of the current deployment, and repeated the objects that occur more than once.
 	places   map[string]manifests.Place
 	repeated []string
@@ -119,11 +121,12 @@ func (s *Summary) Add(v *cluster.Verdict) {
 	count(&s.Excepted, !admitted && v.Excepted)
 	count(&s.Denied, v.Decision == cluster.Denied && !v.Excepted)
 	count(&s.Undecided, v.Decision == cluster.Undecided && !v.Excepted)
+	count(&s.stillWarned, v.StillWarned)
 	s.addDetails(v, "")
 	s.addPlace(v)
 	if pod := v.Pod; pod != nil {
 		s.Pods.Checked++
-		count(&s.Pods.Warned, pod.Decision == cluster.Admitted && len(pod.Causing(v1.Warn)) > 0 && !pod.Excepted)
+		count(&s.Pods.Warned, len(pod.Causing(v1.Warn)) > 0 && (pod.Decision == cluster.Admitted && !pod.Excepted || pod.StillWarned))
 		count(&s.Pods.Denied, pod.Decision == cluster.Denied && !pod.Excepted)
 		count(&s.Pods.Undecided, pod.Decision == cluster.Undecided && !pod.Excepted)
 		s.addDetails(pod, "Pods of workloads ")

@@ -3,6 +3,7 @@ package kustomize
 import (
 	"bytes"
 	"cmp"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
@@ -78,6 +79,11 @@ func (f *buildFiles) findMistake(dir string) error {
 	k := f.kustomizations[dir]
 	if k == nil {
 		return nil
+	}
+	for i, patch := range k.Patches {
+		if _, err := decodeAll([]byte(patch.Patch)); err != nil && !json.Valid([]byte(patch.Patch)) {
+			return fmt.Errorf("%s: patches[%d]: %w", file, i, err)
+		}
 	}
 	for _, reference := range referencesOf(k) {
 		if isRemote(reference) {

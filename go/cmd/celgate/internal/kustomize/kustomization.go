@@ -45,7 +45,7 @@ func fileIn(dir string) string {
 
 // maxKustomization is the size in bytes up to which a kustomization is parsed outside a worker. The files of a larger one
 // count as unlisted until its build reads them.
-const maxKustomization = 4 << 20
+const maxKustomization = 1 << 20
 
 // readKustomization returns nil for a Flux Kustomization that merely has the file name. An invalid file fails when it is built.
 func readKustomization(fsys *files.FS, path string) *Kustomization {

@@ -80,7 +80,7 @@ var toolGroups = regexp.MustCompile(`^(builtin|(skaffold|backstage\.io|k3d\.io|e
 // isConfiguration reports whether a document with an apiVersion and a kind is meant for a tool. Objects have metadata or a
 // spec, except for lists and for the bodies of some subresources.
 func isConfiguration(kind schema.GroupVersionKind, fields map[string]json.RawMessage) bool {
-	return toolGroups.MatchString(kind.GroupVersion().String()) ||
+	return toolGroups.MatchString(kind.GroupVersion().String()) && fields["items"] == nil ||
 		similarKey(fields, "metadata")+similarKey(fields, "spec")+similarKey(fields, "items") == "" && !scheme.Scheme.Recognizes(kind)
 }
 

@@ -21,6 +21,9 @@ func CheckSyntax(file string, text []byte) *Error {
 		if err != nil {
 			return nil
 		}
+		if checkLarge(chunk) != nil {
+			continue
+		}
 		if err = aliases.Check(chunk); err == nil {
 			_, err = yaml.YAMLToJSON(chunk)
 		}
@@ -58,7 +61,7 @@ func syntaxError(place Place, chunk []byte, err error) *Error {
 }
 
 // quotedInput matches the parser's errors that quote a value, which it offers only as text.
-var quotedInput = regexp.MustCompile(`(?s)(invalid map key|unsupported map key|unknown anchor|cannot decode|cannot unmarshal !!\w+).*`)
+var quotedInput = regexp.MustCompile(`(?s)(invalid document separator|invalid map key|unsupported map key|unknown anchor|cannot decode|cannot unmarshal !!\w+).*`)
 
 // WithoutValues cuts a message where the YAML parser begins to quote a value, which may be secret.
 func WithoutValues(message string) string { return quotedInput.ReplaceAllString(message, "$1") }

@@ -76,7 +76,7 @@ func claimOwnFiles(s *settings.Settings, r *repository.Repository) {
 		}
 		if index, err := snapshot.Read(s.Files, dir); err == nil { // otherwise the files beside it are manifests
 			for _, source := range index.Sources {
-				saved[source.Name] = files.Same(dir, s.Snapshot) || files.Same(dir, s.InScope(s.Snapshot))
+				saved[source.Name] = s.IsSnapshot(filepath.Clean(dir))
 			}
 		}
 	}

@@ -149,7 +149,8 @@ func (r *existingReader) read(ctx context.Context, paths []string) (documents []
 }
 
 func (r *existingReader) readPath(ctx context.Context, path string) (documents []*manifests.Document, err error) {
-	s := &r.settings
+	s := new(r.settings)
+	s.Files = s.Files.WithReference(path)
 	scanned, err := repository.Scan(s.Files, []string{path}, repository.Options{NoIgnore: s.NoIgnore, Markers: markers})
 	if err != nil {
 		return nil, err

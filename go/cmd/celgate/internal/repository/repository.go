@@ -64,6 +64,8 @@ func (r Reason) Cause() cause.Cause {
 	switch r {
 	case Unlisted, NotATemplate, OtherSnapshot:
 		return cause.Unlisted
+	case Unused:
+		return cause.Unused
 	case NoHelm:
 		return cause.NeedsHelm
 	case BrokenLink, LinkedDirectory:

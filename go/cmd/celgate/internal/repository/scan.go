@@ -114,13 +114,12 @@ func (s *scanner) visit(file *File, entry fs.DirEntry, rules ignoreRules) error 
 	case !mayBeDir && !isMarker && !manifests.HasExtension(file.Name):
 		s.others++
 		return nil
-	case isBroken && !s.Exclude.MatchPath(file.Path, mayBeDir) && !s.isIgnored(rules, file.Path, false):
-		file.skipped = BrokenLink
-	case isMarker && !isBroken: // without it, the other files of its directory would be taken for plain manifests
 	case s.Exclude.MatchPath(file.Path, mayBeDir):
 		file.skipped = Excluded
 	case s.isIgnored(rules, file.Path, entry.IsDir()):
 		file.skipped = Ignored
+	case isBroken:
+		file.skipped = BrokenLink
 	case entry.IsDir():
 		return s.walk(file.Name, file.Path, rules)
 	case isDir:

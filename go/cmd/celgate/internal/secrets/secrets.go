@@ -89,8 +89,11 @@ func (v *Values) AddTree(value any) {
 	}
 }
 
-// AddAll adds the values of another set.
+// AddAll adds the values of another set, which may be nil.
 func (v *Values) AddAll(other *Values) {
+	if other == nil {
+		return
+	}
 	for form := range other.forms {
 		v.addForm(form)
 	}

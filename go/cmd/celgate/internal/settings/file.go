@@ -46,7 +46,6 @@ type file struct {
 	Charts         []Chart         `json:"charts"`
 	Exceptions     Exceptions      `json:"exceptions"`
 
-	files *files.FS
 	// name is the file's name, and scope the canonical directory that it describes.
 	name, scope string
 	// written has the values as they are written. Conversion to JSON changes scalars such as 1.10, 010 and yes.
@@ -85,7 +84,7 @@ func readFile(fsys *files.FS, name, scope string) (*file, error) {
 	if err != nil {
 		return nil, err
 	}
-	f := &file{files: fsys, name: name, scope: scope}
+	f := &file{name: name, scope: scope}
 	if err := f.parse(text); err != nil {
 		return nil, fmt.Errorf("%s: %w", name, err)
 	}
@@ -133,13 +132,13 @@ func (f *file) path(path string) string {
 // existing resolves the paths of existing objects. They are beside the file, also if that is in a protected checkout.
 func (f *file) existing(paths []string) (resolved []string) {
 	for _, path := range paths {
-		resolved = append(resolved, Reference(f.files, f.dir(), path))
+		resolved = append(resolved, Reference(f.dir(), path))
 	}
 	return resolved
 }
 
-// Reference resolves a path of objects that a file in dir names, and gives access to it. It keeps live.Path.
-func Reference(fsys *files.FS, dir, path string) string {
+// Reference resolves a path of objects that a file in dir names. It keeps live.Path.
+func Reference(dir, path string) string {
 	if path == live.Path {
 		return path
 	}
@@ -149,7 +148,6 @@ func Reference(fsys *files.FS, dir, path string) string {
 	if path == live.Path || path == files.Stdin {
 		path = "./" + path // a file or directory of that name
 	}
-	fsys.AllowReference(path)
 	return path
 }
 
@@ -237,10 +235,9 @@ func (f *file) parseCharts() error {
 		chart.Path = f.checked(chart.Path)
 		for j, values := range chart.Values {
 			chart.Values[j] = f.checked(values)
-			if !files.Exists(chart.Values[j]) {
+			if !files.Exists(chart.Values[j]) || files.IsDir(chart.Values[j]) {
 				return fmt.Errorf("charts[%d].values: there is no file %s. Paths are relative to %s", i, values, FileName)
 			}
-			f.files.AllowReference(chart.Values[j])
 		}
 	}
 	return nil

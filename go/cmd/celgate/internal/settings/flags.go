@@ -29,7 +29,7 @@ func (s *Settings) AddVersionFlag(flags *pflag.FlagSet) {
 func (s *Settings) AddConfigFlags(flags *pflag.FlagSet) {
 	flags.StringVar(&s.arguments.config, "config", "", "File with settings. Defaults to the closest "+FileName)
 	flags.BoolVar(&s.arguments.noConfig, "no-config", false, "Ignore "+FileName)
-	flags.StringVar(&s.arguments.root, "root", "", "Root of the repository, which symlinks and builds cannot leave. Defaults to that of the git checkout")
+	flags.StringVar(&s.arguments.root, "root", "", "Directory that symlinks and builds may reach, besides the git checkout. Without git, the root of the repository")
 }
 
 // AddOutputFlag adds --output. The first format is the default.

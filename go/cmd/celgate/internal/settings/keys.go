@@ -52,7 +52,6 @@ func KeysExcept(names ...string) (others []string) {
 func applySnapshot(s *Settings, f *file) {
 	if f.Snapshot != "" && !s.IsLive() {
 		s.Snapshot = f.path(f.Snapshot)
-		s.Files.AllowReference(s.Snapshot)
 	}
 }
 

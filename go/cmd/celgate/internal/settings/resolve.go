@@ -86,9 +86,14 @@ func (s *Settings) openFiles(stdin io.Reader) {
 	}
 	s.Root = s.RootOf(s.startDir())
 	s.Scope = s.Root
-	s.Files.AllowWriting(s.Root)
-	for _, path := range s.Paths {
-		if !s.Files.IsPipe(path) {
+	s.Files.Allow(s.Root)
+	if s.arguments.root != "" {
+		s.Files.AllowWriting(s.arguments.root)
+	}
+	// A named symlink is read wherever it leads, as build tools link to their output. It must not redirect writes.
+	here := files.New(cmp.Or(files.GitRoot("."), "."))
+	for _, path := range append([]string{s.startDir()}, s.Paths...) {
+		if !s.Files.IsPipe(path) && (here.Contains(path) || !here.PassesSymlink(path)) {
 			s.Files.AllowWriting(s.RootOf(path))
 		}
 	}
@@ -121,7 +126,7 @@ func (s *Settings) HasKnownRoot(dir string) bool {
 // RootOf returns the canonical root of the repository that has a path. It never depends on --config.
 func (s *Settings) RootOf(path string) string {
 	dir := dirOf(path)
-	if root := cmp.Or(s.arguments.root, files.GitRoot(dir)); root != "" {
+	if root := cmp.Or(files.GitRoot(dir), s.arguments.root); root != "" {
 		return files.Canonical(root)
 	}
 	if file := Find(dir); file != "" {
@@ -148,10 +153,7 @@ func (s *Settings) scopeOf(file string) string {
 	if s.arguments.config == "" || isInside || isAbove {
 		return dir
 	}
-	if same := filepath.Join(s.Root, files.Relative(cmp.Or(checkout, dir), dir)); files.IsDir(same) {
-		return same
-	}
-	return s.Root
+	return filepath.Join(s.Root, files.Relative(cmp.Or(checkout, dir), dir))
 }
 
 // applyFile sets what the file has, unless a flag has set it.
@@ -160,6 +162,9 @@ func (s *Settings) applyFile(in Invocation) error {
 		s.Files.AllowNamed(filepath.Dir(s.File))
 	}
 	s.Scope = s.scopeOf(s.File)
+	if files.Canonical(s.Scope) != s.Scope {
+		return fmt.Errorf("%s describes the directory %s, which must not be a symlink", s.File, files.Relative(s.Root, s.Scope))
+	}
 	f, err := readFile(s.Files, s.File, s.Scope)
 	if err != nil {
 		return err

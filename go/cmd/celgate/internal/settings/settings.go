@@ -67,12 +67,16 @@ func (s *Settings) IsFromFile(key string) bool { return s.fromFile[key] }
 // UsesConfig is false if the user has asked to ignore celgate.yaml.
 func (s *Settings) UsesConfig() bool { return !s.arguments.noConfig }
 
-// InScope returns the path in Scope that corresponds to a path beside File.
-func (s *Settings) InScope(path string) string {
-	if s.File == "" || path == "" {
-		return path
+// HasNamedConfig reports whether --config names the file.
+func (s *Settings) HasNamedConfig() bool { return s.arguments.config != "" }
+
+// IsSnapshot reports whether a canonical directory is the snapshot in use, or this checkout's copy of a protected one.
+func (s *Settings) IsSnapshot(dir string) bool {
+	if s.Snapshot == "" {
+		return false
 	}
-	return filepath.Join(s.Scope, files.Relative(files.Canonical(filepath.Dir(s.File)), files.Canonical(path)))
+	inUse := files.Canonical(s.Snapshot)
+	return dir == inUse || s.IsFromFile("snapshot") && dir == filepath.Join(s.Scope, files.Relative(files.Canonical(filepath.Dir(s.File)), inUse))
 }
 
 // IsLive reports whether a real cluster is read.
@@ -92,7 +96,7 @@ func (s *Settings) UseCluster() {
 	}
 }
 
-// Cluster has the settings that take effect in cluster/load.go and cluster/kinds.go.
+// Cluster has the settings that take effect in cluster/load.go, and for skipping in cluster/kinds.go.
 type Cluster struct {
 	Connection live.Options
 	// Complete is true if the cluster has no other objects than the known ones.

@@ -44,6 +44,7 @@ type Snapshot struct {
 
 // Read returns the index of the snapshot in a directory.
 func Read(fsys *files.FS, dir string) (*Snapshot, error) {
+	fsys = fsys.WithReference(dir)
 	index := filepath.Join(dir, IndexFile)
 	text, err := manifests.ReadText(fsys, index)
 	if errors.Is(err, fs.ErrNotExist) {

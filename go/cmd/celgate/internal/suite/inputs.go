@@ -2,6 +2,7 @@ package suite
 
 import (
 	"bytes"
+	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -14,29 +15,76 @@ import (
 	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/live"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/manifests"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/pipeline"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/repository"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/settings"
 )
 
-// inherited removes the settings of celgate.yaml that the suite replaces. A suite with its own policies describes its own
-// cluster, which must not change when a repository gains policies or a snapshot.
-func (s *Suite) inherited(base settings.Settings) settings.Settings {
-	if len(s.Policies) > 0 && base.IsFromFile("policies") {
-		base.Policies = nil
+// environment is the cluster that a suite runs against.
+type environment struct {
+	*cluster.Cluster
+	settings *settings.Settings
+	skipped  []repository.SkippedFile
+}
+
+// open returns the suite's cluster, which must be closed. A suite without policies is about those of celgate.yaml. One with
+// policies describes its own cluster, and its results must not change when the repository gains a snapshot or variables.
+// So it gets these only if it cannot be decided without them.
+func (s *Suite) open(ctx context.Context, p *pipeline.Pipeline) (*environment, error) {
+	shared := *p.Settings
+	if slices.Contains(slices.Concat(s.Policies, s.With), live.Path) {
+		shared.Snapshot = ""
 	}
-	if (len(s.With) > 0 || s.Complete) && base.IsFromFile("with") {
-		base.With = nil
+	if len(s.Policies) == 0 && (len(shared.Policies) == 0 || shared.IsFromFile("policies")) {
+		return s.openWith(ctx, p, shared, true)
 	}
-	hasOwnPolicies := len(s.Policies) > 0 || len(base.Policies) > 0 && !base.IsFromFile("policies")
-	if hasOwnPolicies || slices.Contains(s.With, live.Path) {
-		base.Snapshot = ""
-		base.Namespace = ""
-		base.Complete = false
+	shared.Namespace = ""
+	shared.Complete = false
+	if shared.IsFromFile("policies") {
+		shared.Policies = nil
 	}
-	if hasOwnPolicies && base.IsFromFile("with") {
-		base.With = slices.DeleteFunc(slices.Clone(base.With), func(path string) bool { return path == live.Path })
+	own := shared
+	own.Snapshot = ""
+	own.Variables = nil
+	own.Charts = nil
+	if own.IsFromFile("with") {
+		own.With = nil
 	}
-	return base
+	e, err := s.openWith(ctx, p, own, false)
+	hasMore := shared.Snapshot != "" || shared.Variables != nil || shared.Charts != nil || shared.IsFromFile("with")
+	if !hasMore || err == nil && s.isDecided(ctx, e.Cluster) {
+		return e, err
+	}
+	if err == nil {
+		e.Close()
+	}
+	return s.openWith(ctx, p, shared, false)
+}
+
+func (s *Suite) openWith(ctx context.Context, p *pipeline.Pipeline, base settings.Settings, snapshotPolicies bool) (*environment, error) {
+	s.variables = base.Variables
+	all := s.AddTo(base)
+	existing, err := p.ReadExisting(ctx, all)
+	if err != nil {
+		return nil, err
+	}
+	if !snapshotPolicies {
+		existing.Snapshot = slices.DeleteFunc(existing.Snapshot, func(d *manifests.Document) bool { return cluster.IsPolicyOrBinding(d.Object) })
+		existing.Complete = s.Complete
+	}
+	c, err := cluster.New(ctx, existing.Description)
+	if err != nil {
+		return nil, err
+	}
+	return &environment{c, all, existing.Skipped}, nil
+}
+
+// isDecided reports whether all valid tests get verdicts from a cluster.
+func (s *Suite) isDecided(ctx context.Context, c *cluster.Cluster) bool {
+	return !slices.ContainsFunc(s.Tests, func(test Test) bool {
+		results, err := s.run(ctx, c, nil, &test)
+		return err != nil && test.problem == nil || slices.ContainsFunc(results, func(o *objectResult) bool { return o.Decision == cluster.Undecided })
+	})
 }
 
 // AddTo returns settings with the suite's existing objects added.
@@ -52,19 +100,19 @@ func (s *Suite) AddTo(base settings.Settings) *settings.Settings {
 }
 
 func (s *Suite) relative(path string) string {
-	return settings.Reference(s.files, filepath.Dir(s.path), path)
+	return settings.Reference(filepath.Dir(s.path), path)
 }
 
-// read returns the objects of a file or directory, as they are written.
-func (s *Suite) read(path string) ([]*manifests.Document, error) {
-	scanned, err := repository.Scan(s.files, []string{s.relative(path)}, repository.Options{NoIgnore: true})
+// read returns the objects of a file or directory. It builds nothing.
+func (s *Suite) read(path string, variables manifests.Variables) ([]*manifests.Document, error) {
+	scanned, err := repository.Scan(s.files.WithReference(s.relative(path)), []string{s.relative(path)}, repository.Options{NoIgnore: true})
 	if err != nil {
 		return nil, err
 	}
 	if unread := scanned.Account().Unread(); len(unread) > 0 {
 		return nil, errors.New(unread[0])
 	}
-	return manifests.Collect(scanned.Sources(nil))
+	return manifests.Collect(scanned.Sources(variables))
 }
 
 // Requests are what a test sends.
@@ -119,7 +167,7 @@ func (s *Suite) objects(test *Test, field json.RawMessage) ([]*manifests.Documen
 		}
 		return found, nil
 	}
-	found, err := s.read(path)
+	found, err := s.read(path, s.variables)
 	if err != nil {
 		return nil, err
 	}

@@ -57,20 +57,16 @@ func (r *Run) Suite(ctx context.Context, path string) error {
 	if err != nil {
 		return broken(err)
 	}
-	own := s.AddTo(s.inherited(*r.Pipeline.Settings))
-	existing, err := r.Pipeline.ReadExisting(ctx, own)
+	e, err := s.open(ctx, r.Pipeline)
 	if err != nil {
 		return broken(err)
 	}
-	c, err := cluster.New(ctx, existing.Description)
-	if err != nil {
-		return broken(err)
-	}
-	defer c.Close()
+	defer e.Close()
+	c := e.Cluster
 	if r.Coverage != nil {
 		r.Coverage.addPolicies(c.Server().Policies())
 	}
-	summary := findings.NewSummary(own)
+	summary := findings.NewSummary(e.settings)
 	for i := range s.Tests {
 		test := &s.Tests[i]
 		if r.Only != nil && !r.Only.MatchString(test.Name) {
@@ -88,17 +84,17 @@ func (r *Run) Suite(ctx context.Context, path string) error {
 			summary.Assume(o.Assumptions)
 		}
 		if r.Update && test.problem == nil && test.Stored != "" {
-			test.problem = s.writeStored(test)
+			test.problem = s.writeStored(test, r.Notes)
 		}
 		if err := r.Report(s.result(test)); err != nil {
 			return err
 		}
 	}
 	summary.EndDeployment("", c.Server().Policies(), c.Warnings())
-	summary.Finish(repository.Account{}, existing.Skipped)
+	summary.Finish(repository.Account{}, e.skipped)
 	r.writeNotes(s, summary)
 	if r.Update {
-		return s.update()
+		return s.update(r.Notes)
 	}
 	return nil
 }

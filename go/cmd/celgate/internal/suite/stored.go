@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"errors"
 	"fmt"
+	"io"
 	"io/fs"
 	"maps"
 	"path/filepath"
@@ -12,12 +13,13 @@ import (
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/changes"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/files"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/secrets"
 )
 
 // compareStored returns how the stored objects differ from those of the test's file. The order of lists matters.
 func (s *Suite) compareStored(test *Test) (differences []string, err error) {
-	expected, err := s.read(test.Stored)
+	expected, err := s.read(test.Stored, nil)
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil, fmt.Errorf("stored: %w. `celgate test --update` writes it", err)
 	}
@@ -67,7 +69,7 @@ func exactDifferences(hidden *secrets.Values, path []any, expected, actual any) 
 }
 
 // writeStored writes the test's file, if all its objects are stored and the file differs from them.
-func (s *Suite) writeStored(test *Test) error {
+func (s *Suite) writeStored(test *Test, notes io.Writer) error {
 	if differences, err := s.compareStored(test); err == nil && len(differences) == 0 {
 		return nil
 	}
@@ -83,6 +85,10 @@ func (s *Suite) writeStored(test *Test) error {
 	if !filepath.IsLocal(test.Stored) {
 		return fmt.Errorf("stored: %s is not written, as it is outside the suite's directory", test.Stored)
 	}
+	isStored := func(path string) bool { return files.Same(s.relative(path), s.relative(test.Stored)) }
+	if slices.ContainsFunc(slices.Concat(s.Policies, s.With, []string{filepath.Base(s.path)}), isStored) {
+		return fmt.Errorf("stored: %s is not written, as it is an input of the suite", test.Stored)
+	}
 	existing, err := s.files.ReadFile(s.relative(test.Stored))
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return fmt.Errorf("stored: %w", err)
@@ -91,5 +97,5 @@ func (s *Suite) writeStored(test *Test) error {
 	if err != nil {
 		return fmt.Errorf("stored: %s is not updated: %w. Delete it to have it written again", test.Stored, err)
 	}
-	return s.files.WriteFile(s.relative(test.Stored), written)
+	return s.write(s.relative(test.Stored), written, notes)
 }

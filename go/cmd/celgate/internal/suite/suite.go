@@ -31,8 +31,10 @@ type Suite struct {
 	Pods  bool   `json:"pods"`
 	Tests []Test `json:"-"`
 
-	files *files.FS
-	path  string
+	// variables are substituted in the files of objects.
+	variables manifests.Variables
+	files     *files.FS
+	path      string
 	// raw is the file as it was read.
 	raw []byte
 }

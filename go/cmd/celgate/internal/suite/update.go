@@ -4,12 +4,15 @@ import (
 	"bytes"
 	"cmp"
 	"fmt"
+	"io"
 	"slices"
 	"strings"
+
+	"github.com/celgate/celgate/go/cmd/celgate/internal/display"
 )
 
 // update writes the results of the last run into the suite file, for the tests whose expectations do not hold.
-func (s *Suite) update() error {
+func (s *Suite) update(notes io.Writer) error {
 	updates := map[int]fieldUpdates{}
 	for i := range s.Tests {
 		if test := &s.Tests[i]; test.problem == nil && len(test.failures()) > 0 {
@@ -29,7 +32,15 @@ func (s *Suite) update() error {
 	if bytes.Equal(written, s.raw) {
 		return nil
 	}
-	return s.files.WriteFile(s.path, written)
+	return s.write(s.path, written, notes)
+}
+
+func (s *Suite) write(name string, content []byte, notes io.Writer) error {
+	if err := s.files.WriteFile(name, content); err != nil {
+		return err
+	}
+	fmt.Fprintf(notes, "Wrote %s.\n", display.Printable(name))
+	return nil
 }
 
 // updates returns the fields that must change for the test to expect a result.

@@ -79,16 +79,21 @@ type clusterBuilder struct {
 	*deployment.Deployment
 	// built has the directories that were built for any cluster, and seen the Kustomizations of this one.
 	built map[string]bool
-	seen  map[[3]string]bool
+	seen  map[key]bool
 	// scanned is the number of entries that newKustomizations has looked at, and parts the number of builds.
 	scanned, parts int
 }
 
 func (l *layout) newBuilder(dir string, built map[string]bool) *clusterBuilder {
-	return &clusterBuilder{layout: l, Deployment: &deployment.Deployment{Name: dir, Deployer: Name}, built: built, seen: map[[3]string]bool{}}
+	return &clusterBuilder{layout: l, Deployment: &deployment.Deployment{Name: dir, Deployer: Name}, built: built, seen: map[key]bool{}}
 }
 
-func (b *clusterBuilder) isNew(k *kustomization) bool { return !b.seen[k.key()] }
+// isNew also recognizes a Kustomization after a parent's kustomization has given it a namespace.
+func (b *clusterBuilder) isNew(k *kustomization) bool {
+	asWritten := k.key()
+	asWritten.namespace = ""
+	return !b.seen[k.key()] && !b.seen[asWritten]
+}
 
 // newKustomizations returns the Kustomizations for this repository among the entries that were added since the last call.
 func (b *clusterBuilder) newKustomizations() (found []*kustomization) {

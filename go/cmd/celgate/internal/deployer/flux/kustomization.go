@@ -3,6 +3,7 @@ package flux
 import (
 	"cmp"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"maps"
 	"path/filepath"
@@ -40,8 +41,8 @@ type kustomization struct {
 	spec
 	manifests.Place
 	name, namespace string
-	// path is the directory's canonical path, if the source is this repository.
-	path string
+	// path is the directory's canonical path, if the source is the repository at root.
+	root, path string
 	// isPlain is true if the Kustomization is in a plain file, which no build uses.
 	isPlain bool
 }
@@ -53,21 +54,35 @@ func (l *layout) parse(d *manifests.Document) *kustomization {
 	}
 	k := &kustomization{Place: d.Place, name: d.Object.GetName(), namespace: d.Object.GetNamespace()}
 	encoded, err := json.Marshal(d.Object.Object["spec"])
-	if err != nil || json.Unmarshal(encoded, &k.spec) != nil || !strings.HasSuffix(k.SourceRef.Kind, "Repository") {
+	if err == nil {
+		err = json.Unmarshal(encoded, &k.spec)
+	}
+	if wrong, ok := errors.AsType[*json.UnmarshalTypeError](err); ok {
+		l.Repository.Warn(fmt.Sprintf("the Flux Kustomization at %s is not followed, as its field %s has the wrong type", d.Place, cmp.Or(wrong.Field, "spec")))
+	}
+	if err != nil || !strings.HasSuffix(k.SourceRef.Kind, "Repository") {
 		return nil
 	}
-	k.path = files.Canonical(filepath.Join(l.Settings.Root, k.Path))
+	k.root = l.Settings.Root
+	if !files.Within(k.root, files.Canonical(d.File)) { // several repositories are checked
+		k.root = l.Settings.RootOf(cmp.Or(d.BuiltFrom, d.File))
+	}
+	k.path = files.Canonical(filepath.Join(k.root, k.Path))
 	return k
 }
 
 // isForRepository reports whether a Kustomization, which may be nil, is for one of the checked directories. The root does
 // not count, as every repository has one.
 func (l *layout) isForRepository(k *kustomization) bool {
-	return k != nil && k.path != l.Settings.Root && l.Repository.DirName(k.path) != "" && !l.foreign[k.SourceRef]
+	return k != nil && k.path != k.root && l.Repository.DirName(k.path) != "" && !l.foreign[k.SourceRef]
 }
 
-// key identifies a Kustomization before and after a parent's kustomization has given it a namespace.
-func (k *kustomization) key() [3]string { return [3]string{k.path, k.name, k.TargetNamespace} }
+// key identifies a Kustomization. Files for different clusters may have one with the same name.
+type key struct{ file, namespace, name, path, targetNamespace string }
+
+func (k *kustomization) key() key {
+	return key{files.Canonical(k.File), k.namespace, k.name, k.path, k.TargetNamespace}
+}
 
 // changes returns how Flux edits the directory's kustomization. resources is the result of resourcesOf.
 func (k *kustomization) changes(resources []string) *kustomize.Changes {

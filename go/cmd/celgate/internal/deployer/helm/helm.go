@@ -8,11 +8,14 @@ import (
 	"os/exec"
 	"path/filepath"
 	"regexp"
+	"slices"
+	"strings"
 
 	"sigs.k8s.io/yaml"
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/deployer"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/deployment"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/display"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/files"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/manifests"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/repository"
@@ -42,7 +45,8 @@ type chart struct {
 
 // Find implements deployer.Deployer.
 func (Deployer) Find(w *deployer.Workspace) (plans []deployment.Plan) {
-	for _, c := range claimCharts(w.Repository) {
+	var unlisted []string
+	for _, c := range claimCharts(w.Repository, w.Settings.Charts) {
 		if metadata, _ := readMetadata(w.Settings.Files, c.file.Name); metadata.Type == "library" {
 			w.Repository.Claim(c.file, repository.Unused)
 			continue
@@ -51,10 +55,20 @@ func (Deployer) Find(w *deployer.Workspace) (plans []deployment.Plan) {
 			w.Repository.Claim(c.file, repository.NoHelm)
 			continue
 		}
-		for _, configured := range releasesOf(filepath.Dir(c.file.Name), w.Settings.Charts) {
+		dir := filepath.Dir(c.file.Name)
+		releases := releasesOf(dir, w.Settings.Charts)
+		if len(releases) == 0 {
+			releases = []settings.Chart{{Path: dir}}
+			unlisted = append(unlisted, dir)
+		}
+		for _, configured := range releases {
 			r := &release{Chart: configured, workspace: w, inputs: c.inputs}
 			plans = append(plans, r.build)
 		}
+	}
+	// The settings may be those of a protected checkout, in which a chart has another path.
+	if len(unlisted) > 0 && len(w.Settings.Charts) > 0 && w.Settings.HasNamedConfig() && !w.Existing {
+		w.Repository.Warn(fmt.Sprintf("%s does not list these charts, so they get their default values: %s", w.Settings.File, display.Names(unlisted)))
 	}
 	return plans
 }
@@ -66,8 +80,8 @@ var (
 	data = regexp.MustCompile(`^(ci|files|.*values.*\.(ya?ml|json))$`)
 )
 
-// claimCharts returns the charts that are not part of another.
-func claimCharts(r *repository.Repository) (charts []*chart) {
+// claimCharts returns the charts that are not part of another, and the subcharts that the user has named or configured.
+func claimCharts(r *repository.Repository, configured []settings.Chart) (charts []*chart) {
 	unclaimed := r.Unclaimed()
 	byDir := map[string]*chart{}
 	for _, file := range unclaimed {
@@ -86,8 +100,9 @@ func claimCharts(r *repository.Repository) (charts []*chart) {
 			r.Claim(file, repository.NoObjects)
 			r.ClaimIfManifest(file, repository.NotATemplate)
 		}
-		if owner != nil && owner.file == file {
-			charts = append(charts, owner)
+		dir := filepath.Dir(file.Path)
+		if own := byDir[dir]; own != nil && own.file == file && (own == owner || r.IsNamed(dir) || len(releasesOf(dir, configured)) > 0) {
+			charts = append(charts, own)
 		}
 	}
 	return charts
@@ -105,6 +120,9 @@ func ownerOf(path string, byDir map[string]*chart) (owner *chart, entry string) 
 	return owner, entry
 }
 
+// maxParsed is the size in bytes up to which a file of a chart is parsed outside a worker.
+const maxParsed = 256 << 10
+
 type chartMetadata struct{ Name, Type string }
 
 // readMetadata reads a ChartFile. It fails only for the syntax: helm reports other mistakes.
@@ -112,6 +130,9 @@ func readMetadata(fsys *files.FS, file string) (metadata chartMetadata, err erro
 	text, err := manifests.ReadText(fsys, file)
 	if err != nil {
 		return metadata, err
+	}
+	if len(text) > maxParsed {
+		return metadata, nil
 	}
 	if err := new(manifests.AliasLimit).Check(text); manifests.IsAliasLimit(err) {
 		return metadata, fmt.Errorf("%s: %w", file, err)
@@ -123,16 +144,13 @@ func readMetadata(fsys *files.FS, file string) (metadata chartMetadata, err erro
 	return metadata, nil
 }
 
-// releasesOf returns the configured releases of a chart, or one with its defaults.
+// releasesOf returns the configured releases of a chart.
 func releasesOf(dir string, configured []settings.Chart) (releases []settings.Chart) {
 	for _, release := range configured {
 		if files.Same(release.Path, dir) {
 			release.Path = dir
 			releases = append(releases, release)
 		}
-	}
-	if len(releases) == 0 {
-		return []settings.Chart{{Path: dir}}
 	}
 	return releases
 }
@@ -164,4 +182,12 @@ func (Deployer) Deploy(ctx context.Context, d *deployment.Deployment, target *de
 
 func isHook(d *manifests.Document) bool {
 	return d != nil && d.Object.GetAnnotations()["helm.sh/hook"] != ""
+}
+
+// isOnlyTest reports whether only `helm test` creates an object. helm's --skip-tests also drops hooks that have further events.
+func isOnlyTest(d *manifests.Document) bool {
+	isOther := func(event string) bool {
+		return !slices.Contains([]string{"test", "test-success"}, strings.ToLower(strings.TrimSpace(event)))
+	}
+	return isHook(d) && !slices.ContainsFunc(strings.Split(d.Object.GetAnnotations()["helm.sh/hook"], ","), isOther)
 }

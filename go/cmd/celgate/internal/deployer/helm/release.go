@@ -9,6 +9,7 @@ import (
 	"regexp"
 	"strings"
 	"syscall"
+	"text/template/parse"
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/cause"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/deployer"
@@ -44,6 +45,9 @@ func (r release) build(ctx context.Context, server deployment.Server) []*deploym
 	}
 	reader := manifests.Reader{Template: func(path string) string { return cmp.Or(templateIn(r.Path, path), r.chartFile()) }}
 	for document, err := range reader.Read(r.chartFile(), bytes.NewReader(output), nil) {
+		if isOnlyTest(document) {
+			continue
+		}
 		entry := deployment.NewEntry(document, err)
 		if err == nil {
 			document.BuiltFrom = d.Name
@@ -63,11 +67,11 @@ func (r *release) render(ctx context.Context, server deployment.Server) ([]byte,
 		return nil, err
 	}
 	for _, path := range append([]string{r.Path}, r.Values...) {
-		if err := checkLinks(fsys, path, map[string]bool{}); err != nil {
+		if err := checkLinks(fsys.WithReference(path), path, map[string]bool{}); err != nil {
 			return nil, err
 		}
 	}
-	args := []string{"template", "--include-crds", "--skip-tests", "--namespace=" + r.Namespace, "--kube-version=" + server.Version}
+	args := []string{"template", "--include-crds", "--namespace=" + r.Namespace, "--kube-version=" + server.Version}
 	for _, kind := range server.Kinds() { // as `helm install` discovers them
 		args = append(args, fmt.Sprintf("--api-versions=%s,%[1]s/%s", kind.GroupVersion(), kind.Kind))
 	}
@@ -125,7 +129,28 @@ func (r *release) failure(err error) *deployment.Failure {
 	case lacksValues.MatchString(failure.Text):
 		failure.Text += "\nGive it values under `charts` in celgate.yaml, or exclude it"
 	}
+	if failure.Needs != "" { // helm has not parsed the templates, and an exception for the download must not hide their mistakes
+		if err := r.parseTemplates(); err != nil {
+			return &deployment.Failure{Place: failure.Place, What: failure.What, Cause: cause.BuildFailed, Text: err.Error()}
+		}
+	}
 	return failure
+}
+
+func (r *release) parseTemplates() error {
+	dir := files.Canonical(r.Path)
+	for _, path := range r.inputs {
+		text, err := r.workspace.Settings.Files.ReadFile(path)
+		if err != nil || len(text) > maxParsed || !files.Within(filepath.Join(dir, "templates"), path) {
+			continue
+		}
+		tree := parse.New(filepath.Join(r.Path, files.Relative(dir, path)))
+		tree.Mode = parse.SkipFuncCheck
+		if _, err := tree.Parse(string(text), "", "", map[string]*parse.Tree{}); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // addOwnership adds what Helm adds to the objects of a release. Hooks and the files of crds/ are not part of it.
