@@ -40,7 +40,7 @@ func run(binary, dir, out string, rounds int) error {
 	var table strings.Builder
 	origin := measurement.NewOrigin()
 	fmt.Fprintf(&table, introduction, origin.Commit, origin.Date, origin.Machine, rounds)
-	fmt.Fprintln(&table, "| overlays | objects | Pods | policies | seconds, median (range) | memory of both processes, MB |\n| ---: | ---: | ---: | ---: | ---: | ---: |")
+	fmt.Fprintln(&table, "| overlays | objects | Pods | policies | seconds, median (range) | memory of all processes, MB |\n| ---: | ---: | ---: | ---: | ---: | ---: |")
 	for _, overlays := range []int{50, 500} {
 		repository := filepath.Join(dir, fmt.Sprint(overlays))
 		if err := writeRepository(repository, overlays); err != nil {

@@ -225,7 +225,9 @@ func (s *Summary) warnAboutExceptions() {
 			dir := files.Canonical(path)
 			return files.Within(dir, s.settings.Scope) || e.Path != "" && e.Files.OnlyWithin(dir)
 		}
-		if !s.used[e] && slices.ContainsFunc(s.settings.Paths, coversAll) {
+		if e.IsVoid() {
+			s.Warnings = append(s.Warnings, fmt.Sprintf("the exception at %s matches nothing, as it has no value for %s", e.Place, display.Names(e.Empty)))
+		} else if !s.used[e] && slices.ContainsFunc(s.settings.Paths, coversAll) {
 			unused = append(unused, fmt.Sprintf("%s (%q)", e.Place, display.Shorten(e.Reason, 40)))
 		}
 	}

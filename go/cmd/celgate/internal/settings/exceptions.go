@@ -29,8 +29,15 @@ type Exception struct {
 	// Path is a pattern for the object's file, kustomization or chart, and Files its parsed form.
 	Path  string         `json:"path"`
 	Files files.Patterns `json:"-"`
+	// Empty are the fields that are written without a value. Unlike a missing field, such a field does not match everything.
+	Empty []string `json:"-"`
 	// Place is where the exception is written.
 	Place manifests.Place `json:"-"`
+}
+
+// IsVoid reports whether an empty field keeps the exception from matching anything. An empty namespace matches cluster-scoped objects.
+func (e *Exception) IsVoid() bool {
+	return len(e.Empty) > 0 && !slices.Equal(e.Empty, []string{"namespace"})
 }
 
 // Exceptions are in the order of the file.
@@ -46,6 +53,9 @@ type Subject struct {
 // About returns the exceptions for a subject.
 func (all Exceptions) About(s Subject) Exceptions {
 	return all.where(func(e *Exception) bool {
+		if e.IsVoid() || len(e.Empty) > 0 && s.Namespace != "" {
+			return false
+		}
 		hasKind := e.Kind == "" || slices.ContainsFunc(s.Kinds, func(kind schema.GroupVersionKind) bool { return NamesKind(e.Kind, kind) })
 		return hasKind && matches(e.Namespace, s.Namespace) && matches(e.Name, s.Name) &&
 			(e.Path == "" || e.Files.Match(s.File) || s.BuiltFrom != "" && e.Files.Match(s.BuiltFrom))
@@ -116,7 +126,7 @@ func (f *file) parseException(e *Exception, node *yamlv3.Node) (err error) {
 	}
 	for _, name := range slices.Sorted(maps.Keys(fields)) {
 		if fields[name] == nil || fields[name] == "" {
-			return fmt.Errorf("%s is empty. Give it a value, or remove it to match everything", name)
+			e.Empty = append(e.Empty, name)
 		}
 	}
 	var causes []string
@@ -124,7 +134,7 @@ func (f *file) parseException(e *Exception, node *yamlv3.Node) (err error) {
 		causes = append(causes, string(description.Cause))
 	}
 	switch {
-	case len(fields) == 1:
+	case len(fields)-len(e.Empty) == 1:
 		return errors.New("it needs one of policy, cause, kind, namespace, name and path")
 	case e.Cause != "" && e.Policy != "":
 		return errors.New("it cannot have both a policy and a cause")

@@ -68,8 +68,8 @@ func TestSchemaAgreesWithRead(t *testing.T) {
 		format1: true, "strict: true": true, "variables: {A: 1.5}": true, "exceptions: [{cause: no-crd, reason: r}]": true, "kubernetes: 1.36": true,
 		"pod: true": false, "pods: 1": false, "failOn: error": false, "variables: {A: null}": false, "variables: {a-b: c}": false, "charts: [{}]": false,
 		"exceptions: [{cause: none, reason: r}]": false, "exceptions: [{cause: no-crd, policy: p, reason: r}]": false,
-		"exceptions: [{name: null, policy: p, reason: r}]": false, "exceptions: [{kind: '', policy: p, reason: r}]": false,
-		"exceptions: [{name: web}]": false, "exceptions: [{reason: all}]": false, "exceptions: [{reason: ' ', name: web}]": false,
+		"exceptions: [{name: '', reason: r}]": false,
+		"exceptions: [{name: web}]":           false, "exceptions: [{reason: all}]": false, "exceptions: [{reason: ' ', name: web}]": false,
 	} {
 		dir := t.TempDir()
 		for _, name := range []string{FileName, "Chart.yaml"} {
