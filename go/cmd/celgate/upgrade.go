@@ -9,7 +9,6 @@ import (
 	"github.com/celgate/celgate/go/cmd/celgate/internal/files"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/findings"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/kubeversion"
-	"github.com/celgate/celgate/go/cmd/celgate/internal/live"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/report"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/settings"
 )
@@ -44,10 +43,7 @@ The exit status is 0 if no decision changes, 1 if any does, and 2 if that cannot
 			case all && s.Namespace != "":
 				return errors.New("--namespace and --all-namespaces are mutually exclusive")
 			}
-			if err := resolve(command, s, args); err != nil {
-				return err
-			}
-			if err := options.chooseObjects(s, all); err != nil {
+			if err := options.resolve(command, s, args, all); err != nil {
 				return err
 			}
 			return writeChanges(command, s, options)
@@ -74,26 +70,26 @@ type upgradeOptions struct {
 	kinds     []string
 }
 
-// chooseObjects decides whether the objects are those of files or of the real cluster.
-func (o *upgradeOptions) chooseObjects(s *settings.Settings, allNamespaces bool) error {
-	namesCluster := s.IsLive() || s.Connection.IsSet()
-	hasPolicyFlag := len(s.Policies) > 0 && !s.IsFromFile("policies")
-	selectsObjects := allNamespaces || len(o.kinds) > 0
-	switch {
-	case len(s.Paths) > 0, hasPolicyFlag && !namesCluster:
-	case s.File != "" && !namesCluster && !selectsObjects:
+// resolve completes the settings, and decides whether the objects are those of files or of the real cluster.
+func (o *upgradeOptions) resolve(command *cobra.Command, s *settings.Settings, paths []string, allNamespaces bool) error {
+	hasPaths := len(paths) > 0 || command.Flags().Changed("filename")
+	hasFiles := hasPaths || len(s.Policies) > 0 || s.Snapshot != ""
+	namesCluster := s.IsLive() || s.Connection.IsSet() || !hasFiles && (allNamespaces || len(o.kinds) > 0)
+	o.ofCluster = !hasPaths && namesCluster
+	in := settings.Invocation{Flags: command.Flags(), Paths: paths, Stdin: command.InOrStdin(), Keys: keysOf["upgrade"]}
+	if o.ofCluster {
+		in.Keys = keysOf["audit"] // the cluster has its own version and objects
+	}
+	if err := s.Resolve(in); err != nil {
+		return err
+	}
+	if !hasFiles && !namesCluster && s.File != "" {
 		s.Paths = []string{files.Relative(files.Canonical("."), s.Scope)}
-	case s.Snapshot == "" || s.IsFromFile("snapshot"):
+	} else if !hasFiles {
 		o.ofCluster = true
 	}
 	if !o.ofCluster && len(o.kinds) > 0 {
 		return errors.New("--kinds selects objects of a cluster, and does not work with files")
-	}
-	if o.ofCluster && s.IsFromFile("namespace") {
-		s.Namespace = "" // it is a default for manifests, and no selection
-	}
-	if o.ofCluster && s.IsFromFile("policies") {
-		s.Policies = []string{live.Path} // those of the repository may not be deployed yet
 	}
 	if o.ofCluster || s.Connection.IsSet() && !s.IsLive() {
 		s.UseCluster()

@@ -60,7 +60,7 @@ func (u *upgradeRun) compareSuite(ctx context.Context, path string, used map[str
 	}
 	use(u.current.documents)
 	for i := range s.Tests {
-		r, err := s.Requests(&s.Tests[i])
+		r, err := s.Requests(&s.Tests[i], u.Settings.Variables)
 		use(slices.Concat(r.Objects, r.Old))
 		if err != nil {
 			u.comparison.AddUnknown(r.Place, s.Tests[i].Name, err.Error(), "")

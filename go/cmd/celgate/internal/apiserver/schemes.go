@@ -105,8 +105,18 @@ func KindsOf(group string) (kinds []schema.GroupVersionKind) {
 
 // schemasOf returns the schemas of Go types of a group, and those that they refer to.
 func schemasOf(group string, typeNames ...string) (map[string]*spec.Schema, error) {
-	return builder3.BuildOpenAPIDefinitionsForResources(typesOf(group).openAPI(), typeNames...)
+	building.Lock()
+	defer building.Unlock()
+	schemas, err := builder3.BuildOpenAPIDefinitionsForResources(typesOf(group).openAPI(), typeNames...)
+	for _, built := range schemas {
+		built.Extensions = maps.Clone(built.Extensions)
+	}
+	return schemas, err
 }
+
+// building is held while schemas are built. The builder writes to its configuration and to the extensions of the definitions,
+// which all servers share.
+var building sync.Mutex
 
 // typeConverter provides the schemas of built-in kinds for managedFields. It loads each schema lazily, because loading
 // all of them would dominate the run time.

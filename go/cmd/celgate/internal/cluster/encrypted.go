@@ -63,7 +63,8 @@ func (c *Cluster) addKnownPart(document *manifests.Document, object *unstructure
 
 // hiddenFromPlugins returns the encrypted values without which an object cannot be in force for others.
 func hiddenFromPlugins(kind string, unknown []unknownValue) []unknownValue {
-	if kind == "Namespace" || !slices.Contains(declaring, kind) {
+	// Of the last three, mostly the existence matters, and their other fields may well be secret.
+	if slices.Contains([]string{"Namespace", "ServiceAccount", "StorageClass", "IngressClass"}, kind) || !slices.Contains(declaring, kind) {
 		return nil
 	}
 	return slices.DeleteFunc(slices.Clone(unknown), func(u unknownValue) bool { return len(u.variables) > 0 || u.isIn("annotations") })

@@ -84,19 +84,41 @@ func reasonOf(v *cluster.Verdict) any {
 	return withoutObject(v, v.Message)
 }
 
-var word = regexp.MustCompile(`\w([\w.-]*\w)?`)
+var word = regexp.MustCompile(`[\pL\pN]([\pL\pN_.-]*[\pL\pN])?`)
 
-// withoutObject removes the object's name and namespace, and numbers, from a message. One expression can report several causes,
-// and only its message tells them apart.
+// withoutObject removes numbers, and the object's own values such as its name and images, from a message. One expression can
+// report several causes, and only the rest of its message tells them apart.
 func withoutObject(v *cluster.Verdict, message string) string {
-	return word.ReplaceAllStringFunc(message, func(found string) string {
+	own := map[string]bool{v.Name: true, v.Namespace: true}
+	if v.Entry.Document != nil {
+		addWords(own, v.Entry.Document.Object.Object)
+	}
+	rest := slices.DeleteFunc(word.FindAllString(message, -1), func(found string) bool {
 		_, notNumber := strconv.Atoi(found)
 		isGenerated := strings.HasSuffix(v.Name, "-") && strings.HasPrefix(found, v.Name)
-		if found == v.Name || found == v.Namespace || notNumber == nil || isGenerated {
-			return ""
-		}
-		return found
+		return own[found] || notNumber == nil || isGenerated
 	})
+	return strings.Join(rest, " ")
+}
+
+// addWords adds the words in the strings of a decoded JSON value, except for sentences.
+func addWords(words map[string]bool, value any) {
+	switch value := value.(type) {
+	case map[string]any:
+		for _, inner := range value {
+			addWords(words, inner)
+		}
+	case []any:
+		for _, element := range value {
+			addWords(words, element)
+		}
+	case string:
+		if !strings.ContainsAny(value, " \n") {
+			for _, found := range word.FindAllString(value, -1) {
+				words[found] = true
+			}
+		}
+	}
 }
 
 // Count is the number of objects or files that have something in common.

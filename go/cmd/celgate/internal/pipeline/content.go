@@ -2,6 +2,7 @@ package pipeline
 
 import (
 	"context"
+	"fmt"
 	"iter"
 	"path/filepath"
 	"slices"
@@ -87,6 +88,9 @@ func claimOwnFiles(s *settings.Settings, r *repository.Repository) {
 		if saved[file.Path] {
 			r.MarkUsed(file.Path)
 		}
+	}
+	if !files.IsDir(s.Scope) && len(s.Exclude)+len(s.Exceptions) > 0 {
+		r.Warn(fmt.Sprintf("the patterns in %s are relative to the directory %s, which this repository lacks", s.File, files.Relative(s.Root, s.Scope)))
 	}
 	if len(otherSettings) > 0 {
 		r.Warn("only the settings at or above the first path apply, so these are not used: " + display.Names(otherSettings))

@@ -52,6 +52,7 @@ func TestDeploymentsAreIndependentAndInOrder(t *testing.T) {
 	if err := errors.Join(txtar.Write(txtar.Parse([]byte(archive)), "."), s.Resolve(settings.Invocation{Flags: &pflag.FlagSet{}, Paths: []string{"."}})); err != nil {
 		t.Fatal(err)
 	}
+	s.Workers.Memory *= 64 // for the race detector
 	p := New(s, display.NewProgress(io.Discard, false))
 	defer p.Close()
 	for _, oneAtATime := range []bool{true, false} {

@@ -92,6 +92,7 @@ func (s *scanner) walk(dir, path string, rules ignoreRules) error {
 		return err
 	}
 	rules = s.rulesIn(path, rules)
+	first := len(s.entries)
 	for _, entry := range entries {
 		if entry.Name() == ".git" {
 			continue
@@ -101,7 +102,20 @@ func (s *scanner) walk(dir, path string, rules ignoreRules) error {
 			return err
 		}
 	}
+	s.restoreMarkers(path, s.entries[first:])
 	return nil
+}
+
+// restoreMarkers keeps the excluded or ignored markers of a directory unless all its files are skipped. Without a marker, the
+// others would be taken for plain manifests. A named directory may have nothing but a generated kustomization.
+func (s *scanner) restoreMarkers(dir string, below []*File) {
+	hasOthers := slices.ContainsFunc(below, func(file *File) bool { return file.skipped == "" })
+	for _, file := range below {
+		isNeeded := file.skipped == Excluded && hasOthers || file.skipped == Ignored && (hasOthers || s.named[dir])
+		if isNeeded && filepath.Dir(file.Path) == dir && slices.Contains(s.Markers, filepath.Base(file.Path)) {
+			file.skipped = ""
+		}
+	}
 }
 
 func (s *scanner) visit(file *File, entry fs.DirEntry, rules ignoreRules) error {

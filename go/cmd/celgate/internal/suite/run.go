@@ -57,16 +57,16 @@ func (r *Run) Suite(ctx context.Context, path string) error {
 	if err != nil {
 		return broken(err)
 	}
-	e, err := s.open(ctx, r.Pipeline)
+	clusters, err := s.open(ctx, r.Pipeline)
 	if err != nil {
 		return broken(err)
 	}
-	defer e.Close()
-	c := e.Cluster
+	defer clusters.close()
+	c := clusters.own
 	if r.Coverage != nil {
 		r.Coverage.addPolicies(c.Server().Policies())
 	}
-	summary := findings.NewSummary(e.settings)
+	summary := findings.NewSummary(c.settings)
 	for i := range s.Tests {
 		test := &s.Tests[i]
 		if r.Only != nil && !r.Only.MatchString(test.Name) {
@@ -76,7 +76,7 @@ func (r *Run) Suite(ctx context.Context, path string) error {
 			test.problem = test.checkPolicyExists(c.Server().Policies().Names())
 		}
 		if test.problem == nil {
-			test.objectResults, test.problem = s.run(ctx, c, r.Coverage, test)
+			test.objectResults, test.problem = clusters.run(ctx, s, r.Coverage, test)
 		}
 		for _, o := range test.objectResults {
 			// A test without a user means the default one.
@@ -91,7 +91,7 @@ func (r *Run) Suite(ctx context.Context, path string) error {
 		}
 	}
 	summary.EndDeployment("", c.Server().Policies(), c.Warnings())
-	summary.Finish(repository.Account{}, e.skipped)
+	summary.Finish(repository.Account{}, c.skipped)
 	r.writeNotes(s, summary)
 	if r.Update {
 		return s.update(r.Notes)
@@ -165,8 +165,8 @@ var fields = strings.NewReplacer("--with FILE", "`with`", "--complete", "`comple
 	"--as", "`user`", "--server-side", "`serverSide`", "--force-conflicts", "`forceConflicts`", "--operation=", "operation ")
 
 // run sends the requests of a test, one for each object.
-func (s *Suite) run(ctx context.Context, c *cluster.Cluster, coverage *Coverage, test *Test) ([]*objectResult, error) {
-	r, err := s.Requests(test)
+func (s *Suite) run(ctx context.Context, c *environment, coverage *Coverage, test *Test) ([]*objectResult, error) {
+	r, err := s.Requests(test, c.settings.Variables)
 	if err != nil {
 		return nil, err
 	}

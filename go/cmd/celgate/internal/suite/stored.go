@@ -14,6 +14,7 @@ import (
 	"github.com/celgate/celgate/go/cmd/celgate/internal/changes"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/files"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/manifests"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/secrets"
 )
 
@@ -85,8 +86,7 @@ func (s *Suite) writeStored(test *Test, notes io.Writer) error {
 	if !filepath.IsLocal(test.Stored) {
 		return fmt.Errorf("stored: %s is not written, as it is outside the suite's directory", test.Stored)
 	}
-	isStored := func(path string) bool { return files.Same(s.relative(path), s.relative(test.Stored)) }
-	if slices.ContainsFunc(slices.Concat(s.Policies, s.With, []string{filepath.Base(s.path)}), isStored) {
+	if s.wouldReplaceInput(test) {
 		return fmt.Errorf("stored: %s is not written, as it is an input of the suite", test.Stored)
 	}
 	existing, err := s.files.ReadFile(s.relative(test.Stored))
@@ -98,4 +98,15 @@ func (s *Suite) writeStored(test *Test, notes io.Writer) error {
 		return fmt.Errorf("stored: %s is not updated: %w. Delete it to have it written again", test.Stored, err)
 	}
 	return s.write(s.relative(test.Stored), written, notes)
+}
+
+// wouldReplaceInput reports whether a test's stored file is the suite, one of its named inputs, or a file with other policies.
+// It may be in a directory of inputs, as with `policies: [.]`.
+func (s *Suite) wouldReplaceInput(test *Test) bool {
+	isStored := func(path string) bool { return files.Same(s.relative(path), s.relative(test.Stored)) }
+	isOtherPolicy := func(d *manifests.Document) bool {
+		return cluster.IsPolicyOrBinding(d.Object) && !slices.ContainsFunc(test.objectResults, func(o *objectResult) bool { return o.Kind == d.Object.GetKind() })
+	}
+	existing, _ := s.read(test.Stored, nil) // it may not exist yet
+	return slices.ContainsFunc(slices.Concat(s.Policies, s.With, []string{filepath.Base(s.path)}), isStored) || slices.ContainsFunc(existing, isOtherPolicy)
 }

@@ -31,10 +31,8 @@ type Suite struct {
 	Pods  bool   `json:"pods"`
 	Tests []Test `json:"-"`
 
-	// variables are substituted in the files of objects.
-	variables manifests.Variables
-	files     *files.FS
-	path      string
+	files *files.FS
+	path  string
 	// raw is the file as it was read.
 	raw []byte
 }

@@ -92,7 +92,7 @@ func (scope *Scope) compare(r *request) {
 			continue
 		}
 		if e.Applied && !r.typical {
-			s.reached = true
+			scope.comparison.markReached(s)
 		}
 		if e.Foreign && !r.isSupplementary(s) {
 			c.addFallback(s)

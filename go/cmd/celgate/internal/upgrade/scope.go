@@ -83,6 +83,20 @@ func digestOf(parts ...any) (string, error) {
 	return fmt.Sprintf("%x", sha256.Sum256(text)), err
 }
 
+// markReached records that one of the user's objects has reached a policy. That also holds for the shared version of which a
+// deployment has only replaced a param.
+func (c *Comparison) markReached(s *subject) {
+	if s.reached {
+		return
+	}
+	s.reached = true
+	for _, other := range c.subjects {
+		if !s.shared && other.shared && other.definition == s.definition && !c.isCompletedElsewhere(other) {
+			other.reached = true
+		}
+	}
+}
+
 // isCompletedElsewhere reports whether a shared policy lacks a binding or params only because deployments supply them.
 func (c *Comparison) isCompletedElsewhere(s *subject) bool {
 	return s.shared && !s.reached && slices.ContainsFunc(c.subjects, func(other *subject) bool {

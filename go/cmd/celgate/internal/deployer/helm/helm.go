@@ -8,8 +8,6 @@ import (
 	"os/exec"
 	"path/filepath"
 	"regexp"
-	"slices"
-	"strings"
 
 	"sigs.k8s.io/yaml"
 
@@ -46,11 +44,7 @@ type chart struct {
 // Find implements deployer.Deployer.
 func (Deployer) Find(w *deployer.Workspace) (plans []deployment.Plan) {
 	var unlisted []string
-	for _, c := range claimCharts(w.Repository, w.Settings.Charts) {
-		if metadata, _ := readMetadata(w.Settings.Files, c.file.Name); metadata.Type == "library" {
-			w.Repository.Claim(c.file, repository.Unused)
-			continue
-		}
+	for _, c := range withoutLibraries(w, claimCharts(w.Repository, w.Settings.Charts)) {
 		if _, err := exec.LookPath("helm"); err != nil {
 			w.Repository.Claim(c.file, repository.NoHelm)
 			continue
@@ -71,6 +65,29 @@ func (Deployer) Find(w *deployer.Workspace) (plans []deployment.Plan) {
 		w.Repository.Warn(fmt.Sprintf("%s does not list these charts, so they get their default values: %s", w.Settings.File, display.Names(unlisted)))
 	}
 	return plans
+}
+
+// withoutLibraries removes the library charts. Those on which no chart depends are reported.
+func withoutLibraries(w *deployer.Workspace, charts []*chart) (installable []*chart) {
+	libraries := map[*chart]string{}
+	needed := map[string]bool{}
+	for _, c := range charts {
+		metadata, _ := readMetadata(w.Settings.Files, c.file.Name) // rendering reports the error
+		for _, dependency := range metadata.Dependencies {
+			needed[dependency.Name] = true
+		}
+		if metadata.Type == "library" {
+			libraries[c] = metadata.Name
+		} else {
+			installable = append(installable, c)
+		}
+	}
+	for c, name := range libraries {
+		if !needed[name] {
+			w.Repository.Claim(c.file, repository.Unused)
+		}
+	}
+	return installable
 }
 
 var (
@@ -123,7 +140,10 @@ func ownerOf(path string, byDir map[string]*chart) (owner *chart, entry string) 
 // maxParsed is the size in bytes up to which a file of a chart is parsed outside a worker.
 const maxParsed = 256 << 10
 
-type chartMetadata struct{ Name, Type string }
+type chartMetadata struct {
+	Name, Type   string
+	Dependencies []struct{ Name string }
+}
 
 // readMetadata reads a ChartFile. It fails only for the syntax: helm reports other mistakes.
 func readMetadata(fsys *files.FS, file string) (metadata chartMetadata, err error) {
@@ -182,12 +202,4 @@ func (Deployer) Deploy(ctx context.Context, d *deployment.Deployment, target *de
 
 func isHook(d *manifests.Document) bool {
 	return d != nil && d.Object.GetAnnotations()["helm.sh/hook"] != ""
-}
-
-// isOnlyTest reports whether only `helm test` creates an object. helm's --skip-tests also drops hooks that have further events.
-func isOnlyTest(d *manifests.Document) bool {
-	isOther := func(event string) bool {
-		return !slices.Contains([]string{"test", "test-success"}, strings.ToLower(strings.TrimSpace(event)))
-	}
-	return isHook(d) && !slices.ContainsFunc(strings.Split(d.Object.GetAnnotations()["helm.sh/hook"], ","), isOther)
 }

@@ -1,13 +1,17 @@
 package helm
 
 import (
+	"bytes"
 	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"os/exec"
 	"regexp"
+	"slices"
 	"strings"
+
+	"sigs.k8s.io/yaml"
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/files"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/manifests"
@@ -30,7 +34,7 @@ func runHelm(ctx context.Context, args *[]string) (*[]byte, error) {
 	case stdout.full:
 		return nil, fmt.Errorf("helm prints more than %d MiB, which is the limit", files.MaxSize>>20)
 	case err == nil:
-		return &stdout.text, nil
+		return new(withoutTests(stdout.text)), nil
 	case outOfMemory.Match(stderr.text):
 		return nil, errors.New("helm needs more memory than the limit. --worker-memory raises it")
 	}
@@ -38,6 +42,31 @@ func runHelm(ctx context.Context, args *[]string) (*[]byte, error) {
 	_, message, _ := strings.Cut(text, "Error: ")
 	firstLine, _, _ := strings.Cut(text, "\n")
 	return nil, errors.New("helm: " + manifests.WithoutValues(strings.TrimSpace(cmp.Or(message, firstLine, err.Error()))))
+}
+
+// withoutTests removes the documents that only `helm test` creates. --skip-tests would also remove hooks that have further events.
+func withoutTests(output []byte) []byte {
+	const separator = "\n---\n"
+	documents := bytes.Split(output, []byte(separator))
+	for i, document := range documents {
+		if isOnlyTest(document) {
+			documents[i] = nil
+		}
+	}
+	return bytes.Join(documents, []byte(separator))
+}
+
+func isOnlyTest(document []byte) bool {
+	var head struct {
+		Metadata struct{ Annotations map[string]string }
+	}
+	if !bytes.Contains(document, []byte("helm.sh/hook")) || bytes.Contains(document, []byte("\n---")) || yaml.Unmarshal(document, &head) != nil {
+		return false
+	}
+	isOther := func(event string) bool {
+		return !slices.Contains([]string{"test", "test-success"}, strings.ToLower(strings.TrimSpace(event)))
+	}
+	return !slices.ContainsFunc(strings.Split(head.Metadata.Annotations["helm.sh/hook"], ","), isOther)
 }
 
 type limitedBuffer struct {

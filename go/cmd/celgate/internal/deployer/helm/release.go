@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"syscall"
 	"text/template/parse"
@@ -45,9 +46,6 @@ func (r release) build(ctx context.Context, server deployment.Server) []*deploym
 	}
 	reader := manifests.Reader{Template: func(path string) string { return cmp.Or(templateIn(r.Path, path), r.chartFile()) }}
 	for document, err := range reader.Read(r.chartFile(), bytes.NewReader(output), nil) {
-		if isOnlyTest(document) {
-			continue
-		}
 		entry := deployment.NewEntry(document, err)
 		if err == nil {
 			document.BuiltFrom = d.Name
@@ -139,7 +137,12 @@ func (r *release) failure(err error) *deployment.Failure {
 
 func (r *release) parseTemplates() error {
 	dir := files.Canonical(r.Path)
-	for _, path := range r.inputs {
+	paths := slices.Clone(r.inputs)
+	entries, _ := r.workspace.Settings.Files.ReadDir(filepath.Join(dir, "templates")) // for helpers and notes, if there are any
+	for _, entry := range entries {
+		paths = append(paths, filepath.Join(dir, "templates", entry.Name()))
+	}
+	for _, path := range paths {
 		text, err := r.workspace.Settings.Files.ReadFile(path)
 		if err != nil || len(text) > maxParsed || !files.Within(filepath.Join(dir, "templates"), path) {
 			continue
