@@ -141,7 +141,7 @@ func (typeConverter) ObjectToTyped(object runtime.Object, options ...typed.Valid
 		if converter, err = managedfields.NewTypeConverter(schemas, false); err != nil {
 			return nil, err
 		}
-		converters.Store(kind, converter)
+		converter, _ = converters.LoadOrStore(kind, converter) // values of two converters cannot be compared
 	}
 	return converter.(managedfields.TypeConverter).ObjectToTyped(object, options...)
 }
