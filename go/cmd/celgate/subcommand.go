@@ -37,7 +37,7 @@ var keysOf = map[string][]string{
 	"explain": settings.KeysExcept("failOn", "strict", "exceptions"),
 	"upgrade": settings.KeysExcept("failOn", "strict", "exceptions", "pods"),
 	// Policies and test data are often excluded from check, so exclude is not for test and lint.
-	"test": append([]string{"kubernetes", "policies", "with", "snapshot", "complete", "namespace", "skipUnknown", "skipKinds"}, settings.BuildKeys...),
+	"test": append([]string{"kubernetes", "policies", "with", "snapshot", "crds", "complete", "namespace", "skipUnknown", "skipKinds"}, settings.BuildKeys...),
 	"lint": append([]string{"kubernetes", "with", "snapshot"}, settings.BuildKeys...),
 	// These two are about a real cluster, so they take its version.
 	"audit":    settings.BuildKeys,

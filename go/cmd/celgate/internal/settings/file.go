@@ -27,33 +27,37 @@ var FileNames = []string{FileName, "celgate.yml"}
 
 // file is the content of celgate.yaml.
 type file struct {
-	Kubernetes     json.RawMessage `json:"kubernetes"`
-	Policies       []string        `json:"policies"`
-	With           []string        `json:"with"`
-	Snapshot       string          `json:"snapshot"`
-	Complete       bool            `json:"complete"`
-	Namespace      string          `json:"namespace"`
-	ServerSide     bool            `json:"serverSide"`
-	ForceConflicts bool            `json:"forceConflicts"`
-	Pods           bool            `json:"pods"`
-	FailOn         string          `json:"failOn"`
-	Strict         bool            `json:"strict"`
-	SkipUnknown    bool            `json:"skipUnknown"`
-	SkipKinds      []string        `json:"skipKinds"`
-	Exclude        []string        `json:"exclude"`
-	LoadRestrictor string          `json:"loadRestrictor"`
-	Variables      map[string]any  `json:"variables"`
-	Charts         []Chart         `json:"charts"`
-	Exceptions     Exceptions      `json:"exceptions"`
+	Kubernetes     json.RawMessage   `json:"kubernetes"`
+	Policies       []string          `json:"policies"`
+	With           []string          `json:"with"`
+	Snapshot       string            `json:"snapshot"`
+	Complete       bool              `json:"complete"`
+	Namespace      string            `json:"namespace"`
+	ServerSide     bool              `json:"serverSide"`
+	ForceConflicts bool              `json:"forceConflicts"`
+	Pods           bool              `json:"pods"`
+	FailOn         string            `json:"failOn"`
+	Strict         bool              `json:"strict"`
+	SkipUnknown    bool              `json:"skipUnknown"`
+	SkipKinds      []string          `json:"skipKinds"`
+	Exclude        []string          `json:"exclude"`
+	LoadRestrictor string            `json:"loadRestrictor"`
+	Variables      map[string]any    `json:"variables"`
+	Charts         []Chart           `json:"charts"`
+	HelmClientSide bool              `json:"helmClientSide"`
+	CRDs           []json.RawMessage `json:"crds"`
+	Exceptions     Exceptions        `json:"exceptions"`
 
 	// name is the file's name, and scope the canonical directory that it describes.
 	name, scope string
 	// written has the values as they are written. Conversion to JSON changes scalars such as 1.10, 010 and yes.
 	written map[string]yamlv3.Node
 
-	version   kubeversion.Minor
-	excluded  files.Patterns
-	variables manifests.Variables
+	version     kubeversion.Minor
+	versionText string
+	definitions []Definitions
+	excluded    files.Patterns
+	variables   manifests.Variables
 }
 
 // In returns the file with settings in a directory, or "". A broken symlink counts, so that reading it fails.
@@ -102,7 +106,7 @@ func (f *file) parse(text []byte) error {
 	if err := yamlv3.Unmarshal(text, &f.written); err != nil {
 		return err
 	}
-	return errors.Join(f.checkChoices(), f.parseVersion(), f.parseExclude(), f.parseVariables(), f.parseCharts(), f.parseExceptions())
+	return errors.Join(f.checkChoices(), f.parseVersion(), f.parseExclude(), f.parseVariables(), f.parseCharts(), f.parseDefinitions(), f.parseExceptions())
 }
 
 func (f *file) has(key string) bool {
@@ -185,6 +189,7 @@ func (f *file) parseVersion() error {
 	if f.decode("kubernetes", &text) != nil {
 		text = string(f.Kubernetes)
 	}
+	f.versionText = text
 	if err := (*Version)(&f.version).Set(text); err != nil {
 		return fmt.Errorf("kubernetes is %s: %w", text, err)
 	}
@@ -217,28 +222,6 @@ func (f *file) parseVariables() error {
 			return fmt.Errorf("variables.%s must be a string. Put the value in quotes", name)
 		}
 		f.variables[name] = *value
-	}
-	return nil
-}
-
-func (f *file) parseCharts() error {
-	for i := range f.Charts {
-		chart := &f.Charts[i]
-		if chart.Path == "" || !files.Exists(filepath.Join(f.checked(chart.Path), "Chart.yaml")) {
-			return fmt.Errorf("charts[%d].path is %q, but must be a directory with a Chart.yaml", i, chart.Path)
-		}
-		if own := f.path(chart.Path); !files.Same(own, f.checked(chart.Path)) && files.Exists(own) {
-			// The protected checkout's copy of the chart may have the policies.
-			f.Charts = append(f.Charts, Chart{own, chart.Release, chart.Namespace, f.existing(chart.Values)})
-			chart = &f.Charts[i]
-		}
-		chart.Path = f.checked(chart.Path)
-		for j, values := range chart.Values {
-			chart.Values[j] = f.checked(values)
-			if !files.Exists(chart.Values[j]) || files.IsDir(chart.Values[j]) {
-				return fmt.Errorf("charts[%d].values: there is no file %s. Paths are relative to %s", i, values, FileName)
-			}
-		}
 	}
 	return nil
 }

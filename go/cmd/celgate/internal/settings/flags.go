@@ -20,7 +20,7 @@ type arguments struct {
 
 // AddVersionFlag adds --kubernetes.
 func (s *Settings) AddVersionFlag(flags *pflag.FlagSet) {
-	flags.Var((*Version)(&s.Kubernetes), "kubernetes", fmt.Sprintf(
+	flags.Var(versionWithText{(*Version)(&s.Kubernetes), &s.KubernetesText}, "kubernetes", fmt.Sprintf(
 		"Version of Kubernetes to answer as, from %s to %s. Defaults to that of %s, then of the snapshot or the cluster, then to the one in --version",
 		kubeversion.Oldest, kubeversion.Newest, FileName))
 }
@@ -80,6 +80,7 @@ func (s *Settings) addRequestFlags(flags *pflag.FlagSet) {
 		"How to send objects: apply, create or delete (like the kubectl commands), update (without apply's annotation), or connect")
 	flags.BoolVar(&request.ServerSide, "server-side", false, "Use server-side apply, as Flux and Argo CD can")
 	flags.BoolVar(&request.ForceConflicts, "force-conflicts", false, "With --server-side, take ownership of fields from other field managers")
+	flags.BoolVar(&s.HelmClientSide, "helm-client-side", false, "Install and upgrade charts with client-side apply, as for releases that Helm 3 has installed")
 	flags.StringVar(&request.FieldManager, "field-manager", "", "Name of the manager used to track field ownership. Defaults to kubectl's")
 	flags.StringArrayVar(&s.Old, "old", nil, "File with the old version of the objects. They are then checked as updates")
 	flags.StringVar(&request.Subresource, "subresource", "", "Subresource to send the request to, such as status or 'exec?command=sh'")
@@ -130,6 +131,18 @@ func (v *Version) String() string {
 
 // Type implements pflag.Value.
 func (*Version) Type() string { return "version" }
+
+// versionWithText is a Version that also keeps its text, with the patch version.
+type versionWithText struct {
+	*Version
+	text *string
+}
+
+// Set implements pflag.Value.
+func (v versionWithText) Set(text string) error {
+	*v.text = text
+	return v.Version.Set(text)
+}
 
 // memory is a flag for a number of bytes.
 type memory int64

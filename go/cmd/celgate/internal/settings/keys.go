@@ -15,10 +15,11 @@ type Key struct {
 
 // Keys are applied in this order.
 var Keys = []Key{
-	{"kubernetes", "kubernetes", func(s *Settings, f *file) { s.Kubernetes = cmp.Or(s.Kubernetes, f.version) }},
+	{"kubernetes", "kubernetes", applyVersion},
 	{"policies", "policies", func(s *Settings, f *file) { s.Policies = f.existing(f.Policies) }},
 	{"with", "with", func(s *Settings, f *file) { s.With = f.existing(f.With) }},
 	{"snapshot", "snapshot", applySnapshot},
+	{"crds", "", func(s *Settings, f *file) { s.CRDs = f.definitions }},
 	{"complete", "complete", func(s *Settings, f *file) { s.Complete = f.Complete }},
 	{"namespace", "namespace", func(s *Settings, f *file) { s.Namespace = f.Namespace }},
 	{"serverSide", "server-side", func(s *Settings, f *file) { s.Request.ServerSide = f.ServerSide && s.Request.Operation == Apply }},
@@ -32,6 +33,7 @@ var Keys = []Key{
 	{"loadRestrictor", "", func(s *Settings, f *file) { s.Kustomize.LoadAnywhere = f.LoadRestrictor == "none" }},
 	{"variables", "", func(s *Settings, f *file) { s.Variables = f.variables }},
 	{"charts", "", func(s *Settings, f *file) { s.Charts = f.Charts }},
+	{"helmClientSide", "helm-client-side", func(s *Settings, f *file) { s.HelmClientSide = f.HelmClientSide }},
 	{"exceptions", "", func(s *Settings, f *file) { s.Exceptions = f.Exceptions }},
 }
 
@@ -46,6 +48,13 @@ func KeysExcept(names ...string) (others []string) {
 		}
 	}
 	return others
+}
+
+func applyVersion(s *Settings, f *file) {
+	if s.Kubernetes == 0 {
+		s.Kubernetes = f.version
+		s.KubernetesText = f.versionText
+	}
 }
 
 // applySnapshot lets `-p cluster` replace the snapshot.

@@ -30,18 +30,21 @@ type Settings struct {
 	NoIgnore bool
 
 	// How they are built: manifests/variables.go, deployer/helm, kustomize/build.go, worker.
-	Variables manifests.Variables
-	Charts    []Chart
-	Kustomize Kustomize
-	Workers   worker.Limits
+	Variables      manifests.Variables
+	Charts         []Chart
+	HelmClientSide bool
+	Kustomize      Kustomize
+	Workers        worker.Limits
 
 	// What exists before anything is deployed: pipeline/existing.go. The paths may be live.Path for the real cluster.
 	Policies, With, Old []string
 	Snapshot            string
+	CRDs                []Definitions
 	// NeedsCluster is true if the subcommand always reads the real cluster, so that live.Path cannot mean a directory.
 	NeedsCluster bool
-	// Kubernetes is 0 unless it is chosen: kubeversion.
-	Kubernetes kubeversion.Minor
+	// Kubernetes is 0 unless it is chosen: kubeversion. KubernetesText is that choice as it is written, which charts see.
+	Kubernetes     kubeversion.Minor
+	KubernetesText string
 	Cluster
 	// How objects are sent: the packages in deployer, and cluster/request.go.
 	Request Request
@@ -113,14 +116,6 @@ type Kustomize struct {
 	Remote, Plugins, Helm bool
 	// LoadAnywhere lets a kustomization read files outside its directory, but within the repository.
 	LoadAnywhere bool
-}
-
-// Chart is a release of a chart. Several may have the same path.
-type Chart struct {
-	Path      string   `json:"path"`
-	Release   string   `json:"release"`
-	Namespace string   `json:"namespace"`
-	Values    []string `json:"values"`
 }
 
 // The values of FailOn.
