@@ -3,51 +3,156 @@ package charts
 
 import (
 	"bytes"
+	"cmp"
+	"errors"
 	"fmt"
 	"path/filepath"
 	"slices"
 
+	"helm.sh/helm/v4/pkg/chart/loader/archive"
 	chart "helm.sh/helm/v4/pkg/chart/v2"
 	"helm.sh/helm/v4/pkg/chart/v2/loader"
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/files"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/remote"
 )
 
 // Source says where a chart and its values are. It can be sent to a worker.
 type Source struct {
-	// Dir is the directory of a local chart.
-	Dir string
+	// Dir is the directory of a local chart. If it is empty, the chart is Remote.
+	Dir    string
+	Remote remote.Reference
 	// Values are files. Later ones override earlier ones.
 	Values []string
-	// Readable are the paths that symlinks may reach.
-	Readable []string
+	// Readable are the paths that symlinks and file:// dependencies may reach.
+	Readable  []string
+	Downloads remote.Store
 }
 
 // Loaded is a chart that is ready for one of Helm's actions, which changes it.
 type Loaded struct {
+	// Chart lacks the dependencies that are not downloaded. It is nil if it is not downloaded itself.
 	Chart  *chart.Chart
 	Values map[string]any
-	// Missing describes each dependency that is not downloaded. Chart lacks these. It is nil if it is missing itself.
-	Missing []string
+	// Missing describes each chart that is not downloaded, as in "chart redis 1.2.3 from URL". Requests ask for them.
+	Missing  []string
+	Requests []remote.Request
+	// Used has the canonical paths of the local files that were loaded, including those with values.
+	Used []string
 }
 
 // Load reads a chart and its values.
 func (s Source) Load() (loaded *Loaded, err error) {
 	fsys := files.New(s.Readable...)
-	if err := checkLinks(fsys.WithReference(s.Dir), s.Dir, map[string]bool{}); err != nil {
-		return nil, err
-	}
+	l := &Loader{Downloads: s.Downloads}
 	loaded = &Loaded{}
-	if loaded.Chart, err = loader.LoadDir(s.Dir); err != nil {
+	if s.Dir == "" {
+		loaded.Chart, err = l.LoadRemote(s.Remote)
+	} else {
+		l.Files = Local{fsys.WithReference(s.Dir)}
+		loaded.Chart, err = l.LoadDir(s.Dir)
+	}
+	if err != nil {
 		return nil, err
 	}
-	for _, dependency := range loaded.Chart.Metadata.Dependencies {
-		if !slices.ContainsFunc(loaded.Chart.Dependencies(), func(c *chart.Chart) bool { return c.Name() == dependency.Name }) {
-			loaded.Missing = append(loaded.Missing, dependency.Name)
-		}
+	loaded.Requests = l.Missing
+	for _, request := range l.Missing {
+		loaded.Missing = append(loaded.Missing, request.String())
+	}
+	for _, name := range slices.Concat(l.Read, s.Values) {
+		loaded.Used = append(loaded.Used, files.Canonical(name))
 	}
 	loaded.Values, err = readValues(fsys, s.Values)
 	return loaded, err
+}
+
+// Loader loads charts with their dependencies.
+type Loader struct {
+	Files     Files
+	Downloads remote.Store
+	// Missing collects the charts that are not downloaded, and Read the names of the files.
+	Missing []remote.Request
+	Read    []string
+
+	// loading has the canonical directories of the charts that wait for a dependency.
+	loading []string
+}
+
+// LoadDir loads a chart as Helm would after `helm dependency build`.
+func (l *Loader) LoadDir(dir string) (*chart.Chart, error) {
+	if slices.Contains(l.loading, files.Canonical(dir)) {
+		return nil, fmt.Errorf("the chart in %s depends on itself", dir)
+	}
+	l.loading = append(l.loading, files.Canonical(dir))
+	defer func() { l.loading = l.loading[:len(l.loading)-1] }()
+	content, err := readDirectory(l.Files, dir)
+	if err != nil {
+		return nil, err
+	}
+	for _, file := range content {
+		l.Read = append(l.Read, filepath.Join(dir, file.Name))
+	}
+	c, err := loadFiles(content)
+	if err != nil {
+		return nil, err
+	}
+	return c, l.addDependencies(c, dir)
+}
+
+// LoadRemote loads a chart from the cache. It returns nil if the chart is not downloaded.
+func (l *Loader) LoadRemote(r remote.Reference) (*chart.Chart, error) {
+	c, err := l.loadArchive(r)
+	if c == nil {
+		return nil, err
+	}
+	for _, d := range c.Metadata.Dependencies {
+		if !slices.ContainsFunc(c.Dependencies(), func(subchart *chart.Chart) bool { return subchart.Name() == d.Name }) {
+			return nil, fmt.Errorf("%s was packaged without its dependency %s, so Helm cannot install it", r, d.Name)
+		}
+	}
+	return c, nil
+}
+
+func (l *Loader) loadArchive(r remote.Reference) (*chart.Chart, error) {
+	packed, err := l.Downloads.Read(r)
+	if errors.Is(err, remote.ErrMissing) {
+		if request := (remote.Request{Reference: r}); !slices.Contains(l.Missing, request) {
+			l.Missing = append(l.Missing, request)
+		}
+		return nil, nil
+	}
+	if err != nil {
+		return nil, err
+	}
+	content, err := archive.LoadArchiveFiles(bytes.NewReader(packed))
+	if err != nil {
+		return nil, fmt.Errorf("%s: %w", r, err)
+	}
+	return loadFiles(content)
+}
+
+func loadFiles(content []*archive.BufferedFile) (*chart.Chart, error) {
+	c, err := loader.LoadFiles(content)
+	if err != nil {
+		return nil, err
+	}
+	if version := c.Metadata.APIVersion; version != chart.APIVersionV1 && version != chart.APIVersionV2 {
+		return nil, fmt.Errorf("unsupported chart version: the apiVersion of %s is %q, but must be v1 or v2", c.Name(), version)
+	}
+	sortSubcharts(c)
+	return c, nil
+}
+
+// sortSubcharts replaces the random order in which Helm loads subcharts.
+func sortSubcharts(c *chart.Chart) {
+	c.SetDependencies(slices.SortedFunc(slices.Values(c.Dependencies()), compareCharts)...)
+	for _, subchart := range c.Dependencies() {
+		sortSubcharts(subchart)
+	}
+}
+
+func compareCharts(a, b *chart.Chart) int {
+	return cmp.Or(cmp.Compare(a.Name(), b.Name()), cmp.Compare(a.Metadata.Version, b.Metadata.Version))
 }
 
 // readValues merges files as `helm --values` does. Helm's own function would also read URLs and stdin.
@@ -65,28 +170,4 @@ func readValues(fsys *files.FS, names []string) (map[string]any, error) {
 		merged = loader.MergeMaps(merged, values)
 	}
 	return merged, nil
-}
-
-// checkLinks fails if a symlink at or below a path leads out of the repository. Helm would follow it.
-func checkLinks(fsys *files.FS, path string, seen map[string]bool) error {
-	if !fsys.Contains(path) {
-		return &files.Error{Name: path, Err: files.ErrOutside}
-	}
-	if !files.IsDir(path) || seen[files.Canonical(path)] {
-		return nil
-	}
-	seen[files.Canonical(path)] = true
-	entries, err := fsys.ReadDir(path)
-	if err != nil {
-		return err
-	}
-	for _, entry := range entries {
-		if entry.Type().IsRegular() {
-			continue
-		}
-		if err := checkLinks(fsys, filepath.Join(path, entry.Name()), seen); err != nil {
-			return err
-		}
-	}
-	return nil
 }

@@ -11,6 +11,7 @@ import (
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/cause"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/manifests"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/remote"
 )
 
 // Deployment has objects that are deployed together.
@@ -49,6 +50,8 @@ type Failure struct {
 	Text  string
 	// Needs is the flag or command that is missing, or "" if the files have a mistake.
 	Needs string
+	// Downloads are what `celgate pull` has to get for it.
+	Downloads []remote.Request
 }
 
 func (f *Failure) Error() string { return f.Place.String() + ": " + f.Message() }

@@ -71,9 +71,11 @@ func In(dir string) string {
 }
 
 // Find returns the closest file with settings at or above a directory, within its git checkout, or "".
-func Find(dir string) string {
+func Find(dir string) string { return findAbove(dir, In) }
+
+func findAbove(dir string, fileIn func(dir string) string) string {
 	for ; ; dir = filepath.Join(dir, "..") {
-		if file := In(dir); file != "" {
+		if file := fileIn(dir); file != "" {
 			return file
 		}
 		if path := files.Canonical(dir); files.Exists(filepath.Join(dir, ".git")) || filepath.Dir(path) == path || !filepath.IsAbs(path) {

@@ -40,6 +40,9 @@ func (s *Settings) Resolve(in Invocation) error {
 			return err
 		}
 	}
+	if err := s.readLock(); err != nil {
+		return err
+	}
 	if in.Flags.Changed("exclude") {
 		patterns, err := files.ParsePatterns(s.arguments.exclude, append([]string{"."}, s.Paths...)...)
 		if err != nil {

@@ -13,6 +13,7 @@ import (
 	"github.com/celgate/celgate/go/cmd/celgate/internal/kubeversion"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/live"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/manifests"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/remote"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/worker"
 )
 
@@ -35,6 +36,9 @@ type Settings struct {
 	HelmClientSide bool
 	Kustomize      Kustomize
 	Workers        worker.Limits
+	// LockFile need not exist. Downloads has its entries: charts/load.go and kustomize/remote.go.
+	LockFile  string
+	Downloads remote.Store
 
 	// What exists before anything is deployed: pipeline/existing.go. The paths may be live.Path for the real cluster.
 	Policies, With, Old []string

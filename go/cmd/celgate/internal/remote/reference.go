@@ -1,0 +1,63 @@
+// Package remote names what a repository needs from elsewhere, and reads it from the cache. It never uses the network:
+// package download fills the cache.
+package remote
+
+import (
+	"regexp"
+	"strings"
+)
+
+// Kind says how a reference is downloaded.
+type Kind string
+
+// The kinds. Their names appear in the lock file.
+const (
+	Chart Kind = "chart"
+	File  Kind = "file"
+	Git   Kind = "git"
+)
+
+// Reference is something to download, as the repository asks for it.
+type Reference struct {
+	Kind Kind `json:"kind" yaml:"kind"`
+	// URL is that of a file, a git repository or a chart repository. The last may also be an alias such as @stable.
+	URL   string `json:"url" yaml:"url"`
+	Chart string `json:"chart,omitempty" yaml:"chart,omitempty"`
+	// Version is a chart's version or range, or a git ref. It is empty for the latest.
+	Version        string `json:"version,omitempty" yaml:"version,omitempty"`
+	SkipSubmodules bool   `json:"skipSubmodules,omitempty" yaml:"skipSubmodules,omitempty"`
+}
+
+// ChartReference returns the reference to a chart in an HTTP repository or an OCI registry.
+func ChartReference(repository, name, version string) Reference {
+	return Reference{Kind: Chart, URL: strings.TrimRight(repository, "/"), Chart: name, Version: version}
+}
+
+// Redacted returns the reference as the lock file has it, without credentials.
+func (r Reference) Redacted() Reference {
+	r.URL = Redact(r.URL)
+	return r
+}
+
+func (r Reference) String() string {
+	switch {
+	case r.Kind == Chart:
+		return strings.TrimSpace("chart "+r.Chart+" "+r.Version) + " from " + Redact(r.URL)
+	case r.Version != "":
+		return Redact(r.URL) + " at " + r.Version
+	}
+	return Redact(r.URL)
+}
+
+// Request asks for a download.
+type Request struct {
+	Reference
+	// Fallback is the git repository to use if Reference turns out to be no file with manifests. Some URLs in
+	// kustomizations can mean either.
+	Fallback Reference `json:",omitzero"`
+}
+
+var credentials = regexp.MustCompile(`(//)[^/\s]*@|(?i:([?&][\w-]*(?:token|sig|signature|password|secret|credential|api_?key)=))[^&\s"']*`)
+
+// Redact removes the users, passwords and tokens from the URLs in a text.
+func Redact(text string) string { return credentials.ReplaceAllString(text, "$1$2") }

@@ -1,0 +1,46 @@
+package settings
+
+import (
+	"cmp"
+	"path/filepath"
+
+	"github.com/celgate/celgate/go/cmd/celgate/internal/charts"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/files"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/remote"
+)
+
+// ChartSource returns what a worker needs to load the chart and the values of a release.
+func (s *Settings) ChartSource(c Chart) charts.Source {
+	source := charts.Source{Dir: c.Path, Values: c.Values, Readable: s.Files.Allowed(), Downloads: s.Downloads}
+	if c.Path == "" {
+		source.Remote = remote.ChartReference(c.Repository, c.Name, c.Version)
+	}
+	return source
+}
+
+// ReadDownload returns a file from the cache. The error wraps remote.ErrMissing if it is not pulled.
+func (s *Settings) ReadDownload(url string) ([]byte, error) {
+	return s.Downloads.Read(remote.Reference{Kind: remote.File, URL: url})
+}
+
+// readLock finds and reads the lock file. It is beside celgate.yaml, so that a pull request cannot choose the versions for
+// the settings of a protected checkout.
+func (s *Settings) readLock() (err error) {
+	if s.File != "" && !s.Files.IsPipe(s.File) {
+		s.LockFile = filepath.Join(filepath.Dir(s.File), remote.LockName)
+	} else {
+		inRoot := files.Relative(files.Canonical("."), filepath.Join(s.Root, remote.LockName))
+		s.LockFile = cmp.Or(findAbove(s.startDir(), lockIn), inRoot)
+	}
+	s.Downloads.Cache = remote.DefaultCache()
+	s.Downloads.Lock, err = remote.ReadLock(files.New(filepath.Dir(s.LockFile)), s.LockFile)
+	return err
+}
+
+// lockIn returns the lock file of a directory, or "".
+func lockIn(dir string) string {
+	if name := filepath.Join(dir, remote.LockName); files.Exists(name) {
+		return name
+	}
+	return ""
+}
