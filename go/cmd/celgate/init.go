@@ -30,7 +30,8 @@ func newInitCommand(s *settings.Settings) *cobra.Command {
 current directory.
 
 It skips custom resources without a CRD. It excludes templates, test data, and files that a policy test expects to be
-denied. For a build that needs a download or a plugin, it adds an exception for just that cause. It prints each decision.`,
+denied. It lists a release for each ci/*-values.yaml of a chart. For a build that needs a download or a plugin, it adds an
+exception for just that cause. It prints each decision.`,
 		Example: "  celgate init && celgate check .",
 		Args:    cobra.MaximumNArgs(1),
 		RunE: func(command *cobra.Command, args []string) error {
@@ -96,6 +97,9 @@ func newDraft(command *cobra.Command, s *settings.Settings) (*draft.Draft, error
 		}
 	}
 	if s.Exclude, err = d.Exclusions(); err != nil {
+		return nil, err
+	}
+	if s.Charts, err = d.Releases(s); err != nil {
 		return nil, err
 	}
 	p := newPipeline(command, s)

@@ -52,6 +52,9 @@ func (s *Server) complete(object *unstructured.Unstructured, mapping *meta.RESTM
 	return s.decode(object, mapping.Resource.GroupResource())
 }
 
+// Remove removes an object without a request. Key is "namespace/name" or "name".
+func (s *Server) Remove(resource schema.GroupResource, key string) { s.table(resource).remove(key) }
+
 // Replace adds an object to the running server, and returns a function that restores the old version.
 func (s *Server) Replace(object *unstructured.Unstructured) (restore func(), err error) {
 	rollback := s.Checkpoint()

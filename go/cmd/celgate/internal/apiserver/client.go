@@ -20,6 +20,7 @@ func (t roundTripper) RoundTrip(r *http.Request) (*http.Response, error) {
 	ctx := request.WithUser(r.Context(), &user.DefaultInfo{Name: user.APIServerUser, Groups: []string{user.SystemPrivilegedGroup}})
 	t.server.handler.ServeHTTP(w, r.WithContext(ctx))
 	cannotExist := path.Dir(r.URL.Path) == "/api/v1/namespaces" && len(validation.IsDNS1123Label(path.Base(r.URL.Path))) > 0
+	cannotExist = cannotExist || t.server.session.Load().expects(missing(r.URL.Path))
 	if w.code == http.StatusNotFound && !t.server.Complete && r.Method == http.MethodGet && strings.HasPrefix(r.URL.Path, "/api") && !cannotExist {
 		t.server.current.Load().recordUnknown(missing(r.URL.Path))
 	}

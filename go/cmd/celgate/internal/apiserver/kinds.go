@@ -8,7 +8,6 @@ import (
 
 	apiextensionsv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
 	"k8s.io/apimachinery/pkg/runtime/schema"
-	"k8s.io/apiserver/pkg/endpoints"
 	"k8s.io/apiserver/pkg/registry/rest"
 )
 
@@ -28,9 +27,9 @@ func (s *Server) served(custom []*apiextensionsv1.CustomResourceDefinition) (all
 			continue
 		}
 		for _, version := range group.PrioritizedVersions {
-			for resource, storage := range group.VersionedResourcesStorageMap[version.Version] {
-				if kind, err := endpoints.GetResourceKind(version, storage, group.Scheme); err == nil && !strings.Contains(resource, "/") {
-					all = append(all, kind)
+			for _, resource := range s.builtInResources(version) {
+				if !strings.Contains(resource.Name, "/") {
+					all = append(all, version.WithKind(resource.Kind))
 				}
 			}
 		}

@@ -74,7 +74,7 @@ func referencesOf(pod *api.Pod, namespace string) []reference {
 func (r references) need(current *exchange, ref reference) error {
 	key := cache.NewObjectName(ref.namespace, ref.name).String()
 	switch {
-	case r.server.objects.table(ref.resource).get(key) != nil:
+	case r.server.objects.table(ref.resource).get(key) != nil, r.server.session.Load().expects(ref.resource + " " + key):
 	case r.server.session.Load().AssumesReferences:
 		current.recordAssumption(Assumption{Fact: "these objects that Pods need exist, with default values", Subject: ref.kind + " " + key, Advice: addThem})
 		return r.server.addIfAbsent(ref.resource, key, ref.version, ref.kind, ref.namespace, ref.name, ref.content)

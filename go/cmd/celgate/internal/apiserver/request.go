@@ -10,7 +10,9 @@ import (
 
 	authenticationv1 "k8s.io/api/authentication/v1"
 	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apimachinery/pkg/util/sets"
 	"k8s.io/apiserver/pkg/authentication/user"
+	"k8s.io/apiserver/pkg/endpoints/request"
 )
 
 // Request is an API request that is answered without a lasting effect.
@@ -70,4 +72,15 @@ func (r *Request) url() string {
 	}
 	parts = append(parts, r.Resource.Resource, r.Name, r.Subresource)
 	return (&url.URL{Path: path.Join(parts...), RawQuery: r.Query.Encode()}).String()
+}
+
+var requestInfos = &request.RequestInfoFactory{APIPrefixes: sets.NewString("api", "apis"), GrouplessAPIPrefixes: sets.NewString("api")}
+
+// ParseRequest returns what the server takes a request to mean.
+func ParseRequest(method, uri string) (*request.RequestInfo, error) {
+	parsed, err := url.ParseRequestURI(uri)
+	if err != nil {
+		return nil, err
+	}
+	return requestInfos.NewRequestInfo(&http.Request{Method: method, URL: parsed})
 }

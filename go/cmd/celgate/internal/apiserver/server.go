@@ -15,7 +15,6 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/types"
-	"k8s.io/apimachinery/pkg/util/sets"
 	"k8s.io/apiserver/pkg/admission"
 	"k8s.io/apiserver/pkg/authorization/authorizer"
 	"k8s.io/apiserver/pkg/endpoints/filters"
@@ -129,8 +128,7 @@ func New() (*Server, error) {
 		return nil, err
 	}
 	impersonating := impersonation.WithImpersonation(s.authorized(), s.authorizer, legacyscheme.Codecs)
-	s.handler = filters.WithRequestInfo(filters.WithWarningRecorder(s.withAllWarnings(impersonating)),
-		&request.RequestInfoFactory{APIPrefixes: sets.NewString("api", "apis"), GrouplessAPIPrefixes: sets.NewString("api")})
+	s.handler = filters.WithRequestInfo(filters.WithWarningRecorder(s.withAllWarnings(impersonating)), requestInfos)
 	return s, nil
 }
 

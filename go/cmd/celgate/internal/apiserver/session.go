@@ -32,8 +32,10 @@ type Session struct {
 	Answers []*Answer
 	// AssumesReferences is true if the ServiceAccount and the classes that a Pod names are taken to exist.
 	AssumesReferences bool
-	preparing         bool
-	restores          []func()
+	// Expected has objects such as "serviceaccounts shop/web" that a deployment is to create. They are not unknown, but absent.
+	Expected  map[string]bool
+	preparing bool
+	restores  []func()
 	// picked are the addresses and ports that the server has picked for Services.
 	picked []string
 	// rollback removes the objects that were assumed to exist.
@@ -118,6 +120,9 @@ func (s *Server) Check(ctx context.Context, r *Request) (*Answer, error) {
 	}
 	return session.Send(ctx, r)
 }
+
+// expects reports whether an object is in Expected. s may be nil.
+func (s *Session) expects(object string) bool { return s != nil && s.Expected[object] }
 
 // get returns the object that requests see, or nil. s may be nil.
 func (s *Session) get(t *table, key string) runtime.Object {

@@ -9,11 +9,13 @@ import (
 
 	"k8s.io/apimachinery/pkg/api/meta"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/client-go/tools/cache"
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/apiserver"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/deployment"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/live"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/manifests"
 )
 
 // Cluster has objects and decides requests. It is not safe for concurrent use, but can be cloned.
@@ -32,6 +34,9 @@ type state struct {
 	// oldVersions has the old versions of objects that come from files or differ from what the server has.
 	oldVersions map[objectKey]*oldVersion
 	declared    map[objectKey]declaration
+	// expected is as in apiserver.Session. borrowed has the CRDs of other deployments.
+	expected map[string]bool
+	borrowed map[schema.GroupKind]*manifests.Document
 	// encrypted has the fields that SOPS has encrypted in existing objects.
 	encrypted map[encryptedKey][]unknownValue
 	// shared are the plain files, or nil.
@@ -45,6 +50,8 @@ type state struct {
 func (s state) clone() state {
 	s.oldVersions = maps.Clone(s.oldVersions)
 	s.declared = maps.Clone(s.declared)
+	s.expected = maps.Clone(s.expected)
+	s.borrowed = maps.Clone(s.borrowed)
 	s.encrypted = maps.Clone(s.encrypted)
 	s.params = s.params.Clone()
 	s.warnings = slices.Clip(s.warnings)
@@ -87,6 +94,11 @@ func (c *Cluster) Server() *apiserver.Server { return c.server }
 
 // objectKey is an object's resource and "namespace/name" or "name".
 type objectKey struct{ resource, name string }
+
+// String leaves out the group.
+func (k objectKey) String() string {
+	return schema.ParseGroupResource(k.resource).Resource + " " + k.name
+}
 
 func keyOf(mapping *meta.RESTMapping, object *unstructured.Unstructured) objectKey {
 	return objectKey{mapping.Resource.GroupResource().String(), cache.MetaObjectToName(object).String()}

@@ -143,7 +143,7 @@ func (c *Cluster) keepPolicy(mapping *meta.RESTMapping, inForce, checked *unstru
 	}
 	withDefaults, _ := c.server.Get(mapping, inForce.GetName())
 	if withDefaults != nil && !reflect.DeepEqual(withDefaults.Object["spec"], inForce.Object["spec"]) {
-		c.warnf("%s changes %s %s, but objects are checked against the one in force. To use the new one, pass it with a later -p",
+		c.Warnf("%s changes %s %s, but objects are checked against the one in force. To use the new one, pass it with a later -p",
 			place, inForce.GetKind(), inForce.GetName())
 	}
 	_ = c.server.Add(inForce) // it was stored before

@@ -45,7 +45,7 @@ func (c *Cluster) addKnownPart(document *manifests.Document, object *unstructure
 		err = c.add(object)
 	}
 	if err != nil && len(encrypted) > 0 {
-		c.warnf("%s %s (%s) is not in force for other objects, as SOPS has encrypted %s", key.kind, key.name, document.Place, encrypted[0].field())
+		c.Warnf("%s %s (%s) is not in force for other objects, as SOPS has encrypted %s", key.kind, key.name, document.Place, encrypted[0].field())
 		return false, nil
 	}
 	if err != nil {

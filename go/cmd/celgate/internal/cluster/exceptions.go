@@ -109,3 +109,15 @@ func (v *Verdict) conclude(effective *Verdict, exceptions settings.Exceptions, a
 	}
 	return v
 }
+
+// ReduceToWarning makes a denial of the object or its Pod count only as a warning, for a reason.
+func (v *Verdict) ReduceToWarning(reason string) {
+	if v.Pod != nil {
+		v.Pod.ReduceToWarning(reason)
+	}
+	if (v.Decision == Denied || v.Decision == Undecided) && !v.Excepted {
+		v.Excepted = true
+		v.StillWarned = true
+		v.Exceptions = append(v.Exceptions, reason)
+	}
+}

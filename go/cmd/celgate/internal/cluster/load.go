@@ -12,6 +12,7 @@ import (
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/util/uuid"
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/apiserver"
@@ -28,6 +29,10 @@ type Description struct {
 	// These are existing objects. Later ones replace earlier ones, and all replace those of a real cluster. Old has the old
 	// versions of objects that are updated.
 	Snapshot, Policies, With, Old []*manifests.Document
+	// CRDs only fill in for those that the others lack.
+	CRDs []*manifests.Document
+	// IsSnapshot is true if the cluster is complete only as far as admission is concerned.
+	IsSnapshot bool
 	// IsLive is true if the cluster of Connection is read, and LivePolicies if its policies are, too.
 	IsLive, LivePolicies bool
 	// Connected, which may be nil, is used instead of a new connection.
@@ -64,13 +69,14 @@ func New(ctx context.Context, d Description) (c *Cluster, err error) {
 	server.Complete = d.Complete
 	c = &Cluster{description: &d, server: server, live: d.Connected, namespace: d.DefaultNamespace(), state: state{
 		oldVersions: map[objectKey]*oldVersion{}, declared: map[objectKey]declaration{}, encrypted: map[encryptedKey][]unknownValue{},
-		warnings: slices.Clip(d.Warnings),
+		expected: map[string]bool{}, borrowed: map[schema.GroupKind]*manifests.Document{}, warnings: slices.Clip(d.Warnings),
 	}}
 	if err := c.load(ctx); err != nil {
 		c.Close()
 		return nil, err
 	}
 	d.Snapshot = nil // the server has its own copies
+	d.CRDs = nil
 	return c, nil
 }
 
@@ -83,6 +89,9 @@ func (c *Cluster) load(ctx context.Context) error {
 		}
 	}
 	if err := c.addLiveObjects(ctx); err != nil {
+		return err
+	}
+	if err := c.addListedDefinitions(); err != nil {
 		return err
 	}
 	if err := c.addExisting(); err != nil {
@@ -140,13 +149,13 @@ func (c *Cluster) addExisting() error {
 		version := origins[document]
 		version.object = object
 		version.place = document.Place
-		if earlier := c.oldVersions[key]; earlier != nil && earlier.isOld == version.isOld && !reflect.DeepEqual(earlier.object, object) {
+		if earlier := c.oldVersions[key]; earlier != nil && earlier.object != nil && earlier.isOld == version.isOld && !reflect.DeepEqual(earlier.object, object) {
 			replaced = append(replaced, fmt.Sprintf("%s %s (%s and %s)", object.GetKind(), key.name, earlier.place, version.place))
 		}
 		c.oldVersions[key] = &version
 	}
 	if len(replaced) > 0 {
-		c.warnf("objects are defined twice, and the later definition is used: %s", display.Names(replaced))
+		c.Warnf("objects are defined twice, and the later definition is used: %s", display.Names(replaced))
 	}
 	return nil
 }

@@ -37,7 +37,7 @@ func (c *Cluster) oldVersionOf(ctx context.Context, mapping *meta.RESTMapping, o
 	known := c.oldVersions[key]
 	if known != nil && known.deployed {
 		existing, err := c.server.Get(mapping, key.name)
-		return &oldVersion{object: existing, deployed: true}, err
+		return &oldVersion{object: existing, deployed: true, isOld: known.isOld}, err
 	}
 	// The same directory may be passed for its namespaces and for its manifests. Reapplying these unchanged would check nothing.
 	if known != nil && (known.isOld || !known.ofPolicies && !samePlace(known.place, place)) {

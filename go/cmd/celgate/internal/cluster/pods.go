@@ -29,7 +29,7 @@ func (c *Cluster) checkPod(ctx context.Context, document *manifests.Document, ex
 	if err != nil {
 		return nil, fmt.Errorf("%s: the Pod of %s: %w", document.Place, parent.Object(), err)
 	}
-	request := &Request{Request: settings.Request{Operation: settings.Create, User: user}, Exceptions: exceptions, inherited: parent.Secrets}
+	request := &Request{Request: settings.Request{Operation: settings.Create, User: user}, Exceptions: exceptions, Inherited: parent.Secrets}
 	var v, effective, excepted *Verdict
 	child := *document
 	for _, child.Object = range children {

@@ -5,12 +5,14 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 
 	admissionregistrationv1 "k8s.io/api/admissionregistration/v1"
 	apiextensionsv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/client-go/tools/cache"
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/apiserver"
@@ -34,8 +36,10 @@ type Request struct {
 	// InFileOrder is true if the tool does not send namespaces and CRDs first.
 	InFileOrder bool
 	Exceptions  settings.Exceptions `json:"-"`
-	// inherited has the secret values of the workload, as a mutation may have copied a param into its template.
-	inherited *secrets.Values
+	// Inherited has secret values that may have been copied into the object, by a chart or by a mutation of its workload.
+	Inherited *secrets.Values `json:"-"`
+	// verbatim is true if a tool has encoded the object, so that no value is a placeholder.
+	verbatim bool
 }
 
 // undecidable is an error that says why there is no verdict, and what the user can do.
@@ -96,6 +100,11 @@ func (c *Cluster) SendEntry(ctx context.Context, entry deployment.Entry, r Reque
 	return v, nil
 }
 
+// Skips reports whether the user does not want an entry checked.
+func (c *Cluster) Skips(entry deployment.Entry) bool {
+	return entry.Excluded || entry.Document != nil && c.skipCause(entry.Document.Object) == cause.SkippedKind
+}
+
 func (c *Cluster) skip(document *manifests.Document) *Verdict {
 	v := newVerdict(document)
 	v.Decision = Skipped
@@ -152,7 +161,7 @@ func (c *Cluster) store(v *Verdict) error {
 
 // sendKnown returns the verdict on the requests that send makes, unless it depends on a value that is not known.
 func (c *Cluster) sendKnown(ctx context.Context, document *manifests.Document, r *Request, send func(*attempt) error) (*Verdict, error) {
-	object, unknown := withPlaceholders(document)
+	object, unknown := r.copyOf(document)
 	v, err := c.attempt(ctx, document, object, r, send)
 	if err != nil || v.Decision == Undecided {
 		return v, err
@@ -170,6 +179,16 @@ func (c *Cluster) sendKnown(ctx context.Context, document *manifests.Document, r
 	})
 }
 
+// copyOf returns the object for an attempt, which sets its namespace.
+func (r *Request) copyOf(document *manifests.Document) (*unstructured.Unstructured, []unknownValue) {
+	if !r.verbatim {
+		return withPlaceholders(document)
+	}
+	content := maps.Clone(document.Object.Object)
+	content["metadata"] = runtime.DeepCopyJSONValue(content["metadata"])
+	return &unstructured.Unstructured{Object: content}, nil
+}
+
 // attempt runs send in a session of its own, which leaves the cluster unchanged.
 func (c *Cluster) attempt(
 	ctx context.Context, document *manifests.Document, object *unstructured.Unstructured, r *Request, send func(*attempt) error,
@@ -180,6 +199,7 @@ func (c *Cluster) attempt(
 	}
 	v.session = c.server.Begin()
 	defer v.session.End()
+	v.session.Expected = c.expected
 	a := &attempt{Cluster: c, Request: r, ctx: ctx, session: v.session, object: object, verdict: v}
 	err := send(a)
 	v.Namespace = object.GetNamespace()
@@ -190,9 +210,10 @@ func (c *Cluster) attempt(
 	if err == nil {
 		err = a.decide()
 	}
-	v.Secrets.AddAll(r.inherited)
+	c.noteBorrowed(v)
+	v.Secrets.AddAll(r.Inherited)
 	if v.Evaluated.Request != nil {
-		v.Evaluated.Inherited = r.inherited
+		v.Evaluated.Inherited = r.Inherited
 	}
 	if err == nil {
 		err = redact.AddSecrets(v.Secrets, &v.Evaluated, c.server.Policies())

@@ -43,6 +43,10 @@ type Verdict struct {
 	Namespace  string             `json:"namespace,omitempty"`
 	Name       string             `json:"name,omitempty"`
 	Operation  settings.Operation `json:"operation,omitempty"`
+	// Release, Phase and Template tell where in a Helm release the object is sent.
+	Release  string `json:"release,omitempty"`
+	Phase    string `json:"phase,omitempty"`
+	Template string `json:"template,omitempty"`
 
 	Decision Decision `json:"decision"`
 	// Message is the server's text, or why there is no decision.
@@ -86,6 +90,8 @@ type Verdict struct {
 	Remaining *Verdict            `json:"-"`
 	// StillWarned is true if a denial is excepted, but a warning is not.
 	StillWarned bool `json:"-"`
+	// AwaitsPod is true if the tool fails when the Pod is denied.
+	AwaitsPod bool `json:"-"`
 	// IdlePolicies are the policies for a skipped object's kind, which lacks a CRD.
 	IdlePolicies []string `json:"-"`
 	// Secrets are the values that the verdict's texts may quote. Print only what Redacted returns.
@@ -93,6 +99,8 @@ type Verdict struct {
 
 	// session has the writes of the request.
 	session *apiserver.Session
+	// effective is the verdict on a forwarded request without the excepted policies.
+	effective *Verdict
 	// owners are the workloads above an object that a controller creates.
 	owners []metav1.Object
 
@@ -195,6 +203,7 @@ func (v *Verdict) Outline() *Verdict {
 	outline.Stored = nil
 	outline.Pod = nil
 	outline.session = nil
+	outline.effective = nil
 	return &outline
 }
 

@@ -6,7 +6,8 @@ import (
 	"strings"
 )
 
-func (c *Cluster) warnf(format string, args ...any) {
+// Warnf adds a warning for the summary.
+func (c *Cluster) Warnf(format string, args ...any) {
 	c.warnings = append(c.warnings, fmt.Sprintf(format, args...))
 }
 

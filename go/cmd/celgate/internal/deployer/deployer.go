@@ -26,11 +26,27 @@ type Deployer interface {
 	Deploy(context.Context, *deployment.Deployment, *Target) error
 }
 
+// Goal is what deployments are built for.
+type Goal int
+
+// The goals.
+const (
+	// Listing needs all objects as entries.
+	Listing Goal = iota
+	// Deploying leaves it to the deployer when it makes the objects.
+	Deploying
+	// FindingCRDs needs no other objects.
+	FindingCRDs
+)
+
 // Workspace is where deployers find and build their deployments.
 type Workspace struct {
 	Settings   *settings.Settings
 	Repository *repository.Repository
 	Workers    *worker.Pool
+	Goal       Goal
+	// Upgraded has the canonical directories of --old that a deployer installs by itself, before the new version.
+	Upgraded map[string]bool
 	// Existing is true for directories with existing objects, such as policies. Their files count even if no
 	// kustomization lists them, and what controllers would deploy for them does not.
 	Existing bool
@@ -53,6 +69,8 @@ type Target struct {
 	Cluster *cluster.Cluster
 	// Request is what the user has asked for. A deployer adapts a copy to its tool.
 	Request cluster.Request
+	// Definitions may be nil.
+	Definitions *Definitions
 	// Report gets each verdict while the cluster has the deployment's objects.
 	Report func(*cluster.Verdict) error
 }
@@ -64,6 +82,9 @@ func (t *Target) Deploys() bool {
 
 // Send sends an entry and reports its verdict.
 func (t *Target) Send(ctx context.Context, entry deployment.Entry, request cluster.Request) error {
+	if entry.Document != nil && !t.Cluster.Skips(entry) {
+		t.Borrow(entry.Document.Object.GroupVersionKind(), entry.Document.File)
+	}
 	v, err := t.Cluster.SendEntry(ctx, entry, request)
 	if err != nil {
 		return err

@@ -24,6 +24,10 @@ type Deployment struct {
 	Files []manifests.Source `json:"-"`
 	// Entries come after the objects of Files.
 	Entries []Entry
+	// Texts may have CRDs. A build that is asked only for those can leave them unparsed.
+	Texts []Text `json:"-"`
+	// Spec belongs to a deployer that makes the objects only while it deploys them.
+	Spec any `json:"-"`
 }
 
 // IsShared reports whether these are the plain files. All other deployments see their objects, but not each other's.

@@ -16,6 +16,7 @@ import (
 	"github.com/celgate/celgate/go/cmd/celgate/internal/files"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/kustomize"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/manifests"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/settings"
 )
 
 // Draft collects what the settings should say. Paths are relative to the repository.
@@ -25,8 +26,9 @@ type Draft struct {
 	// excluded has the reason for each path.
 	excluded map[string]string
 	// blocked are the builds that need a download or a plugin.
-	blocked []*deployment.Failure
-	notes   []note
+	blocked  []*deployment.Failure
+	notes    []note
+	releases []settings.Chart
 }
 
 // note is what a verdict suggests. It does not count if its path is excluded in the end.
@@ -34,7 +36,7 @@ type note struct {
 	path      string
 	variables []string
 	// The path of a binding or a workload is that of its overlay.
-	lacksCRD, isTooLarge, isChart, isBinding, isWorkload bool
+	lacksCRD, isTooLarge, isChart, isUnbuilt, isBinding, isWorkload bool
 }
 
 // Exclude proposes to exclude a path. reason becomes a comment.
@@ -68,7 +70,7 @@ func (d *Draft) Add(fsys *files.FS, v *cluster.Verdict, deployer string) {
 	path := cmp.Or(v.BuiltFrom, v.File)
 	isOverlay := deployer == kubectl.Name && v.BuiltFrom != ""
 	d.notes = append(d.notes, note{
-		path: path, variables: v.Variables, lacksCRD: v.Cause == cause.NoCRD, isTooLarge: v.TooLarge,
+		path: path, variables: v.Variables, lacksCRD: v.Cause == cause.NoCRD, isTooLarge: v.TooLarge, isUnbuilt: v.Cause == cause.BuildFailed,
 		isChart:    deployer == helm.Name && v.BuiltFrom != "",
 		isBinding:  isOverlay && strings.HasSuffix(v.Kind, "AdmissionPolicyBinding"),
 		isWorkload: isOverlay && (v.Pod != nil || v.Kind == "Pod"),

@@ -3,7 +3,6 @@ package draft
 import (
 	"fmt"
 	"maps"
-	"path/filepath"
 	"regexp"
 	"slices"
 	"strconv"
@@ -32,7 +31,8 @@ func (d *Draft) Text() (text string, decisions []string) {
 	w.section("A workload fails if its Pod is denied.", "pods: true")
 	w.section("Anything that is not checked fails, unless it has an exception.", "# strict: true")
 	w.writeCluster()
-	w.writeValues()
+	w.writeVariables()
+	w.writeCharts()
 	w.writeExclusions()
 	w.writeExceptions()
 	return w.file.String(), w.decisions
@@ -72,14 +72,14 @@ func (w *writer) writeCluster() {
 	}
 	if n := len(w.paths(func(n note) bool { return n.lacksCRD })); n > 0 {
 		w.decide("skipUnknown", " true",
-			fmt.Sprintf("The CRDs of %s are missing. To check them, run `celgate snapshot`, or list CRDs under `with`.", display.Count(n, "object", "objects")))
+			fmt.Sprintf("The CRDs of %s are missing. To check them, run `celgate snapshot`, or list their sources under `crds`.", display.Count(n, "object", "objects")))
 	}
 	if n := len(w.paths(func(n note) bool { return n.isTooLarge })); n > 0 {
 		w.decide("serverSide", " true", fmt.Sprintf("Only `kubectl apply --server-side` can send %s of this size.", display.Count(n, "object", "objects")))
 	}
 }
 
-func (w *writer) writeValues() {
+func (w *writer) writeVariables() {
 	var variables []string
 	for _, n := range w.notes {
 		variables = append(variables, n.variables...)
@@ -91,10 +91,6 @@ func (w *writer) writeValues() {
 			fmt.Fprintf(&lines, "\n#   %s: \"\"", name)
 		}
 		w.decide("variables", lines.String(), "Verdicts depend on these. Give them values: "+display.Names(variables)+".")
-	}
-	if charts := w.paths(func(n note) bool { return n.isChart }); len(charts) > 0 {
-		w.section("Charts are rendered with their own values, unless they are listed here.",
-			"# charts:", "# - path: "+quote(charts[0]), "#   values: ["+quote(filepath.Join(charts[0], "values.yaml"))+"]")
 	}
 }
 

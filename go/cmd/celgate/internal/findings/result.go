@@ -29,10 +29,30 @@ func Result(v *cluster.Verdict, s *settings.Settings) report.Result {
 	if showsPod(v) {
 		addPod(&r, v, s)
 	}
+	if r.Level != report.OK && v.Release != "" {
+		r.Text += "\n" + releaseLine(v)
+	}
 	if r.Level != report.OK && !s.Verbose {
 		r.Group = groupOf(v, s.All)
 	}
 	return r
+}
+
+// releaseLine names the template only if the finding's file is another.
+func releaseLine(v *cluster.Verdict) string {
+	line := fmt.Sprintf("Helm: release %s, phase %s", v.Release, v.Phase)
+	if _, inChart, _ := strings.Cut(v.Template, "/"); !strings.HasSuffix(v.File, inChart) {
+		line += ", template " + v.Template
+	}
+	if failsByPod(v) {
+		line += ". Helm waits for this Pod, and fails"
+	}
+	return line
+}
+
+// failsByPod reports whether a tool waits for a Pod that is denied.
+func failsByPod(v *cluster.Verdict) bool {
+	return v.AwaitsPod && v.Pod != nil && v.Pod.Decision == cluster.Denied && !v.Pod.Excepted
 }
 
 // showsPod reports whether there is anything to say about a workload's Pod.
@@ -46,7 +66,7 @@ func showsPod(v *cluster.Verdict) bool {
 func addPod(r *report.Result, v *cluster.Verdict, s *settings.Settings) {
 	pod := ownResult(v.Pod, s.All)
 	r.Text = strings.TrimPrefix(r.Text+"\n"+v.Pod.Kind+": "+pod.Text, "\n")
-	if !s.Pods {
+	if !s.Pods && !failsByPod(v) {
 		pod.Level = min(pod.Level, report.Warning)
 	}
 	if pod.Level >= r.Level {

@@ -22,7 +22,7 @@ func (s *Summary) Status() Status {
 	switch {
 	case s.Undecided+pods.Undecided > 0, len(s.failingStrictly()) > 0:
 		return Incomplete
-	case s.Denied+pods.Denied > 0:
+	case s.Denied+pods.Denied+s.awaitedPods > 0:
 		return Failed
 	case s.Warned+s.stillWarned+pods.Warned > 0 && s.settings.FailOn == settings.FailOnWarn:
 		return Failed

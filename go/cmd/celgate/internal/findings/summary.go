@@ -58,6 +58,8 @@ type Summary struct {
 	policies policyUse
 	// stillWarned counts the excepted objects that have a warning without an exception.
 	stillWarned int
+	// awaitedPods counts the denied Pods that make their tool fail, so that they count without --pods.
+	awaitedPods int
 	facts       []apiserver.Assumption
 	subjects    map[string]map[string]bool
 	// places has the position of each object of the current deployment, and repeated the objects that occur more than once.
@@ -126,6 +128,8 @@ func (s *Summary) Add(v *cluster.Verdict) {
 	s.addPlace(v)
 	if pod := v.Pod; pod != nil {
 		s.Pods.Checked++
+		count(&s.awaitedPods, failsByPod(v))
+		count(&s.stillWarned, v.AwaitsPod && pod.StillWarned)
 		count(&s.Pods.Warned, len(pod.Causing(v1.Warn)) > 0 && (pod.Decision == cluster.Admitted && !pod.Excepted || pod.StillWarned))
 		count(&s.Pods.Denied, pod.Decision == cluster.Denied && !pod.Excepted)
 		count(&s.Pods.Undecided, pod.Decision == cluster.Undecided && !pod.Excepted)
@@ -164,7 +168,7 @@ func (s *Summary) addPlace(v *cluster.Verdict) {
 	if v.Entry.Document == nil || v.Entry.Document.Object.GetName() == "" {
 		return
 	}
-	key := v.GroupVersionKind().Group + "/" + v.Object()
+	key := v.Phase + "/" + v.GroupVersionKind().Group + "/" + v.Object()
 	if first, ok := s.places[key]; !ok {
 		s.places[key] = v.Place
 	} else if first != v.Place || v.BuiltFrom == "" {
@@ -241,9 +245,7 @@ func (s *Summary) Total() int { return s.Admitted + s.Denied + s.Undecided + s.E
 
 // NeedObjects fails if nothing was checked, and the user has not asked for that.
 func (s *Summary) NeedObjects() error {
-	isDeliberate := func(skipped repository.SkippedFile) bool {
-		return skipped.Reason == repository.NoHelm || skipped.Reason == repository.Excluded
-	}
+	isDeliberate := func(skipped repository.SkippedFile) bool { return skipped.Reason == repository.Excluded }
 	if s.Total() > 0 || len(s.SkippedKinds) > 0 || slices.ContainsFunc(s.Skipped, isDeliberate) {
 		return nil
 	}

@@ -109,7 +109,7 @@ func (s *Summary) podsLine() string {
 	if p.Undecided > 0 {
 		line += fmt.Sprintf(", %d cannot be decided", p.Undecided)
 	}
-	if !s.settings.Pods {
+	if !s.settings.Pods && p.Denied+p.Undecided > s.awaitedPods {
 		line += ". With --pods they change the exit status"
 	}
 	return line + ".\n"
@@ -124,7 +124,6 @@ var skippedNouns = map[repository.Reason][2]string{
 	repository.NotATemplate:    {"manifest beside a chart", "manifests beside charts"},
 	repository.Unused:          {"unused component or library chart", "unused components or library charts"},
 	repository.NotBuilt:        {"unbuilt file", "unbuilt files"},
-	repository.NoHelm:          {"chart", "charts"},
 	repository.BrokenLink:      {"broken symlink", "broken symlinks"},
 	repository.LinkedDirectory: {"symlink to a directory", "symlinks to directories"},
 	repository.Encrypted:       {"encrypted file", "encrypted files"},

@@ -54,7 +54,7 @@ func (s *Summary) addUnchecked(v *cluster.Verdict) {
 		if v.Entry.Failure != nil {
 			u.What = v.Entry.Failure.What
 		}
-		u.failsAnyway = v.Decision == cluster.Undecided
+		u.failsAnyway = v.Decision == cluster.Undecided && !v.Excepted
 		s.record(u, v.Applied)
 	}
 	if v.Pod != nil && v.Pod.Cause != "" {
@@ -62,7 +62,7 @@ func (s *Summary) addUnchecked(v *cluster.Verdict) {
 		u.failsAnyway = s.settings.Pods
 		s.record(u, v.Pod.Applied)
 	}
-	if !v.Entry.Followed && !v.Entry.Excluded && slices.Contains(deploying, v.GroupVersionKind().GroupKind().String()) {
+	if !v.Entry.Followed && !v.Entry.Excluded && (v.Release == "" || v.Operation != settings.Delete) && slices.Contains(deploying, v.GroupVersionKind().GroupKind().String()) {
 		s.record(about("contents", cause.NotRendered), s.settings.Exceptions.About(v.Subject()))
 	}
 }
@@ -70,9 +70,6 @@ func (s *Summary) addUnchecked(v *cluster.Verdict) {
 // addSkipped records a skipped file if it may have objects.
 func (s *Summary) addSkipped(skipped repository.SkippedFile) {
 	u := &Unchecked{Place: manifests.Place{File: skipped.File}, Cause: skipped.Reason.Cause(), What: "path"}
-	if u.Cause == cause.NeedsHelm {
-		u.What = "chart"
-	}
 	if u.Cause != "" {
 		s.record(u, s.settings.Exceptions.About(settings.Subject{File: u.File}))
 	}

@@ -49,6 +49,8 @@ var selection struct {
 	sync.Mutex
 	// explicit is true if the user has chosen the version, and fixed once it can no longer change.
 	explicit, fixed bool
+	// descriptions are the offers of Describe.
+	descriptions []string
 }
 
 // Select makes all servers answer as a version. It must be called before a server is created.

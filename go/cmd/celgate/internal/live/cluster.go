@@ -42,6 +42,8 @@ func (o *Options) AddFlags(flags *pflag.FlagSet) {
 
 // Cluster is a connection to an API server. It is not safe for concurrent use.
 type Cluster struct {
+	// GitVersion is set by Version.
+	GitVersion string
 	// Name is the context's name, or the server's address.
 	Name string
 	// Namespace is the context's namespace, or "default".
@@ -102,6 +104,7 @@ func (c *Cluster) Version(ctx context.Context) (binary, emulated uint, err error
 	if err != nil {
 		return 0, 0, fmt.Errorf("the version of cluster %s cannot be read: %w", c.Name, withTimeoutHint(err))
 	}
+	c.GitVersion = info.GitVersion
 	// Distributions write minors such as "36+". A server that is not built from a tag has the gitVersion v0.0.0.
 	for _, text := range []string{info.GitVersion, info.Major + "." + info.Minor} {
 		if parsed, err := version.ParseGeneric(text); err == nil && parsed.Major() == 1 {

@@ -131,3 +131,29 @@ func (c *Cluster) Get(ctx context.Context, kind schema.GroupVersionKind, namespa
 	}
 	return object, nil
 }
+
+// Read returns the object with a name if it exists, or without a name all objects of a selection.
+func (c *Cluster) Read(ctx context.Context, kind schema.GroupVersionKind, name string, selection Selection) (objects []*unstructured.Unstructured, err error) {
+	if name != "" {
+		object, err := c.Get(ctx, kind, selection.Namespace, name)
+		if object == nil {
+			return nil, err
+		}
+		return append(objects, object), nil
+	}
+	known, err := c.Resources(ctx)
+	if err != nil || known.OfKind(kind) == nil {
+		return nil, err
+	}
+	for page, err := range c.Pages(ctx, *known.OfKind(kind), selection, false) {
+		if err != nil {
+			return nil, err
+		}
+		for _, object := range page.Objects {
+			if object, ok := object.(*unstructured.Unstructured); ok {
+				objects = append(objects, object)
+			}
+		}
+	}
+	return objects, nil
+}

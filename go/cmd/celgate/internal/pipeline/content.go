@@ -33,14 +33,16 @@ type Content struct {
 }
 
 // Find returns the content of the paths of the settings. It builds nothing.
-func (p *Pipeline) Find() (*Content, error) {
+func (p *Pipeline) Find() (*Content, error) { return p.find(deployer.Listing) }
+
+func (p *Pipeline) find(goal deployer.Goal) (*Content, error) {
 	s := p.Settings
 	r, err := repository.Scan(s.Files, s.Paths, repository.Options{Exclude: s.Exclude, NoIgnore: s.NoIgnore, Markers: markers})
 	if err != nil {
 		return nil, err
 	}
 	claimOwnFiles(s, r)
-	return p.plan(&deployer.Workspace{Settings: s, Repository: r}), nil
+	return p.plan(&deployer.Workspace{Settings: s, Repository: r, Goal: goal, Upgraded: map[string]bool{}}), nil
 }
 
 // plan lets the deployers claim their files.
@@ -105,8 +107,12 @@ func (c *Content) Build(ctx context.Context, target *cluster.Cluster) iter.Seq[*
 	return c.build(ctx, target.Namespace(), target.Server().ServedNow())
 }
 
+func serverFor(namespace string, kinds func() []schema.GroupVersionKind) deployment.Server {
+	return deployment.Server{Version: kubeversion.Info().GitVersion, Namespace: namespace, Kinds: kinds}
+}
+
 func (c *Content) build(ctx context.Context, namespace string, kinds func() []schema.GroupVersionKind) iter.Seq[*deployment.Deployment] {
-	server := deployment.Server{Version: kubeversion.Current().String(), Namespace: namespace, Kinds: kinds}
+	server := serverFor(namespace, kinds)
 	build := func(ctx context.Context, plan deployment.Plan) []*deployment.Deployment { return plan(ctx, server) }
 	return func(yield func(*deployment.Deployment) bool) {
 		for built := range parallel.Map(ctx, slices.Values(c.plans), width(), build) {

@@ -26,11 +26,26 @@ type Existing struct {
 	cluster.Description
 	// Skipped are the files in its paths that are not read.
 	Skipped []repository.SkippedFile
+	// Missing has a failure for each source of CRDs that is not downloaded.
+	Missing []deployment.Entry
 }
 
-// ReadExisting reads the objects of the settings Snapshot, Policies, With and Old, and connects to the real cluster if these
+// ReadExisting reads the objects of the settings Snapshot, CRDs, Policies, With and Old, and connects to the real cluster if these
 // name it. It selects the version of the snapshot or the cluster, unless the user has chosen one.
-func (p *Pipeline) ReadExisting(ctx context.Context, s *settings.Settings) (e *Existing, err error) {
+func (p *Pipeline) ReadExisting(ctx context.Context, s *settings.Settings) (*Existing, error) {
+	e, err := p.readExisting(ctx, s, nil)
+	if err != nil {
+		return nil, err
+	}
+	for _, entry := range e.Missing {
+		e.warn(fmt.Sprintf("%s: %s. Use %s", entry.Failure.Place, entry.Failure.Text, entry.Failure.Needs))
+	}
+	return e, nil
+}
+
+// readExisting leaves out the directories of Old that are upgraded.
+func (p *Pipeline) readExisting(ctx context.Context, s *settings.Settings, upgraded map[string]bool) (e *Existing, err error) {
+	kubeversion.Describe(s.KubernetesText)
 	e = &Existing{Description: cluster.Description{
 		Cluster: s.Cluster, IsLive: s.IsLive(), LivePolicies: slices.Contains(s.Policies, live.Path), PolicyPaths: s.Policies,
 	}}
@@ -43,12 +58,16 @@ func (p *Pipeline) ReadExisting(ctx context.Context, s *settings.Settings) (e *E
 	base := e.Description
 	reader := &existingReader{Pipeline: p, Existing: e, settings: *s, kinds: sync.OnceValue(func() []schema.GroupVersionKind { return servedKinds(ctx, base) })}
 	reader.settings.Exclude = nil // users exclude their policies from what is checked
+	if err := reader.readDefinitions(ctx); err != nil {
+		return nil, err
+	}
 	if e.Policies, err = reader.read(ctx, s.Policies); err != nil {
 		return nil, err
 	}
 	if e.With, err = reader.read(ctx, s.With); err != nil {
 		return nil, err
 	}
+	reader.upgraded = upgraded
 	if e.Old, err = reader.read(ctx, s.Old); err != nil {
 		return nil, err
 	}
@@ -89,6 +108,7 @@ func (e *Existing) connect(ctx context.Context, s *settings.Settings) (err error
 		e.warn(fmt.Sprintf("%s. The answers are those of %s. Pass --kubernetes to select another version", err, kubeversion.Current()))
 		return nil
 	}
+	kubeversion.Describe(e.Connected.GitVersion)
 	warning, err := kubeversion.Follow(kubeversion.Minor(binary), kubeversion.Minor(emulated))
 	e.warn(warning)
 	return err
@@ -107,6 +127,7 @@ func (e *Existing) readSnapshot(s *settings.Settings) error {
 		return fmt.Errorf("selecting the version of the snapshot: %w", err)
 	}
 	e.warn(warning)
+	e.IsSnapshot = true
 	e.Complete = e.Complete || saved.Complete
 	e.Snapshot, err = manifests.Collect(saved.Sources)
 	return err
@@ -128,6 +149,7 @@ type existingReader struct {
 	*Pipeline
 	*Existing
 	settings settings.Settings
+	upgraded map[string]bool
 	kinds    func() []schema.GroupVersionKind
 }
 
@@ -140,7 +162,7 @@ func (r *existingReader) read(ctx context.Context, paths []string) (documents []
 		if err != nil {
 			return nil, err
 		}
-		if len(found) == 0 {
+		if len(found) == 0 && len(r.upgraded) == 0 {
 			r.warn(path + " has no Kubernetes objects")
 		}
 		documents = append(documents, found...)
@@ -148,15 +170,25 @@ func (r *existingReader) read(ctx context.Context, paths []string) (documents []
 	return documents, nil
 }
 
-func (r *existingReader) readPath(ctx context.Context, path string) (documents []*manifests.Document, err error) {
-	s := new(r.settings)
-	s.Files = s.Files.WithReference(path)
-	scanned, err := repository.Scan(s.Files, []string{path}, repository.Options{NoIgnore: s.NoIgnore, Markers: markers})
+// buildPath returns the deployments of a path, in a workspace that it completes.
+func (r *existingReader) buildPath(ctx context.Context, path string, w *deployer.Workspace) (deployments []*deployment.Deployment, err error) {
+	w.Existing = true
+	w.Settings = new(r.settings)
+	w.Settings.Files = r.settings.Files.WithReference(path)
+	w.Repository, err = repository.Scan(w.Settings.Files, []string{path}, repository.Options{NoIgnore: r.settings.NoIgnore, Markers: markers})
 	if err != nil {
 		return nil, err
 	}
-	content := r.plan(&deployer.Workspace{Settings: s, Repository: scanned, Existing: true})
-	deployments := slices.AppendSeq([]*deployment.Deployment{content.Plain}, content.build(ctx, r.DefaultNamespace(), r.kinds))
+	content := r.plan(w)
+	return slices.AppendSeq([]*deployment.Deployment{content.Plain}, content.build(ctx, r.DefaultNamespace(), r.kinds)), nil
+}
+
+func (r *existingReader) readPath(ctx context.Context, path string) (documents []*manifests.Document, err error) {
+	w := &deployer.Workspace{Upgraded: r.upgraded}
+	deployments, err := r.buildPath(ctx, path, w)
+	if err != nil {
+		return nil, err
+	}
 	for _, d := range deployments {
 		for entry := range d.All {
 			if entry.Failure != nil {
@@ -165,7 +197,7 @@ func (r *existingReader) readPath(ctx context.Context, path string) (documents [
 			documents = append(documents, entry.Document)
 		}
 	}
-	account := scanned.Account()
+	account := w.Repository.Account()
 	r.Skipped = append(r.Skipped, account.Skipped...)
 	r.Warnings = append(r.Warnings, account.Warnings...)
 	return documents, nil

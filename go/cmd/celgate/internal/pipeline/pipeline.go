@@ -67,11 +67,15 @@ type Observer struct {
 // Check deploys the paths of the settings.
 func (p *Pipeline) Check(ctx context.Context, observer Observer) (*findings.Summary, error) {
 	p.Progress.Say("reading files and policies")
-	content, err := p.Find()
+	goal := deployer.Deploying
+	if !p.Settings.Request.AsDeployed || p.Settings.Request.DryRun { // no tool would send these requests
+		goal = deployer.Listing
+	}
+	content, err := p.find(goal)
 	if err != nil {
 		return nil, err
 	}
-	existing, err := p.ReadExisting(ctx, p.Settings)
+	existing, err := p.readExisting(ctx, p.Settings, content.Upgraded)
 	if err != nil {
 		return nil, err
 	}
@@ -81,9 +85,14 @@ func (p *Pipeline) Check(ctx context.Context, observer Observer) (*findings.Summ
 	}
 	defer c.Close()
 	r := &run{Pipeline: p, Observer: observer, content: content, summary: findings.NewSummary(p.Settings)}
+	if content.HasBuilds() {
+		r.definitions = p.ownDefinitions(ctx, c)
+	}
+	content.Plain.Entries = existing.Missing
 	if err := r.deploy(ctx, c, content.Plain); err != nil {
 		return nil, err
 	}
+	c.ReturnBorrowed()
 	if err := r.deployEach(ctx, c, content.Build(ctx, c)); err != nil {
 		return nil, err
 	}

@@ -19,13 +19,14 @@ import (
 type run struct {
 	*Pipeline
 	Observer
-	content *Content
-	summary *findings.Summary
+	content     *Content
+	definitions *deployer.Definitions
+	summary     *findings.Summary
 }
 
 func (r *run) target(c *cluster.Cluster, report func(*cluster.Verdict) error) *deployer.Target {
 	request := cluster.Request{Request: r.Settings.Request, Pods: !r.SkipPods, Exceptions: r.Settings.Exceptions}
-	return &deployer.Target{Cluster: c, Request: request, Report: report}
+	return &deployer.Target{Cluster: c, Request: request, Definitions: r.definitions, Report: report}
 }
 
 func (r *run) report(d *deployment.Deployment, v *cluster.Verdict, server *apiserver.Server) error {

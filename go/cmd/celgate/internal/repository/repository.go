@@ -52,7 +52,6 @@ const (
 	NotATemplate    Reason = "not a template of the chart"
 	Unused          Reason = "unused component or library chart"
 	NotBuilt        Reason = "part of something that is not built"
-	NoHelm          Reason = "helm is missing"
 	BrokenLink      Reason = "broken symlink"
 	LinkedDirectory Reason = "symlink to a directory"
 	Encrypted       Reason = "encrypted as a whole"
@@ -66,8 +65,6 @@ func (r Reason) Cause() cause.Cause {
 		return cause.Unlisted
 	case Unused:
 		return cause.Unused
-	case NoHelm:
-		return cause.NeedsHelm
 	case BrokenLink, LinkedDirectory:
 		return cause.Symlink
 	case Encrypted:
@@ -116,6 +113,15 @@ func (r *Repository) MarkUsed(paths ...string) {
 		for _, file := range r.byPath[path] {
 			file.used = file.skipped != Excluded // the objects of an excluded file are left out of the build's
 		}
+	}
+}
+
+// MarkUsedBelow is MarkUsed for the files in a canonical directory that wait for a build.
+func (r *Repository) MarkUsedBelow(dir string) {
+	r.lock.Lock()
+	defer r.lock.Unlock()
+	for _, file := range r.entries {
+		file.used = file.used || file.skipped == NotBuilt && files.Within(dir, file.Path)
 	}
 }
 

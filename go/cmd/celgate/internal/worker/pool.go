@@ -2,10 +2,12 @@ package worker
 
 import (
 	"context"
-	"encoding/json"
+	"encoding/gob"
 	"fmt"
 	"os"
 	"os/exec"
+	"slices"
+	"time"
 )
 
 // Pool has up to a fixed number of workers, which it starts when they are needed. It is safe for concurrent use.
@@ -28,39 +30,62 @@ func (p *Pool) Close() {
 	}
 }
 
-// exchange sends a message to a worker and reads its answer. Its errors complete a sentence that begins with the task.
-func (p *Pool) exchange(ctx context.Context, message, answer any) error {
+// exchange sends a call to a worker and returns its result. Its errors complete a sentence that begins with the task.
+func (p *Pool) exchange(ctx context.Context, call message, handlers []Handler) (*message, error) {
 	p.busy <- struct{}{}
 	defer func() { <-p.busy }()
 	if ctx.Err() != nil {
-		return fmt.Errorf("was cancelled: %w", ctx.Err())
+		return nil, fmt.Errorf("was cancelled: %w", ctx.Err())
 	}
 	worker, err := p.take()
 	if err != nil {
-		return fmt.Errorf("cannot start: %w", err)
+		return nil, fmt.Errorf("cannot start: %w", err)
 	}
-	limited, cancel := context.WithTimeout(ctx, p.limits.Time)
+	for remaining := p.limits.Time; ; {
+		started := time.Now()
+		answer, err := p.turn(ctx, worker, call, remaining)
+		if err != nil {
+			return nil, err
+		}
+		if answer.Name == "" {
+			p.idle <- worker
+			return answer, nil
+		}
+		remaining -= time.Since(started)
+		handler := handlers[slices.IndexFunc(handlers, func(h Handler) bool { return h.name == answer.Name })]
+		reply, err := handler.do(answer.Value)
+		if err != nil {
+			worker.stop()
+			return nil, &HandlerError{err}
+		}
+		call = message{Value: reply}
+	}
+}
+
+// turn sends a message and waits for the next one. It stops the worker if that fails.
+func (p *Pool) turn(ctx context.Context, worker *process, sent message, timeout time.Duration) (*message, error) {
+	limited, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
 	spare := context.AfterFunc(limited, worker.kill)
-	err = worker.calls.Encode(message)
+	answer := &message{}
+	err := worker.calls.Encode(sent)
 	if err == nil {
 		err = worker.results.Decode(answer)
 	}
 	inTime := spare()
 	if inTime && err == nil {
-		p.idle <- worker
-		return nil
+		return answer, nil
 	}
 	status := worker.stop()
 	switch {
 	case ctx.Err() != nil:
-		return fmt.Errorf("was cancelled: %w", ctx.Err())
+		return nil, fmt.Errorf("was cancelled: %w", ctx.Err())
 	case !inTime:
-		return fmt.Errorf("takes more than %s, which is the limit. --worker-timeout raises it", p.limits.Time)
+		return nil, fmt.Errorf("takes more than %s, which is the limit. --worker-timeout raises it", p.limits.Time)
 	case status == exitOutOfMemory:
-		return fmt.Errorf("needs more than %d MiB of memory, which is the limit. --worker-memory raises it", p.limits.Memory>>20)
+		return nil, fmt.Errorf("needs more than %d MiB of memory, which is the limit. --worker-memory raises it", p.limits.Memory>>20)
 	}
-	return fmt.Errorf("has crashed, perhaps at its limit of %d MiB of memory. --worker-memory raises it", p.limits.Memory>>20)
+	return nil, fmt.Errorf("has crashed, perhaps at its limit of %d MiB of memory. --worker-memory raises it", p.limits.Memory>>20)
 }
 
 func (p *Pool) take() (*process, error) {
@@ -75,8 +100,8 @@ func (p *Pool) take() (*process, error) {
 // process is the parent's side of a worker.
 type process struct {
 	command *exec.Cmd
-	calls   *json.Encoder
-	results *json.Decoder
+	calls   *gob.Encoder
+	results *gob.Decoder
 }
 
 // start starts a worker. Its stderr is discarded, because libraries quote their input there.
@@ -100,7 +125,7 @@ func start(limits Limits) (*process, error) {
 	if err := command.Start(); err != nil {
 		return nil, err
 	}
-	worker := &process{command, json.NewEncoder(calls), json.NewDecoder(results)}
+	worker := &process{command, gob.NewEncoder(calls), gob.NewDecoder(results)}
 	if err := worker.calls.Encode(limits); err != nil {
 		worker.stop()
 		return nil, err

@@ -1,8 +1,9 @@
 package worker
 
 import (
+	"cmp"
 	"context"
-	"encoding/json"
+	"encoding/gob"
 	"os"
 	"runtime/debug"
 	"runtime/metrics"
@@ -20,8 +21,8 @@ func ServeIfRequested() {
 	if len(os.Args) != 2 || os.Args[1] != argument {
 		return
 	}
-	calls := json.NewDecoder(os.Stdin)
-	results := json.NewEncoder(os.Stdout)
+	calls := gob.NewDecoder(os.Stdin)
+	parent = link{gob.NewEncoder(os.Stdout), make(chan any)}
 	os.Stdout = os.Stderr // what libraries print must not mix with results
 	var limits Limits
 	if calls.Decode(&limits) != nil {
@@ -31,23 +32,40 @@ func ServeIfRequested() {
 	go watchMemory(limits.Memory)
 	// Reading goes on during a task. The pipe ends when the parent does, even if it is killed.
 	for {
-		var next call[json.RawMessage]
+		var next message
 		if calls.Decode(&next) != nil {
 			killGroup(os.Getpid())
 			os.Exit(0)
 		}
-		go answer(next, results)
+		if next.Name == "" {
+			parent.replies <- next.Value
+		} else {
+			go answer(next)
+		}
 	}
 }
 
-func answer(c call[json.RawMessage], results *json.Encoder) {
-	reply, err := handlers[c.Task](context.Background(), c.Request)
-	outcome := result[any]{Reply: reply}
-	if err != nil {
-		outcome = result[any]{Error: err.Error()}
-	}
-	if results.Encode(outcome) != nil {
+// parent is the worker's side of its pipes.
+var parent link
+
+type link struct {
+	out *gob.Encoder
+	// replies has the answers to callbacks.
+	replies chan any
+}
+
+func (l link) send(m message) {
+	if l.out.Encode(m) != nil {
 		os.Exit(1)
+	}
+}
+
+func answer(call message) {
+	reply, err := tasks[call.Name](context.Background(), call.Value.([]byte))
+	if err != nil {
+		parent.send(message{Error: cmp.Or(err.Error(), "failed")})
+	} else {
+		parent.send(message{Value: reply})
 	}
 }
 

@@ -23,40 +23,47 @@ type Limits struct {
 // Task is a function that runs in a worker. Its request and its reply travel as JSON.
 type Task[Request, Reply any] struct{ name string }
 
-// handlers has the functions of all tasks by name.
-var handlers = map[string]func(context.Context, json.RawMessage) (any, error){}
+// tasks has the functions of all tasks by name.
+var tasks = map[string]func(context.Context, []byte) ([]byte, error){}
 
 // Register declares a task. It must initialize a package variable, so that both processes know the task.
 func Register[Request, Reply any](name string, do func(context.Context, *Request) (*Reply, error)) Task[Request, Reply] {
-	handlers[name] = func(ctx context.Context, message json.RawMessage) (any, error) {
+	tasks[name] = func(ctx context.Context, encoded []byte) ([]byte, error) {
 		request := new(Request)
-		if err := json.Unmarshal(message, request); err != nil {
+		if err := json.Unmarshal(encoded, request); err != nil {
 			return nil, fmt.Errorf("decoding the request for %s: %w", name, err)
 		}
-		return do(ctx, request)
+		reply, err := do(ctx, request)
+		if err != nil {
+			return nil, err
+		}
+		return json.Marshal(reply)
 	}
 	return Task[Request, Reply]{name}
 }
 
-// Run runs the task in one of a pool's workers.
-func (t Task[Request, Reply]) Run(ctx context.Context, pool *Pool, request *Request) (*Reply, error) {
-	reply := &result[*Reply]{}
-	if err := pool.exchange(ctx, call[*Request]{t.name, request}, reply); err != nil {
+// Run runs the task in one of a pool's workers. It needs a handler for each callback that the task calls.
+func (t Task[Request, Reply]) Run(ctx context.Context, pool *Pool, request *Request, handlers ...Handler) (reply *Reply, err error) {
+	encoded, err := json.Marshal(request)
+	if err != nil {
+		return nil, fmt.Errorf("encoding the request for %s: %w", t.name, err)
+	}
+	result, err := pool.exchange(ctx, message{Name: t.name, Value: encoded}, handlers)
+	if err != nil {
 		return nil, fmt.Errorf("%s %w", t.name, err)
 	}
-	if reply.Error != "" {
-		return nil, errors.New(reply.Error)
+	if result.Error != "" {
+		return nil, errors.New(result.Error)
 	}
-	return reply.Reply, nil
+	if err := json.Unmarshal(result.Value.([]byte), &reply); err != nil {
+		return nil, fmt.Errorf("decoding the reply of %s: %w", t.name, err)
+	}
+	return reply, nil
 }
 
-// call and result are the messages of the protocol. The parent sends Limits first.
-type call[Request any] struct {
-	Task    string
-	Request Request
-}
-
-type result[Reply any] struct {
-	Reply Reply
+// message calls the task or callback with a name. Without a name, it answers the latest call. The parent sends Limits first.
+type message struct {
+	Name  string
+	Value any
 	Error string
 }

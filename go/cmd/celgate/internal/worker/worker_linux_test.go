@@ -3,7 +3,7 @@ package worker
 import (
 	"bytes"
 	"context"
-	"encoding/json"
+	"encoding/gob"
 	"errors"
 	"fmt"
 	"io"
@@ -24,12 +24,16 @@ func TestMain(m *testing.M) {
 
 var hoard [][]byte
 
+var testCallback = NewCallback[string, string]("twice")
+
 var testTask = Register("test", func(_ context.Context, request *[]string) (*string, error) {
 	switch args := *request; args[0] {
 	case "grow":
 		for {
 			hoard = append(hoard, bytes.Repeat([]byte{1}, 1<<20))
 		}
+	case "ask":
+		return new(testCallback.Call(testCallback.Call(args[1]))), nil
 	case "panic":
 		panic("on request")
 	case "dial":
@@ -64,6 +68,19 @@ func TestPoolOutlivesItsWorkers(t *testing.T) {
 	expect(t, NewPool(1, Limits{Memory: limits.Memory, Time: time.Millisecond}), "takes more than 1ms", "sleep", "600")
 }
 
+func TestTasksCallTheParent(t *testing.T) {
+	pool := NewPool(1, limits)
+	defer pool.Close()
+	_, err := testTask.Run(t.Context(), pool, &[]string{"ask", "a"}, testCallback.Handle(func(string) (string, error) { return "", io.EOF }))
+	if own, ok := errors.AsType[*HandlerError](err); !ok || !errors.Is(own, io.EOF) {
+		t.Errorf("got %v, want the handler's error", err)
+	}
+	reply, err := testTask.Run(t.Context(), pool, &[]string{"ask", "a"}, testCallback.Handle(func(text string) (string, error) { return text + text, nil }))
+	if err != nil || *reply != "aaaa" {
+		t.Errorf("got %v, %v", reply, err)
+	}
+}
+
 func TestNetworkMustBeAllowed(t *testing.T) {
 	listener, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
@@ -83,8 +100,8 @@ func TestProgramsEndWithTheParent(t *testing.T) {
 	worker := exec.Command(os.Args[0], argument)
 	worker.SysProcAttr = ownProcessGroup()
 	stdin, err := worker.StdinPipe()
-	calls := json.NewEncoder(stdin)
-	sleep := call[[]string]{"test", []string{"sh", "-c", `sleep 600 >"$0"`, fifo}}
+	calls := gob.NewEncoder(stdin)
+	sleep := message{Name: "test", Value: fmt.Appendf(nil, `["sh", "-c", "sleep 600 >$0", %q]`, fifo)}
 	if err := errors.Join(err, syscall.Mkfifo(fifo, 0o600), worker.Start(), calls.Encode(limits), calls.Encode(sleep)); err != nil {
 		t.Fatal(err)
 	}

@@ -1,0 +1,89 @@
+package apiserver
+
+import (
+	"maps"
+	"slices"
+	"strings"
+
+	apiextensionsv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apiserver/pkg/endpoints"
+	"k8s.io/apiserver/pkg/registry/rest"
+
+	"github.com/celgate/celgate/go/cmd/celgate/internal/kubeversion"
+)
+
+// Discover returns the discovery document at a path, or nil. Resources have their name, kind and scope.
+func (s *Server) Discover(path string) any {
+	switch path {
+	case "/version":
+		return kubeversion.Info()
+	case "/api":
+		return &metav1.APIVersions{Versions: []string{"v1"}}
+	case "/apis":
+		return s.groupList()
+	}
+	_, name, _ := strings.Cut(strings.TrimPrefix(path, "/"), "/")
+	version, err := schema.ParseGroupVersion(name)
+	if err != nil || path != root(version)+"/"+name {
+		return nil
+	}
+	resources := s.builtInResources(version)
+	for _, definition := range s.definitionsBy(byGroup, version.Group) {
+		resources = append(resources, customResources(definition, version.Version)...)
+	}
+	if len(resources) == 0 {
+		return nil
+	}
+	return &metav1.APIResourceList{GroupVersion: name, APIResources: resources}
+}
+
+func (s *Server) groupList() *metav1.APIGroupList {
+	list := &metav1.APIGroupList{}
+	var last schema.GroupVersion
+	for _, kind := range s.Served() {
+		if kind.Group == "" || kind.GroupVersion() == last {
+			continue
+		}
+		if kind.Group != last.Group {
+			list.Groups = append(list.Groups, metav1.APIGroup{Name: kind.Group})
+		}
+		last = kind.GroupVersion()
+		group := &list.Groups[len(list.Groups)-1]
+		group.Versions = append(group.Versions, metav1.GroupVersionForDiscovery{GroupVersion: last.String(), Version: last.Version})
+	}
+	return list
+}
+
+// builtInResources includes subresources.
+func (s *Server) builtInResources(version schema.GroupVersion) (resources []metav1.APIResource) {
+	group, err := s.group(version.Group)
+	if err != nil || group == nil {
+		return nil
+	}
+	storages := group.VersionedResourcesStorageMap[version.Version]
+	for _, name := range slices.Sorted(maps.Keys(storages)) {
+		parent, _, _ := strings.Cut(name, "/")
+		scoper, isScoped := storages[parent].(rest.Scoper)
+		if kind, err := endpoints.GetResourceKind(version, storages[name], group.Scheme); err == nil {
+			resources = append(resources, metav1.APIResource{Name: name, Kind: kind.Kind, Namespaced: isScoped && scoper.NamespaceScoped()})
+		}
+	}
+	return resources
+}
+
+func customResources(definition *apiextensionsv1.CustomResourceDefinition, version string) (resources []metav1.APIResource) {
+	names := definition.Spec.Names
+	namespaced := definition.Spec.Scope == apiextensionsv1.NamespaceScoped
+	for _, served := range definition.Spec.Versions {
+		if served.Name != version || !served.Served {
+			continue
+		}
+		resources = append(resources, metav1.APIResource{Name: names.Plural, Kind: names.Kind, Namespaced: namespaced})
+		if served.Subresources != nil && served.Subresources.Scale != nil {
+			resources = append(resources, metav1.APIResource{Name: names.Plural + "/scale", Kind: "Scale", Namespaced: namespaced})
+		}
+	}
+	return resources
+}

@@ -1,0 +1,149 @@
+package cluster
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net/http"
+	"strings"
+
+	"k8s.io/apimachinery/pkg/api/meta"
+	"k8s.io/apimachinery/pkg/types"
+
+	"github.com/celgate/celgate/go/cmd/celgate/internal/kubeclient"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/manifests"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/settings"
+)
+
+// Forwarded is a request that a tool's own code has made for an object.
+type Forwarded struct {
+	kubeclient.RawRequest
+	// IsOld is true if it sets up the state before the checked change. Policies are then skipped, as the state may predate them.
+	IsOld bool
+	// Mark adds what the tool would have added to an old version that the user has given as a manifest.
+	Mark func(*manifests.Document)
+}
+
+// Forward returns the verdict on a tool's request, and the response for the tool. If the operation is Create, the request
+// sees no old version. The caller checks the Pod, with CheckPod.
+func (c *Cluster) Forward(ctx context.Context, document *manifests.Document, f Forwarded, r Request) (*Verdict, kubeclient.RawResponse, error) {
+	var response kubeclient.RawResponse
+	var key objectKey
+	if err := c.addServices(ctx, document.Object); err != nil {
+		return nil, response, fmt.Errorf("reading the cluster's Services: %w", err)
+	}
+	r.verbatim = true
+	v, effective, err := c.sendWithExceptions(ctx, document, &r, nil, func(a *attempt) error {
+		response = kubeclient.RawResponse{Code: http.StatusInternalServerError}
+		mapping, err := a.locate(a.object)
+		if err != nil { // its CRD is gone
+			response.Code = http.StatusNotFound
+			return undecidablef("%s", err)
+		}
+		key = keyOf(mapping, a.object)
+		return a.forward(mapping, f, &response)
+	})
+	if err != nil {
+		return nil, response, err
+	}
+	v.effective = effective
+	switch {
+	case f.Method == http.MethodGet && response.Code == http.StatusNotFound:
+		c.expected[key.String()] = true
+	case f.Method == http.MethodGet:
+		v.Stored = response.Body
+	case r.Store && effective.Decision == Admitted:
+		delete(c.declared, key) // another deployment's version must give way
+		if err := c.store(effective); err != nil {
+			return nil, response, fmt.Errorf("%s: %w", document.Place, err)
+		}
+		c.oldVersions[key] = &oldVersion{deployed: true, isOld: f.IsOld}
+	}
+	return v, response, nil
+}
+
+func (a *attempt) forward(mapping *meta.RESTMapping, f Forwarded, response *kubeclient.RawResponse) error {
+	key := keyOf(mapping, a.object)
+	before, err := a.oldVersionFor(mapping, f)
+	if err != nil {
+		return err
+	}
+	a.verdict.Secrets.AddObject(before.object)
+	if err := a.establish(a.session, before, mapping, key, a.Request); err != nil {
+		return err
+	}
+	switch {
+	case f.Method == http.MethodDelete:
+		a.verdict.Operation = settings.Delete
+	case f.Method == http.MethodPost || before.object == nil:
+		a.verdict.Operation = settings.Create
+	default:
+		a.verdict.Operation = settings.Update
+	}
+	if f.Header.Get("Content-Type") == string(types.ApplyPatchType) && !before.deployed && before.isStored() && len(before.object.GetManagedFields()) == 0 {
+		// Snapshots and most exports lack them. The server would see a conflict in each change.
+		f.URI = strings.Replace(f.URI, "force=false", "force=true", 1)
+		a.assume("objects without managedFields have no conflicts with a chart, and keep the fields that it omits",
+			"Export them with `kubectl get --show-managed-fields`")
+	}
+	if f.IsOld {
+		defer a.session.WithoutPolicies()()
+	}
+	if *response, err = f.Send(a.ctx, a.session.Transport(a.User, a.Groups)); err != nil {
+		return err
+	}
+	if response.Failed() {
+		a.refused = errors.New(http.StatusText(response.Code))
+	} else if f.Method == http.MethodDelete {
+		a.session.Remove(mapping.Resource.GroupResource(), key.name) // controllers would remove its finalizers
+	}
+	return nil
+}
+
+func (a *attempt) oldVersionFor(mapping *meta.RESTMapping, f Forwarded) (*oldVersion, error) {
+	if a.Operation == settings.Create {
+		return &oldVersion{}, nil
+	}
+	before, err := a.oldVersionOf(a.ctx, mapping, a.object, a.verdict.Place)
+	if err != nil {
+		return nil, err
+	}
+	if key := keyOf(mapping, a.object); a.live != nil && a.oldVersions[key] == nil {
+		a.oldVersions[key] = before // a tool asks several times
+	}
+	if !before.isOld || before.object == nil || before.isStored() {
+		return before, nil
+	}
+	marked := &manifests.Document{Object: before.object.DeepCopy()}
+	f.Mark(marked)
+	return &oldVersion{object: marked.Object, place: before.place, isOld: true}, nil
+}
+
+// TookEffect reports whether a forwarded request was admitted, at least without the excepted policies.
+func (v *Verdict) TookEffect() bool { return v.effective != nil && v.effective.Decision == Admitted }
+
+// CheckPod adds the verdict on the Pod to that on a forwarded request.
+func (c *Cluster) CheckPod(ctx context.Context, v *Verdict, r Request) (err error) {
+	if r.Pods && v.TookEffect() && v.Operation != settings.Delete && v.effective.Stored != nil {
+		v.Pod, err = c.checkPod(ctx, v.Entry.Document, r.Exceptions, v, v.effective)
+	}
+	return err
+}
+
+// Refused returns the verdict on an object that a tool refuses by itself.
+func Refused(document *manifests.Document, message string, r Request) *Verdict {
+	v := newVerdict(document)
+	v.Decision = Denied
+	v.Message = message
+	v.Excepted = v.addExceptions(r.Exceptions.About(v.Subject()).OfCause(v.Cause))
+	return v
+}
+
+// Unchanged returns the verdict on an object that a tool leaves as it is.
+func Unchanged(document *manifests.Document) *Verdict {
+	v := newVerdict(document)
+	v.Decision = Admitted
+	v.Unchanged = true
+	v.effective = v
+	return v
+}

@@ -1,0 +1,176 @@
+package helm
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"net/http"
+	"slices"
+	"time"
+
+	"k8s.io/apimachinery/pkg/api/meta"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+	utiljson "k8s.io/apimachinery/pkg/util/json"
+
+	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/deployer"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/deployment"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/helmclient"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/kubeclient"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/manifests"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/settings"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/worker"
+)
+
+// installation is the cluster's side of one install or upgrade. This file answers Helm's requests, and outcomes.go
+// turns the results into verdicts.
+type installation struct {
+	*release
+	ctx     context.Context
+	target  *deployer.Target
+	request cluster.Request
+	// isOld is true for the release of --old. knowsPast is true if the release began with that one.
+	isOld, knowsPast bool
+
+	start   helmclient.Start
+	reader  *cluster.Reader
+	objects []*object
+	record  *object
+	// serving is the time that Helm's requests have taken.
+	serving time.Duration
+	// pending are the results since Helm has last waited, and refusals all that it could not build.
+	pending  []result
+	refusals []helmclient.Refusal
+	// failed has the steps that have a finding. A hook that cannot be deleted cannot be created either.
+	failed map[string]bool
+	// rollback, which may be nil, removes the dormant hooks.
+	rollback func()
+}
+
+var _ helmclient.Cluster = &installation{}
+
+// object is an object that Helm may send.
+type object struct {
+	deployment.Entry
+	template string
+	// last, which may be nil, is the verdict on its latest request. code is the status of the response.
+	last *cluster.Verdict
+	code int
+}
+
+func newInstallation(ctx context.Context, r *release, target *deployer.Target) *installation {
+	return &installation{release: r, ctx: ctx, target: target, failed: map[string]bool{}}
+}
+
+func (in *installation) run() error {
+	in.prepare()
+	arguments := in.arguments()
+	arguments.FieldManager = in.request.FieldManager
+	arguments.ForceConflicts = in.request.ForceConflicts
+	arguments.IsOld = in.isOld
+	failure := helmclient.Deploy(in.ctx, in.workspace.Workers, &arguments, in)
+	if in.rollback != nil {
+		defer in.rollback()
+	}
+	if own, ok := errors.AsType[*worker.HandlerError](failure); ok && !errors.Is(failure, errTooSlow) {
+		return fmt.Errorf("%s: %w", in.title(), own.Err)
+	}
+	return in.finish(failure)
+}
+
+func (in *installation) prepare() {
+	in.request = in.target.Request
+	if in.isOld { // an administrator has installed it
+		in.request = cluster.Request{}
+	}
+	in.request.Operation = ""
+	in.request.ServerSide = !in.ClientSide
+	in.request.FieldManager = cmp.Or(in.target.Request.FieldManager, Name)
+	in.reader = &cluster.Reader{Cluster: in.target.Cluster, Request: in.request, Namespace: in.Namespace}
+	in.request.Inherited = &in.reader.Secrets
+	in.record = in.newObject("", map[string]any{
+		"apiVersion": "v1", "kind": "Secret", "metadata": map[string]any{"namespace": in.Namespace, "name": "sh.helm.release.v1." + in.Release},
+	})
+}
+
+func (in *installation) newObject(template string, content map[string]any) *object {
+	document := &manifests.Document{Place: in.placeOf(template), Object: &unstructured.Unstructured{Object: content}}
+	return &object{Entry: in.entry(document), template: template}
+}
+
+func (in *installation) object(subject int) *object {
+	if subject == helmclient.Record {
+		return in.record
+	}
+	return in.objects[subject]
+}
+
+// Begin implements helmclient.Cluster.
+func (in *installation) Begin(start helmclient.Start) error {
+	in.start = start
+	return nil
+}
+
+// Add implements helmclient.Cluster.
+func (in *installation) Add(added helmclient.Object) error {
+	var content map[string]any
+	if err := utiljson.Unmarshal(added.JSON, &content); err != nil {
+		return fmt.Errorf("decoding an object of %s: %w", added.Template, err)
+	}
+	in.objects = append(in.objects, in.newObject(added.Template, content))
+	return nil
+}
+
+// Find implements helmclient.Cluster.
+func (in *installation) Find(kind schema.GroupVersionKind) (helmclient.Resource, error) {
+	if !in.lacksOwnDefinition(kind) {
+		in.target.Borrow(kind, in.placeOf("").File)
+	}
+	mapping, err := in.target.Cluster.Server().Find(kind)
+	if err != nil {
+		return helmclient.Resource{}, nil
+	}
+	return helmclient.Resource{Name: mapping.Resource.Resource, Namespaced: mapping.Scope.Name() == meta.RESTScopeNameNamespace}, nil
+}
+
+// lacksOwnDefinition reports whether the cluster lacks a CRD that only this release is to install.
+func (in *installation) lacksOwnDefinition(kind schema.GroupVersionKind) bool {
+	c := in.target.Cluster
+	mayHaveMore := in.start.IsUpgrade && !in.knowsPast && !c.Server().Complete
+	isOwn := func(d deployer.Definition) bool { return d.BuiltFrom == in.title() && (!d.IsSeparate || !in.SkipCRDs) }
+	return !mayHaveMore && c.NeedsDefinition(kind) && slices.ContainsFunc(in.target.Definitions.Of(kind.GroupKind()), isOwn)
+}
+
+var errTooSlow = errors.New("the chart's requests take longer than the limit. --worker-timeout raises it")
+
+// Serve implements helmclient.Cluster.
+func (in *installation) Serve(r helmclient.Request) (response kubeclient.RawResponse, err error) {
+	if in.serving > in.workspace.Settings.Workers.Time {
+		return response, errTooSlow
+	}
+	started := time.Now()
+	defer func() { in.serving += time.Since(started) }()
+	switch {
+	case r.Subject == helmclient.Lookup:
+		return in.reader.Lookup(in.ctx, r.RawRequest)
+	case r.Subject == helmclient.Record && r.Method == http.MethodGet:
+		return in.reader.Read(in.ctx, r.RawRequest)
+	case r.Subject == helmclient.Record:
+		var content map[string]any
+		if err := utiljson.Unmarshal(r.Body, &content); err != nil {
+			return response, fmt.Errorf("decoding the record of the release: %w", err)
+		}
+		in.record = in.newObject("", content)
+	}
+	o := in.object(r.Subject)
+	request := in.request
+	request.Store = in.isOld || !cluster.IsPolicyOrBinding(o.Document.Object) // Wait puts policies in force
+	if in.rollback != nil {
+		request.Operation = settings.Create
+	}
+	o.last, response, err = in.target.Cluster.Forward(in.ctx, o.Document, cluster.Forwarded{RawRequest: r.RawRequest, IsOld: in.isOld, Mark: in.addOwnership}, request)
+	o.code = response.Code
+	return response, err
+}

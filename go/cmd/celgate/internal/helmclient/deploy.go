@@ -1,0 +1,141 @@
+package helmclient
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"helm.sh/helm/v4/pkg/action"
+	"helm.sh/helm/v4/pkg/kube"
+	"helm.sh/helm/v4/pkg/release/common"
+	release "helm.sh/helm/v4/pkg/release/v1"
+	"helm.sh/helm/v4/pkg/storage"
+
+	"github.com/celgate/celgate/go/cmd/celgate/internal/charts"
+)
+
+// deploy does what Helm's command line does around its actions.
+func deploy(_ context.Context, r *Release) (*struct{}, error) {
+	loaded, err := load(r.Source)
+	if err != nil {
+		return nil, helmError(err)
+	}
+	inputs := Inputs{loaded.Used, loaded.Missing}
+	if loaded.Chart == nil {
+		begin.Call(Start{Inputs: inputs})
+		return nil, nil
+	}
+	kube.ManagedFieldsManager = r.FieldManager
+	config := action.NewConfiguration()
+	if err := config.Init(newConnection(Record), r.Namespace, "secret"); err != nil {
+		return nil, helmError(err)
+	}
+	c := newClient(r, loaded.Chart)
+	history := &records{Driver: config.Releases.Driver, client: c}
+	config.RESTClientGetter = newConnection(Lookup)
+	config.KubeClient = c
+	config.Releases = storage.Init(history)
+	last := history.last()
+	c.isUpgrade = last != nil && last.Info.Status != common.StatusUninstalled
+	begin.Call(Start{inputs, c.isUpgrade})
+
+	now := charts.Epoch
+	if c.isUpgrade { // as in a cluster, an upgrade gets other random values
+		now = now.AddDate(0, 0, 1)
+	}
+	functions, restore := charts.RepeatableFunctions(r.Name, now)
+	defer restore()
+	config.CustomTemplateFuncs = functions
+	if c.isUpgrade {
+		_, err = newUpgrade(config, r, last).Run(r.Name, loaded.Chart, loaded.Values)
+	} else {
+		_, err = newInstall(config, r).Run(loaded.Chart, loaded.Values)
+	}
+	if err == nil && !r.IsOld {
+		c.tryDormantHooks()
+	}
+	return nil, helmError(err)
+}
+
+func load(source charts.Source) (*charts.Loaded, error) {
+	loaded, err := source.Load()
+	if err == nil && loaded.Chart != nil && loaded.Chart.Metadata.Type == "library" {
+		return nil, errors.New("a library chart cannot be installed")
+	}
+	return loaded, err
+}
+
+func helmError(err error) error {
+	if err == nil {
+		return nil
+	}
+	return fmt.Errorf("helm: %w", err)
+}
+
+func newInstall(config *action.Configuration, r *Release) *action.Install {
+	install := action.NewInstall(config)
+	install.ReleaseName = r.Name
+	install.Namespace = r.Namespace
+	install.CreateNamespace = r.CreateNamespace
+	install.SkipCRDs = r.SkipCRDs
+	install.ServerSideApply = !r.ClientSide
+	install.ForceConflicts = r.ForceConflicts && !r.ClientSide
+	install.Replace = true // for a release that was uninstalled with --keep-history
+	return install
+}
+
+func newUpgrade(config *action.Configuration, r *Release, last *release.Release) *action.Upgrade {
+	upgrade := action.NewUpgrade(config)
+	upgrade.Namespace = r.Namespace
+	upgrade.ResetValues = true // the repository has all values
+	if r.ClientSide {
+		upgrade.ServerSideApply = "false"
+	}
+	upgrade.ForceConflicts = r.ForceConflicts && !r.ClientSide && last.ApplyMethod == string(release.ApplyMethodServerSideApply)
+	return upgrade
+}
+
+// eventOf returns the first event of a hook other than a test, or "".
+func eventOf(hook *release.Hook) string {
+	for _, event := range hook.Events {
+		if event != release.HookTest {
+			return event.String()
+		}
+	}
+	return ""
+}
+
+// tryDormantHooks creates the hooks that Helm has not run, in Helm's order. A ServiceAccount that has been deleted
+// since is created again if it shares an event with them.
+func (c *client) tryDormantHooks() {
+	hasRun := func(hook *release.Hook) bool { return !hook.LastRun.StartedAt.IsZero() }
+	var events []release.HookEvent
+	for _, hook := range c.current.Hooks {
+		if !hasRun(hook) && eventOf(hook) != "" {
+			events = append(events, release.HookEvent(eventOf(hook)))
+		}
+	}
+	byWeight := func(a, b *release.Hook) int {
+		return cmp.Or(cmp.Compare(a.Weight, b.Weight), strings.Compare(a.Name, b.Name))
+	}
+	serverSide := kube.ClientCreateOptionServerSideApply(c.current.ApplyMethod == string(release.ApplyMethodServerSideApply), false)
+	for _, hook := range slices.SortedStableFunc(slices.Values(c.current.Hooks), byWeight) {
+		at := slices.IndexFunc(hook.Events, func(event release.HookEvent) bool { return slices.Contains(events, event) })
+		if at < 0 || hasRun(hook) && hook.Kind != serviceAccount {
+			continue
+		}
+		c.phase = Phase{Name: hook.Events[at].String(), IsHook: true, IsDormant: true}
+		wait.Call(c.phase)
+		objects, _ := c.build(Manifest{hook.Path, hook.Manifest}, true)
+		if hasRun(hook) {
+			_, _ = c.helm.Create(objects, serverSide) // it has its outcome already
+		} else {
+			_, _ = c.Create(objects, serverSide) // errors become outcomes
+		}
+	}
+}
+
+const serviceAccount = "ServiceAccount"

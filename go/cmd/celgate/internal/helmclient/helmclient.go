@@ -1,0 +1,148 @@
+// Package helmclient installs and upgrades releases with Helm's own code. A chart is untrusted, so Helm runs in a worker,
+// and its requests come back to the caller's Cluster.
+//
+// This file has what both processes share. The other files run in the worker.
+package helmclient
+
+import (
+	"context"
+
+	"k8s.io/apimachinery/pkg/runtime/schema"
+
+	"github.com/celgate/celgate/go/cmd/celgate/internal/charts"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/kubeclient"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/worker"
+)
+
+// Release is the arguments of `helm upgrade --install --reset-values`.
+type Release struct {
+	Source          charts.Source
+	Name, Namespace string
+	FieldManager    string
+
+	CreateNamespace, SkipCRDs, ClientSide, ForceConflicts bool
+	// IsOld is true if another version of the release follows.
+	IsOld bool
+}
+
+// Cluster answers Helm, and learns what it does. An error ends the release.
+type Cluster interface {
+	// Begin is called once the chart is loaded.
+	Begin(Start) error
+	// Find returns the resource of a kind, or the zero value.
+	Find(schema.GroupVersionKind) (Resource, error)
+	// Add announces an object before the first request for it. Objects are numbered from 0.
+	Add(Object) error
+	Serve(Request) (kubeclient.RawResponse, error)
+	// Done follows the requests of one step for an object. Helm goes on as if the step had succeeded.
+	Done(Outcome) error
+	// Refuse reports a document that Helm cannot turn into objects. Helm goes on without it.
+	Refuse(Refusal) error
+	// Wait is called when Helm would wait for the objects that it has sent.
+	Wait(Phase) error
+}
+
+// Inputs describes a chart as it was loaded. See charts.Loaded.
+type Inputs struct{ Used, Missing []string }
+
+// Start describes the action that begins.
+type Start struct {
+	Inputs
+	IsUpgrade bool
+}
+
+// Resource is where the objects of a kind are sent.
+type Resource struct {
+	Name       string
+	Namespaced bool
+}
+
+// Object is an object of a release.
+type Object struct {
+	// Template is a path such as shop/templates/web.yaml. It is empty for Helm's own objects.
+	Template string
+	JSON     []byte
+}
+
+// Request is a request of Helm.
+type Request struct {
+	kubeclient.RawRequest
+	// Subject is the number of an object, or Record or Lookup.
+	Subject int
+}
+
+// The subjects that are not objects of the chart.
+const (
+	// Record is the Secret in which Helm keeps the release.
+	Record = -1
+	// Lookup is what templates read, including .Capabilities.
+	Lookup = -2
+)
+
+// Phase is a step of a release. Its name is that of a hook's event, or one of the constants.
+type Phase struct {
+	Name   string
+	IsHook bool
+	// IsDormant is true for a hook of an event that does not occur, such as pre-delete. It is tried at the end.
+	IsDormant bool
+}
+
+// The names of the phases without hooks.
+const (
+	PhaseCRDs      = "crds"
+	PhaseNamespace = "namespace"
+	PhaseRecord    = "record"
+	PhaseInstall   = "install"
+	PhaseUpgrade   = "upgrade"
+)
+
+// Outcome is the result of a step for an object.
+type Outcome struct {
+	Subject int
+	Phase   Phase
+	// IsRemoval is true if the step removes the object, unless Helm keeps it.
+	IsRemoval bool
+	// IsConflict is true if Helm refuses the object before it sends any.
+	IsConflict bool
+	// Error is Helm's message, or "".
+	Error string
+}
+
+// Refusal is a document with Helm's message about it.
+type Refusal struct {
+	Manifest
+	Phase Phase
+	// IsPrevious is true if the document is from the release that is being replaced.
+	IsPrevious bool
+	// UnknownKinds are those that the cluster did not serve at that time.
+	UnknownKinds []schema.GroupVersionKind
+	Error        string
+}
+
+// Manifest is the text of a rendered template, or of a file in crds/.
+type Manifest struct{ Template, Text string }
+
+var (
+	deployTask = worker.Register("helm", deploy)
+
+	begin  = worker.NewCallback[Start, bool]("begin")
+	find   = worker.NewCallback[schema.GroupVersionKind, Resource]("find")
+	add    = worker.NewCallback[Object, bool]("add")
+	serve  = worker.NewCallback[Request, kubeclient.RawResponse]("serve")
+	done   = worker.NewCallback[Outcome, bool]("done")
+	refuse = worker.NewCallback[Refusal, bool]("refuse")
+	wait   = worker.NewCallback[Phase, bool]("wait")
+)
+
+// Deploy installs a release, or upgrades it if the cluster has it. An error is about the release as a whole, unless it
+// is a *worker.HandlerError with an error of c.
+func Deploy(ctx context.Context, workers *worker.Pool, r *Release, c Cluster) error {
+	_, err := deployTask.Run(ctx, workers, r,
+		find.Handle(c.Find), serve.Handle(c.Serve), notify(begin, c.Begin), notify(add, c.Add), notify(done, c.Done), notify(refuse, c.Refuse), notify(wait, c.Wait))
+	return err
+}
+
+// notify handles a callback that needs no reply.
+func notify[T any](callback worker.Callback[T, bool], do func(T) error) worker.Handler {
+	return callback.Handle(func(event T) (bool, error) { return true, do(event) })
+}

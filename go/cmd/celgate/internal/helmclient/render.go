@@ -1,0 +1,100 @@
+package helmclient
+
+import (
+	"bytes"
+	"context"
+	"slices"
+	"strings"
+
+	"helm.sh/helm/v4/pkg/chart/common"
+	chart "helm.sh/helm/v4/pkg/chart/v2"
+	chartutil "helm.sh/helm/v4/pkg/chart/v2/util"
+	release "helm.sh/helm/v4/pkg/release/v1"
+
+	"github.com/celgate/celgate/go/cmd/celgate/internal/charts"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/worker"
+)
+
+// Rendering asks for the objects of a first install, without a cluster.
+type Rendering struct {
+	Release
+	KubeVersion string
+	APIVersions []string
+	// DefinitionsOnly is true if only the documents that may be CRDs are wanted.
+	DefinitionsOnly bool
+}
+
+// Rendered has the documents of a chart, without its tests.
+type Rendered struct {
+	Inputs
+	// CRDs are the files of crds/. They are known even if the templates fail.
+	CRDs, Hooks, Manifest []Manifest
+	// Error is Helm's message about the templates, or "".
+	Error string
+}
+
+var renderTask = worker.Register("helm template", render)
+
+// Render is like `helm template`.
+func Render(ctx context.Context, workers *worker.Pool, r *Rendering) (*Rendered, error) {
+	return renderTask.Run(ctx, workers, r)
+}
+
+const definitionKind = "CustomResourceDefinition"
+
+func render(_ context.Context, r *Rendering) (*Rendered, error) {
+	loaded, err := load(r.Source)
+	if err != nil {
+		return nil, helmError(err)
+	}
+	rendered := &Rendered{Inputs: Inputs{loaded.Used, loaded.Missing}}
+	if loaded.Chart == nil {
+		return rendered, nil
+	}
+	if r.DefinitionsOnly && !mayTemplateDefinitions(loaded.Chart) {
+		err = chartutil.ProcessDependencies(loaded.Chart, loaded.Values)
+	} else {
+		err = r.addTemplates(rendered, loaded)
+	}
+	if err != nil {
+		rendered.Error = helmError(err).Error()
+	}
+	for _, crd := range loaded.Chart.CRDObjects() {
+		rendered.CRDs = append(rendered.CRDs, Manifest{crd.Filename, string(crd.File.Data)})
+	}
+	if r.DefinitionsOnly {
+		isOther := func(m Manifest) bool { return !strings.Contains(m.Text, definitionKind) }
+		rendered.Hooks = slices.DeleteFunc(rendered.Hooks, isOther)
+		rendered.Manifest = slices.DeleteFunc(rendered.Manifest, isOther)
+	}
+	return rendered, nil
+}
+
+func (r *Rendering) addTemplates(rendered *Rendered, loaded *charts.Loaded) error {
+	version, err := common.ParseKubeVersion(r.KubeVersion)
+	if err != nil {
+		return err
+	}
+	capabilities := &common.Capabilities{KubeVersion: *version, APIVersions: r.APIVersions, HelmVersion: common.DefaultCapabilities.HelmVersion}
+	functions, restore := charts.RepeatableFunctions(r.Name, charts.Epoch)
+	defer restore()
+	result, err := newDryRun(&r.Release, capabilities, nil, functions).Run(loaded.Chart, loaded.Values)
+	if err != nil {
+		return err
+	}
+	rendered.Manifest = split(result.(*release.Release).Manifest)
+	for _, hook := range result.(*release.Release).Hooks {
+		if eventOf(hook) != "" {
+			rendered.Hooks = append(rendered.Hooks, Manifest{hook.Path, hook.Manifest})
+		}
+	}
+	return nil
+}
+
+// mayTemplateDefinitions reports whether a template names the kind of CRDs, or a file that one may include.
+func mayTemplateDefinitions(c *chart.Chart) bool {
+	mentions := func(file *common.File) bool {
+		return !strings.HasPrefix(file.Name, "crds/") && !strings.HasSuffix(file.Name, ".md") && bytes.Contains(file.Data, []byte(definitionKind))
+	}
+	return slices.ContainsFunc(slices.Concat(c.Templates, c.Files), mentions) || slices.ContainsFunc(c.Dependencies(), mayTemplateDefinitions)
+}
