@@ -47,6 +47,11 @@ func (s *Server) served(custom []*apiextensionsv1.CustomResourceDefinition) (all
 	return all
 }
 
+// Defines reports whether there is a CRD for a kind.
+func (s *Server) Defines(kind schema.GroupKind) bool {
+	return len(s.definitionsBy(byKind, kind.String())) > 0
+}
+
 // CustomKinds returns the kinds of the CRDs of a group.
 func (s *Server) CustomKinds(group string) (all []string) {
 	for _, definition := range s.definitionsBy(byGroup, group) {

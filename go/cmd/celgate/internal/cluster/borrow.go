@@ -2,6 +2,7 @@ package cluster
 
 import (
 	"fmt"
+	"maps"
 	"slices"
 
 	"k8s.io/apimachinery/pkg/runtime/schema"
@@ -12,21 +13,15 @@ import (
 
 var definitions = schema.GroupResource{Group: "apiextensions.k8s.io", Resource: "customresourcedefinitions"}
 
-// NeedsDefinition reports whether a kind is not served, and the cluster has no CRD of its own for it.
+// NeedsDefinition reports whether a kind may be that of a CRD, and the cluster has at most a borrowed one.
 func (c *Cluster) NeedsDefinition(kind schema.GroupVersionKind) bool {
-	if !mayBeCustom(kind) || misspellsBuiltIn(kind) {
-		return false
-	}
-	if _, err := c.server.Find(kind); err == nil {
-		return false
-	}
-	return c.borrowed[kind.GroupKind()] != nil || !slices.Contains(c.server.CustomKinds(kind.Group), kind.Kind)
+	return c.borrowed[kind.GroupKind()] != nil || mayBeCustom(kind) && !c.server.Defines(kind.GroupKind()) && !misspellsBuiltIn(kind)
 }
 
 // Borrow adds the CRD of a kind that another deployment installs. The verdicts on its objects say so.
 func (c *Cluster) Borrow(kind schema.GroupKind, definition *manifests.Document) {
 	key := objectKey{definitions.String(), definition.Object.GetName()}
-	if c.borrowed[kind] == nil && c.server.Has(definitions, key.name) {
+	if c.borrowed[kind] == definition || c.borrowed[kind] == nil && c.server.Has(definitions, key.name) {
 		return
 	}
 	if c.addDefinition(definition) == nil { // its own verdict reports the error
@@ -60,14 +55,29 @@ func (c *Cluster) addListedDefinitions() error {
 	return nil
 }
 
-// ReturnBorrowed removes the CRDs that Borrow has added.
-func (c *Cluster) ReturnBorrowed() {
-	for kind, definition := range c.borrowed {
+// Return removes the CRD of a kind if it is borrowed.
+func (c *Cluster) Return(kind schema.GroupKind) {
+	if definition := c.borrowed[kind]; definition != nil {
 		c.server.Remove(definitions, definition.Object.GetName())
 		delete(c.oldVersions, objectKey{definitions.String(), definition.Object.GetName()})
 		delete(c.borrowed, kind)
 		c.server.Refresh()
 	}
+}
+
+// ReturnAll removes all borrowed CRDs.
+func (c *Cluster) ReturnAll() {
+	for kind := range c.borrowed {
+		c.Return(kind)
+	}
+}
+
+// takeOver records that a deployment has stored an object, in place of one that was declared or borrowed.
+func (c *Cluster) takeOver(key objectKey) {
+	delete(c.declared, key)
+	maps.DeleteFunc(c.borrowed, func(_ schema.GroupKind, d *manifests.Document) bool {
+		return key == objectKey{definitions.String(), d.Object.GetName()}
+	})
 }
 
 // noteBorrowed tells which CRD a verdict rests on.

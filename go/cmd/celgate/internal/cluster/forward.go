@@ -53,7 +53,7 @@ func (c *Cluster) Forward(ctx context.Context, document *manifests.Document, f F
 	case f.Method == http.MethodGet:
 		v.Stored = response.Body
 	case r.Store && effective.Decision == Admitted:
-		delete(c.declared, key) // another deployment's version must give way
+		c.takeOver(key)
 		if err := c.store(effective); err != nil {
 			return nil, response, fmt.Errorf("%s: %w", document.Place, err)
 		}

@@ -8,7 +8,9 @@ import (
 
 // Warnf adds a warning for the summary.
 func (c *Cluster) Warnf(format string, args ...any) {
-	c.warnings = append(c.warnings, fmt.Sprintf(format, args...))
+	if warning := fmt.Sprintf(format, args...); !slices.Contains(c.warnings, warning) {
+		c.warnings = append(c.warnings, warning)
+	}
 }
 
 // Warnings returns why the cluster has less than the user may expect. Those about bindings are in package policyset.

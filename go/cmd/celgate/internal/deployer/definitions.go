@@ -2,7 +2,9 @@ package deployer
 
 import (
 	"iter"
+	"maps"
 	"path/filepath"
+	"reflect"
 	"slices"
 	"strings"
 	"sync"
@@ -38,6 +40,8 @@ type Definition struct {
 	*manifests.Document
 	// IsSeparate is as in deployment.Text.
 	IsSeparate bool
+	// path is the canonical path of its file.
+	path string
 }
 
 // NewDefinitions returns the CRDs of some deployments, which it builds when the first is needed.
@@ -71,7 +75,8 @@ func (d *Definitions) Of(kind schema.GroupKind) []Definition {
 			parsed[text.shared] = definitionIn(text.Text, kind)
 		}
 		if object := parsed[text.shared]; object != nil {
-			found = append(found, Definition{&manifests.Document{Place: text.Place, BuiltFrom: text.builtFrom, Object: object}, text.IsSeparate})
+			document := &manifests.Document{Place: text.Place, BuiltFrom: text.builtFrom, Object: object}
+			found = append(found, Definition{document, text.IsSeparate, files.Canonical(text.File)})
 		}
 	}
 	d.byKind[kind] = found
@@ -107,31 +112,62 @@ func mayDefine(text, name string) bool {
 }
 
 // Borrow gives the cluster the repository's CRD for a kind, unless it has one. Of several, it prefers those that serve the
-// version, and then the one that is closest to a file.
+// version, and then those that are closest to a file. If their schemas differ, it takes none.
 func (t *Target) Borrow(kind schema.GroupVersionKind, file string) {
 	if t.Definitions == nil || !t.Cluster.NeedsDefinition(kind) {
 		return
 	}
 	candidates := t.Definitions.Of(kind.GroupKind())
-	if serving := slices.DeleteFunc(slices.Clone(candidates), func(d Definition) bool { return !d.serves(kind.Version) }); len(serving) > 0 {
+	if serving := slices.DeleteFunc(slices.Clone(candidates), func(d Definition) bool { return d.served(kind.Version) == nil }); len(serving) > 0 {
 		candidates = serving
 	}
-	if len(candidates) > 0 {
-		closest := slices.MinFunc(candidates, func(a, b Definition) int { return distance(file, a.File) - distance(file, b.File) })
-		t.Cluster.Borrow(kind.GroupKind(), closest.Document)
+	if len(candidates) == 0 {
+		return
 	}
+	from := files.Canonical(file)
+	closest := slices.MinFunc(candidates, func(a, b Definition) int { return distance(from, a.path) - distance(from, b.path) })
+	for _, other := range candidates {
+		isRival := other.Object != closest.Object && distance(from, other.path) == distance(from, closest.path)
+		if isRival && !sameSchema(other.served(kind.Version)["schema"], closest.served(kind.Version)["schema"]) {
+			t.Cluster.Warnf("%s and %s have different CRDs for %s. List the cluster's under `crds` in celgate.yaml", closest.BuiltFrom, other.BuiltFrom, kind.Kind)
+			t.Cluster.Return(kind.GroupKind())
+			return
+		}
+	}
+	t.Cluster.Borrow(kind.GroupKind(), closest.Document)
 }
 
-func (d Definition) serves(version string) bool {
+// served returns the entry of spec.versions for a version that is served, or nil.
+func (d Definition) served(version string) map[string]any {
 	found, _, _ := unstructured.NestedFieldNoCopy(d.Object.Object, "spec", "versions")
 	versions, _ := found.([]any)
-	return slices.ContainsFunc(versions, func(entry any) bool {
-		fields, _ := entry.(map[string]any)
-		return fields["name"] == version && fields["served"] == true
-	})
+	for _, entry := range versions {
+		if fields, _ := entry.(map[string]any); fields["name"] == version && fields["served"] == true {
+			return fields
+		}
+	}
+	return nil
 }
 
-// distance returns how many directories one has to go up from a file to reach another.
+// sameSchema ignores descriptions, which charts often leave out.
+func sameSchema(a, b any) bool {
+	first, isMap := a.(map[string]any)
+	second, isAlsoMap := b.(map[string]any)
+	if !isMap || !isAlsoMap {
+		return reflect.DeepEqual(a, b)
+	}
+	return maps.EqualFunc(withoutDescription(first), withoutDescription(second), sameSchema)
+}
+
+func withoutDescription(schema map[string]any) map[string]any {
+	if _, ok := schema["description"].(string); ok {
+		schema = maps.Clone(schema)
+		delete(schema, "description")
+	}
+	return schema
+}
+
+// distance returns how many directories one has to go up from a canonical path to reach another.
 func distance(from, to string) int {
-	return strings.Count(files.Relative(files.Canonical(from), files.Canonical(to)), ".."+string(filepath.Separator))
+	return strings.Count(files.Relative(from, to), ".."+string(filepath.Separator))
 }

@@ -1,12 +1,9 @@
 package helmclient
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
-	"slices"
-	"strings"
 
 	"helm.sh/helm/v4/pkg/action"
 	"helm.sh/helm/v4/pkg/kube"
@@ -55,7 +52,7 @@ func deploy(_ context.Context, r *Release) (*struct{}, error) {
 		_, err = newInstall(config, r).Run(loaded.Chart, loaded.Values)
 	}
 	if err == nil && !r.IsOld {
-		c.tryDormantHooks()
+		c.tryDormant()
 	}
 	return nil, helmError(err)
 }
@@ -81,6 +78,7 @@ func newInstall(config *action.Configuration, r *Release) *action.Install {
 	install.Namespace = r.Namespace
 	install.CreateNamespace = r.CreateNamespace
 	install.SkipCRDs = r.SkipCRDs
+	install.SkipSchemaValidation = r.SkipSchemaValidation
 	install.ServerSideApply = !r.ClientSide
 	install.ForceConflicts = r.ForceConflicts && !r.ClientSide
 	install.Replace = true // for a release that was uninstalled with --keep-history
@@ -90,6 +88,7 @@ func newInstall(config *action.Configuration, r *Release) *action.Install {
 func newUpgrade(config *action.Configuration, r *Release, last *release.Release) *action.Upgrade {
 	upgrade := action.NewUpgrade(config)
 	upgrade.Namespace = r.Namespace
+	upgrade.SkipSchemaValidation = r.SkipSchemaValidation
 	upgrade.ResetValues = true // the repository has all values
 	if r.ClientSide {
 		upgrade.ServerSideApply = "false"
@@ -97,45 +96,3 @@ func newUpgrade(config *action.Configuration, r *Release, last *release.Release)
 	upgrade.ForceConflicts = r.ForceConflicts && !r.ClientSide && last.ApplyMethod == string(release.ApplyMethodServerSideApply)
 	return upgrade
 }
-
-// eventOf returns the first event of a hook other than a test, or "".
-func eventOf(hook *release.Hook) string {
-	for _, event := range hook.Events {
-		if event != release.HookTest {
-			return event.String()
-		}
-	}
-	return ""
-}
-
-// tryDormantHooks creates the hooks that Helm has not run, in Helm's order. A ServiceAccount that has been deleted
-// since is created again if it shares an event with them.
-func (c *client) tryDormantHooks() {
-	hasRun := func(hook *release.Hook) bool { return !hook.LastRun.StartedAt.IsZero() }
-	var events []release.HookEvent
-	for _, hook := range c.current.Hooks {
-		if !hasRun(hook) && eventOf(hook) != "" {
-			events = append(events, release.HookEvent(eventOf(hook)))
-		}
-	}
-	byWeight := func(a, b *release.Hook) int {
-		return cmp.Or(cmp.Compare(a.Weight, b.Weight), strings.Compare(a.Name, b.Name))
-	}
-	serverSide := kube.ClientCreateOptionServerSideApply(c.current.ApplyMethod == string(release.ApplyMethodServerSideApply), false)
-	for _, hook := range slices.SortedStableFunc(slices.Values(c.current.Hooks), byWeight) {
-		at := slices.IndexFunc(hook.Events, func(event release.HookEvent) bool { return slices.Contains(events, event) })
-		if at < 0 || hasRun(hook) && hook.Kind != serviceAccount {
-			continue
-		}
-		c.phase = Phase{Name: hook.Events[at].String(), IsHook: true, IsDormant: true}
-		wait.Call(c.phase)
-		objects, _ := c.build(Manifest{hook.Path, hook.Manifest}, true)
-		if hasRun(hook) {
-			_, _ = c.helm.Create(objects, serverSide) // it has its outcome already
-		} else {
-			_, _ = c.Create(objects, serverSide) // errors become outcomes
-		}
-	}
-}
-
-const serviceAccount = "ServiceAccount"

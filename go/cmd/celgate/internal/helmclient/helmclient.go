@@ -20,7 +20,7 @@ type Release struct {
 	Name, Namespace string
 	FieldManager    string
 
-	CreateNamespace, SkipCRDs, ClientSide, ForceConflicts bool
+	CreateNamespace, SkipCRDs, SkipSchemaValidation, ClientSide, ForceConflicts bool
 	// IsOld is true if another version of the release follows.
 	IsOld bool
 }
@@ -83,7 +83,7 @@ const (
 type Phase struct {
 	Name   string
 	IsHook bool
-	// IsDormant is true for a hook of an event that does not occur, such as pre-delete. It is tried at the end.
+	// IsDormant is true for a phase that does not occur, such as pre-delete. Its objects are tried at the end.
 	IsDormant bool
 }
 

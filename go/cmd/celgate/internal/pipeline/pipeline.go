@@ -92,7 +92,7 @@ func (p *Pipeline) Check(ctx context.Context, observer Observer) (*findings.Summ
 	if err := r.deploy(ctx, c, content.Plain); err != nil {
 		return nil, err
 	}
-	c.ReturnBorrowed()
+	c.ReturnAll()
 	if err := r.deployEach(ctx, c, content.Build(ctx, c)); err != nil {
 		return nil, err
 	}

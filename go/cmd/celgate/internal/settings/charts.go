@@ -22,10 +22,11 @@ type Chart struct {
 	Release   string   `json:"release"`
 	Namespace string   `json:"namespace"`
 	Values    []string `json:"values"`
-	// These are Helm's --create-namespace, --skip-crds and --server-side=false.
-	CreateNamespace bool `json:"createNamespace"`
-	SkipCRDs        bool `json:"skipCRDs"`
-	ClientSide      bool `json:"clientSide"`
+	// These are Helm's --create-namespace, --skip-crds, --skip-schema-validation and --server-side=false.
+	CreateNamespace      bool `json:"createNamespace"`
+	SkipCRDs             bool `json:"skipCRDs"`
+	SkipSchemaValidation bool `json:"skipSchemaValidation"`
+	ClientSide           bool `json:"clientSide"`
 
 	// Place is its entry in celgate.yaml.
 	Place manifests.Place `json:"-"`

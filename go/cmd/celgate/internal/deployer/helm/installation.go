@@ -45,7 +45,7 @@ type installation struct {
 	refusals []helmclient.Refusal
 	// failed has the steps that have a finding. A hook that cannot be deleted cannot be created either.
 	failed map[string]bool
-	// rollback, which may be nil, removes the dormant hooks.
+	// rollback, which may be nil, removes the objects of dormant phases.
 	rollback func()
 }
 

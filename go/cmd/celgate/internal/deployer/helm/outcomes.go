@@ -172,7 +172,7 @@ func (in *installation) reportRefusal(refusal helmclient.Refusal) error {
 			return err
 		}
 	}
-	if isExplained || refusal.IsPrevious && in.knowsPast {
+	if isExplained || in.excludes(text.File) || refusal.IsPrevious && in.knowsPast {
 		return nil
 	}
 	// The decoder's error for a missing kind quotes the document, which may be a Secret.
@@ -234,6 +234,6 @@ func (in *installation) describe(v *cluster.Verdict, r result) {
 	}
 	if r.phase.IsDormant {
 		v.Stored = nil
-		v.ReduceToWarning("Helm does not run this hook now, but on " + r.phase.Name)
+		v.ReduceToWarning("Helm does not send this object now, but only in the phase " + r.phase.Name)
 	}
 }

@@ -49,7 +49,7 @@ func (r *release) title() string {
 func (r *release) arguments() helmclient.Release {
 	return helmclient.Release{
 		Source: r.workspace.Settings.ChartSource(r.Chart), Name: r.Release, Namespace: r.Namespace,
-		CreateNamespace: r.CreateNamespace, SkipCRDs: r.SkipCRDs, ClientSide: r.ClientSide,
+		CreateNamespace: r.CreateNamespace, SkipCRDs: r.SkipCRDs, SkipSchemaValidation: r.SkipSchemaValidation, ClientSide: r.ClientSide,
 	}
 }
 
@@ -65,7 +65,11 @@ func (r *release) placeOf(template string) manifests.Place {
 func (r *release) entry(document *manifests.Document) deployment.Entry {
 	document.BuiltFrom = r.title()
 	document.Rendered = true
-	return deployment.Entry{Document: document, Excluded: r.Path != "" && r.workspace.Settings.Exclude.Match(document.File)}
+	return deployment.Entry{Document: document, Excluded: r.excludes(document.File)}
+}
+
+func (r *release) excludes(file string) bool {
+	return r.Path != "" && r.workspace.Settings.Exclude.Match(file)
 }
 
 func (r *release) markUsed(inputs helmclient.Inputs) {
@@ -102,6 +106,10 @@ func (r *release) failure(missing []string, message string) *deployment.Failure 
 		}
 	case message == "":
 		return nil
+	case strings.Contains(message, "external schema $ref"):
+		failure.Text += "\nInline the schema, or set `skipSchemaValidation` under `charts` in celgate.yaml"
+	case strings.Contains(message, "requires kubeVersion"):
+		failure.Text += "\n--kubernetes takes the cluster's full version, such as v1.36.2"
 	case lacksValues.MatchString(message):
 		failure.Text += "\nGive it values under `charts` in celgate.yaml, or exclude it"
 	}
