@@ -38,7 +38,8 @@ Search for differences from upstream (SEED=1)
   make test-two-servers         a real server with each engine: SERVER_REQUESTS=5000
   make test-verify-mode         verify mode under load: TIME=30s
   make test-control-plane       the image in a control plane of kubeadm, with the policies of CELGATE_CORPUS: VERIFIED_REQUESTS=50000
-  make test-celgate             the command beside kubectl and a real server: CELGATE_PAIRS=2000
+  make test-celgate             the command beside kubectl, helm and a real server: CELGATE_PAIRS=2000 CELGATE_RELEASES=200
+  make test-charts              the command beside helm, on the charts in new/ and old/ of CELGATE_CHARTS
   make test-upstream            upstream's own integration tests with celgate's plugins
   make conformance              the tests of cel-spec
   make soak                     both plugins under load while everything changes: TIME=1m; also soak-race, soak-asan
@@ -50,6 +51,7 @@ Maintain
   make bench-server             only whole servers; bench-server-realistic leaves out synthetic policies
   make bench-realistic          only realistic policies in one process, with those of CELGATE_CORPUS
   make bench-repository         measure the command on generated repositories
+  make bench-charts             measure the command on 100 releases of the charts of CELGATE_CHARTS
   make bench-expressions        measure the evaluator alone
   make record                   record examples/*/expected.json from upstream's engine
   make go-mod                   write the versions of versions.mk into all go.mod files

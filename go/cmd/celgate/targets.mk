@@ -3,7 +3,9 @@
 #   make celgate         bin/celgate: the verdicts of an API server, without a server
 #   make release-celgate bin/celgate-$GOOS-$GOARCH. Only Linux has the library; elsewhere upstream's engine evaluates policies
 #   make tools           installs helm, pre-commit, skopeo and bubblewrap with micromamba, for the tests that need them
-#   make test-celgate    tests it, and compares its answers with those of bin/kubectl and bin/kube-apiserver
+#   make test-celgate    tests it, and compares its answers with those of bin/kubectl, bin/helm and bin/kube-apiserver
+#   make test-charts     compares it with bin/helm on the charts of CELGATE_CHARTS; ARGS adds flags of go test
+#   make helm            bin/helm, in the version of the command's Helm libraries
 
 celgate_dir := go/cmd/celgate
 # It shares the server's flags and patched module, and so most of its build cache.
@@ -34,6 +36,10 @@ release-celgate: export CC = $(release_cc)
 release-celgate:
 	$(call celgate_build,celgate-$(GOOS)-$(GOARCH),$(if $(filter linux,$(GOOS)),$(server_link_flags)))
 
+.PHONY: helm
+helm: celgate-module
+	cd $(celgate_dir) && $(GO) build $(celgate_build_flags) -o "$(CURDIR)/bin/helm" -ldflags "-s -w" helm.sh/helm/v4/cmd/helm
+
 conda := $(CURDIR)/build/tools/conda
 .PHONY: tools
 tools:
@@ -53,5 +59,20 @@ celgate_test = cd $(celgate_dir) && PATH="$$PATH:$(conda)/bin" CELGATE_KUBE_APIS
 check-celgate-races: lib celgate-module
 	export GOMAXPROCS=4 && $(celgate_test) -race ./internal/parallel ./internal/pipeline
 
-test-celgate: server etcd kubectl celgate-module
+# CELGATE_RELEASES generated charts are installed or upgraded by both helm and the command. 52 include each kind of mistake.
+CELGATE_RELEASES ?= 200
+# $(1) is a command that runs go.
+helm_test = cd $(celgate_dir) && CELGATE_COMMAND="$(CURDIR)/bin/celgate" CELGATE_HELM="$(CURDIR)/bin/helm" CELGATE_ETCD="$(CURDIR)/bin/etcd" \
+	CELGATE_KUBE_APISERVER="$(CURDIR)/bin/kube-apiserver" CELGATE_CHARTS="$(abspath $(CELGATE_CHARTS))" CELGATE_RELEASES=$(CELGATE_RELEASES) CELGATE_SEED=$(SEED) \
+	$(1) $(GO) test -vet=off -count=1 -timeout=3h $(celgate_build_flags) ./internal/helmtest
+
+test-celgate: server etcd kubectl helm celgate-program
 	$(celgate_test) ./...
+	$(call helm_test) -run=TestSameResultsAsHelm
+
+need_charts = @[ -d "$(CELGATE_CHARTS)/new" ] || { echo "set CELGATE_CHARTS to a directory with charts in new/NAME" >&2; exit 2; }
+# Helm downloads the schemas that a chart refers to, so the test has only the loopback interface.
+.PHONY: test-charts
+test-charts: server etcd helm celgate-program
+	$(need_charts)
+	$(call helm_test,unshare --map-root-user --net sh -c 'ip link set lo up && exec "$$@"' -) -v -run=TestPublicCharts $(ARGS)

@@ -1,0 +1,206 @@
+package helmtest
+
+import (
+	"bytes"
+	"context"
+	"encoding/json"
+	"fmt"
+	"io"
+	"net"
+	"net/http"
+	"os"
+	"path"
+	"path/filepath"
+	"slices"
+	"strings"
+	"time"
+
+	"k8s.io/apimachinery/pkg/api/meta"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/client-go/rest"
+
+	"github.com/celgate/celgate/go/testing/testserver"
+)
+
+// The policies of testdata ignore exemptUser, so a case need not wait for the server to load or drop them.
+const (
+	checkedUser = "kubernetes-admin"
+	exemptUser  = "exempt"
+)
+
+// noEgress sends the connections for APIServices and conversion webhooks to a socket that does not exist.
+const noEgress = `apiVersion: apiserver.k8s.io/v1beta1
+kind: EgressSelectorConfiguration
+egressSelections:
+- {name: cluster, connection: {proxyProtocol: HTTPConnect, transport: {uds: {udsName: %[1]q}}}}
+- {name: controlplane, connection: {proxyProtocol: HTTPConnect, transport: {uds: {udsName: %[1]q}}}}
+`
+
+// cluster is a kube-apiserver with upstream's engine and without controllers. It serves one case at a time.
+type cluster struct {
+	server *testserver.Server
+	host   string
+	client *http.Client
+	// groups are the API groups without any chart.
+	groups any
+}
+
+func (c *cluster) start(dir string) {
+	writeFile(filepath.Join(dir, "egress.yaml"), fmt.Sprintf(noEgress, filepath.Join(dir, "absent")))
+	listener := must(net.Listen("tcp", "127.0.0.1:0"))
+	check(listener.Close())
+	c.server = must(testserver.Start(context.Background(), testserver.Options{
+		Binary: os.Getenv("CELGATE_KUBE_APISERVER"), Etcd: os.Getenv("CELGATE_ETCD"), Engine: "upstream",
+		Dir: filepath.Join(dir, "server"), Port: fmt.Sprint(listener.Addr().(*net.TCPAddr).Port),
+		Flags: []string{
+			"--disable-admission-plugins=MutatingAdmissionWebhook,ValidatingAdmissionWebhook",
+			"--egress-selector-config-file=" + filepath.Join(dir, "egress.yaml"), "--etcd-compaction-interval=30s",
+		},
+	}))
+	config := must(c.server.Config(""))
+	config.DisableCompression = true
+	c.host = config.Host
+	c.client = must(rest.HTTPClientFor(config))
+	for _, namespace := range []string{"default", "kube-system", "kube-public", "kube-node-lease"} {
+		waitFor(namespace, func() bool { return c.get("/api/v1/namespaces/"+namespace) != nil })
+		c.addDefaultAccount(namespace)
+	}
+	for _, policy := range parseObjects(policies) {
+		must(c.send(exemptUser, http.MethodPost, collectionOf(policy), policy))
+	}
+	waitFor("the policies", func() bool {
+		_, err := c.send(checkedUser, http.MethodPost, "/api/v1/namespaces/default/configmaps?dryRun=All",
+			json.RawMessage(`{"metadata": {"name": "probe", "labels": {"tier": "legacy"}}}`))
+		return err != nil && strings.Contains(err.Error(), "is forbidden: Validating")
+	})
+	c.groups = c.get("/apis").Object["groups"]
+}
+
+func (c *cluster) stop() {
+	if c.server != nil {
+		c.server.Stop()
+		c.server = nil
+	}
+}
+
+func impersonate(request *http.Request, user string) {
+	request.Header.Set("Impersonate-User", user)
+	request.Header.Set("Impersonate-Group", "system:masters")
+}
+
+// send returns the server's response, or its message as an error.
+func (c *cluster) send(user, method, path string, body any) (*object, error) {
+	var content []byte
+	if body != nil {
+		content = must(json.Marshal(body))
+	}
+	request := must(http.NewRequest(method, c.host+path, bytes.NewReader(content)))
+	impersonate(request, user)
+	if method == http.MethodPatch {
+		request.Header.Set("Content-Type", "application/merge-patch+json")
+	}
+	response := must(c.client.Do(request))
+	defer response.Body.Close()
+	result := &object{}
+	err := json.Unmarshal(must(io.ReadAll(response.Body)), &result.Object)
+	if err != nil || response.StatusCode >= 300 {
+		return nil, fmt.Errorf("%v", result.Object["message"])
+	}
+	return result, nil
+}
+
+// get returns nil if the object does not exist.
+func (c *cluster) get(path string) *object {
+	found, _ := c.send(exemptUser, http.MethodGet, path, nil)
+	return found
+}
+
+func collectionOf(o *object) string {
+	resource, _ := meta.UnsafeGuessKindToResource(o.GroupVersionKind())
+	prefix := "/apis/" + o.GetAPIVersion()
+	if resource.Group == "" {
+		prefix = "/api/v1"
+	}
+	if o.GetNamespace() != "" {
+		prefix += "/namespaces/" + o.GetNamespace()
+	}
+	return path.Join(prefix, resource.Resource)
+}
+
+func waitFor(what string, isDone func() bool) {
+	for began := time.Now(); !isDone(); time.Sleep(10*time.Millisecond + time.Since(began)/4) {
+		if time.Since(began) > 2*time.Minute {
+			panic("timeout while waiting for " + what)
+		}
+	}
+}
+
+func (c *cluster) addDefaultAccount(namespace string) {
+	must(c.send(exemptUser, http.MethodPost, "/api/v1/namespaces/"+namespace+"/serviceaccounts", json.RawMessage(`{"metadata": {"name": "default"}}`)))
+}
+
+// waitUntilServed keeps Helm from racing with the server's controllers for CRDs.
+func (c *cluster) waitUntilServed(crd *object) {
+	spec := crd.Object["spec"].(map[string]any)
+	plural, group, _ := strings.Cut(crd.GetName(), ".")
+	for _, version := range spec["versions"].([]any) {
+		if version := version.(map[string]any); version["served"] == true {
+			waitFor(crd.GetName(), func() bool {
+				list := c.get(fmt.Sprint("/apis/", group, "/", version["name"]))
+				return list != nil && slices.ContainsFunc(list.Object["resources"].([]any), func(r any) bool { return r.(map[string]any)["name"] == plural })
+			})
+		}
+	}
+	if crd.GetGeneration() > 1 {
+		time.Sleep(100 * time.Millisecond) // nothing shows when a changed schema is in use
+	}
+}
+
+// runJob completes a Job if the server admits its Pod. Otherwise it fails the Job and returns the denial.
+func (c *cluster) runJob(user, path string, job *object) error {
+	pod := &object{}
+	pod.Object, _, _ = unstructured.NestedMap(job.Object, "spec", "template")
+	pod.SetName("")
+	pod.SetNamespace(job.GetNamespace())
+	pod.SetGenerateName(job.GetName() + "-")
+	_, denial := c.send(user, http.MethodPost, "/api/v1/namespaces/"+job.GetNamespace()+"/pods?dryRun=All", pod.Object)
+	status := `{"status": {"startTime": %[1]q, "completionTime": %[1]q, "succeeded": 1,
+		"conditions": [{"type": "SuccessCriteriaMet", "status": "True"}, {"type": "Complete", "status": "True"}]}}`
+	if denial != nil {
+		status = `{"status": {"startTime": %q, "conditions": [{"type": "FailureTarget", "status": "True"}, {"type": "Failed", "status": "True"}]}}`
+	}
+	must(c.send(exemptUser, http.MethodPatch, path+"/status", json.RawMessage(fmt.Sprintf(status, time.Now().UTC().Format(time.RFC3339)))))
+	return denial
+}
+
+// finalize does what controllers do to an object that is being deleted. The server finalizes CRDs itself.
+func (c *cluster) finalize(path string) {
+	if strings.Contains(path, "/customresourcedefinitions/") {
+		return
+	}
+	o := c.get(path)
+	if o == nil {
+		return
+	}
+	if o.GetKind() == "Namespace" {
+		_, _ = c.send(exemptUser, http.MethodDelete, path+"/serviceaccounts/default", nil) // a chart may have deleted it
+		delete(o.Object, "spec")
+		must(c.send(exemptUser, http.MethodPut, path+"/finalize", o))
+	}
+	if len(o.GetFinalizers()) > 0 {
+		must(c.send(exemptUser, http.MethodPatch, path, json.RawMessage(`{"metadata": {"finalizers": null}}`)))
+	}
+}
+
+// removeAll deletes the objects of a case, and waits until discovery has no trace of them.
+func (c *cluster) removeAll(paths []string) {
+	for _, path := range slices.Backward(paths) {
+		if _, err := c.send(exemptUser, http.MethodDelete, path+"?propagationPolicy=Background", nil); err == nil {
+			c.finalize(path)
+		}
+	}
+	for _, path := range paths {
+		waitFor("the deletion of "+path, func() bool { return c.get(path) == nil })
+	}
+	waitFor("the removal of API groups", func() bool { return fmt.Sprint(c.get("/apis").Object["groups"]) == fmt.Sprint(c.groups) })
+}

@@ -1,0 +1,3 @@
+// Package helmtest has only tests. They install and upgrade charts with the helm program on a real kube-apiserver, and
+// compare the decision and the stored objects with the output of the celgate program.
+package helmtest
