@@ -56,3 +56,9 @@ bench-server: bench-server-realistic
 bench-repository: celgate
 	cd benchmarks && $(GO) build -modfile=../build/benchmarks.mod $(shared_build_flags) -o ../$(BIN)/bench-repository ./repository
 	$(BIN)/bench-repository $(BENCH_FLAGS)
+
+# The command on 100 releases of the charts in $(CELGATE_CHARTS)/new.
+.PHONY: bench-charts
+bench-charts:
+	$(need_charts)
+	$(MAKE) bench-repository BENCH_FLAGS='--charts=$(CELGATE_CHARTS)/new $(BENCH_FLAGS)'

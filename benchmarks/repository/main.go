@@ -1,9 +1,10 @@
-// Command repository measures `celgate check` on generated repositories of kustomize overlays.
+// Command repository measures `celgate check` on generated repositories of kustomize overlays, or on Helm charts.
 package main
 
 import (
 	"bytes"
 	"encoding/json"
+	"errors"
 	"flag"
 	"fmt"
 	"os"
@@ -21,8 +22,15 @@ func main() {
 	rounds := flag.Int("rounds", 3, "number of runs for each size")
 	out := flag.String("out", "benchmarks/results", "directory for the results; with an empty name, nothing is written")
 	dir := flag.String("dir", "build/bench-repository", "directory for the generated files")
+	charts := flag.String("charts", "", "directory with charts to measure instead of overlays; the result is only printed")
 	flag.Parse()
-	if err := run(*binary, *dir, *out, *rounds); err != nil {
+	var err error
+	if *charts != "" {
+		err = runCharts(*binary, *charts, filepath.Join(*dir, "charts"), *rounds)
+	} else {
+		err = run(*binary, *dir, *out, *rounds)
+	}
+	if err != nil {
 		fmt.Fprintln(os.Stderr, "repository:", err)
 		os.Exit(1)
 	}
@@ -81,10 +89,10 @@ in a further run.
 
 // sample is the summary of a run, with its time and memory.
 type sample struct {
-	Admitted int
-	Pods     struct{ Checked int }
-	seconds  float64
-	bytes    int
+	Admitted, Denied, Undecided int
+	Pods                        struct{ Checked int }
+	seconds                     float64
+	bytes                       int
 }
 
 func measure(command *exec.Cmd, withMemory bool) (*sample, error) {
@@ -103,9 +111,8 @@ func measure(command *exec.Cmd, withMemory bool) (*sample, error) {
 				result.Summary.bytes = max(result.Summary.bytes, memoryOf(fmt.Sprint(command.Process.Pid)))
 			}
 		case err := <-ended:
-			if result.Summary.seconds = time.Since(began).Seconds(); err == nil {
-				err = json.Unmarshal(output.Bytes(), &result)
-			}
+			result.Summary.seconds = time.Since(began).Seconds()
+			err = errors.Join(err, json.Unmarshal(output.Bytes(), &result))
 			return &result.Summary, err
 		}
 	}
