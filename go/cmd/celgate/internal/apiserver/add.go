@@ -1,12 +1,10 @@
 package apiserver
 
 import (
-	"fmt"
 	"maps"
 	"time"
 
-	apiextensionsv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
-	"k8s.io/apiextensions-apiserver/pkg/apiserver"
+	"k8s.io/apiextensions-apiserver/pkg/apis/apiextensions"
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
@@ -157,17 +155,9 @@ func (s *Server) decode(object *unstructured.Unstructured, resource schema.Group
 	}
 	codecs := codecsOf(name)
 	internal := schema.GroupVersion{Group: name, Version: runtime.APIVersionInternal}
-	if name != definitions.Group {
-		return runtime.Decode(codecs.UniversalDecoder(internal), data)
+	decoded, err := runtime.Decode(codecs.UniversalDecoder(internal), data)
+	if definition, ok := decoded.(*apiextensions.CustomResourceDefinition); ok {
+		establish(definition)
 	}
-	decoded, err := runtime.Decode(codecs.UniversalDecoder(apiextensionsv1.SchemeGroupVersion), data)
-	if err != nil {
-		return nil, err
-	}
-	definition, ok := decoded.(*apiextensionsv1.CustomResourceDefinition)
-	if !ok {
-		return nil, fmt.Errorf("it is a %T", decoded)
-	}
-	establish(definition)
-	return apiserver.Scheme.ConvertToVersion(definition, internal)
+	return decoded, err
 }

@@ -3,6 +3,7 @@ package apiserver
 import (
 	"fmt"
 	"net/http"
+	"slices"
 	"sync"
 	"time"
 
@@ -143,17 +144,17 @@ func (s *Server) definedKinds() (all []*apiextensionsv1.CustomResourceDefinition
 
 // establish sets the status that the server's controllers give a CRD without name conflicts. The conditions are
 // backdated because requests for the custom resources of a new CRD are delayed.
-func establish(definition *apiextensionsv1.CustomResourceDefinition) {
+func establish(definition *apiextensions.CustomResourceDefinition) {
 	definition.Status.AcceptedNames = definition.Spec.Names
 	definition.Status.Conditions = nil
-	for _, condition := range []apiextensionsv1.CustomResourceDefinitionConditionType{apiextensionsv1.NamesAccepted, apiextensionsv1.Established} {
-		definition.Status.Conditions = append(definition.Status.Conditions, apiextensionsv1.CustomResourceDefinitionCondition{
-			Type: condition, Status: apiextensionsv1.ConditionTrue, LastTransitionTime: metav1.NewTime(time.Now().Add(-time.Hour)),
+	for _, condition := range []apiextensions.CustomResourceDefinitionConditionType{apiextensions.NamesAccepted, apiextensions.Established} {
+		definition.Status.Conditions = append(definition.Status.Conditions, apiextensions.CustomResourceDefinitionCondition{
+			Type: condition, Status: apiextensions.ConditionTrue, LastTransitionTime: metav1.NewTime(time.Now().Add(-time.Hour)),
 		})
 	}
 	for _, version := range definition.Spec.Versions {
-		if version.Storage {
-			definition.Status.StoredVersions = []string{version.Name}
+		if version.Storage && !slices.Contains(definition.Status.StoredVersions, version.Name) {
+			definition.Status.StoredVersions = append(definition.Status.StoredVersions, version.Name)
 		}
 	}
 }

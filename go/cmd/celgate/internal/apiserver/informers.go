@@ -137,8 +137,8 @@ func newInformer(t *table, kind schema.GroupVersionKind) *informer {
 	t.watch(func(old, new runtime.Object) {
 		if new != nil {
 			i.put(inVersion(new, kind))
-		} else {
-			i.remove(inVersion(old, kind))
+		} else if shown, found, _ := i.indexer.Get(old); found {
+			i.remove(shown.(runtime.Object))
 		}
 	})
 	t.all.lock.Lock()
@@ -173,8 +173,12 @@ func inVersion(object runtime.Object, kind schema.GroupVersionKind) runtime.Obje
 		copied.SetGroupVersionKind(kind)
 		converted = copied
 	} else {
+		convert := schemeOf(kind.Group).ConvertToVersion
+		if kind.Group == definitions.Group { // a schema can have megabytes, and nothing changes it
+			convert = schemeOf(kind.Group).UnsafeConvertToVersion
+		}
 		var err error
-		converted, err = schemeOf(kind.Group).ConvertToVersion(object, kind.GroupVersion())
+		converted, err = convert(object, kind.GroupVersion())
 		if err != nil {
 			panic(fmt.Sprintf("%T has no version %s: %v", object, kind.GroupVersion(), err))
 		}

@@ -96,9 +96,9 @@ func (s *Session) commit(ref objectRef, object runtime.Object) error {
 		if err := s.server.AddDefaultAccount(object.Name); err != nil {
 			return err
 		}
-	// Add establishes CRDs, and redirects webhooks.
 	case *apiextensions.CustomResourceDefinition:
-		return s.server.addInternal(object, definitions.GroupVersion().WithKind("CustomResourceDefinition"))
+		establish(object)
+	// Add redirects webhooks.
 	case *admissionregistration.MutatingWebhookConfiguration:
 		return s.server.addInternal(object, admissionregistrationv1.SchemeGroupVersion.WithKind("MutatingWebhookConfiguration"))
 	case *admissionregistration.ValidatingWebhookConfiguration:
@@ -207,10 +207,7 @@ func (s *Session) Prepare(resource schema.GroupResource, key string, create func
 	}
 	// The server's controllers establish a CRD immediately, after which its names are immutable.
 	if definition, ok := s.get(s.server.table(resource), key).(*apiextensions.CustomResourceDefinition); ok {
-		definition.Status.AcceptedNames = definition.Spec.Names
-		apiextensions.SetCRDCondition(definition, apiextensions.CustomResourceDefinitionCondition{
-			Type: apiextensions.Established, Status: apiextensions.ConditionTrue,
-		})
+		establish(definition)
 	}
 	return nil
 }

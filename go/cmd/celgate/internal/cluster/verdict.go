@@ -9,6 +9,7 @@ import (
 
 	v1 "k8s.io/api/admissionregistration/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/apiserver"
@@ -205,6 +206,18 @@ func (v *Verdict) Outline() *Verdict {
 	outline.session = nil
 	outline.effective = nil
 	return &outline
+}
+
+// Compact drops what only an explanation needs, for a verdict that waits to be reported.
+func (v *Verdict) Compact() {
+	v.session = nil
+	v.effective = nil
+	v.Evaluated.Request = nil
+	if d := v.Entry.Document; d != nil && v.Kind == deployment.DefinitionKind && v.Decision == Admitted { // a schema can have megabytes
+		v.Entry.Document = new(*d)
+		v.Entry.Document.Object = &unstructured.Unstructured{Object: maps.Clone(d.Object.Object)}
+		delete(v.Entry.Document.Object.Object, "spec")
+	}
 }
 
 // Redacted returns a copy without the values of Secrets in the fields that JSON output has.

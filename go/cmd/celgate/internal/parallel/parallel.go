@@ -7,6 +7,9 @@ import (
 	"sync"
 )
 
+// ahead is how many results wait for each call that runs. One chart can take as long as ten others.
+const ahead = 8
+
 // Map calls do for each input, up to width at a time, and returns the results in the order of the inputs. It works only
 // a bounded number of results ahead. If the caller stops early, Map cancels the context and waits for the running calls.
 func Map[In, Out any](ctx context.Context, inputs iter.Seq[In], width int, do func(context.Context, In) Out) iter.Seq[Out] {
@@ -17,7 +20,7 @@ func Map[In, Out any](ctx context.Context, inputs iter.Seq[In], width int, do fu
 		defer cancel()
 		stopped := make(chan struct{})
 		defer close(stopped)
-		pending := make(chan chan Out, 2*width)
+		pending := make(chan chan Out, ahead*width)
 		slots := make(chan struct{}, width)
 		running.Go(func() {
 			defer close(pending)

@@ -104,6 +104,7 @@ func (r *run) deployToClone(ctx context.Context, clones *clones, d *deployment.D
 	defer rollback()
 	o := &outcome{deployment: d}
 	o.err = Deploy(ctx, d, r.target(c, func(v *cluster.Verdict) error {
+		v.Compact()
 		o.verdicts = append(o.verdicts, v)
 		return ctx.Err()
 	}))

@@ -38,6 +38,8 @@ type File struct {
 	// skipped is empty for a file that is checked. It does not count once a build has used the file.
 	skipped Reason
 	used    bool
+	// mayLackObjects is true if skipped holds only for a file with objects.
+	mayLackObjects bool
 }
 
 // Reason says why a file is skipped. Scripts may depend on the texts.
@@ -97,6 +99,12 @@ func (r *Repository) ClaimIfManifest(file *File, reason Reason) {
 	if !file.Named && r.Source(file).HasObjects() {
 		r.skip(file, reason)
 	}
+}
+
+// ClaimData is like Claim, for a file that a build is likely to use. Only otherwise is it read, to see whether it has objects.
+func (r *Repository) ClaimData(file *File, reason Reason) {
+	r.Claim(file, reason)
+	file.mayLackObjects = !file.Named
 }
 
 func (r *Repository) skip(file *File, reason Reason) {
@@ -187,6 +195,11 @@ func (a Account) Unread() (warnings []string) {
 
 // Account is complete once all files have been read and all builds have run.
 func (r *Repository) Account() Account {
+	for _, file := range r.entries {
+		if file.mayLackObjects && !file.used && !r.Source(file).HasObjects() && file.skipped != Encrypted {
+			r.skip(file, NoObjects)
+		}
+	}
 	r.lock.Lock()
 	defer r.lock.Unlock()
 	account := Account{Others: r.others, Warnings: slices.Clone(r.warnings)}

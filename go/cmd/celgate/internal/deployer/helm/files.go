@@ -63,8 +63,7 @@ func claimCharts(r *repository.Repository, configured []settings.Chart) (charts 
 		case readByHelm.MatchString(entry):
 			r.Claim(file, repository.NotBuilt)
 		default:
-			r.Claim(file, repository.NoObjects)
-			r.ClaimIfManifest(file, repository.NotATemplate)
+			r.ClaimData(file, repository.NotATemplate)
 		}
 		dir := filepath.Dir(file.Path)
 		if own := byDir[dir]; own == file && (own == owner || r.IsNamed(dir) || len(releasesOf(dir, configured)) > 0) {

@@ -40,8 +40,9 @@ type installation struct {
 	record  *object
 	// serving is the time that Helm's requests have taken.
 	serving time.Duration
-	// pending are the results since Helm has last waited, and refusals all that it could not build.
+	// pending and policies are for the next Wait. pending begins with a workload, whose Pod may need the objects after it.
 	pending  []result
+	policies []deployment.Entry
 	refusals []helmclient.Refusal
 	// failed has the steps that have a finding. A hook that cannot be deleted cannot be created either.
 	failed map[string]bool

@@ -13,6 +13,7 @@ import (
 	"github.com/celgate/celgate/go/cmd/celgate/internal/helmclient"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/manifests"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/settings"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/workload"
 )
 
 // result is a verdict that is not reported yet.
@@ -31,16 +32,25 @@ func (in *installation) Done(outcome helmclient.Outcome) error {
 		return nil
 	}
 	v.Entry = o.Entry
-	if !v.TookEffect() && !outcome.IsRemoval && !outcome.IsConflict && !in.isOld && !cluster.IsPolicyOrBinding(o.Document.Object) {
+	switch {
+	case outcome.IsRemoval, outcome.IsConflict, in.isOld:
+	case cluster.IsPolicyOrBinding(o.Document.Object):
+		in.policies = append(in.policies, o.Entry)
+	case !v.TookEffect():
 		if err := in.declare(o.Entry); err != nil {
 			return err
 		}
 	}
 	step := fmt.Sprintln(outcome.Phase.Name, o.template, v.Object())
-	if !in.failed[step] || !outcome.Phase.IsHook && outcome.Subject != helmclient.Record {
-		in.pending = append(in.pending, result{v, o.template, outcome.Phase})
+	if in.failed[step] && (outcome.Phase.IsHook || outcome.Subject == helmclient.Record) {
+		return nil
 	}
-	in.failed[step] = in.failed[step] || v.Decision != cluster.Admitted && !v.Excepted
+	in.failed[step] = v.Decision != cluster.Admitted && !v.Excepted
+	r := result{v, o.template, outcome.Phase}
+	if len(in.pending) == 0 && workload.User(v.GroupVersionKind()) == "" {
+		return in.report(r)
+	}
+	in.pending = append(in.pending, r)
 	return nil
 }
 
@@ -85,16 +95,11 @@ func (in *installation) declare(entries ...deployment.Entry) error {
 
 // Wait implements helmclient.Cluster. While Helm waits, new policies take effect and controllers create Pods.
 func (in *installation) Wait(phase helmclient.Phase) error {
-	var policies []deployment.Entry
-	for _, r := range in.pending {
-		if cluster.IsPolicyOrBinding(r.Entry.Document.Object) && r.Operation != settings.Delete && !in.isOld {
-			policies = append(policies, r.Entry)
-		}
-	}
-	if len(policies) > 0 {
-		if err := in.declare(policies...); err != nil {
+	if len(in.policies) > 0 {
+		if err := in.declare(in.policies...); err != nil {
 			return err
 		}
+		in.policies = nil
 	}
 	for _, r := range in.pending {
 		if err := in.report(r); err != nil {
