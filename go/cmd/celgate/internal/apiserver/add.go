@@ -23,9 +23,6 @@ func (s *Server) Add(object *unstructured.Unstructured) error {
 	if err != nil {
 		return err
 	}
-	if err := nameWebhooks(object); err != nil {
-		return err
-	}
 	stored, err := s.complete(object, mapping)
 	if err != nil {
 		return err
@@ -117,17 +114,6 @@ func (s *Server) Get(mapping *meta.RESTMapping, key string) (*unstructured.Unstr
 		return nil, nil
 	}
 	return toUnstructured(stored, mapping.GroupVersionKind)
-}
-
-// addInternal is like Add, for an object in the registry's form.
-func (s *Server) addInternal(stored runtime.Object, kind schema.GroupVersionKind) error {
-	object, err := toUnstructured(stored, kind)
-	if err != nil {
-		return err
-	}
-	object.SetManagedFields(stored.(metav1.Object).GetManagedFields())
-	object.SetResourceVersion("")
-	return s.Add(object)
 }
 
 func toUnstructured(stored runtime.Object, kind schema.GroupVersionKind) (*unstructured.Unstructured, error) {

@@ -146,11 +146,15 @@ func (s *Server) definedKinds() (all []*apiextensionsv1.CustomResourceDefinition
 // backdated because requests for the custom resources of a new CRD are delayed.
 func establish(definition *apiextensions.CustomResourceDefinition) {
 	definition.Status.AcceptedNames = definition.Spec.Names
-	definition.Status.Conditions = nil
-	for _, condition := range []apiextensions.CustomResourceDefinitionConditionType{apiextensions.NamesAccepted, apiextensions.Established} {
-		definition.Status.Conditions = append(definition.Status.Conditions, apiextensions.CustomResourceDefinitionCondition{
-			Type: condition, Status: apiextensions.ConditionTrue, LastTransitionTime: metav1.NewTime(time.Now().Add(-time.Hour)),
-		})
+	since := metav1.NewTime(time.Now().Add(-time.Hour).Truncate(time.Second))
+	holds := func(condition apiextensions.CustomResourceDefinitionConditionType, reason, message string) apiextensions.CustomResourceDefinitionCondition {
+		return apiextensions.CustomResourceDefinitionCondition{
+			Type: condition, Status: apiextensions.ConditionTrue, LastTransitionTime: since, Reason: reason, Message: message,
+		}
+	}
+	definition.Status.Conditions = []apiextensions.CustomResourceDefinitionCondition{
+		holds(apiextensions.NamesAccepted, "NoConflicts", "no conflicts found"),
+		holds(apiextensions.Established, "InitialNamesAccepted", "the initial names have been accepted"),
 	}
 	for _, version := range definition.Spec.Versions {
 		if version.Storage && !slices.Contains(definition.Status.StoredVersions, version.Name) {

@@ -14,7 +14,7 @@ import (
 	"github.com/celgate/celgate/go/cmd/celgate/internal/kubeversion"
 )
 
-// Discover returns the discovery document at a path, or nil. Resources have their name, kind and scope.
+// Discover returns the discovery document at a path, or nil.
 func (s *Server) Discover(path string) any {
 	switch path {
 	case "/version":
@@ -29,14 +29,20 @@ func (s *Server) Discover(path string) any {
 	if err != nil || path != root(version)+"/"+name {
 		return nil
 	}
-	resources := s.builtInResources(version)
-	for _, definition := range s.definitionsBy(byGroup, version.Group) {
-		resources = append(resources, customResources(definition, version.Version)...)
-	}
+	resources := s.Resources(version)
 	if len(resources) == 0 {
 		return nil
 	}
 	return &metav1.APIResourceList{GroupVersion: name, APIResources: resources}
+}
+
+// Resources returns the resources and subresources of a version, with their name, kind and scope.
+func (s *Server) Resources(version schema.GroupVersion) []metav1.APIResource {
+	resources := s.builtInResources(version)
+	for _, definition := range s.definitionsBy(byGroup, version.Group) {
+		resources = append(resources, customResources(definition, version.Version)...)
+	}
+	return resources
 }
 
 func (s *Server) groupList() *metav1.APIGroupList {
@@ -56,7 +62,6 @@ func (s *Server) groupList() *metav1.APIGroupList {
 	return list
 }
 
-// builtInResources includes subresources.
 func (s *Server) builtInResources(version schema.GroupVersion) (resources []metav1.APIResource) {
 	group, err := s.group(version.Group)
 	if err != nil || group == nil {

@@ -136,7 +136,9 @@ func newInformer(t *table, kind schema.GroupVersionKind) *informer {
 	i := &informer{kind: kind, indexer: cache.NewIndexer(cache.MetaNamespaceKeyFunc, cache.Indexers{cache.NamespaceIndex: cache.MetaNamespaceIndexFunc})}
 	t.watch(func(old, new runtime.Object) {
 		if new != nil {
-			i.put(inVersion(new, kind))
+			shown := inVersion(new, kind)
+			nameWebhooks(shown)
+			i.put(shown)
 		} else if shown, found, _ := i.indexer.Get(old); found {
 			i.remove(shown.(runtime.Object))
 		}

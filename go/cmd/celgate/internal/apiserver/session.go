@@ -21,7 +21,6 @@ import (
 	"k8s.io/apiserver/pkg/audit"
 	"k8s.io/apiserver/pkg/endpoints/request"
 	"k8s.io/client-go/tools/cache"
-	"k8s.io/kubernetes/pkg/apis/admissionregistration"
 	api "k8s.io/kubernetes/pkg/apis/core"
 )
 
@@ -98,11 +97,6 @@ func (s *Session) commit(ref objectRef, object runtime.Object) error {
 		}
 	case *apiextensions.CustomResourceDefinition:
 		establish(object)
-	// Add redirects webhooks.
-	case *admissionregistration.MutatingWebhookConfiguration:
-		return s.server.addInternal(object, admissionregistrationv1.SchemeGroupVersion.WithKind("MutatingWebhookConfiguration"))
-	case *admissionregistration.ValidatingWebhookConfiguration:
-		return s.server.addInternal(object, admissionregistrationv1.SchemeGroupVersion.WithKind("ValidatingWebhookConfiguration"))
 	}
 	// Plugins cache by resourceVersion, so the table must assign a new one.
 	if err := meta.NewAccessor().SetResourceVersion(object, ""); err != nil {

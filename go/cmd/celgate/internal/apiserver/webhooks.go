@@ -11,7 +11,9 @@ import (
 	"sync"
 
 	admissionv1 "k8s.io/api/admission/v1"
-	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	admissionregistrationv1 "k8s.io/api/admissionregistration/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apiserver/pkg/admission"
 	mutatingwebhook "k8s.io/apiserver/pkg/admission/plugin/webhook/mutating"
 	validatingwebhook "k8s.io/apiserver/pkg/admission/plugin/webhook/validating"
@@ -64,22 +66,21 @@ func (l lazyWebhooks) Validate(ctx context.Context, a admission.Attributes, o ad
 	return admission.NewChainHandler(plugin).Validate(ctx, a, o)
 }
 
-// nameWebhooks rewrites each webhook's URL to contain its name, so that webhookAnswers can identify it.
-func nameWebhooks(configuration *unstructured.Unstructured) error {
-	if !strings.HasSuffix(configuration.GetKind(), "WebhookConfiguration") {
-		return nil
+// nameWebhooks changes the plugins' copy of an object. Each webhook gets a URL with its name, so that webhookAnswers can identify it.
+func nameWebhooks(object runtime.Object) {
+	named := func(webhook string) admissionregistrationv1.WebhookClientConfig {
+		return admissionregistrationv1.WebhookClientConfig{URL: new("https://webhook.invalid/" + object.(metav1.Object).GetName() + "/" + webhook)}
 	}
-	webhooks, _, err := unstructured.NestedSlice(configuration.Object, "webhooks")
-	if err != nil {
-		return err
-	}
-	for _, webhook := range webhooks {
-		if webhook, ok := webhook.(map[string]any); ok {
-			name, _ := webhook["name"].(string)
-			webhook["clientConfig"] = map[string]any{"url": "https://webhook.invalid/" + configuration.GetName() + "/" + name}
+	switch configuration := object.(type) {
+	case *admissionregistrationv1.MutatingWebhookConfiguration:
+		for i, webhook := range configuration.Webhooks {
+			configuration.Webhooks[i].ClientConfig = named(webhook.Name)
+		}
+	case *admissionregistrationv1.ValidatingWebhookConfiguration:
+		for i, webhook := range configuration.Webhooks {
+			configuration.Webhooks[i].ClientConfig = named(webhook.Name)
 		}
 	}
-	return unstructured.SetNestedSlice(configuration.Object, webhooks, "webhooks")
 }
 
 // ResolveEndpoint implements webhook.ServiceResolver.

@@ -15,6 +15,7 @@ import (
 	"k8s.io/client-go/discovery"
 	"k8s.io/client-go/discovery/cached/memory"
 	"k8s.io/client-go/rest"
+	"k8s.io/client-go/restmapper"
 	"k8s.io/client-go/tools/clientcmd"
 	clientcmdapi "k8s.io/client-go/tools/clientcmd/api"
 	"k8s.io/kubectl/pkg/validation"
@@ -65,7 +66,7 @@ func (connection) ToRawKubeConfigLoader() clientcmd.ClientConfig {
 	return clientcmd.NewDefaultClientConfig(clientcmdapi.Config{}, &clientcmd.ConfigOverrides{})
 }
 
-// mapper asks for each kind. Helm's own also repeats discovery when it misses one.
+// mapper discovers one version for each kind. Helm's own also repeats discovery when it misses a kind.
 type mapper struct {
 	meta.RESTMapper // nil: methods that are not overridden must not be called
 
@@ -75,16 +76,14 @@ type mapper struct {
 // RESTMapping implements meta.RESTMapper. A resource.Builder passes one version.
 func (m *mapper) RESTMapping(kind schema.GroupKind, versions ...string) (*meta.RESTMapping, error) {
 	versioned := kind.WithVersion(versions[0])
-	found := find.Call(versioned)
-	if found.Name == "" {
+	mapping, err := restmapper.NewDiscoveryRESTMapper([]*restmapper.APIGroupResources{{
+		Group:              metav1.APIGroup{Name: kind.Group, Versions: []metav1.GroupVersionForDiscovery{{Version: versioned.Version}}},
+		VersionedResources: map[string][]metav1.APIResource{versioned.Version: find.Call(versioned)},
+	}}).RESTMapping(kind, versions...)
+	if err != nil {
 		m.missed = append(m.missed, versioned)
-		return nil, &meta.NoKindMatchError{GroupKind: kind, SearchedVersions: versions}
 	}
-	mapping := &meta.RESTMapping{GroupVersionKind: versioned, Resource: versioned.GroupVersion().WithResource(found.Name), Scope: meta.RESTScopeRoot}
-	if found.Namespaced {
-		mapping.Scope = meta.RESTScopeNamespace
-	}
-	return mapping, nil
+	return mapping, err
 }
 
 // factory spares Helm the download of all OpenAPI schemas, from which it would learn that the server validates fields itself.

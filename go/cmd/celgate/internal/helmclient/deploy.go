@@ -12,6 +12,7 @@ import (
 	"helm.sh/helm/v4/pkg/storage"
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/charts"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/startup"
 )
 
 // deploy does what Helm's command line does around its actions.
@@ -58,6 +59,7 @@ func deploy(_ context.Context, r *Release) (*struct{}, error) {
 }
 
 func load(source charts.Source) (*charts.Loaded, error) {
+	startup.Economize(workerBudget)
 	loaded, err := source.Load()
 	if err == nil && loaded.Chart != nil && loaded.Chart.Metadata.Type == "library" {
 		return nil, errors.New("a library chart cannot be installed")

@@ -7,10 +7,12 @@ package helmclient
 import (
 	"context"
 
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/charts"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/kubeclient"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/startup"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/worker"
 )
 
@@ -29,8 +31,8 @@ type Release struct {
 type Cluster interface {
 	// Begin is called once the chart is loaded.
 	Begin(Start) error
-	// Find returns the resource of a kind, or the zero value.
-	Find(schema.GroupVersionKind) (Resource, error)
+	// Find returns the resources in the group and version of a kind.
+	Find(schema.GroupVersionKind) ([]metav1.APIResource, error)
 	// Add announces an object before the first request for it. Objects are numbered from 0.
 	Add(Object) error
 	Serve(Request) (kubeclient.RawResponse, error)
@@ -49,12 +51,6 @@ type Inputs struct{ Used, Missing []string }
 type Start struct {
 	Inputs
 	IsUpgrade bool
-}
-
-// Resource is where the objects of a kind are sent.
-type Resource struct {
-	Name       string
-	Namespaced bool
 }
 
 // Object is an object of a release.
@@ -126,7 +122,7 @@ var (
 	deployTask = worker.Register("helm", deploy)
 
 	begin  = worker.NewCallback[Start, bool]("begin")
-	find   = worker.NewCallback[schema.GroupVersionKind, Resource]("find")
+	find   = worker.NewCallback[schema.GroupVersionKind, []metav1.APIResource]("find")
 	add    = worker.NewCallback[Object, bool]("add")
 	serve  = worker.NewCallback[Request, kubeclient.RawResponse]("serve")
 	done   = worker.NewCallback[Outcome, bool]("done")
@@ -134,9 +130,16 @@ var (
 	wait   = worker.NewCallback[Phase, bool]("wait")
 )
 
+// The memory in which typical charts fit.
+const (
+	parentBudget = 224 << 20
+	workerBudget = 80 << 20
+)
+
 // Deploy installs a release, or upgrades it if the cluster has it. An error is about the release as a whole, unless it
 // is a *worker.HandlerError with an error of c.
 func Deploy(ctx context.Context, workers *worker.Pool, r *Release, c Cluster) error {
+	startup.Economize(parentBudget)
 	_, err := deployTask.Run(ctx, workers, r,
 		find.Handle(c.Find), serve.Handle(c.Serve), notify(begin, c.Begin), notify(add, c.Add), notify(done, c.Done), notify(refuse, c.Refuse), notify(wait, c.Wait))
 	return err

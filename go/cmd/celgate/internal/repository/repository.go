@@ -101,7 +101,7 @@ func (r *Repository) ClaimIfManifest(file *File, reason Reason) {
 	}
 }
 
-// ClaimData is like Claim, for a file that a build is likely to use. Only otherwise is it read, to see whether it has objects.
+// ClaimData is like Claim, for a file that may be no manifest. Account reads it to find out, unless a build has used it.
 func (r *Repository) ClaimData(file *File, reason Reason) {
 	r.Claim(file, reason)
 	file.mayLackObjects = !file.Named

@@ -1,4 +1,5 @@
-// Package startup reduces process startup time, most of which goes to initializing Kubernetes' packages.
+// Package startup reduces process startup time, most of which goes to initializing Kubernetes' packages, and tunes the
+// garbage collector.
 //
 // Go initializes packages in the order of their paths, each once its imports are ready. So this one runs before those of
 // k8s.io as long as it imports few of them.

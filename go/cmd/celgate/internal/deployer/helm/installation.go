@@ -9,7 +9,7 @@ import (
 	"slices"
 	"time"
 
-	"k8s.io/apimachinery/pkg/api/meta"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	utiljson "k8s.io/apimachinery/pkg/util/json"
@@ -125,15 +125,11 @@ func (in *installation) Add(added helmclient.Object) error {
 }
 
 // Find implements helmclient.Cluster.
-func (in *installation) Find(kind schema.GroupVersionKind) (helmclient.Resource, error) {
+func (in *installation) Find(kind schema.GroupVersionKind) ([]metav1.APIResource, error) {
 	if !in.lacksOwnDefinition(kind) {
 		in.target.Borrow(kind, in.placeOf("").File)
 	}
-	mapping, err := in.target.Cluster.Server().Find(kind)
-	if err != nil {
-		return helmclient.Resource{}, nil
-	}
-	return helmclient.Resource{Name: mapping.Resource.Resource, Namespaced: mapping.Scope.Name() == meta.RESTScopeNameNamespace}, nil
+	return in.target.Cluster.Server().Resources(kind.GroupVersion()), nil
 }
 
 // lacksOwnDefinition reports whether the cluster lacks a CRD that only this release is to install.

@@ -203,7 +203,8 @@ func (in *installation) report(r result) (err error) {
 	v.Secrets.AddAll(&in.reader.Secrets)
 	if in.isOld && (v.Entry.Failure == nil || v.Cause == cause.Unreadable) {
 		if v.Decision == cluster.Denied || v.Cause != "" && v.Cause != cause.NoCRD && v.Decision != cluster.Skipped {
-			c.Warnf("%s: %s of the old release cannot be installed, so it is taken not to exist: %s", v.Place, v.Object(), v.Secrets.Hide(v.Message))
+			reason, _, _ := strings.Cut(v.Secrets.Hide(v.Message), "\n")
+			c.Warnf("%s: %s of the old release cannot be installed, so it is taken not to exist: %s", v.Place, v.Object(), reason)
 		}
 		return nil
 	}

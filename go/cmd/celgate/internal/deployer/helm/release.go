@@ -13,6 +13,7 @@ import (
 	"github.com/celgate/celgate/go/cmd/celgate/internal/files"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/helmclient"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/manifests"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/repository"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/settings"
 )
 
@@ -72,8 +73,19 @@ func (r *release) excludes(file string) bool {
 	return r.Path != "" && r.workspace.Settings.Exclude.Match(file)
 }
 
+// markUsed leaves out the other files of a chart. Helm loads them all, but nothing tells whether a template reads one.
 func (r *release) markUsed(inputs helmclient.Inputs) {
-	r.workspace.Repository.MarkUsed(inputs.Used...)
+	charts := map[string]*repository.File{}
+	for _, path := range inputs.Used {
+		if filepath.Base(path) == ChartFile {
+			charts[filepath.Dir(path)] = &repository.File{Path: path}
+		}
+	}
+	for _, path := range inputs.Used {
+		if _, entry := ownerOf(path, charts); readByHelm.MatchString(entry) {
+			r.workspace.Repository.MarkUsed(path)
+		}
+	}
 	for _, values := range r.Values {
 		r.workspace.Repository.MarkUsed(files.Canonical(values))
 	}
