@@ -8,6 +8,15 @@ inputs:
   args:
     description: Further flags of `celgate check`, separated by spaces
     default: ""
+  pull:
+    description: Whether to download remote charts and bases with `celgate pull`
+    default: "true"
+  pull-args:
+    description: Further flags of `celgate pull`, such as --frozen and --allow-host, separated by spaces
+    default: ""
+  cache:
+    description: Whether to keep the downloads in GitHub's cache, which the workflows of pull requests can read
+    default: "true"
   version:
     description: Release to download, such as 0.2.0. Without it, celgate comes from PATH, or is built from the action's source
     default: ""
@@ -25,14 +34,25 @@ runs:
     run: |
       celgate=$("$GITHUB_ACTION_PATH/packaging/command" "$VERSION" "$RUNNER_TEMP/celgate")
       dirname "$celgate" >>"$GITHUB_PATH"
-  - name: Check
+      echo "CELGATE_CACHE=${CELGATE_CACHE:-$RUNNER_TEMP/celgate-cache}" >>"$GITHUB_ENV"
+  - name: Cache downloads
+    if: inputs.pull == 'true' && inputs.cache == 'true' && hashFiles('**/celgate.lock') != ''
+    uses: actions/cache@v4
+    with:
+      path: ${{ env.CELGATE_CACHE }}
+      key: celgate-${{ hashFiles('**/celgate.lock') }}
+  - name: Pull and check
     shell: bash
     env:
       PATHS: ${{ inputs.paths }}
       ARGS: ${{ inputs.args }}
+      PULL: ${{ inputs.pull }}
+      PULL_ARGS: ${{ inputs.pull-args }}
     run: |
       set -f
       paths=()
       while IFS= read -r path; do [ -z "$path" ] || paths+=("$path"); done <<<"$PATHS"
+      # shellcheck disable=SC2086 # both have several words
+      [ "$PULL" != true ] || celgate pull $ARGS $PULL_ARGS -- "${paths[@]}"
       # shellcheck disable=SC2086 # ARGS has several words
       celgate check --output github $ARGS -- "${paths[@]}"

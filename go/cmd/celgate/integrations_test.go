@@ -67,15 +67,19 @@ func runAction(t *testing.T, workspace string, with map[string]string) (log stri
 	if err := yaml.Unmarshal(must(os.ReadFile(projectRoot+"/action.yml")), &action); err != nil {
 		t.Fatal(err)
 	}
-	temp := writeFiles(t, t.TempDir(), map[string]string{"path": ""})
+	temp := writeFiles(t, t.TempDir(), map[string]string{"path": "", "env": ""})
 	for _, step := range action.Runs.Steps {
+		if step.Run == "" { // another action
+			continue
+		}
 		if strings.Contains(step.Run, "${{") {
 			t.Fatal("an expression in a script lets inputs run commands")
 		}
 		added := strings.ReplaceAll(string(must(os.ReadFile(temp+"/path"))), "\n", ":")
 		env := []string{"GITHUB_ACTION_PATH=" + must(filepath.Abs(projectRoot)), "RUNNER_TEMP=" + temp, "GITHUB_PATH=" + temp + "/path", "PATH=" + added + os.Getenv("PATH")}
+		env = append(append(env, "GITHUB_ENV="+temp+"/env"), strings.Fields(string(must(os.ReadFile(temp+"/env"))))...)
 		for name, expression := range step.Env {
-			input := regexp.MustCompile(`^\$\{\{ inputs\.(\w+) \}\}$`).FindStringSubmatch(expression)[1]
+			input := regexp.MustCompile(`^\$\{\{ inputs\.([\w-]+) \}\}$`).FindStringSubmatch(expression)[1]
 			value, given := with[input]
 			if !given {
 				value = action.Inputs[input].Default

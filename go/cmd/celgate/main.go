@@ -79,6 +79,6 @@ func newCommand() *cobra.Command {
 	s := settings.New()
 	s.AddVersionFlag(root.PersistentFlags())
 	root.AddCommand(newCheckCommand(s), newTestCommand(s), newExplainCommand(s), newLintCommand(s), newAuditCommand(s), newUpgradeCommand(s),
-		newInitCommand(s), newSnapshotCommand(s))
+		newInitCommand(s), newPullCommand(s), newSnapshotCommand(s))
 	return root
 }

@@ -81,6 +81,9 @@ func writeFlags(page io.Writer) {
 		fmt.Fprintf(page, "| `celgate %s` | %s |\n", command.Use, command.Short)
 		command.Flags().AddFlagSet(command.InheritedFlags())
 		command.Flags().VisitAll(func(f *pflag.Flag) {
+			if f.Hidden {
+				return
+			}
 			name, meaning := "`--"+f.Name+"`", f.Usage
 			if f.Shorthand != "" {
 				name += ", `-" + f.Shorthand + "`"

@@ -35,7 +35,7 @@ type Description struct {
 // All describes the causes, in the order of a summary.
 var All = []Description{
 	{NotRendered, "celgate does not render the source", "Check the whole repository if it has the source. Otherwise pipe the rendered objects into `celgate check -`"},
-	{NeedsDownload, "a download is needed", "Allow it with --enable-remote or --enable-helm, or run `helm dependency build`"},
+	{NeedsDownload, "a download is needed", "Run `celgate pull`"},
 	{NeedsPlugin, "a plugin of kustomize is needed", "Allow it with --enable-plugins"},
 	{NeedsHelm, "helm is not in PATH", "Install helm"},
 	{BuildFailed, "the build fails", "Correct the files, or exclude them"},

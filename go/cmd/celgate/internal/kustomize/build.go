@@ -3,11 +3,7 @@ package kustomize
 import (
 	"cmp"
 	"encoding/json"
-	"errors"
 	"fmt"
-	"net/http"
-	"os"
-	"regexp"
 
 	"sigs.k8s.io/kustomize/api/krusty"
 	"sigs.k8s.io/kustomize/api/resource"
@@ -16,6 +12,7 @@ import (
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/deployment"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/files"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/remote"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/settings"
 )
 
@@ -26,13 +23,21 @@ type build struct {
 	Dir, Root string
 	Allowed   []string
 	// Changes may be nil.
-	Changes *Changes
+	Changes   *Changes
+	Downloads remote.Store
+	// KubeVersion is the default for helmCharts.
+	KubeVersion string
+
+	// inflated caches rendered charts, as kustomize may run more than once. partial is nil in the first run.
+	inflated map[string]string
+	partial  *partial
 }
 
 type buildResult struct {
 	Objects []builtObject
 	// Read has the canonical paths of the files that a successful build has read.
-	Read    []string
+	Read []string
+	// Failure comes with Objects if only resources are not downloaded.
 	Failure *deployment.Failure
 }
 
@@ -46,10 +51,16 @@ type builtObject struct {
 func (b *build) run() *buildResult {
 	f := b.newFiles(false)
 	built, err := f.kustomize()
-	if err != nil {
-		return &buildResult{Failure: f.describe(err)}
+	if err != nil && len(f.missing) > 0 && f.refusal == nil {
+		f, built, err = b.runPartial()
+	}
+	if err != nil || f.lacksChanges {
+		return &buildResult{Failure: f.describe(cmp.Or(err, remote.ErrMissing))}
 	}
 	result := &buildResult{Read: f.read}
+	if len(f.missing) > 0 {
+		result.Failure = f.describe(remote.ErrMissing)
+	}
 	origins := f.origins(built)
 	for i, r := range built {
 		object := builtObject{Line: origins[i].Line}
@@ -81,7 +92,13 @@ func (f *buildFiles) kustomize() (built []*resource.Resource, err error) {
 	if err = cmp.Or(f.refusal, err); err != nil {
 		return nil, err
 	}
-	return resources.Resources(), nil
+	built = resources.Resources()
+	if len(f.mounts) > 0 {
+		for _, r := range built {
+			err = cmp.Or(err, f.correctOrigins(r))
+		}
+	}
+	return built, err
 }
 
 func (b *build) options() *krusty.Options {
@@ -100,29 +117,3 @@ func (b *build) options() *krusty.Options {
 	}
 	return options
 }
-
-// limitDownloads closes kustomize's own ways to the network, which a worker has for helm and for plugins. ReadFile refuses
-// remote references in kustomizations, but the configurations of plugins can have others.
-func (f *buildFiles) limitDownloads() error {
-	if f.Remote {
-		return os.Setenv("GIT_ALLOW_PROTOCOL", "https:http:ssh:file")
-	}
-	http.DefaultTransport = offline{f}
-	return os.Setenv("GIT_ALLOW_PROTOCOL", "none")
-}
-
-type offline struct{ build *buildFiles }
-
-// RoundTrip implements http.RoundTripper.
-func (o offline) RoundTrip(r *http.Request) (*http.Response, error) {
-	return nil, o.build.refuse(remoteError(r.URL.String()))
-}
-
-// remote matches what kustomize takes for a URL or a git repository (api/internal/git/repospec.go).
-var remote = regexp.MustCompile(`^(?i:git::|(https?|ssh|file)://|[a-z][a-z0-9-]*@[^/:]+[/:]|github\.com[/:])`)
-
-func isRemote(reference string) bool { return remote.MatchString(reference) }
-
-var errRemote = errors.New("nothing is downloaded")
-
-func remoteError(url string) error { return fmt.Errorf("%s is remote, and %w", url, errRemote) }

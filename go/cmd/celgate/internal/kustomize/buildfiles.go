@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"reflect"
 	"slices"
 	"strings"
 
@@ -17,6 +18,7 @@ import (
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/files"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/manifests"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/remote"
 )
 
 // Limits of one build. Bases that include each other twice double the work with each level.
@@ -25,13 +27,14 @@ const (
 	maxBuildBytes = 128 << 20
 )
 
-// buildFiles is the repository's file system as kustomize sees it. It enforces the limits of a build, and edits the first
-// kustomization if origins are tracked or a deployer has changes.
+// buildFiles is the repository's file system as kustomize sees it. It enforces the limits of a build, and edits
+// kustomizations to use downloads, to track origins, and to make a deployer's changes.
 type buildFiles struct {
-	// FileSystem resolves paths and removes clones. All contents come from source.
+	// FileSystem resolves paths and removes clones. All contents come from source and mounts.
 	filesys.FileSystem
 	*build
 	source *files.FS
+	mounts []*mount
 
 	// read has the paths of the files so far, and bytes their size.
 	read    []string
@@ -48,12 +51,24 @@ type buildFiles struct {
 	// resources are the paths that kustomizations list as resources, and generated the objects of their generators.
 	resources []string
 	generated []writtenObject
+
+	// missing is what is not downloaded. lacksChanges is true if that could change the other objects, as a component can.
+	missing      []remote.Request
+	lacksChanges bool
+	// fetched has the texts that are not from the disk.
+	fetched    [][]byte
+	namespaces inheritance
+	// readsOnly is true if kustomize does not run, so that nothing needs to be edited.
+	readsOnly bool
 }
 
 func (b *build) newFiles(tracksOrigins bool) *buildFiles {
+	if b.inflated == nil {
+		b.inflated = map[string]string{}
+	}
 	return &buildFiles{
 		FileSystem: filesys.MakeFsOnDisk(), build: b, source: files.New(b.Allowed...), aliases: manifests.AliasLimit{Inline: true},
-		generatorFiles: map[string]bool{}, kustomizations: map[string]*types.Kustomization{}, tracksOrigins: tracksOrigins,
+		generatorFiles: map[string]bool{}, kustomizations: map[string]*types.Kustomization{}, tracksOrigins: tracksOrigins, namespaces: inheritance{},
 	}
 }
 
@@ -65,8 +80,8 @@ func (f *buildFiles) refuse(err error) error {
 // ReadFile implements filesys.FileSystem.
 func (f *buildFiles) ReadFile(path string) ([]byte, error) {
 	isAssumed := f.Changes != nil && f.Changes.Resources != nil && path == filepath.Join(f.Dir, konfig.DefaultKustomizationFileName())
-	if !isAssumed && (!files.Exists(path) || files.IsDir(path)) {
-		return f.source.ReadFile(path) // kustomize tries several names, and tries each directory as a file
+	if info, err := f.filesAt(path).Stat(path); !isAssumed && (err != nil || info.IsDir()) {
+		return f.filesAt(path).ReadFile(path) // kustomize tries several names, and tries each directory as a file
 	}
 	var text []byte
 	var err error
@@ -82,18 +97,20 @@ func (f *buildFiles) ReadFile(path string) ([]byte, error) {
 }
 
 func (f *buildFiles) load(path string) ([]byte, error) {
-	canonical := files.Canonical(path)
+	canonical := f.canonical(path)
 	if f.Remote && isClone(canonical) {
 		f.source.Allow(filepath.Dir(canonical))
 	}
-	content, err := f.source.ReadFile(path)
+	content, err := f.filesAt(path).ReadFile(path)
 	if err != nil {
 		return nil, errors.Unwrap(err)
 	}
 	f.read = append(f.read, canonical)
-	f.bytes += len(content)
-	if len(f.read) > maxBuildFiles || f.bytes > maxBuildBytes {
-		return nil, fmt.Errorf("the build reads more than %d files or %d MiB, which is the limit", maxBuildFiles, maxBuildBytes>>20)
+	if f.mountOf(path) != nil {
+		f.fetched = append(f.fetched, content)
+	}
+	if err := f.count(content); err != nil {
+		return nil, err
 	}
 	text, err := manifests.Normalize(content)
 	if err != nil {
@@ -111,6 +128,14 @@ func (f *buildFiles) load(path string) ([]byte, error) {
 		return text, nil
 	}
 	return content, nil
+}
+
+func (f *buildFiles) count(content []byte) error {
+	f.bytes += len(content)
+	if len(f.read) > maxBuildFiles || f.bytes > maxBuildBytes {
+		return fmt.Errorf("the build reads more than %d files or %d MiB, which is the limit", maxBuildFiles, maxBuildBytes>>20)
+	}
+	return nil
 }
 
 // checkAliases leaves syntax errors to kustomize.
@@ -146,17 +171,26 @@ func (f *buildFiles) prepare(path string, text []byte) ([]byte, error) {
 	f.hasSchema = f.hasSchema || len(k.OpenAPI) > 0
 	f.noteSources(path, k)
 	for _, source := range generatorFilesOf(k) {
-		f.generatorFiles[files.Canonical(filepath.Join(dir, source))] = true
+		f.generatorFiles[f.canonical(filepath.Join(dir, source))] = true
 	}
-	references := referencesOf(k)
-	if at := slices.IndexFunc(references, isRemote); at >= 0 && !f.Remote {
-		return nil, remoteError(references[at])
+	if f.readsOnly {
+		return text, nil
 	}
-	if dir != f.Dir || f.Changes == nil && !f.tracksOrigins {
+	return f.edit(path, text, k)
+}
+
+// edit returns the text unchanged unless the build needs another kustomization than the written one.
+func (f *buildFiles) edit(path string, text []byte, written *types.Kustomization) ([]byte, error) {
+	k := new(*written)
+	if err := f.useDownloads(path, k); err != nil {
+		return nil, err
+	}
+	isFirst := filepath.Dir(path) == f.Dir
+	if isChanged := isFirst && (f.Changes != nil || f.tracksOrigins) || !reflect.DeepEqual(k, written); !isChanged {
 		return text, nil
 	}
 	// Flux adds this to an empty kustomization, which kustomize would reject.
-	if f.tracksOrigins || k.CheckEmpty() != nil {
+	if isFirst && f.tracksOrigins || k.CheckEmpty() != nil {
 		k.BuildMetadata = append(k.BuildMetadata, types.OriginAnnotations)
 	}
 	edited, err := yaml.Marshal(k)
@@ -164,4 +198,30 @@ func (f *buildFiles) prepare(path string, text []byte) ([]byte, error) {
 		return nil, fmt.Errorf("editing the kustomization: %w", err)
 	}
 	return edited, f.checkAliases(edited)
+}
+
+// useDownloads replaces what kustomize would download or render, unless a flag leaves that to kustomize.
+func (f *buildFiles) useDownloads(path string, k *types.Kustomization) error {
+	dir := filepath.Dir(path)
+	if err := f.checkContainment(dir, k); err != nil {
+		return err
+	}
+	if !f.Remote && slices.ContainsFunc(referencesOf(k), isRemote) {
+		if err := f.mountBases(dir, k); err != nil {
+			return err
+		}
+	}
+	if f.partial != nil {
+		f.tolerateMissing(dir, k)
+	}
+	namespace := cmp.Or(k.Namespace, f.namespaces.pop(dir))
+	for _, base := range slices.Concat(k.Resources, k.Components) {
+		if !manifests.HasExtension(base) {
+			f.namespaces.push(f.canonical(resolve(dir, base)), namespace)
+		}
+	}
+	if len(k.HelmCharts) == 0 || f.Helm && f.mountOf(dir) == nil { // the helm program cannot see a mount
+		return nil
+	}
+	return f.mountCharts(path, k, namespace)
 }

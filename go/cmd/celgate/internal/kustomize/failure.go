@@ -21,6 +21,7 @@ import (
 	"github.com/celgate/celgate/go/cmd/celgate/internal/deployment"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/files"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/manifests"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/remote"
 )
 
 // noise matches the parts of kustomize's errors that hide the cause, or that quote whole inputs.
@@ -31,14 +32,16 @@ var noise = regexp.MustCompile(`(?s)` + strings.Join([]string{
 	`evalsymlink failure on '[^']*' : lstat `,
 }, "|"))
 
-// credentials matches the user and the tokens in a URL.
-var credentials = regexp.MustCompile(`(//)[^/\s]*@|(?i:(token=))[^&\s"']*`)
-
 // describe returns the failure of a build, with the flag that would help.
 func (f *buildFiles) describe(err error) *deployment.Failure {
 	failure := &deployment.Failure{Cause: cause.BuildFailed}
 	switch {
-	case errors.Is(err, errRemote):
+	// What is missing can make kustomize fail in any way, but causes no other refusal.
+	case errors.Is(err, remote.ErrMissing) || len(f.missing) > 0 && f.refusal == nil:
+		failure.Cause = cause.NeedsDownload
+		failure.Needs = "`celgate pull`"
+		err = cmp.Or(f.describeMissing(), err)
+	case errors.Is(err, errNotPullable):
 		failure.Cause = cause.NeedsDownload
 		failure.Needs = "--enable-remote"
 	case types.IsErrOnlyBuiltinPluginsAllowed(err):
@@ -48,23 +51,32 @@ func (f *buildFiles) describe(err error) *deployment.Failure {
 	case strings.Contains(err.Error(), "must specify --enable-helm"):
 		failure.Cause = cause.NeedsDownload
 		failure.Needs = "--enable-helm"
-		err = errors.New("it has helmCharts, which helm may download")
+		err = errors.New("it has a HelmChartInflationGenerator, which runs helm, unlike helmCharts")
 	case strings.Contains(err.Error(), "is not in or below"):
 		failure.Text = ". `loadRestrictor: none` in celgate.yaml allows that, as Flux does"
 	}
 	// A build that needs a flag stops early, and an exception for that must not hide mistakes in the local files.
 	// For syntax errors, kustomize tells neither the line nor the likely cause.
 	local := f.newFiles(false)
+	local.readsOnly = true
 	mistake := local.findMistake(f.Dir)
 	if _, isSyntax := errors.AsType[*manifests.Error](mistake); isSyntax || mistake != nil && failure.Needs != "" {
 		failure = &deployment.Failure{Cause: cause.BuildFailed}
 		err = mistake
 	}
-	text := noise.ReplaceAllString(err.Error(), "")
+	text := f.nameMounts(noise.ReplaceAllString(err.Error(), ""))
 	text = strings.ReplaceAll(text, f.Root+string(filepath.Separator), "")
-	text = credentials.ReplaceAllString(text, "$1$2")
+	text = remote.Redact(text)
 	failure.Text = f.hideSecrets(text) + failure.Text
+	failure.Downloads = f.missing
 	return failure
+}
+
+func (f *buildFiles) describeMissing() (err error) {
+	for _, request := range f.missing {
+		err = errors.Join(err, fmt.Errorf("%s %w", request, remote.ErrMissing))
+	}
+	return err
 }
 
 // findMistake reads a kustomization with its local files and bases, and returns the first that is missing or malformed.
@@ -73,7 +85,7 @@ func (f *buildFiles) findMistake(dir string) error {
 		return nil
 	}
 	file := cmp.Or(fileIn(dir), filepath.Join(dir, konfig.DefaultKustomizationFileName()))
-	if _, err := f.ReadFile(file); err != nil && !errors.Is(err, errRemote) {
+	if _, err := f.ReadFile(file); err != nil {
 		return cmp.Or(f.checkSyntax(file), err)
 	}
 	k := f.kustomizations[dir]

@@ -22,6 +22,9 @@ type writtenObject struct {
 // origins returns where built objects are written, or the zero Place. Names usually tell. Otherwise a second build tracks
 // origins. That is never done in the first, as it takes half as long again, and replacements can copy its annotations.
 func (f *buildFiles) origins(built []*resource.Resource) []manifests.Place {
+	if len(f.fetched) > 0 { // the names of those objects are not known
+		return f.trackedOrigins(built)
+	}
 	written := f.generated
 	for _, path := range f.resources {
 		written = append(written, f.objectsIn(path)...)
@@ -47,7 +50,7 @@ func (f *buildFiles) trackedOrigins(built []*resource.Resource) []manifests.Plac
 		return places
 	}
 	for i, r := range tracked {
-		if origin, err := r.GetOrigin(); err == nil && origin != nil && origin.Repo == "" && !isRemote(origin.Path) {
+		if origin, err := r.GetOrigin(); err == nil && origin != nil && origin.Repo == "" && !strings.Contains(origin.Path, ":/") {
 			file := filepath.Join(f.Dir, cmp.Or(origin.Path, origin.ConfiguredIn))
 			places[i] = manifests.Place{File: file, Line: max(cmp.Or(bestMatches(f.objectsIn(file), r)...).Line, 1)}
 		}

@@ -10,6 +10,7 @@ import (
 	"github.com/celgate/celgate/go/cmd/celgate/internal/cause"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/deployment"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/files"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/kubeversion"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/manifests"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/worker"
 )
@@ -27,7 +28,10 @@ type Output struct {
 
 // Build builds a canonical directory among the checked paths. changes may be nil.
 func (s *Set) Build(ctx context.Context, dir string, changes *Changes) *Output {
-	request := &build{Kustomize: s.settings.Kustomize, Dir: dir, Root: s.settings.Root, Allowed: s.settings.Files.Allowed(), Changes: changes}
+	request := &build{
+		Kustomize: s.settings.Kustomize, Dir: dir, Root: s.settings.Root, Allowed: s.settings.Files.Allowed(), Changes: changes,
+		Downloads: s.settings.Downloads, KubeVersion: kubeversion.Info().GitVersion,
+	}
 	output := &Output{dir: s.repository.DirName(dir), exclude: s.settings.Exclude}
 	if changes != nil {
 		request.LoadAnywhere = request.LoadAnywhere || changes.LoadAnywhere
@@ -45,12 +49,12 @@ func (s *Set) Build(ctx context.Context, dir string, changes *Changes) *Output {
 	return output
 }
 
-// Entries returns the objects with the values of variables, or the failure.
+// Entries returns the failure, if any, and the objects with the values of variables.
 func (o *Output) Entries(variables manifests.Variables) (entries []deployment.Entry) {
 	if failure := o.result.Failure; failure != nil {
 		failure.Place = o.place
 		failure.What = "kustomization"
-		return []deployment.Entry{{Failure: failure}}
+		entries = append(entries, deployment.Entry{Failure: failure})
 	}
 	reader := manifests.Reader{Variables: variables}
 	for _, object := range o.result.Objects {

@@ -25,6 +25,11 @@ func (f *buildFiles) hideSecrets(message string) string {
 			addDocuments(values, text, false)
 		}
 	}
+	for _, text := range f.fetched {
+		if bytes.Contains(text, []byte("Secret")) {
+			addDocuments(values, text, false)
+		}
+	}
 	for dir, k := range f.kustomizations {
 		for _, generator := range k.SecretGenerator {
 			f.addGenerator(values, dir, generator)

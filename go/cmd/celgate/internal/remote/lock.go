@@ -6,8 +6,10 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
+	"os"
 	"regexp"
 	"slices"
+	"strings"
 
 	yamlv3 "go.yaml.in/yaml/v3"
 
@@ -28,6 +30,8 @@ type Pin struct {
 	// Digest is that of a chart's archive, of a file, or of a Tree.
 	Digest string `json:"digest" yaml:"digest"`
 }
+
+func (p Pin) String() string { return strings.TrimSpace(p.Resolved + " " + p.Digest) }
 
 // Entry pins a redacted reference.
 type Entry struct {
@@ -129,6 +133,9 @@ func (e Entry) validate() error {
 
 // Write replaces a lock file. The entries are sorted, so that diffs are small.
 func (l Lock) Write(fsys *files.FS, name string) error {
+	if info, err := os.Lstat(name); err == nil && !info.Mode().IsRegular() { // a symlink would choose which file is written
+		return &files.Error{Name: name, Err: files.ErrNotRegular}
+	}
 	key := func(e Entry) string { return fmt.Sprintln(e.Kind, e.URL, e.Chart, e.Version, e.SkipSubmodules) }
 	sorted := slices.SortedFunc(slices.Values(l), func(a, b Entry) int { return cmp.Compare(key(a), key(b)) })
 	text := bytes.NewBufferString("# Written by `celgate pull`. Commit this file.\n")

@@ -40,8 +40,8 @@ func (s *Settings) AddOutputFlag(flags *pflag.FlagSet, formats ...string) {
 
 // AddBuildFlags adds the flags that allow and limit builds. They have no keys, as celgate.yaml is as untrusted as the builds.
 func (s *Settings) AddBuildFlags(flags *pflag.FlagSet) {
-	flags.BoolVar(&s.Kustomize.Remote, "enable-remote", false, "Let builds use the network, for remote bases, files and schemas")
-	flags.BoolVar(&s.Kustomize.Helm, "enable-helm", false, "Let kustomize run helm for helmCharts, which may download charts")
+	flags.BoolVar(&s.Kustomize.Remote, "enable-remote", false, "Let kustomize download remote bases and files itself, instead of using what celgate pull has cached")
+	flags.BoolVar(&s.Kustomize.Helm, "enable-helm", false, "Let kustomize run the helm in PATH for helmCharts, instead of using what celgate pull has cached")
 	flags.BoolVar(&s.Kustomize.Plugins, "enable-plugins", false, "Let kustomize run plugins. They can run any program, so trust the files")
 	flags.Var((*memory)(&s.Workers.Memory), "worker-memory", "Memory limit for building a kustomization or rendering a chart")
 	flags.DurationVar(&s.Workers.Time, "worker-timeout", s.Workers.Time, "Time limit for building a kustomization or rendering a chart")

@@ -152,6 +152,8 @@ func (l *layout) isOutermost(dir, path string) bool {
 
 // Deploy implements deployer.Deployer.
 func (Deployer) Deploy(ctx context.Context, d *deployment.Deployment, target *deployer.Target) error {
+	restore := target.AllowForDownloads(d)
+	defer restore()
 	byKubectl := target.Request
 	byKubectl.Store = target.Deploys()
 	byFlux := byKubectl

@@ -44,6 +44,8 @@ func PlainFiles(sources []manifests.Source) *deployment.Deployment {
 
 // Deploy implements deployer.Deployer.
 func (Deployer) Deploy(ctx context.Context, d *deployment.Deployment, target *deployer.Target) error {
+	restore := target.AllowForDownloads(d)
+	defer restore()
 	request := target.Request
 	request.InFileOrder = true
 	// Plain files may be alternatives, such as examples or one file for each environment, so none updates another.

@@ -1,0 +1,88 @@
+package charts
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"text/template"
+
+	"github.com/Masterminds/sprig/v3"
+	"helm.sh/helm/v4/pkg/action"
+	"helm.sh/helm/v4/pkg/chart/common"
+	chart "helm.sh/helm/v4/pkg/chart/v2"
+	release "helm.sh/helm/v4/pkg/release/v1"
+)
+
+// Template has the arguments of `helm template`.
+type Template struct {
+	Release, NameTemplate, Namespace  string
+	KubeVersion                       string
+	APIVersions                       []string
+	IncludeCRDs, SkipHooks, SkipTests bool
+}
+
+// Render returns what `helm template` prints. It changes the chart.
+func (t Template) Render(c *chart.Chart, values map[string]any) ([]byte, error) {
+	if c.Metadata.Type == "library" {
+		return nil, errors.New("library charts are not installable")
+	}
+	functions, restore := RepeatableFunctions(cmp.Or(t.Release, c.Name()), Epoch)
+	defer restore()
+	install, err := t.newInstall(functions)
+	if err != nil {
+		return nil, err
+	}
+	result, err := install.Run(c, values)
+	if err != nil {
+		return nil, err
+	}
+	rendered := result.(*release.Release)
+	text := []byte(strings.TrimSpace(rendered.Manifest) + "\n")
+	for _, hook := range rendered.Hooks {
+		if isSkipped := t.SkipHooks || t.SkipTests && slices.Contains(hook.Events, release.HookTest); !isSkipped {
+			text = fmt.Appendf(text, "---\n# Source: %s\n%s\n", hook.Path, hook.Manifest)
+		}
+	}
+	return text, nil
+}
+
+func (t Template) newInstall(functions template.FuncMap) (install *action.Install, err error) {
+	config := action.NewConfiguration()
+	config.CustomTemplateFuncs = functions
+	install = action.NewInstall(config)
+	install.DryRunStrategy = action.DryRunClient
+	install.Replace = true
+	install.Namespace = cmp.Or(t.Namespace, "default")
+	install.IncludeCRDs = t.IncludeCRDs
+	for _, list := range t.APIVersions {
+		install.APIVersions = append(install.APIVersions, strings.Split(list, ",")...)
+	}
+	if install.KubeVersion, err = common.ParseKubeVersion(t.KubeVersion); err != nil {
+		return nil, fmt.Errorf("invalid kube version %q: %w", t.KubeVersion, err)
+	}
+	install.ReleaseName, err = t.releaseName(functions)
+	return install, err
+}
+
+// releaseName mirrors Helm's action.TemplateName, which would let a template read the environment.
+func (t Template) releaseName(functions template.FuncMap) (string, error) {
+	if t.NameTemplate == "" {
+		return cmp.Or(t.Release, "release-name"), nil
+	}
+	if t.Release != "" {
+		return "", errors.New("a release cannot have both a name and a name template")
+	}
+	allowed := sprig.TxtFuncMap()
+	for _, name := range []string{"env", "expandenv", "getHostByName"} {
+		delete(allowed, name)
+	}
+	parsed, err := template.New("name-template").Funcs(allowed).Funcs(functions).Parse(t.NameTemplate)
+	if err != nil {
+		return "", err
+	}
+	var name strings.Builder
+	err = parsed.Execute(&name, nil)
+	return name.String(), err
+}

@@ -1,0 +1,19 @@
+package deployer
+
+import (
+	"slices"
+
+	"github.com/celgate/celgate/go/cmd/celgate/internal/deployment"
+)
+
+// AllowForDownloads treats the cluster as incomplete while a deployment lacks downloads. They may have the namespaces and
+// the ServiceAccounts that its other objects need.
+func (t *Target) AllowForDownloads(d *deployment.Deployment) (restore func()) {
+	server := t.Cluster.Server()
+	isMissing := func(entry deployment.Entry) bool { return entry.Failure != nil && len(entry.Failure.Downloads) > 0 }
+	if !server.Complete || !slices.ContainsFunc(d.Entries, isMissing) {
+		return func() {}
+	}
+	server.Complete = false
+	return func() { server.Complete = true }
+}

@@ -1,0 +1,121 @@
+// Package download fills the cache and writes the lock file. Only `celgate pull` uses it. References, the lock file and the
+// servers are untrusted.
+package download
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"path/filepath"
+	"slices"
+	"sync"
+
+	repo "helm.sh/helm/v4/pkg/repo/v1"
+	"oras.land/oras-go/v2/registry/remote/auth"
+
+	"github.com/celgate/celgate/go/cmd/celgate/internal/files"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/remote"
+)
+
+const (
+	// width is the number of concurrent downloads.
+	width = 8
+	// maxRequests ends a pull from a server that invents ever new bases.
+	maxRequests = 5000
+)
+
+// Puller is the state of one pull.
+type Puller struct {
+	options  *Options
+	cache    remote.Cache
+	lockFile string
+	// locked has the entries that the file had at the start, saved those that it has now, and used those of this pull.
+	locked, saved, used remote.Lock
+	requested           map[remote.Request]bool
+	reported            map[remote.Reference]bool
+
+	anonymous    server
+	registries   *auth.Client
+	repositories func() (*repo.File, error)
+	indexes      memo[string, indexResult]
+	results      memo[remote.Reference, Result]
+}
+
+// New returns a Puller for a store, whose entries come from lockFile.
+func New(options *Options, store remote.Store, lockFile string) (*Puller, error) {
+	if store.Cache == "" {
+		return nil, fmt.Errorf("there is no home directory for the cache. Set %s to a directory", remote.CacheVariable)
+	}
+	client := newHTTPClient(options, nil)
+	return &Puller{
+		options: options, cache: store.Cache, lockFile: lockFile, locked: store.Lock, saved: store.Lock,
+		requested: map[remote.Request]bool{}, reported: map[remote.Reference]bool{},
+		anonymous:    server{client: client},
+		registries:   &auth.Client{Client: client, Cache: auth.NewCache(), Credential: registryLogin},
+		repositories: sync.OnceValues(readRepositories),
+	}, nil
+}
+
+// Store has only what was pulled so far. Builds therefore ask for everything that they need, even if it is cached.
+func (p *Puller) Store() remote.Store { return remote.Store{Cache: p.cache, Lock: p.used} }
+
+// Pull downloads the requests that are new, and returns their number. It calls report once for each download. The lock
+// file is saved after each, so the next pull resumes an interrupted one.
+func (p *Puller) Pull(ctx context.Context, requests []remote.Request, report func(Result)) (count int, err error) {
+	var pending []remote.Request
+	for _, request := range requests {
+		if !p.requested[request] {
+			p.requested[request] = true
+			pending = append(pending, request)
+		}
+	}
+	if len(p.requested) > maxRequests {
+		return 0, fmt.Errorf("the repository needs more than %d downloads, which is the limit", maxRequests)
+	}
+	results := make(chan Result)
+	slots := make(chan struct{}, width)
+	for _, request := range pending {
+		go func() {
+			slots <- struct{}{}
+			results <- p.resolve(ctx, request)
+			<-slots
+		}()
+	}
+	for range pending {
+		result := <-results
+		if result.Err == nil && err == nil {
+			err = p.record(result)
+		}
+		if !p.reported[result.Reference] && ctx.Err() == nil {
+			p.reported[result.Reference] = true
+			report(result)
+		}
+	}
+	return len(pending), errors.Join(err, context.Cause(ctx))
+}
+
+func (p *Puller) record(result Result) error {
+	p.used = p.used.With(result.Reference, result.Pin)
+	if pin, _ := p.saved.Find(result.Reference); pin == result.Pin {
+		return nil
+	}
+	return p.save(p.saved.With(result.Reference, result.Pin))
+}
+
+// Prune removes the entries that this pull has not used from the lock file, unless that is frozen.
+func (p *Puller) Prune() error {
+	if p.options.Frozen || len(p.saved) == len(p.used) {
+		return nil
+	}
+	return p.save(p.used)
+}
+
+// HasChangedLock reports whether the lock file was written.
+func (p *Puller) HasChangedLock() bool { return !slices.Equal(p.locked, p.saved) }
+
+func (p *Puller) save(lock remote.Lock) error {
+	p.saved = lock
+	fsys := files.New()
+	fsys.AllowWriting(filepath.Dir(p.lockFile))
+	return lock.Write(fsys, p.lockFile)
+}

@@ -1,0 +1,122 @@
+package download
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"net/http"
+	"os"
+	"strings"
+
+	"github.com/Masterminds/semver/v3"
+	ocispec "github.com/opencontainers/image-spec/specs-go/v1"
+	"helm.sh/helm/v4/pkg/helmpath"
+	"helm.sh/helm/v4/pkg/registry"
+	"oras.land/oras-go/v2"
+	"oras.land/oras-go/v2/content"
+	oci "oras.land/oras-go/v2/registry/remote"
+	"oras.land/oras-go/v2/registry/remote/auth"
+	"oras.land/oras-go/v2/registry/remote/credentials"
+	"oras.land/oras-go/v2/registry/remote/errcode"
+
+	"github.com/celgate/celgate/go/cmd/celgate/internal/files"
+)
+
+// maxTags ends a list of tags whose pages never do.
+const maxTags = 1_000_000
+
+// registryLogin returns the login of Helm for a host, or else that of Docker.
+func registryLogin(ctx context.Context, host string) (auth.Credential, error) {
+	file := cmp.Or(os.Getenv("HELM_REGISTRY_CONFIG"), helmpath.ConfigPath(registry.CredentialsFileBasename))
+	helm, err := credentials.NewStore(file, credentials.StoreOptions{})
+	if err != nil {
+		return auth.EmptyCredential, err
+	}
+	var store credentials.Store = helm
+	if docker, err := credentials.NewStoreFromDocker(credentials.StoreOptions{}); err == nil { // Helm ignores the error, too
+		store = credentials.NewStoreWithFallbacks(helm, docker)
+	}
+	login, err := credentials.Credential(store)(ctx, host)
+	if err != nil { // it may quote the login
+		return login, fmt.Errorf("the saved login for %s cannot be read. Check the credential helper, or run `helm registry login`", host)
+	}
+	return login, nil
+}
+
+// fetchFromRegistry downloads a chart with the library that Helm uses. Helm's own client cannot be cancelled.
+func (p *Puller) fetchFromRegistry(ctx context.Context, address, wanted string) (*fetched, error) {
+	repository, err := oci.NewRepository(strings.TrimPrefix(address, "oci://"))
+	if err != nil {
+		return nil, errors.New("the address must have the form oci://HOST/PATH, in lower case and without a login")
+	}
+	host := repository.Reference.Registry
+	repository.Client = p.registries
+	repository.PlainHTTP = matchesHost(p.options.PlainHTTP, host)
+	fetch := func() (*fetched, error) { return fetchVersion(ctx, repository, wanted) }
+	result, err := withRetries(ctx, fetch)
+	if errors.Is(err, http.ErrSchemeMismatch) && isLoopback(host) {
+		repository.PlainHTTP = true
+		result, err = withRetries(ctx, fetch)
+	}
+	answer, isAnswer := errors.AsType[*errcode.ErrorResponse](err)
+	isDenied := isAnswer && (answer.StatusCode == http.StatusUnauthorized || answer.StatusCode == http.StatusForbidden)
+	switch {
+	case errors.Is(err, http.ErrSchemeMismatch):
+		return nil, fmt.Errorf("the registry has no TLS. --plain-http=%s accepts that", host)
+	case isDenied || errors.Is(err, auth.ErrBasicCredentialNotFound):
+		return nil, fmt.Errorf("the registry denies access. Check the name, or run `helm registry login %s`", host)
+	}
+	return result, err
+}
+
+func fetchVersion(ctx context.Context, repository *oci.Repository, wanted string) (*fetched, error) {
+	version, err := resolveVersion(ctx, repository, wanted)
+	if err != nil {
+		return nil, err
+	}
+	tag := cmp.Or(repository.Reference.Reference, strings.ReplaceAll(version, "+", "_")) // a tag cannot have a plus
+	_, text, err := oras.FetchBytes(ctx, repository, tag, oras.DefaultFetchBytesOptions)
+	if err != nil {
+		return nil, err
+	}
+	var manifest ocispec.Manifest
+	if err := json.Unmarshal(text, &manifest); err != nil {
+		return nil, fmt.Errorf("decoding the manifest of %s: %w", tag, err)
+	}
+	for _, layer := range manifest.Layers {
+		if layer.MediaType != registry.ChartLayerMediaType && layer.MediaType != registry.LegacyChartLayerMediaType {
+			continue
+		}
+		if layer.Size > files.MaxSize {
+			return nil, files.ErrTooLarge
+		}
+		packed, err := content.FetchAll(ctx, repository, layer)
+		return &fetched{packed, version}, err
+	}
+	return nil, fmt.Errorf("%s is not a Helm chart, as it has no layer of type %s", tag, registry.ChartLayerMediaType)
+}
+
+// resolveVersion lists the tags only for a range. As for Helm, only strict semantic versions count then.
+func resolveVersion(ctx context.Context, repository *oci.Repository, wanted string) (string, error) {
+	if _, err := semver.NewVersion(wanted); err == nil {
+		return wanted, nil
+	}
+	var versions []string
+	err := repository.Tags(ctx, "", func(tags []string) error {
+		for _, tag := range tags {
+			if version, err := semver.StrictNewVersion(strings.ReplaceAll(tag, "_", "+")); err == nil {
+				versions = append(versions, version.String())
+			}
+		}
+		if len(versions) > maxTags {
+			return fmt.Errorf("the chart has more than %d versions, which is the limit", maxTags)
+		}
+		return nil
+	})
+	if err != nil {
+		return "", err
+	}
+	return chooseVersion(versions, wanted)
+}

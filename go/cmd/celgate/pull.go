@@ -1,0 +1,145 @@
+package main
+
+import (
+	"errors"
+	"fmt"
+	"os/signal"
+	"path/filepath"
+	"slices"
+	"strings"
+	"syscall"
+
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+
+	"github.com/celgate/celgate/go/cmd/celgate/internal/display"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/download"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/files"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/findings"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/remote"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/settings"
+)
+
+func newPullCommand(s *settings.Settings) *cobra.Command {
+	options := &download.Options{}
+	command := &cobra.Command{
+		Use:   "pull [DIRECTORY...]",
+		Short: "Download remote charts, bases and files, so that check can use them offline",
+		Long: `Download what a repository refers to into a cache: charts and their dependencies, the remote bases, files and helmCharts
+of kustomizations, and the sources of CRDs. The default is the working directory.
+
+Versions and digests are recorded in celgate.lock, which you should commit. Later pulls get the same content, or fail.
+The logins of Helm, Docker and git are used. $CELGATE_CACHE names another directory for the cache.
+
+The exit status is 2 if any download fails, and otherwise 0.`,
+		Example: `  celgate pull
+  celgate pull --update
+  celgate pull --frozen --allow-host ghcr.io,'*.githubusercontent.com'
+  celgate pull --mirror oci://ghcr.io=oci://mirror.example.com/ghcr`,
+		RunE: func(command *cobra.Command, args []string) error {
+			if len(args) == 0 && !command.Flags().Changed("filename") {
+				args = []string{"."}
+			}
+			if err := options.Validate(command.Flags()); err != nil {
+				return err
+			}
+			if err := resolve(command, s, args); err != nil {
+				return err
+			}
+			return pull(command, s, options)
+		},
+	}
+	options.AddFlags(command.Flags())
+	addFlagsOfCheck(command.Flags(), s)
+	return command
+}
+
+// addFlagsOfCheck lets one list of arguments serve both subcommands. It hides the flags that do not matter to pull.
+func addFlagsOfCheck(flags *pflag.FlagSet, s *settings.Settings) {
+	shown := []string{"config", "no-config", "root", "exclude", "no-ignore", "policies", "with", "old", "enable-plugins", "worker-memory", "worker-timeout"}
+	newCheckCommand(s).Flags().VisitAll(func(flag *pflag.Flag) {
+		flag.Hidden = !slices.Contains(shown, flag.Name)
+		flags.AddFlag(flag)
+	})
+}
+
+func pull(command *cobra.Command, s *settings.Settings, options *download.Options) error {
+	if s.Workers.Network && len(options.AllowedHosts) > 0 {
+		return errors.New("--allow-host cannot restrict builds with --enable-remote, --enable-helm or --enable-plugins. Omit those flags")
+	}
+	ctx, stop := signal.NotifyContext(command.Context(), syscall.SIGINT, syscall.SIGTERM) // to end git, and remove its clones
+	defer stop()
+	puller, err := download.New(options, s.Downloads, s.LockFile)
+	if err != nil {
+		return err
+	}
+	p := newPipeline(command, s)
+	defer p.Close()
+	discovery, err := p.Discover()
+	if err != nil {
+		return err
+	}
+	log := &pullLog{command: command, progress: p.Progress}
+	for count := 1; count > 0; {
+		p.Progress.Say("looking for remote charts and bases")
+		requests := discovery.Requests(ctx, puller.Store())
+		p.Progress.Say("downloading")
+		if count, err = puller.Pull(ctx, requests, log.add); err != nil {
+			return err
+		}
+	}
+	p.Progress.End()
+	for _, failure := range discovery.Failures {
+		warn(command, fmt.Sprintf("%s cannot be built, so it may need more downloads: %s", failure.File, strings.ReplaceAll(failure.Message(), "\n", ". ")))
+	}
+	if log.failed+len(discovery.Failures) == 0 && coversLock(command, s) {
+		if err := puller.Prune(); err != nil {
+			return err
+		}
+	}
+	if puller.HasChangedLock() {
+		fmt.Fprintf(command.OutOrStdout(), "Wrote %s.\n", display.Printable(s.LockFile))
+	}
+	return log.finish()
+}
+
+// coversLock reports whether a pull sees everything that the lock file is for.
+func coversLock(command *cobra.Command, s *settings.Settings) bool {
+	isWhole := func(path string) bool { return files.Same(path, filepath.Dir(s.LockFile)) }
+	narrowing := []string{"config", "no-config", "exclude", "policies", "with", "enable-remote", "enable-helm"}
+	return slices.ContainsFunc(s.Paths, isWhole) && !slices.ContainsFunc(narrowing, command.Flags().Changed)
+}
+
+// pullLog prints and counts the results.
+type pullLog struct {
+	command                    *cobra.Command
+	progress                   *display.Progress
+	downloaded, cached, failed int
+}
+
+func (l *pullLog) add(result download.Result) {
+	l.progress.End()
+	line := result.Reference.String()
+	switch {
+	case result.Err != nil:
+		l.failed++
+		fmt.Fprintln(l.command.ErrOrStderr(), "Cannot pull", display.Printable(line+": "+remote.Redact(result.Err.Error())))
+	case result.Cached:
+		l.cached++
+	default:
+		l.downloaded++
+		if result.Pin.Resolved != result.Reference.Version {
+			line += " (" + result.Pin.Resolved + ")"
+		}
+		fmt.Fprintln(l.command.ErrOrStderr(), "Pulled", display.Printable(line))
+	}
+	l.progress.Say(fmt.Sprintf("downloading: %d done", l.downloaded+l.cached+l.failed))
+}
+
+func (l *pullLog) finish() error {
+	_, err := fmt.Fprintf(l.command.OutOrStdout(), "%d downloaded, %d already cached, %d failed.\n", l.downloaded, l.cached, l.failed)
+	if err == nil && l.failed > 0 {
+		return exit(findings.Incomplete)
+	}
+	return err
+}
