@@ -173,9 +173,13 @@ func (c *cluster) runJob(user, path string, job *object) error {
 	return denial
 }
 
+var noFinalizers = json.RawMessage(`{"metadata": {"finalizers": null}}`)
+
+func isCRD(path string) bool { return strings.Contains(path, "/customresourcedefinitions/") }
+
 // finalize does what controllers do to an object that is being deleted. The server finalizes CRDs itself.
 func (c *cluster) finalize(path string) {
-	if strings.Contains(path, "/customresourcedefinitions/") {
+	if isCRD(path) {
 		return
 	}
 	o := c.get(path)
@@ -188,7 +192,7 @@ func (c *cluster) finalize(path string) {
 		must(c.send(exemptUser, http.MethodPut, path+"/finalize", o))
 	}
 	if len(o.GetFinalizers()) > 0 {
-		must(c.send(exemptUser, http.MethodPatch, path, json.RawMessage(`{"metadata": {"finalizers": null}}`)))
+		must(c.send(exemptUser, http.MethodPatch, path, noFinalizers))
 	}
 }
 
@@ -197,6 +201,10 @@ func (c *cluster) removeAll(paths []string) {
 	for _, path := range slices.Backward(paths) {
 		if _, err := c.send(exemptUser, http.MethodDelete, path+"?propagationPolicy=Background", nil); err == nil {
 			c.finalize(path)
+		}
+		if isCRD(path) {
+			// Its objects are gone already, and the server's own finalizer can take minutes.
+			_, _ = c.send(exemptUser, http.MethodPatch, path, noFinalizers)
 		}
 	}
 	for _, path := range paths {

@@ -84,7 +84,7 @@ func (c *comparison) finish() {
 // celgate compares the exit status with Helm's decision, and returns the output.
 func (c *comparison) celgate(format string) string {
 	want := 0
-	if len(c.helm.Denials) > 0 || refusedByClient.MatchString(c.helm.Error) {
+	if len(c.helm.Denials) > 0 || refusedByClient.MatchString(c.helm.Error) || c.isCRDLate {
 		want = 1
 	} else if c.helm.Error != "" {
 		want = 2
@@ -102,6 +102,7 @@ var (
 		`failed (pre|post)-install: |(pre|post)-upgrade hooks failed: |warning: Hook \S+ \S+ failed: )+`)
 	// refusedByClient matches the denials of an object that do not come from the server.
 	refusedByClient = regexp.MustCompile(`invalid ownership metadata|resource name may not be empty`)
+	unknownKind     = regexp.MustCompile(`no matches for kind "(\w+)" in version "(.*?)"`)
 	word            = regexp.MustCompile(`\w+`)
 )
 
@@ -110,6 +111,13 @@ func (c *comparison) compareCause(results []result) {
 	causes := c.helm.Denials
 	if len(causes) == 0 && c.helm.Error != "" {
 		causes = []string{helmContext.ReplaceAllString(c.helm.Error, "")}
+	}
+	if kinds := unknownKind.FindAllStringSubmatch(c.helm.Error, -1); kinds != nil && !c.isCRDLate {
+		causes = nil
+		for _, match := range kinds {
+			c.counts["causes in celgate's own words for an unknown kind"]++
+			causes = append(causes, fmt.Sprintf("unknown: kind %s of %s", match[1], match[2]))
+		}
 	}
 	var messages []string
 	for _, r := range results {
@@ -149,6 +157,8 @@ func (c *comparison) compareOperations(results []result) {
 		case r.Decision != "admitted" || !slices.Contains(phases, r.Phase) || r.Unchanged && c.helm.Untouched[r.id()] != nil:
 		case !strings.HasSuffix(r.Release, c.Release.Name):
 			c.Errorf("%s has the release %q", r.id(), r.Release)
+		case c.IsUpgrade && r.Phase == "crds":
+			c.counts["results skipped, as an upgrade only tries crds/"]++
 		case r.Operation == "DELETE":
 			deleted = append(deleted, r.id())
 		default:

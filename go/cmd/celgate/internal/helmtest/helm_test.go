@@ -89,6 +89,8 @@ type testCase struct {
 	// Existing has the manifests of the objects that precede the release.
 	Existing               string
 	IsUpgrade, HasPolicies bool
+	// isCRDLate is true if a CRD is in the templates beside its object. The unknown kind is then a denial.
+	isCRDLate bool
 }
 
 func (tc *testCase) action() string {

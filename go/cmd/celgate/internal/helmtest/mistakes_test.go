@@ -21,7 +21,6 @@ var mistakes = []struct {
 	{"removed-api", template(manifest("policy/v1beta1", "PodDisruptionBudget", "bad", "", ""))},
 	{"required-value", template(`{{ required "set the host" .Values.host }}`)},
 	{"invalid-yaml", template("kind: ConfigMap\n  metadata: [\n")},
-	{"crd-beside-object", template(crd("Gadget", ""), gadget(""))},
 	{"hook-before-account", template(manifest("v1", "ServiceAccount", "late", "", ""), job("bad", hook(before, 0, ""), "app:1", "serviceAccountName: late"))},
 	{"hook-weights-reversed", template(
 		manifest("v1", "ServiceAccount", "late", hook(after, 10, ""), ""), job("bad", hook(after, 9, "hook-failed"), "app:1", "serviceAccountName: late"))},
@@ -59,6 +58,10 @@ var mistakes = []struct {
 	{"field-conflict", func(g *generator) {
 		g.addExisting("taken", g.ownedBy(g.Release.Name), "key: theirs")
 		g.new.add(mistakeFile, configMap("taken", "", "key: ours"))
+	}},
+	{"crd-beside-object", func(g *generator) {
+		g.isCRDLate = true
+		g.new.add(mistakeFile, crd("Gadget", ""), gadget(""))
 	}},
 	{"crd-not-upgraded", func(g *generator) {
 		g.IsUpgrade = true

@@ -79,7 +79,7 @@ func (c *cluster) record(tc *testCase, dir string) *recording {
 		r.Error = r.helm(dir, tc.helmArgs(dir, tc.action(), "new"))
 	}
 	for _, message := range r.rejections {
-		if strings.Contains(r.Error, message) {
+		if strings.Contains(r.Error, strings.TrimSpace(message)) {
 			r.Denials = append(r.Denials, message)
 		}
 	}
