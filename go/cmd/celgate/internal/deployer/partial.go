@@ -9,11 +9,17 @@ import (
 // AllowForDownloads treats the cluster as incomplete while a deployment lacks downloads. They may have the namespaces and
 // the ServiceAccounts that its other objects need.
 func (t *Target) AllowForDownloads(d *deployment.Deployment) (restore func()) {
-	server := t.Cluster.Server()
 	isMissing := func(entry deployment.Entry) bool { return entry.Failure != nil && len(entry.Failure.Downloads) > 0 }
-	if !server.Complete || !slices.ContainsFunc(d.Entries, isMissing) {
+	if !slices.ContainsFunc(d.Entries, isMissing) {
 		return func() {}
 	}
+	return t.AllowForUnknown()
+}
+
+// AllowForUnknown treats the cluster as incomplete.
+func (t *Target) AllowForUnknown() (restore func()) {
+	server := t.Cluster.Server()
+	before := server.Complete
 	server.Complete = false
-	return func() { server.Complete = true }
+	return func() { server.Complete = before }
 }

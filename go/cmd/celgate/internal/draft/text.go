@@ -8,6 +8,8 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/celgate/celgate/go/cmd/celgate/internal/cause"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/deployment"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/display"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/files"
 )
@@ -120,6 +122,9 @@ func (w *writer) writeExceptions() {
 			lines = append(lines, line)
 			w.decisions = append(w.decisions, fmt.Sprintf("exceptions: %s is not built, as it needs %s.", failure.File, failure.Needs))
 		}
+	}
+	if slices.ContainsFunc(w.blocked, func(f *deployment.Failure) bool { return f.Cause == cause.NeedsDownload && !w.isExcluded(f.File) }) {
+		w.decisions = append(w.decisions, "exceptions: To check what is remote, run `celgate pull`, and then `celgate init --force`.")
 	}
 	lines = append(lines, "# - {policy: no-host-network, kind: DaemonSet, name: node-exporter, reason: it measures the node}")
 	w.section("Findings that do not count.", lines...)

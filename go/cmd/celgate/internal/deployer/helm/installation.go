@@ -46,8 +46,10 @@ type installation struct {
 	refusals []helmclient.Refusal
 	// failed has the steps that have a finding. A hook that cannot be deleted cannot be created either.
 	failed map[string]bool
-	// rollback, which may be nil, removes the objects of dormant phases.
-	rollback func()
+	// isOver is true once only dormant phases follow.
+	isOver bool
+	// cleanups undo the changes to the cluster that must not outlast the release.
+	cleanups []func()
 }
 
 var _ helmclient.Cluster = &installation{}
@@ -72,8 +74,8 @@ func (in *installation) run() error {
 	arguments.ForceConflicts = in.request.ForceConflicts
 	arguments.IsOld = in.isOld
 	failure := helmclient.Deploy(in.ctx, in.workspace.Workers, &arguments, in)
-	if in.rollback != nil {
-		defer in.rollback()
+	for _, cleanup := range in.cleanups {
+		defer cleanup()
 	}
 	if own, ok := errors.AsType[*worker.HandlerError](failure); ok && !errors.Is(failure, errTooSlow) {
 		return fmt.Errorf("%s: %w", in.title(), own.Err)
@@ -111,6 +113,9 @@ func (in *installation) object(subject int) *object {
 // Begin implements helmclient.Cluster.
 func (in *installation) Begin(start helmclient.Start) error {
 	in.start = start
+	if len(start.Missing) > 0 {
+		in.cleanups = append(in.cleanups, in.target.AllowForUnknown())
+	}
 	return nil
 }
 
@@ -164,7 +169,7 @@ func (in *installation) Serve(r helmclient.Request) (response kubeclient.RawResp
 	o := in.object(r.Subject)
 	request := in.request
 	request.Store = in.isOld || !cluster.IsPolicyOrBinding(o.Document.Object) // Wait puts policies in force
-	if in.rollback != nil {
+	if in.isOver {
 		request.Operation = settings.Create
 	}
 	o.last, response, err = in.target.Cluster.Forward(in.ctx, o.Document, cluster.Forwarded{RawRequest: r.RawRequest, IsOld: in.isOld, Mark: in.addOwnership}, request)

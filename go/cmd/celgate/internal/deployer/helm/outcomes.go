@@ -107,8 +107,9 @@ func (in *installation) Wait(phase helmclient.Phase) error {
 		}
 	}
 	in.pending = nil
-	if phase.IsDormant && in.rollback == nil {
-		in.rollback = in.target.Cluster.Checkpoint()
+	if phase.IsDormant && !in.isOver {
+		in.isOver = true
+		in.cleanups = append(in.cleanups, in.target.Cluster.Checkpoint())
 	}
 	return nil
 }
@@ -233,6 +234,11 @@ func (in *installation) describe(v *cluster.Verdict, r result) {
 		v.Assumptions = append(v.Assumptions, apiserver.Assumption{
 			Fact: "these releases are installed over their existing objects, and not upgraded", Subject: in.Release,
 			Advice: "To check an upgrade, pass the old chart with --old, or the release's Secret with --with",
+		})
+	}
+	if len(in.workspace.Settings.Old) > 0 && in.old == nil && !in.start.IsUpgrade {
+		v.Assumptions = append(v.Assumptions, apiserver.Assumption{
+			Fact: "these charts are installed for the first time", Subject: in.title(), Advice: "--old has no chart with their path or name",
 		})
 	}
 	if len(in.start.Missing) > 0 && v.Decision == cluster.Denied && v.Hint == "" {
