@@ -128,6 +128,8 @@ func (r *recording) fieldDifferences(stored, expected, repeated *object, counts 
 func (r *recording) normalization(o *object, path, got, want, again string) string {
 	placeholders := strings.NewReplacer(string(o.GetUID()), "00000000-0000-0000-0000-000000000000", o.GetName(), stableName(o))
 	switch {
+	case o.GetKind() == "APIService" && strings.HasPrefix(path, ".status"):
+		return "availability of an APIService, which depends on running Pods"
 	case got == "" || want == "":
 		return ""
 	case got == tokenVolume.ReplaceAllString(placeholders.Replace(want), "kube-api-access-xxxxx"):
