@@ -1,16 +1,18 @@
 package apiserver
 
 import (
+	"fmt"
 	"maps"
 	"time"
 
+	"github.com/google/uuid"
 	"k8s.io/apiextensions-apiserver/pkg/apis/apiextensions"
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
-	"k8s.io/apimachinery/pkg/util/uuid"
+	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/client-go/tools/cache"
 	"k8s.io/kubernetes/pkg/api/legacyscheme"
 	"k8s.io/kubernetes/pkg/apis/admissionregistration"
@@ -39,7 +41,8 @@ func (s *Server) complete(object *unstructured.Unstructured, mapping *meta.RESTM
 		object.SetNamespace(metav1.NamespaceDefault)
 	}
 	if object.GetUID() == "" {
-		object.SetUID(uuid.NewUUID())
+		// Charts can look it up, so it is the same in each run.
+		object.SetUID(types.UID(uuid.NewSHA1(uuid.Nil, fmt.Appendln(nil, mapping.Resource.GroupResource(), cache.MetaObjectToName(object))).String()))
 	}
 	if created := object.GetCreationTimestamp(); created.IsZero() {
 		object.SetCreationTimestamp(metav1.NewTime(time.Now()))

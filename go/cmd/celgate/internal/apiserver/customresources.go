@@ -22,6 +22,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apimachinery/pkg/util/sets"
+	"k8s.io/apiserver/pkg/authorization/authorizer"
 	"k8s.io/apiserver/pkg/registry/generic"
 	"k8s.io/apiserver/pkg/registry/rest"
 	genericapiserver "k8s.io/apiserver/pkg/server"
@@ -86,7 +87,7 @@ func (s *Server) newCustomResources() (http.Handler, error) {
 		return nil, err
 	}
 	return apiserver.NewCustomResourceDefinitionHandler(nil, nil, definitionInformer{s.definitions()}, http.NotFoundHandler(), customOptions{s},
-		s.admission, nil, webhookAnswers{s}, webhookAnswers{s}.wrap, 1, s.authorizer, time.Minute, time.Minute, schemas, maxBody)
+		s.admission, nil, webhookAnswers{s}, webhookAnswers{s}.wrap, 1, authorizer.AuthorizerFunc(s.authorizeCreation), time.Minute, time.Minute, schemas, maxBody)
 }
 
 func (s *Server) definitions() *informer {

@@ -11,6 +11,7 @@ import (
 	"k8s.io/apimachinery/pkg/api/meta"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apiserver/pkg/authorization/authorizer"
 	"k8s.io/apiserver/pkg/endpoints"
 	"k8s.io/apiserver/pkg/registry/generic"
 	"k8s.io/apiserver/pkg/registry/rest"
@@ -179,7 +180,7 @@ func (s *Server) install(
 		Namer:                       runtime.Namer(meta.NewAccessor()),
 		EquivalentResourceRegistry:  s.equivalent,
 		Admit:                       s.admission,
-		Authorizer:                  s.authorizer,
+		Authorizer:                  authorizer.AuthorizerFunc(s.authorizeCreation),
 		TypeConverter:               typeConverter{},
 		MaxRequestBodyBytes:         maxBody,
 	}

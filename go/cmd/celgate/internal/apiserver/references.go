@@ -89,7 +89,7 @@ var builtInNamespaces = []string{"default", "kube-system", "kube-public", "kube-
 
 // AssumeNamespace adds a namespace without labels, unless it is known, or cannot exist.
 func (s *Server) AssumeNamespace(name string) error {
-	if s.Complete || s.HasNamespace(name) || len(validation.IsDNS1123Label(name)) > 0 {
+	if s.Complete || s.HasNamespace(name) || s.session.Load().expects("namespaces "+name) || len(validation.IsDNS1123Label(name)) > 0 {
 		return nil
 	}
 	if err := s.addIfAbsent("namespaces", name, "v1", "Namespace", "", name, nil); err != nil {

@@ -180,6 +180,14 @@ func (s *Server) authorized() http.Handler {
 	})
 }
 
+// authorizeCreation is for an apply or an update that turns out to create its object. It is skipped like the request's own authorization.
+func (s *Server) authorizeCreation(ctx context.Context, a authorizer.Attributes) (authorizer.Decision, string, error) {
+	if !s.Complete {
+		return authorizer.DecisionAllow, "", nil
+	}
+	return s.authorizer.Authorize(ctx, a)
+}
+
 func (s *Server) serve(w http.ResponseWriter, r *http.Request) {
 	info, _ := request.RequestInfoFrom(r.Context())
 	if strings.HasPrefix(r.URL.Path, openAPIPath) {

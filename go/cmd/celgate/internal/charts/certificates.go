@@ -7,6 +7,7 @@ import (
 	"math/rand/v2"
 	"reflect"
 	"slices"
+	"sync"
 	"text/template"
 	"time"
 
@@ -19,6 +20,15 @@ type certificates struct {
 	source *rand.ChaCha8
 	now    time.Time
 }
+
+// SampleCertificate returns a fixed certificate of an authority and its key, in PEM.
+var SampleCertificate = sync.OnceValues(func() (certificate, key string) {
+	newSource := func() certificates { return certificates{source: rand.NewChaCha8([32]byte{})} }
+	signer := newSource().key()
+	authority := &x509.Certificate{NotBefore: Epoch, NotAfter: Epoch.AddDate(10, 0, 0), IsCA: true, BasicConstraintsValid: true}
+	encoded, _ := x509.CreateCertificate(newSource().source, authority, authority, signer.Public(), signer) // the input is valid
+	return string(pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: encoded})), newSource().keyText()
+})
 
 func (c certificates) functions() template.FuncMap {
 	original := sprig.TxtFuncMap()

@@ -5,6 +5,7 @@ import (
 	"maps"
 	"slices"
 
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/apiserver"
@@ -24,32 +25,36 @@ func (c *Cluster) Borrow(kind schema.GroupKind, definition *manifests.Document) 
 	if c.borrowed[kind] == definition || c.borrowed[kind] == nil && c.server.Has(definitions, key.name) {
 		return
 	}
-	if c.addDefinition(definition) == nil { // its own verdict reports the error
+	if c.share(definition) == nil { // its own verdict reports the error
 		c.borrowed[kind] = definition
 		c.server.Refresh()
 	}
 }
 
-// addDefinition adds a CRD only for its schema. A deployment that has the same CRD creates it.
-func (c *Cluster) addDefinition(definition *manifests.Document) error {
-	object := definition.Object.DeepCopy()
-	object.SetNamespace("")
-	if err := c.server.Add(object); err != nil {
+// share adds a CRD or a Namespace for the objects that need it. A deployment that has the same one creates it.
+func (c *Cluster) share(document *manifests.Document) error {
+	object := document.Object.DeepCopy()
+	mapping, err := c.locate(object)
+	if err != nil {
 		return err
 	}
-	c.oldVersions[objectKey{definitions.String(), object.GetName()}] = &oldVersion{ofPolicies: true}
+	if err := c.add(object); err != nil {
+		return err
+	}
+	c.oldVersions[keyOf(mapping, object)] = &oldVersion{ofPolicies: true}
 	return nil
 }
 
-// addListedDefinitions adds the CRDs of the setting, unless a snapshot or a real cluster has them.
-func (c *Cluster) addListedDefinitions() error {
-	for _, definition := range slices.Backward(c.description.CRDs) {
-		if c.server.Has(definitions, definition.Object.GetName()) {
+// addShared adds Description.Shared, except for what a snapshot or a real cluster has.
+func (c *Cluster) addShared() error {
+	for _, document := range slices.Backward(c.description.Shared) {
+		document.Object.SetNamespace("")
+		if c.Has(document.Object) || document.Object.GetKind() == "Namespace" && document.Object.GetName() == metav1.NamespaceDefault {
 			continue
 		}
-		c.loaded(definition)
-		if err := c.addDefinition(definition); err != nil {
-			return &manifests.Error{Place: definition.Place, Err: err}
+		c.loaded(document)
+		if err := c.share(document); err != nil {
+			return &manifests.Error{Place: document.Place, Err: err}
 		}
 	}
 	return nil
@@ -93,4 +98,14 @@ func (c *Cluster) noteBorrowed(v *Verdict) {
 	if v.Decision == Denied && !v.Evaluated.DeniedByPolicy && v.Hint == "" {
 		v.Hint = "The CRD is that of " + definition.Place.String()
 	}
+}
+
+// HasOnlySchema reports whether the CRD of a kind is known, although it does not exist for a deployment that has it, too.
+func (c *Cluster) HasOnlySchema(kind schema.GroupVersionKind) bool {
+	mapping, err := c.server.Find(kind)
+	if err != nil {
+		return false
+	}
+	old := c.oldVersions[objectKey{definitions.String(), mapping.Resource.GroupResource().String()}]
+	return old != nil && !old.deployed && old.object == nil
 }

@@ -37,6 +37,10 @@ type state struct {
 	// expected is as in apiserver.Session. borrowed has the CRDs of other deployments.
 	expected map[string]bool
 	borrowed map[schema.GroupKind]*manifests.Document
+	// exported has the Secrets in files that come from a real cluster. It does not change after loading.
+	exported map[objectKey]bool
+	// unmutated has the manifests of the stored objects into which a policy may have copied the value of a Secret.
+	unmutated map[objectKey]*unstructured.Unstructured
 	// encrypted has the fields that SOPS has encrypted in existing objects.
 	encrypted map[encryptedKey][]unknownValue
 	// shared are the plain files, or nil.
@@ -52,6 +56,7 @@ func (s state) clone() state {
 	s.declared = maps.Clone(s.declared)
 	s.expected = maps.Clone(s.expected)
 	s.borrowed = maps.Clone(s.borrowed)
+	s.unmutated = maps.Clone(s.unmutated)
 	s.encrypted = maps.Clone(s.encrypted)
 	s.params = s.params.Clone()
 	s.warnings = slices.Clip(s.warnings)
@@ -91,6 +96,12 @@ func (c *Cluster) Namespace() string { return c.namespace }
 
 // Server returns the server that decides.
 func (c *Cluster) Server() *apiserver.Server { return c.server }
+
+// Has reports whether an object with the same kind and name is in effect.
+func (c *Cluster) Has(object *unstructured.Unstructured) bool {
+	mapping, err := c.server.Find(object.GroupVersionKind())
+	return err == nil && c.server.Has(mapping.Resource.GroupResource(), keyOf(mapping, object).name)
+}
 
 // objectKey is an object's resource and "namespace/name" or "name".
 type objectKey struct{ resource, name string }

@@ -20,6 +20,8 @@ type Forwarded struct {
 	kubeclient.RawRequest
 	// IsOld is true if it sets up the state before the checked change. Policies are then skipped, as the state may predate them.
 	IsOld bool
+	// IsShared is true if the tool only makes sure that the object exists. It then sees that of another deployment, too.
+	IsShared bool
 	// Mark adds what the tool would have added to an old version that the user has given as a manifest.
 	Mark func(*manifests.Document)
 }
@@ -58,6 +60,9 @@ func (c *Cluster) Forward(ctx context.Context, document *manifests.Document, f F
 			return nil, response, fmt.Errorf("%s: %w", document.Place, err)
 		}
 		c.oldVersions[key] = &oldVersion{deployed: true, isOld: f.IsOld}
+		if len(effective.Changes) > 0 && !effective.Secrets.IsEmpty() {
+			c.unmutated[key] = document.Object
+		}
 	}
 	return v, response, nil
 }
@@ -86,6 +91,9 @@ func (a *attempt) forward(mapping *meta.RESTMapping, f Forwarded, response *kube
 		a.assume("objects without managedFields have no conflicts with a chart, and keep the fields that it omits",
 			"Export them with `kubectl get --show-managed-fields`")
 	}
+	if before.object != nil && a.isRealSecret(key) {
+		f.Body = restoreValues(f.Body, before.object)
+	}
 	if f.IsOld {
 		defer a.session.WithoutPolicies()()
 	}
@@ -103,6 +111,10 @@ func (a *attempt) forward(mapping *meta.RESTMapping, f Forwarded, response *kube
 func (a *attempt) oldVersionFor(mapping *meta.RESTMapping, f Forwarded) (*oldVersion, error) {
 	if a.Operation == settings.Create {
 		return &oldVersion{}, nil
+	}
+	if f.IsShared && (a.live == nil || a.isDeclared(keyOf(mapping, a.object))) {
+		existing, err := a.server.Get(mapping, keyOf(mapping, a.object).name)
+		return &oldVersion{object: existing, deployed: true}, err
 	}
 	before, err := a.oldVersionOf(a.ctx, mapping, a.object, a.verdict.Place)
 	if err != nil {

@@ -29,8 +29,8 @@ type Description struct {
 	// These are existing objects. Later ones replace earlier ones, and all replace those of a real cluster. Old has the old
 	// versions of objects that are updated.
 	Snapshot, Policies, With, Old []*manifests.Document
-	// CRDs only fill in for those that the others lack.
-	CRDs []*manifests.Document
+	// Shared are CRDs and Namespaces that fill in for those that the others lack. A deployment that has one creates it.
+	Shared []*manifests.Document
 	// IsSnapshot is true if the cluster is complete only as far as admission is concerned.
 	IsSnapshot bool
 	// IsLive is true if the cluster of Connection is read, and LivePolicies if its policies are, too.
@@ -69,6 +69,7 @@ func New(ctx context.Context, d Description) (c *Cluster, err error) {
 	server.Complete = d.Complete
 	c = &Cluster{description: &d, server: server, live: d.Connected, namespace: d.DefaultNamespace(), state: state{
 		oldVersions: map[objectKey]*oldVersion{}, declared: map[objectKey]declaration{}, encrypted: map[encryptedKey][]unknownValue{},
+		exported: map[objectKey]bool{}, unmutated: map[objectKey]*unstructured.Unstructured{},
 		expected: map[string]bool{}, borrowed: map[schema.GroupKind]*manifests.Document{}, warnings: slices.Clip(d.Warnings),
 	}}
 	if err := c.load(ctx); err != nil {
@@ -76,7 +77,7 @@ func New(ctx context.Context, d Description) (c *Cluster, err error) {
 		return nil, err
 	}
 	d.Snapshot = nil // the server has its own copies
-	d.CRDs = nil
+	d.Shared = nil
 	return c, nil
 }
 
@@ -91,7 +92,7 @@ func (c *Cluster) load(ctx context.Context) error {
 	if err := c.addLiveObjects(ctx); err != nil {
 		return err
 	}
-	if err := c.addListedDefinitions(); err != nil {
+	if err := c.addShared(); err != nil {
 		return err
 	}
 	if err := c.addExisting(); err != nil {
@@ -153,6 +154,9 @@ func (c *Cluster) addExisting() error {
 			replaced = append(replaced, fmt.Sprintf("%s %s (%s and %s)", object.GetKind(), key.name, earlier.place, version.place))
 		}
 		c.oldVersions[key] = &version
+		if version.isStored() && secrets.IsSecret(object.Object) {
+			c.exported[key] = true
+		}
 	}
 	if len(replaced) > 0 {
 		c.Warnf("objects are defined twice, and the later definition is used: %s", display.Names(replaced))

@@ -1,16 +1,13 @@
 package cluster
 
 import (
-	"bytes"
 	"context"
-	"encoding/base64"
 	"encoding/json"
 	"fmt"
-	"maps"
 	"net/http"
 	"strings"
 
-	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
@@ -69,7 +66,7 @@ func (r *Reader) read(ctx context.Context, raw kubeclient.RawRequest) (kubeclien
 	if err != nil || info.Subresource != "" || info.Verb != "get" && info.Verb != "list" {
 		return notFound, nil, nil
 	}
-	if document := server.Discover(info.Path); document != nil {
+	if document := r.discover(info.Path); document != nil {
 		body, err := json.Marshal(document)
 		return kubeclient.RawResponse{Code: http.StatusOK, Body: body}, nil, err
 	}
@@ -80,6 +77,9 @@ func (r *Reader) read(ctx context.Context, raw kubeclient.RawRequest) (kubeclien
 	session := server.Begin()
 	defer session.End()
 	if err := server.AssumeNamespace(r.Namespace); err != nil {
+		return notFound, nil, err
+	}
+	if err := r.undoMutations(session, kind); err != nil {
 		return notFound, nil, err
 	}
 	if err := r.fetch(ctx, session, kind, info); live.IsTimeout(err) {
@@ -114,7 +114,7 @@ func (r *Reader) fetch(ctx context.Context, session *apiserver.Session, kind sch
 	return nil
 }
 
-// protectSecrets records the values of a Secret or a list of them. With a real cluster, it replaces them instead.
+// protectSecrets records the values of a Secret or a list of them. It replaces those of a real cluster instead.
 func (r *Reader) protectSecrets(body []byte) ([]byte, error) {
 	decoded, err := runtime.Decode(unstructured.UnstructuredJSONScheme, body)
 	if err != nil {
@@ -128,31 +128,42 @@ func (r *Reader) protectSecrets(body []byte) ([]byte, error) {
 		all = append(all, *decoded)
 	}
 	for _, secret := range all {
-		if r.Cluster.live == nil {
+		key := objectKey{"secrets", cache.MetaObjectToName(&secret).String()}
+		switch old := r.Cluster.oldVersions[key]; {
+		case r.Cluster.isRealSecret(key):
+			replaceValues(&secret)
+			r.assume("no verdict depends on the values of these Secrets, for which charts get placeholders", key.name, "A chart could print the real ones")
+		case old == nil || !old.deployed: // otherwise the chart has made the values itself
 			r.Secrets.AddObject(&secret)
-			continue
 		}
-		replaceValues(&secret)
-		r.assume("no verdict depends on the values of these Secrets, for which charts get placeholders", cache.MetaObjectToName(&secret).String(),
-			"A chart could print them")
-	}
-	if r.Cluster.live == nil {
-		return body, nil
 	}
 	return json.Marshal(decoded)
 }
 
-// replaceValues also removes the copies that tools keep in annotations.
-func replaceValues(secret *unstructured.Unstructured) {
-	data, _ := secret.Object["data"].(map[string]any)
-	for key := range data {
-		placeholder := bytes.Repeat([]byte("x"), 32)
-		if key == corev1.DockerConfigJsonKey || key == corev1.DockerConfigKey { // the server parses these
-			placeholder = []byte("{}")
+// undoMutations makes a session show the objects of a kind without what policies may have copied from Secrets.
+func (r *Reader) undoMutations(session *apiserver.Session, kind schema.GroupVersionKind) error {
+	server := r.Cluster.server
+	for key, manifest := range r.Cluster.unmutated {
+		mapping, err := server.Find(manifest.GroupVersionKind())
+		if err != nil || manifest.GetKind() != kind.Kind || !server.Has(mapping.Resource.GroupResource(), key.name) {
+			continue
 		}
-		data[key] = base64.StdEncoding.EncodeToString(placeholder)
+		if err := session.Put(mapping, manifest); err != nil {
+			return hideSecrets(err, manifest)
+		}
 	}
-	annotations := secret.GetAnnotations()
-	maps.DeleteFunc(annotations, func(key, _ string) bool { return !strings.Contains(key, "helm.sh/") })
-	secret.SetAnnotations(annotations)
+	return nil
+}
+
+// discover returns a discovery document, or nil. Helm fails to look up a kind whose version it cannot discover, so a
+// version that the cluster may have is served without resources.
+func (r *Reader) discover(path string) any {
+	server := r.Cluster.server
+	document := server.Discover(path)
+	version, err := schema.ParseGroupVersion(strings.TrimPrefix(path, "/apis/"))
+	if document != nil || err != nil || server.Complete || !mayBeCustom(version.WithKind("")) {
+		return document
+	}
+	r.assume("the cluster has these APIs, in which charts look up objects, but no such objects", version.String(), "Helm fails if it lacks their CRDs")
+	return &metav1.APIResourceList{GroupVersion: version.String()}
 }

@@ -31,13 +31,15 @@ type Definitions struct {
 type definitionText struct {
 	deployment.Text
 	// shared keeps one copy of a text that many releases have.
-	shared    unique.Handle[string]
-	builtFrom string
+	shared        unique.Handle[string]
+	builtFrom, id string
 }
 
 // Definition is a CRD of a build.
 type Definition struct {
 	*manifests.Document
+	// DeploymentID is the ID of its build.
+	DeploymentID string
 	// IsSeparate is as in deployment.Text.
 	IsSeparate bool
 	// path is the canonical path of its file.
@@ -51,7 +53,7 @@ func NewDefinitions(deployments iter.Seq[*deployment.Deployment]) *Definitions {
 			for _, text := range d.DefinitionTexts() {
 				shared := unique.Make(text.Content)
 				text.Content = shared.Value()
-				texts = append(texts, definitionText{text, shared, d.Name})
+				texts = append(texts, definitionText{text, shared, d.Name, d.ID})
 			}
 		}
 		return texts
@@ -76,7 +78,7 @@ func (d *Definitions) Of(kind schema.GroupKind) []Definition {
 		}
 		if object := parsed[text.shared]; object != nil {
 			document := &manifests.Document{Place: text.Place, BuiltFrom: text.builtFrom, Object: object}
-			found = append(found, Definition{document, text.IsSeparate, files.Canonical(text.File)})
+			found = append(found, Definition{document, text.id, text.IsSeparate, files.Canonical(text.File)})
 		}
 	}
 	d.byKind[kind] = found

@@ -18,6 +18,10 @@ import (
 type Deployment struct {
 	// Name is a directory. It is empty for the plain files.
 	Name string
+	// ID tells apart deployments with the same name. It may be empty.
+	ID string
+	// IsUpgraded is true for a deployment of --old that its deployer installs by itself, before the new version.
+	IsUpgraded bool
 	// Deployer is the name of the deployer that sends it.
 	Deployer string
 	// Files are read each time that they are needed, as they may not fit in memory.

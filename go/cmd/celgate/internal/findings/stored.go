@@ -19,7 +19,7 @@ func WriteStored(out io.Writer, v *cluster.Verdict) error {
 	if object == nil {
 		return err
 	}
-	if secrets.IsSecret(object) || len(v.Changes) > 0 {
+	if secrets.IsSecret(object) || len(v.Changes) > 0 || v.Evaluated.Inherited != nil && !v.Evaluated.Inherited.IsEmpty() {
 		object = withoutSecrets(object, v)
 	}
 	text, err := yaml.Marshal(object)

@@ -88,7 +88,7 @@ func (s *Summary) String() string {
 	fmt.Fprintf(&text, "%s: %d admitted", display.Count(s.Total(), "object", "objects"), s.Admitted)
 	optional(" (%d with warnings)", s.Warned)
 	optional(" (%d audited)", s.Audited)
-	optional(" (%d unchanged, so that kubectl sends no request)", s.Unchanged)
+	optional(" (%d unchanged, so that no request is sent)", s.Unchanged)
 	optional(", %d denied", s.Denied)
 	optional(", %d cannot be decided", s.Undecided)
 	optional(", %d excepted", s.Excepted)

@@ -81,7 +81,8 @@ func (c *client) buildManifest(text string, validate bool) (all kube.ResourceLis
 	for _, m := range split(text) {
 		objects, lacksSome := c.build(m, validate)
 		all = append(all, objects...)
-		isPartial = isPartial || lacksSome
+		isPartial = isPartial || lacksSome && len(c.mapper.missed) == 0
+		c.unknownKinds = append(c.unknownKinds, c.mapper.missed...)
 	}
 	return all, isPartial
 }

@@ -2,6 +2,7 @@ package helmclient
 
 import (
 	"errors"
+	"slices"
 	"time"
 
 	chart "helm.sh/helm/v4/pkg/chart/v2"
@@ -10,6 +11,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/cli-runtime/pkg/resource"
 )
 
@@ -29,8 +31,9 @@ type client struct {
 	phase   Phase
 	// manifest has the objects of the templates, and previous those of the release that is upgraded.
 	manifest, previous kube.ResourceList
-	// isBuilt and isSent tell how far the manifest has come. isPartial is true if it lacks a document that was refused.
+	// isBuilt and isSent tell how far the manifest has come. isPartial is true if it lacks a document that is unreadable.
 	isBuilt, isSent, isPartial bool
+	unknownKinds               []schema.GroupVersionKind
 	// definitions counts the files of crds/ so far, and objects the announced objects.
 	definitions, objects int
 }
@@ -82,10 +85,17 @@ func (c *client) Update(originals, targets kube.ResourceList, options ...kube.Cl
 		_, err := c.helm.Update(originals.Intersect(target), target, options...)
 		c.report(info, Outcome{}, err)
 	}
-	if c.isPartial { // what seems to have left the chart may be in a refused document
+	if c.isPartial && c.isUpgrade { // what seems to have left the chart may be in a refused document
+		warn.Call("the deletions of the upgrade are not checked, as a template cannot be read")
 		return &kube.Result{}, nil
 	}
 	for _, info := range originals.Difference(c.manifest) {
+		isSame := func(kind schema.GroupVersionKind) bool {
+			return kind.GroupKind() == info.Mapping.GroupVersionKind.GroupKind()
+		}
+		if slices.ContainsFunc(c.unknownKinds, isSame) { // it may have moved to an unknown version
+			continue
+		}
 		_, err := c.helm.Update(kube.ResourceList{info}, nil, options...)
 		c.report(info, Outcome{IsRemoval: true}, err)
 	}

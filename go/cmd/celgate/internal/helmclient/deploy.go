@@ -26,6 +26,7 @@ func deploy(_ context.Context, r *Release) (*struct{}, error) {
 		begin.Call(Start{Inputs: inputs})
 		return nil, nil
 	}
+	defer warnAboutUnknownHooks()()
 	kube.ManagedFieldsManager = r.FieldManager
 	config := action.NewConfiguration()
 	if err := config.Init(newConnection(Record), r.Namespace, "secret"); err != nil {
@@ -37,6 +38,9 @@ func deploy(_ context.Context, r *Release) (*struct{}, error) {
 	config.KubeClient = c
 	config.Releases = storage.Init(history)
 	last := history.last()
+	if last != nil && last.Info == nil {
+		return nil, fmt.Errorf("the Secret of revision %d of the release is damaged", last.Version)
+	}
 	c.isUpgrade = last != nil && last.Info.Status != common.StatusUninstalled
 	begin.Call(Start{inputs, c.isUpgrade})
 

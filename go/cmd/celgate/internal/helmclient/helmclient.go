@@ -40,6 +40,7 @@ type Cluster interface {
 	Done(Outcome) error
 	// Refuse reports a document that Helm cannot turn into objects. Helm goes on without it.
 	Refuse(Refusal) error
+	Warn(string) error
 	// Wait is called when Helm would wait for the objects that it has sent.
 	Wait(Phase) error
 }
@@ -127,6 +128,7 @@ var (
 	serve  = worker.NewCallback[Request, kubeclient.RawResponse]("serve")
 	done   = worker.NewCallback[Outcome, bool]("done")
 	refuse = worker.NewCallback[Refusal, bool]("refuse")
+	warn   = worker.NewCallback[string, bool]("warn")
 	wait   = worker.NewCallback[Phase, bool]("wait")
 )
 
@@ -141,7 +143,8 @@ const (
 func Deploy(ctx context.Context, workers *worker.Pool, r *Release, c Cluster) error {
 	startup.Economize(parentBudget)
 	_, err := deployTask.Run(ctx, workers, r,
-		find.Handle(c.Find), serve.Handle(c.Serve), notify(begin, c.Begin), notify(add, c.Add), notify(done, c.Done), notify(refuse, c.Refuse), notify(wait, c.Wait))
+		find.Handle(c.Find), serve.Handle(c.Serve), notify(begin, c.Begin), notify(add, c.Add),
+		notify(warn, c.Warn), notify(done, c.Done), notify(refuse, c.Refuse), notify(wait, c.Wait))
 	return err
 }
 

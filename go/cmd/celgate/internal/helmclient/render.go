@@ -60,7 +60,9 @@ func render(_ context.Context, r *Rendering) (*Rendered, error) {
 		rendered.Error = helmError(err).Error()
 	}
 	for _, crd := range loaded.Chart.CRDObjects() {
-		rendered.CRDs = append(rendered.CRDs, Manifest{crd.Filename, string(crd.File.Data)})
+		if r.DefinitionsOnly || !r.SkipCRDs {
+			rendered.CRDs = append(rendered.CRDs, Manifest{crd.Filename, string(crd.File.Data)})
+		}
 	}
 	if r.DefinitionsOnly {
 		isOther := func(m Manifest) bool { return !strings.Contains(m.Text, definitionKind) }

@@ -36,13 +36,13 @@ func (r *existingReader) readDefinitions(ctx context.Context) error {
 		if err != nil {
 			return fmt.Errorf("%s: crds[%d]: %w", r.settings.File, i, err)
 		}
-		before := len(r.CRDs) + len(r.Missing)
+		before := len(r.Shared) + len(r.Missing)
 		for _, d := range deployments {
 			if err := r.addDefinitions(d); err != nil {
 				return fmt.Errorf("%s: crds[%d]: %w", r.settings.File, i, err)
 			}
 		}
-		if len(r.CRDs)+len(r.Missing) == before {
+		if len(r.Shared)+len(r.Missing) == before {
 			r.warn(fmt.Sprintf("crds[%d] of %s has no CRD. A chart may need `values` that turn them on", i, r.settings.File))
 		}
 	}
@@ -78,7 +78,7 @@ func (r *existingReader) addDefinitions(d *deployment.Deployment) error {
 		case entry.Failure != nil:
 			return entry.Failure
 		case entry.Document.Object.GetKind() == deployment.DefinitionKind:
-			r.CRDs = append(r.CRDs, entry.Document)
+			r.Shared = append(r.Shared, entry.Document)
 		}
 	}
 	return nil

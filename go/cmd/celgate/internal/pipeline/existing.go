@@ -183,6 +183,16 @@ func (r *existingReader) buildPath(ctx context.Context, path string, w *deployer
 	return slices.AppendSeq([]*deployment.Deployment{content.Plain}, content.build(ctx, r.DefaultNamespace(), r.kinds)), nil
 }
 
+// share lets all deployments see a CRD or a Namespace of one that is upgraded.
+func (r *existingReader) share(entry deployment.Entry) {
+	if entry.Document == nil {
+		return // its deployer reports the failure
+	}
+	if object := entry.Document.Object; object.GetAPIVersion() == "apiextensions.k8s.io/v1" || object.GetAPIVersion() == "v1" && object.GetKind() == "Namespace" {
+		r.Shared = append(r.Shared, entry.Document)
+	}
+}
+
 func (r *existingReader) readPath(ctx context.Context, path string) (documents []*manifests.Document, err error) {
 	w := &deployer.Workspace{Upgraded: r.upgraded}
 	deployments, err := r.buildPath(ctx, path, w)
@@ -191,6 +201,10 @@ func (r *existingReader) readPath(ctx context.Context, path string) (documents [
 	}
 	for _, d := range deployments {
 		for entry := range d.All {
+			if d.IsUpgraded {
+				r.share(entry)
+				continue
+			}
 			if entry.Failure != nil {
 				return nil, entry.Failure
 			}

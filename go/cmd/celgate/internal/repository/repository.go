@@ -124,15 +124,6 @@ func (r *Repository) MarkUsed(paths ...string) {
 	}
 }
 
-// MarkUsedBelow is MarkUsed for the files in a canonical directory that wait for a build.
-func (r *Repository) MarkUsedBelow(dir string) {
-	r.lock.Lock()
-	defer r.lock.Unlock()
-	for _, file := range r.entries {
-		file.used = file.used || file.skipped == NotBuilt && files.Within(dir, file.Path)
-	}
-}
-
 // Source returns a file for reading. If it turns out to have no objects, it is accounted for as skipped.
 func (r *Repository) Source(file *File) manifests.Source {
 	return manifests.Source{Files: r.files, Name: file.Name, Named: file.Named, Skipped: func(encrypted bool) {

@@ -114,6 +114,7 @@ func start(limits Limits) (*process, error) {
 	command.SysProcAttr = ownProcessGroup()
 	// The stacks of threads count as memory, and a pool already has a worker for each core.
 	command.Env = append(os.Environ(), "GOMAXPROCS=2")
+	command.Env = append(command.Env, "TZ=UTC") // for the dates in charts
 	calls, err := command.StdinPipe()
 	if err != nil {
 		return nil, err

@@ -29,13 +29,9 @@ func (Deployer) Find(w *deployer.Workspace) (plans []deployment.Plan) {
 	releases := Releases(w)
 	var old []oldChart
 	if w.Goal == deployer.Deploying && len(releases) > 0 {
-		old = findOldCharts(w.Settings)
+		old = findOldCharts(w)
 	}
 	for _, configured := range releases {
-		if w.Existing && w.Upgraded[files.Canonical(configured.Path)] {
-			w.Repository.MarkUsedBelow(files.Canonical(configured.Path))
-			continue
-		}
 		r := release{Chart: configured, workspace: w, old: oldVersionOf(w, configured, old)}
 		if r.old != nil {
 			w.Upgraded[files.Canonical(r.old.Path)] = true
@@ -103,16 +99,15 @@ func (Deployer) Deploy(ctx context.Context, d *deployment.Deployment, target *de
 	if !ok {
 		return sendRendered(ctx, d, target)
 	}
-	hasOld := false
+	current := newInstallation(ctx, r, target)
 	if r.old != nil {
 		old := newInstallation(ctx, r.oldRelease(), target)
 		old.isOld = true
+		old.ownPolicies = current.ownPolicies
 		if err := old.run(); err != nil {
 			return err
 		}
-		hasOld = !old.start.IsUpgrade
+		current.knowsPast = !old.start.IsUpgrade
 	}
-	current := newInstallation(ctx, r, target)
-	current.knowsPast = hasOld
 	return current.run()
 }

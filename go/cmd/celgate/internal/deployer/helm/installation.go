@@ -46,8 +46,12 @@ type installation struct {
 	refusals []helmclient.Refusal
 	// failed has the steps that have a finding. A hook that cannot be deleted cannot be created either.
 	failed map[string]bool
-	// isOver is true once only dormant phases follow.
-	isOver bool
+	// ownPolicies tells for each policy and binding whether the release has introduced it.
+	ownPolicies map[string]bool
+	// isAdopting is true if an install finds objects of the release, so that it stands for an upgrade.
+	isAdopting bool
+	// isRecorded is true once Helm has read the manifest, and isOver once only dormant phases follow.
+	isRecorded, isOver bool
 	// cleanups undo the changes to the cluster that must not outlast the release.
 	cleanups []func()
 }
@@ -64,7 +68,7 @@ type object struct {
 }
 
 func newInstallation(ctx context.Context, r *release, target *deployer.Target) *installation {
-	return &installation{release: r, ctx: ctx, target: target, failed: map[string]bool{}}
+	return &installation{release: r, ctx: ctx, target: target, failed: map[string]bool{}, ownPolicies: map[string]bool{}}
 }
 
 func (in *installation) run() error {
@@ -131,18 +135,35 @@ func (in *installation) Add(added helmclient.Object) error {
 
 // Find implements helmclient.Cluster.
 func (in *installation) Find(kind schema.GroupVersionKind) ([]metav1.APIResource, error) {
-	if !in.lacksOwnDefinition(kind) {
-		in.target.Borrow(kind, in.placeOf("").File)
+	server := in.target.Cluster.Server()
+	if in.lacksOwnDefinition(kind) {
+		return nil, nil
 	}
-	return in.target.Cluster.Server().Resources(kind.GroupVersion()), nil
+	in.target.Borrow(kind, in.placeOf("").File)
+	return server.Resources(kind.GroupVersion()), nil
 }
 
 // lacksOwnDefinition reports whether the cluster lacks a CRD that only this release is to install.
 func (in *installation) lacksOwnDefinition(kind schema.GroupVersionKind) bool {
 	c := in.target.Cluster
+	isAbsent := c.NeedsDefinition(kind)
+	// A copy among the plain files does not help a CRD in templates/, which would conflict with it.
+	hasOnlySchema := !in.isRecorded && c.HasOnlySchema(kind)
 	mayHaveMore := in.start.IsUpgrade && !in.knowsPast && !c.Server().Complete
-	isOwn := func(d deployer.Definition) bool { return d.BuiltFrom == in.title() && (!d.IsSeparate || !in.SkipCRDs) }
-	return !mayHaveMore && c.NeedsDefinition(kind) && slices.ContainsFunc(in.target.Definitions.Of(kind.GroupKind()), isOwn)
+	if mayHaveMore || !isAbsent && !hasOnlySchema {
+		return false
+	}
+	return slices.ContainsFunc(in.target.Definitions.Of(kind.GroupKind()), func(d deployer.Definition) bool {
+		return d.DeploymentID == in.id() && (!d.IsSeparate || isAbsent && !in.SkipCRDs)
+	})
+}
+
+// Warn implements helmclient.Cluster.
+func (in *installation) Warn(warning string) error {
+	if !in.isOld {
+		in.target.Cluster.Warnf("%s: %s", in.title(), in.reader.Secrets.Hide(warning))
+	}
+	return nil
 }
 
 var errTooSlow = errors.New("the chart's requests take longer than the limit. --worker-timeout raises it")
@@ -165,14 +186,34 @@ func (in *installation) Serve(r helmclient.Request) (response kubeclient.RawResp
 			return response, fmt.Errorf("decoding the record of the release: %w", err)
 		}
 		in.record = in.newObject("", content)
+		in.isRecorded = true
 	}
+	return in.forward(r)
+}
+
+func (in *installation) forward(r helmclient.Request) (response kubeclient.RawResponse, err error) {
 	o := in.object(r.Subject)
 	request := in.request
-	request.Store = in.isOld || !cluster.IsPolicyOrBinding(o.Document.Object) // Wait puts policies in force
-	if in.isOver {
+	request.Store = in.storesAtOnce(o.Document, r.Method)
+	if in.isOver || o == in.record && r.Method == http.MethodPost { // the user may not be allowed to read Secrets
 		request.Operation = settings.Create
 	}
-	o.last, response, err = in.target.Cluster.Forward(in.ctx, o.Document, cluster.Forwarded{RawRequest: r.RawRequest, IsOld: in.isOld, Mark: in.addOwnership}, request)
+	isNamespace := o.template == "" && o != in.record
+	forwarded := cluster.Forwarded{RawRequest: r.RawRequest, IsOld: in.isOld, IsShared: isNamespace, Mark: in.addOwnership}
+	o.last, response, err = in.target.Cluster.Forward(in.ctx, o.Document, forwarded, request)
 	o.code = response.Code
 	return response, err
+}
+
+// storesAtOnce is false for the policies that Wait puts in force, and for those that were in force before the release. A chart
+// must not loosen the policies that check it.
+func (in *installation) storesAtOnce(d *manifests.Document, method string) bool {
+	if !cluster.IsPolicyOrBinding(d.Object) {
+		return true
+	}
+	key := d.Object.GetKind() + " " + d.Object.GetName()
+	if _, isKnown := in.ownPolicies[key]; !isKnown {
+		in.ownPolicies[key] = !in.target.Cluster.Has(d.Object)
+	}
+	return in.ownPolicies[key] && (in.isOld || isHook(d) || method == http.MethodDelete)
 }

@@ -11,17 +11,34 @@ import (
 )
 
 // oldChart is a chart below root, which is a path of --old.
-type oldChart struct{ root, dir, name string }
+type oldChart struct {
+	root, dir, name string
+	// releases are those of the settings in root, or else of the current ones.
+	releases []settings.Chart
+}
 
-func findOldCharts(s *settings.Settings) (found []oldChart) {
+func findOldCharts(w *deployer.Workspace) (found []oldChart) {
+	s := w.Settings
 	for _, root := range s.Old {
 		scanned, err := repository.Scan(s.Files, []string{root}, repository.Options{NoIgnore: s.NoIgnore, Markers: []string{ChartFile}})
 		if err != nil {
 			continue // reading the old objects reports it
 		}
+		configured, hasSettings, err := s.ChartsIn(root)
+		if err != nil {
+			w.Repository.Warn("the old releases get the current settings: " + err.Error())
+		}
+		if !hasSettings {
+			configured = s.Charts
+		}
 		for _, file := range claimCharts(scanned, nil) {
 			metadata, _ := readMetadata(s.Files, file.Name) // Helm reports the error
-			found = append(found, oldChart{root, filepath.Dir(file.Name), metadata.Name})
+			dir := filepath.Dir(file.Name)
+			releases := releasesOf(dir, configured)
+			if hasSettings && len(releases) == 0 {
+				releases = []settings.Chart{{Path: dir}}
+			}
+			found = append(found, oldChart{root, dir, metadata.Name, releases})
 		}
 	}
 	return found
@@ -34,19 +51,15 @@ func oldVersionOf(w *deployer.Workspace, current settings.Chart, candidates []ol
 		return nil
 	}
 	metadata, _ := readMetadata(w.Settings.Files, filepath.Join(current.Path, ChartFile))
-	hasOtherName := func(old oldChart) bool { return old.name != metadata.Name }
-	matches := slices.DeleteFunc(slices.Clone(candidates), func(old oldChart) bool {
+	matches := filter(candidates, func(old oldChart) bool {
 		below := files.Relative(files.Canonical(old.root), files.Canonical(old.dir))
 		leadsHere := func(path string) bool { return files.Same(filepath.Join(path, below), current.Path) }
-		isAmbiguous := below == "." && len(candidates)+len(w.Settings.Paths) > 2
-		return isAmbiguous || !leadsHere(w.Settings.Root) && !slices.ContainsFunc(w.Settings.Paths, leadsHere)
+		isAmbiguous := below == "." && (len(candidates) > 1 || len(w.Settings.Paths) > 1)
+		return !isAmbiguous && (leadsHere(w.Settings.Root) || slices.ContainsFunc(w.Settings.Paths, leadsHere))
 	})
-	if len(matches) == 0 {
-		matches = slices.Clone(candidates)
-	} else if len(matches) == 1 {
-		return new(matches[0].releaseFor(current, w.Settings))
+	if len(matches) != 1 {
+		matches = filter(candidates, func(old oldChart) bool { return old.name == metadata.Name })
 	}
-	matches = slices.DeleteFunc(matches, hasOtherName)
 	if len(matches) != 1 {
 		return nil
 	}
@@ -56,10 +69,11 @@ func oldVersionOf(w *deployer.Workspace, current settings.Chart, candidates []ol
 // releaseFor returns the release of the same name that the settings list for this chart. Otherwise it returns the current one
 // with this chart, and with the old copies of its values as far as there are any.
 func (o oldChart) releaseFor(current settings.Chart, s *settings.Settings) settings.Chart {
-	listed := slices.DeleteFunc(releasesOf(o.dir, s.Charts), func(old settings.Chart) bool {
-		return old.Release != current.Release || old.Namespace != current.Namespace
-	})
-	if len(listed) == 1 {
+	isSame := func(other settings.Chart) bool {
+		return other.Release == current.Release && other.Namespace == current.Namespace
+	}
+	hasVariants := len(filter(releasesOf(current.Path, s.Charts), isSame)) > 1 // such as those of ci/
+	if listed := filter(o.releases, isSame); len(listed) == 1 && !hasVariants {
 		return listed[0]
 	}
 	old := current
@@ -80,4 +94,8 @@ func (r *release) oldRelease() *release {
 	old.Namespace = r.Namespace
 	old.ClientSide = old.ClientSide || r.ClientSide
 	return old
+}
+
+func filter[T any](all []T, keep func(T) bool) []T {
+	return slices.DeleteFunc(slices.Clone(all), func(element T) bool { return !keep(element) })
 }

@@ -231,6 +231,7 @@ func (in *installation) describe(v *cluster.Verdict, r result) {
 	v.Assumptions = append(v.Assumptions, in.reader.Assumptions...)
 	in.reader.Assumptions = nil
 	if r.phase.Name == helmclient.PhaseInstall && v.Operation == settings.Update {
+		in.isAdopting = true
 		v.Assumptions = append(v.Assumptions, apiserver.Assumption{
 			Fact: "these releases are installed over their existing objects, and not upgraded", Subject: in.Release,
 			Advice: "To check an upgrade, pass the old chart with --old, or the release's Secret with --with",
@@ -241,11 +242,17 @@ func (in *installation) describe(v *cluster.Verdict, r result) {
 			Fact: "these charts are installed for the first time", Subject: in.title(), Advice: "--old has no chart with their path or name",
 		})
 	}
+	if r.phase.Name == helmclient.PhaseRecord && v.Status != nil && v.Status.Code == http.StatusNotFound {
+		v.Hint = "If you pass --create-namespace to Helm, set `createNamespace: true` under `charts` in celgate.yaml"
+	}
 	if len(in.start.Missing) > 0 && v.Decision == cluster.Denied && v.Hint == "" {
 		v.Hint = "The chart is rendered without the values of its missing dependencies"
 	}
 	if r.phase.IsDormant {
 		v.Stored = nil
+	}
+	wouldRun := in.isAdopting && strings.HasSuffix(r.phase.Name, helmclient.PhaseUpgrade)
+	if r.phase.IsDormant && !wouldRun && !in.workspace.Settings.Strict {
 		v.ReduceToWarning("Helm does not send this object now, but only in the phase " + r.phase.Name)
 	}
 }

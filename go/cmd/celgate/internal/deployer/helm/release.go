@@ -3,6 +3,7 @@ package helm
 import (
 	"cmp"
 	"context"
+	"fmt"
 	"path/filepath"
 	"regexp"
 	"strings"
@@ -30,7 +31,8 @@ func (r release) plan(ctx context.Context, server deployment.Server) []*deployme
 	r.Release = cmp.Or(r.Release, "release-name")
 	r.Namespace = cmp.Or(r.Namespace, server.Namespace)
 	r.ClientSide = r.ClientSide || r.workspace.Settings.HelmClientSide
-	d := &deployment.Deployment{Name: r.title(), Deployer: Name}
+	d := &deployment.Deployment{Name: r.title(), ID: r.id(), Deployer: Name}
+	d.IsUpgraded = r.workspace.Existing && r.workspace.Upgraded[files.Canonical(r.Path)]
 	if r.workspace.Goal == deployer.Deploying {
 		d.Spec = &r
 	} else {
@@ -38,6 +40,8 @@ func (r release) plan(ctx context.Context, server deployment.Server) []*deployme
 	}
 	return []*deployment.Deployment{d}
 }
+
+func (r *release) id() string { return fmt.Sprint(r.Chart) }
 
 func (r *release) title() string {
 	title := cmp.Or(r.Path, r.Name)
