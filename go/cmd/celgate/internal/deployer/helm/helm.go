@@ -49,7 +49,9 @@ func Plan(w *deployer.Workspace, configured settings.Chart) deployment.Plan {
 // Releases claims the files of the charts, and returns their releases and the remote ones.
 func Releases(w *deployer.Workspace) (releases []settings.Chart) {
 	var unlisted []string
-	for _, file := range withoutLibraries(w, claimCharts(w.Repository, w.Settings.Charts)) {
+	charts := claimCharts(w.Repository, w.Settings.Charts)
+	claimAccessories(w.Settings.Files, w.Repository, charts)
+	for _, file := range withoutLibraries(w, charts) {
 		dir := filepath.Dir(file.Name)
 		listed := releasesOf(dir, w.Settings.Charts)
 		if len(listed) == 0 {
