@@ -16,7 +16,7 @@ import (
 
 // addDependencies adds the dependencies that charts/ lacks. It mirrors Helm's downloader.Manager.Build, which needs the
 // network and writes into the chart.
-func (l *Loader) addDependencies(c *chart.Chart, dir string) error {
+func (l *Loader) addDependencies(c *chart.Chart, dir *directory) error {
 	vendored := slices.Clone(c.Dependencies())
 	isLacking := func(d *chart.Dependency) bool { return findVendored(c, vendored, d) == nil }
 	if !slices.ContainsFunc(c.Metadata.Dependencies, isLacking) {
@@ -30,8 +30,11 @@ func (l *Loader) addDependencies(c *chart.Chart, dir string) error {
 	for i, d := range wanted {
 		subchart := findVendored(c, vendored, c.Metadata.Dependencies[i])
 		if subchart == nil {
-			if subchart, err = l.loadDependency(d, dir); err != nil {
+			if subchart, err = l.loadDependency(d, dir.root); err != nil {
 				return fmt.Errorf("dependency %s: %w", d.Name, err)
+			}
+			if subchart != nil && dir.ignoresArchive(d.Name+"-"+subchart.Metadata.Version+".tgz") {
+				return fmt.Errorf("dependency %s: .helmignore hides its archive in charts/ from Helm. Narrow the pattern, as in /*.tgz", d.Name)
 			}
 		}
 		if subchart != nil {

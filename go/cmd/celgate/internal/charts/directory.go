@@ -1,6 +1,7 @@
 package charts
 
 import (
+	"archive/tar"
 	"bytes"
 	"errors"
 	"fmt"
@@ -46,7 +47,7 @@ type directory struct {
 	read  []*archive.BufferedFile
 }
 
-func readDirectory(fsys Files, root string) ([]*archive.BufferedFile, error) {
+func readDirectory(fsys Files, root string) (*directory, error) {
 	ignoreFile := filepath.Join(root, ignore.HelmIgnore)
 	text, err := fsys.ReadFile(ignoreFile)
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
@@ -57,8 +58,12 @@ func readDirectory(fsys Files, root string) ([]*archive.BufferedFile, error) {
 		return nil, fmt.Errorf("%s: %w", ignoreFile, err)
 	}
 	d.rules.AddDefaults()
-	err = d.addAll("")
-	return d.read, err
+	return d, d.addAll("")
+}
+
+// ignoresArchive reports whether .helmignore would hide a file that `helm dependency build` puts into charts/.
+func (d *directory) ignoresArchive(name string) bool {
+	return d.rules.Ignore("charts", (&tar.Header{Typeflag: tar.TypeDir}).FileInfo()) || d.rules.Ignore("charts/"+name, new(tar.Header).FileInfo())
 }
 
 func (d *directory) addAll(dir string) error {

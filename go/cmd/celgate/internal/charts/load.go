@@ -89,14 +89,14 @@ func (l *Loader) LoadDir(dir string) (*chart.Chart, error) {
 	if err != nil {
 		return nil, err
 	}
-	for _, file := range content {
+	for _, file := range content.read {
 		l.Read = append(l.Read, filepath.Join(dir, file.Name))
 	}
-	c, err := loadFiles(content)
+	c, err := loadFiles(content.read)
 	if err != nil {
 		return nil, err
 	}
-	return c, l.addDependencies(c, dir)
+	return c, l.addDependencies(c, content)
 }
 
 // LoadRemote loads a chart from the cache. It returns nil if the chart is not downloaded.

@@ -9,7 +9,6 @@ import (
 	"slices"
 	"strings"
 
-	"helm.sh/helm/v4/pkg/chart/common"
 	chart "helm.sh/helm/v4/pkg/chart/v2"
 	"helm.sh/helm/v4/pkg/chart/v2/loader"
 	"sigs.k8s.io/kustomize/api/konfig"
@@ -62,7 +61,12 @@ func (f *buildFiles) mountCharts(file string, k *types.Kustomization, namespace 
 	for name := range contents {
 		m.tree[name] = remote.Node{Digest: name}
 	}
-	k.Components = slices.Concat([]string{files.Relative(dir, f.addMount(m))}, k.Components)
+	component := files.Relative(dir, f.addMount(m))
+	if len(k.Generators) > 0 { // they run before components, but can merge into the objects of charts
+		k.Resources = slices.Concat(k.Resources, []string{filepath.Join(component, "charts")})
+	} else {
+		k.Components = slices.Concat([]string{component}, k.Components)
+	}
 	k.HelmCharts = nil
 	return nil
 }
@@ -124,18 +128,9 @@ func (f *buildFiles) loadChart(dir, local string, h types.HelmChart) (c *chart.C
 }
 
 func (f *buildFiles) valuesOf(dir, local string, h types.HelmChart, c *chart.Chart) (values map[string]any, err error) {
-	// valuesFile may name a file of the download, which kustomize would have unpacked into local.
-	inChart := "values.yaml"
-	if h.ValuesFile != "" {
-		inChart = files.Relative(local, resolve(dir, h.ValuesFile))
-	}
-	var text []byte
-	if at := slices.IndexFunc(c.Raw, func(file *common.File) bool { return file.Name == inChart }); at >= 0 {
-		text = c.Raw[at].Data
-	} else if h.ValuesFile != "" {
-		if text, err = f.readFrom(dir, h.ValuesFile); err != nil {
-			return nil, err
-		}
+	text, err := f.readValuesFile(dir, local, cmp.Or(h.ValuesFile, filepath.Join(local, "values.yaml")), c)
+	if err != nil {
+		return nil, err
 	}
 	if text, err = mergeInline(text, h); err != nil {
 		return nil, err
@@ -144,7 +139,7 @@ func (f *buildFiles) valuesOf(dir, local string, h types.HelmChart, c *chart.Cha
 		return nil, fmt.Errorf("%s: %w", h.ValuesFile, err)
 	}
 	for _, name := range h.AdditionalValuesFiles {
-		if text, err = f.readFrom(dir, name); err != nil {
+		if text, err = f.readFrom(dir, filepath.Join(dir, name)); err != nil { // kustomize takes even a URL for a path
 			return nil, err
 		}
 		additional, err := loader.LoadValues(bytes.NewReader(text))
@@ -154,6 +149,17 @@ func (f *buildFiles) valuesOf(dir, local string, h types.HelmChart, c *chart.Cha
 		values = loader.MergeMaps(values, additional)
 	}
 	return values, nil
+}
+
+// readValuesFile also finds the files of a download, which kustomize would have unpacked into local.
+func (f *buildFiles) readValuesFile(dir, local, name string, c *chart.Chart) ([]byte, error) {
+	path := resolve(dir, name)
+	for _, file := range c.Raw {
+		if filepath.Join(local, file.Name) == path {
+			return file.Data, f.checkRestriction(dir, f.canonical(path))
+		}
+	}
+	return f.readFrom(dir, name)
 }
 
 // mergeInline combines a file of values with valuesInline.

@@ -102,17 +102,19 @@ func referencesOf(k *types.Kustomization) []string {
 
 // generatorFilesOf returns the files from which a kustomization makes ConfigMaps and Secrets.
 func generatorFilesOf(k *types.Kustomization) (paths []string) {
-	add := func(generator types.GeneratorArgs) {
-		paths = append(paths, generator.EnvSources...)
-		for _, source := range generator.FileSources {
-			paths = append(paths, pathOfSource(source))
-		}
-	}
 	for _, generator := range k.ConfigMapGenerator {
-		add(generator.GeneratorArgs)
+		paths = append(paths, sourcesOf(generator.GeneratorArgs)...)
 	}
 	for _, generator := range k.SecretGenerator {
-		add(generator.GeneratorArgs)
+		paths = append(paths, sourcesOf(generator.GeneratorArgs)...)
+	}
+	return paths
+}
+
+func sourcesOf(generator types.GeneratorArgs) []string {
+	paths := slices.Clone(generator.EnvSources)
+	for _, source := range generator.FileSources {
+		paths = append(paths, pathOfSource(source))
 	}
 	return paths
 }

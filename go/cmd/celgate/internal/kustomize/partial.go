@@ -38,11 +38,9 @@ func (b *build) runPartial() (*buildFiles, []*resource.Resource, error) {
 
 // tolerateMissing edits a kustomization for a partial build.
 func (f *buildFiles) tolerateMissing(dir string, k *types.Kustomization) {
-	isOrphan := func(g types.GeneratorArgs) bool {
+	deleteGenerators(k, func(g types.GeneratorArgs) bool {
 		return g.Behavior != "" && slices.Contains(f.partial.orphans, g.Name)
-	}
-	k.ConfigMapGenerator = slices.DeleteFunc(slices.Clone(k.ConfigMapGenerator), func(g types.ConfigMapArgs) bool { return isOrphan(g.GeneratorArgs) })
-	k.SecretGenerator = slices.DeleteFunc(slices.Clone(k.SecretGenerator), func(g types.SecretArgs) bool { return isOrphan(g.GeneratorArgs) })
+	})
 	//lint:ignore SA1019 kustomize still reads this field
 	legacy := &k.PatchesStrategicMerge
 	var patches []types.Patch
@@ -58,6 +56,11 @@ func (f *buildFiles) tolerateMissing(dir string, k *types.Kustomization) {
 	}
 	*legacy = nil
 	k.Patches = patches
+}
+
+func deleteGenerators(k *types.Kustomization, matches func(types.GeneratorArgs) bool) {
+	k.ConfigMapGenerator = slices.DeleteFunc(slices.Clone(k.ConfigMapGenerator), func(g types.ConfigMapArgs) bool { return matches(g.GeneratorArgs) })
+	k.SecretGenerator = slices.DeleteFunc(slices.Clone(k.SecretGenerator), func(g types.SecretArgs) bool { return matches(g.GeneratorArgs) })
 }
 
 // withTargets gives each document of a patch its object as the target. Kustomize accepts a target that matches nothing.

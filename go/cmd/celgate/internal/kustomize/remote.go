@@ -130,7 +130,20 @@ func (f *buildFiles) mountBases(dir string, k *types.Kustomization) error {
 		}
 		*list = available
 	}
+	deleteGenerators(k, f.noteMissingSources)
 	return nil
+}
+
+// noteMissingSources reports whether a generator has files that are not downloaded.
+func (f *buildFiles) noteMissingSources(g types.GeneratorArgs) (isMissing bool) {
+	for _, source := range sourcesOf(g) {
+		if _, err := f.Downloads.Read(fileReference(source)); httpPattern.MatchString(source) && errors.Is(err, remote.ErrMissing) {
+			f.noteMissing(remote.Request{Reference: fileReference(source)})
+			f.lacksChanges = f.lacksChanges || g.Behavior == "merge" || g.Behavior == "replace"
+			isMissing = true
+		}
+	}
+	return isMissing
 }
 
 // locate returns what kustomize gets in place of a resource or a component.
@@ -163,8 +176,17 @@ func (f *buildFiles) locate(dir, written string) (string, error) {
 func (f *buildFiles) checkContainment(dir string, k *types.Kustomization) error {
 	m := f.mountOf(dir)
 	for _, reference := range referencesOf(k) {
-		if m != nil && !isRemote(reference) && !files.Within(m.dir, filepath.Clean(resolve(dir, reference))) {
+		if m == nil || isRemote(reference) {
+			continue
+		}
+		path := filepath.Clean(resolve(dir, reference))
+		if !files.Within(m.dir, path) {
 			return fmt.Errorf("%s: %w", reference, remote.ErrLeavesTree)
+		}
+		if info, err := m.Stat(path); err == nil && !info.IsDir() {
+			if err := f.checkRestriction(dir, f.canonical(path)); err != nil {
+				return err
+			}
 		}
 	}
 	return nil
@@ -176,8 +198,20 @@ func (f *buildFiles) readFrom(dir, reference string) ([]byte, error) {
 		return f.readURL(reference)
 	}
 	path := f.canonical(resolve(dir, reference))
-	if !f.LoadAnywhere && !files.Within(dir, path) {
-		return nil, fmt.Errorf("file '%s' is not in or below '%s'", path, dir)
+	if err := f.checkRestriction(dir, path); err != nil {
+		return nil, err
 	}
 	return f.ReadFile(path)
+}
+
+// checkRestriction applies kustomize's load restrictor to the canonical path of a file.
+func (f *buildFiles) checkRestriction(dir, path string) error {
+	switch {
+	case files.Within(dir, path):
+	case f.mountOf(dir) != nil:
+		return fmt.Errorf("%s is outside %s, which kustomize never allows in a remote base", path, dir)
+	case !f.LoadAnywhere:
+		return fmt.Errorf("file '%s' is not in or below '%s'", path, dir)
+	}
+	return nil
 }
