@@ -52,7 +52,9 @@ runs:
       set -f
       paths=()
       while IFS= read -r path; do [ -z "$path" ] || paths+=("$path"); done <<<"$PATHS"
+      status=0
       # shellcheck disable=SC2086 # both have several words
-      [ "$PULL" != true ] || celgate pull $ARGS $PULL_ARGS -- "${paths[@]}"
+      [ "$PULL" != true ] || celgate pull $ARGS $PULL_ARGS -- "${paths[@]}" || status=$?
       # shellcheck disable=SC2086 # ARGS has several words
       celgate check --output github $ARGS -- "${paths[@]}"
+      exit "$status"

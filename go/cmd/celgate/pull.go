@@ -18,6 +18,7 @@ import (
 	"github.com/celgate/celgate/go/cmd/celgate/internal/findings"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/remote"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/settings"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/worker"
 )
 
 func newPullCommand(s *settings.Settings) *cobra.Command {
@@ -69,7 +70,9 @@ func pull(command *cobra.Command, s *settings.Settings, options *download.Option
 	}
 	ctx, stop := signal.NotifyContext(command.Context(), syscall.SIGINT, syscall.SIGTERM) // to end git, and remove its clones
 	defer stop()
-	puller, err := download.New(options, s.Downloads, s.LockFile)
+	parser := worker.NewPool(1, s.Workers)
+	defer parser.Close()
+	puller, err := download.New(options, s.Downloads, s.LockFile, parser)
 	if err != nil {
 		return err
 	}

@@ -62,11 +62,12 @@ func startOrigins(env *testscript.Env) error {
 	})
 }
 
-// publish packages a directory in each of some versions into www/charts.
+// publish packages a directory in each of some versions into www/charts. $DIGEST is that of the last version's manifest.
 func publish(ts *testscript.TestScript, _ bool, args []string) {
 	c, dir := must(loader.LoadDir(ts.MkAbs(args[0]))), ts.MkAbs("www/charts")
 	for _, c.Metadata.Version = range args[1:] {
-		must(chartutil.Save(c, dir))
+		archive := must(chartutil.Save(c, dir))
+		ts.Setenv("DIGEST", remote.Digest(manifestOf(must(os.ReadFile(archive)))))
 	}
 	ts.Check(must(repo.IndexDirectory(dir, "")).WriteFile(filepath.Join(dir, "index.yaml"), 0o600))
 }
@@ -133,6 +134,10 @@ func (o *origin) serve(w http.ResponseWriter, r *http.Request) {
 	case "v2":
 		o.serveRegistry(w, r, strings.Split(rest, "/"))
 	default:
+		if path.Ext(r.URL.Path) == ".tgz" && !strings.Contains(r.Header.Get("Accept"), "application/octet-stream") {
+			w.WriteHeader(http.StatusNotAcceptable)
+			return
+		}
 		http.ServeFile(w, r, filepath.Join(o.env.WorkDir, "www", r.URL.Path))
 	}
 }
@@ -164,7 +169,8 @@ func (o *origin) serveRegistry(w http.ResponseWriter, r *http.Request, segments 
 		tag := strings.NewReplacer(prefix, "", ".tgz", "", "+", "_").Replace(name)
 		tags = append(tags, tag)
 		contents[remote.Digest(packed)] = packed
-		contents[tag] = fmt.Appendf(nil, `{"layers": [{"mediaType": %q, "digest": %q, "size": %d}]}`, registry.ChartLayerMediaType, remote.Digest(packed), len(packed))
+		contents[tag] = manifestOf(packed)
+		contents[remote.Digest(contents[tag])] = contents[tag]
 	}
 	contents["list"] = must(json.Marshal(map[string]any{"tags": tags}))
 	content, found := contents[path.Base(r.URL.Path)]
@@ -173,7 +179,12 @@ func (o *origin) serveRegistry(w http.ResponseWriter, r *http.Request, segments 
 		return
 	}
 	w.Header().Set("Content-Type", "application/vnd.oci.image.manifest.v1+json")
+	w.Header().Set("Docker-Content-Digest", remote.Digest(content))
 	w.Write(content)
+}
+
+func manifestOf(packed []byte) []byte {
+	return fmt.Appendf(nil, `{"layers": [{"mediaType": %q, "digest": %q, "size": %d}]}`, registry.ChartLayerMediaType, remote.Digest(packed), len(packed))
 }
 
 func TestActionPulls(t *testing.T) {
@@ -188,6 +199,7 @@ func TestActionPulls(t *testing.T) {
 		{map[string]string{"args": "--strict"}, 1, "ConfigMap default/Bad"},
 		{map[string]string{"pull": "false"}, 2, "is not downloaded"},
 		{map[string]string{"pull-args": "--frozen"}, 2, "celgate.lock lacks it"},
+		{map[string]string{"pull-args": "--frozen"}, 2, "is not downloaded"},
 	} {
 		workspace := writeFiles(t, t.TempDir(), map[string]string{"kustomization.yaml": "resources: ['" + server.URL + "/bad/map.yaml']"})
 		if log, status := runAction(t, workspace, test.with); status != test.status || !strings.Contains(log, test.log) {

@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"cmp"
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -15,7 +14,6 @@ import (
 	"strings"
 
 	"github.com/Masterminds/semver/v3"
-	yamlv3 "go.yaml.in/yaml/v3"
 	"helm.sh/helm/v4/pkg/chart/loader/archive"
 	"helm.sh/helm/v4/pkg/helmpath"
 	"helm.sh/helm/v4/pkg/registry"
@@ -27,7 +25,11 @@ import (
 
 // fetchChart returns a chart's archive and its exact version. locked is the version in the lock file, or "".
 func (p *Puller) fetchChart(ctx context.Context, r remote.Reference, locked string) (*fetched, error) {
-	if _, err := chooseVersion([]string{locked}, r.Version); err != nil && locked != "" {
+	wanted, err := versionOf(r)
+	if err != nil {
+		return nil, err
+	}
+	if _, err := chooseVersion([]string{locked}, wanted); err != nil && locked != "" {
 		return nil, fmt.Errorf("%s has version %q, which does not match. Remove the entry", remote.LockName, locked)
 	}
 	configured, err := p.findRepository(r.URL)
@@ -39,7 +41,7 @@ func (p *Puller) fetchChart(ctx context.Context, r remote.Reference, locked stri
 	if registry.IsOCI(address) {
 		fetch = p.fetchFromRegistry
 	}
-	result, err := fetch(ctx, address, cmp.Or(locked, r.Version))
+	result, err := fetch(ctx, address, cmp.Or(locked, wanted))
 	if err != nil {
 		return nil, err
 	}
@@ -47,6 +49,21 @@ func (p *Puller) fetchChart(ctx context.Context, r remote.Reference, locked stri
 		return nil, fmt.Errorf("the download is not a valid chart archive: %w", err)
 	}
 	return result, nil
+}
+
+// versionOf returns the version, range or digest that a reference asks for. In a registry, a chart's name can have the form
+// NAME:TAG@DIGEST.
+func versionOf(r remote.Reference) (string, error) {
+	name, digest, _ := strings.Cut(r.Chart, "@")
+	_, tag, _ := strings.Cut(name, ":")
+	tag = strings.ReplaceAll(tag, "_", "+")
+	switch {
+	case !registry.IsOCI(r.URL) && strings.Contains(name, "/"):
+		return "", errors.New("a chart's name can have a slash only in an OCI registry")
+	case tag != "" && r.Version != "" && tag != r.Version:
+		return "", errors.New("the tag in the chart's name differs from the version. Remove either")
+	}
+	return cmp.Or(r.Version, tag, digest), nil
 }
 
 // chooseVersion returns the wanted version, or the highest in the wanted range.
@@ -93,15 +110,6 @@ func (p *Puller) findRepository(address string) (*repo.Entry, error) {
 	return &repo.Entry{URL: address}, nil
 }
 
-// index has the few fields of an index.yaml that are needed. Whole indexes can take hundreds of megabytes.
-type index struct {
-	Entries map[string][]struct {
-		Version string
-		URLs    []string
-	}
-	server server
-}
-
 type indexResult struct {
 	*index
 	err error
@@ -118,9 +126,13 @@ func (p *Puller) fetchFromIndex(ctx context.Context, address, wanted string) (*f
 	if listed.err != nil {
 		return nil, fmt.Errorf("reading index.yaml: %w", listed.err)
 	}
+	entries, err := listed.entries(ctx, p.parser, name)
+	if err != nil {
+		return nil, err
+	}
 	var versions []string
 	locations := map[string]string{}
-	for _, entry := range listed.Entries[name] {
+	for _, entry := range entries {
 		if len(entry.URLs) > 0 && locations[entry.Version] == "" {
 			versions = append(versions, entry.Version)
 			locations[entry.Version] = entry.URLs[0]
@@ -140,7 +152,9 @@ func (p *Puller) fetchFromIndex(ctx context.Context, address, wanted string) (*f
 	if registry.IsOCI(location) {
 		return p.fetchFromRegistry(ctx, location, version)
 	}
-	content, err := listed.server.get(ctx, location)
+	archives := listed.server
+	archives.accept = "application/gzip,application/octet-stream" // as in Helm. Some servers answer with metadata otherwise
+	content, err := archives.get(ctx, location)
 	return &fetched{content, version}, err
 }
 
@@ -153,14 +167,8 @@ func (p *Puller) fetchIndex(ctx context.Context, repository string) (listed *ind
 	if err != nil {
 		return nil, err
 	}
-	text, err := listed.server.get(ctx, address)
-	if err != nil {
-		return nil, err
-	}
-	if json.Unmarshal(text, listed) != nil && yamlv3.Unmarshal(text, listed) != nil {
-		return nil, errors.New("it is not the index of a chart repository. Check the URL")
-	}
-	return listed, nil
+	listed.text, err = listed.server.get(ctx, address)
+	return listed, err
 }
 
 // serverOf applies the login and the TLS settings that Helm has for a repository.
@@ -170,9 +178,13 @@ func (p *Puller) serverOf(repository string) (server, error) {
 	if err != nil {
 		return s, err
 	}
-	if login, err := url.Parse(entry.URL); err == nil && entry.Username+entry.Password != "" {
-		login.User = url.UserPassword(entry.Username, entry.Password)
-		s.login = login
+	own, err := url.Parse(entry.URL)
+	if err != nil {
+		return s, errors.New("the repository's URL is invalid") // the error may quote a password
+	}
+	if entry.Username+entry.Password != "" {
+		own.User = url.UserPassword(entry.Username, entry.Password)
+		s.login = own
 	}
 	tlsSettings := transport.TLSConfig{CertFile: entry.CertFile, KeyFile: entry.KeyFile, Insecure: entry.InsecureSkipTLSVerify}
 	if !tlsSettings.Insecure {
@@ -180,5 +192,10 @@ func (p *Puller) serverOf(repository string) (server, error) {
 	}
 	tlsConfig, err := transport.TLSConfigFor(&transport.Config{TLS: tlsSettings})
 	s.client = newHTTPClient(p.options, tlsConfig)
+	if tlsConfig != nil {
+		anonymous := tlsConfig.Clone()
+		anonymous.GetClientCertificate = nil
+		s.client.Transport = byOrigin{own, s.client.Transport, newHTTPClient(p.options, anonymous).Transport}
+	}
 	return s, err
 }

@@ -1,6 +1,7 @@
 package download
 
 import (
+	"cmp"
 	"context"
 	"crypto/tls"
 	"errors"
@@ -52,6 +53,20 @@ func (r restricted) RoundTrip(request *http.Request) (*http.Response, error) {
 	return r.next.RoundTrip(request)
 }
 
+// byOrigin keeps a client certificate on its host.
+type byOrigin struct {
+	origin     *url.URL
+	own, other http.RoundTripper
+}
+
+// RoundTrip implements http.RoundTripper.
+func (b byOrigin) RoundTrip(request *http.Request) (*http.Response, error) {
+	if sameOrigin(b.origin, request.URL) {
+		return b.own.RoundTrip(request)
+	}
+	return b.other.RoundTrip(request)
+}
+
 // checkRedirect keeps credentials on their host. net/http would send them to subdomains and other ports.
 func checkRedirect(request *http.Request, via []*http.Request) error {
 	request.Header.Del("Referer") // its query may have a token
@@ -78,6 +93,7 @@ type server struct {
 	login *url.URL
 	// advice says how to log in.
 	advice string
+	accept string
 }
 
 func (s server) get(ctx context.Context, address string) ([]byte, error) {
@@ -86,6 +102,7 @@ func (s server) get(ctx context.Context, address string) ([]byte, error) {
 		return nil, err
 	}
 	request.Header.Set("User-Agent", "celgate")
+	request.Header.Set("Accept", cmp.Or(s.accept, "*/*"))
 	if s.login != nil && sameOrigin(s.login, request.URL) {
 		password, _ := s.login.User.Password()
 		request.SetBasicAuth(s.login.User.Username(), password)

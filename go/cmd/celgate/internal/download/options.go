@@ -6,6 +6,7 @@ import (
 	"net"
 	"net/url"
 	"path"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -77,12 +78,16 @@ func (o *Options) checkHost(host string) error {
 	return nil
 }
 
+// plainHost excludes the zone of an IPv6 address, which can end like any name, and letters such as İ, whose lower case
+// is not the one that net/http uses.
+var plainHost = regexp.MustCompile(`^[\w.:\[\]-]+$`)
+
 // matchesHost reports whether a pattern matches. One without a port matches all ports.
 func matchesHost(patterns []string, host string) bool {
 	for _, pattern := range patterns {
 		for _, name := range []string{host, hostname(host)} {
 			if matches, _ := path.Match(strings.ToLower(pattern), strings.ToLower(name)); matches { // Validate has checked the pattern
-				return !strings.Contains(host, "%") // the zone of an IPv6 address can end like any name
+				return plainHost.MatchString(host)
 			}
 		}
 	}

@@ -33,3 +33,11 @@ func TestMirrorsMatchWholeSegments(t *testing.T) {
 		}
 	}
 }
+
+func TestLookalikeHostsAreNotAllowed(t *testing.T) {
+	for host, want := range map[string]bool{"GIT.test:8443": true, "[::1]:80": true, "gİt.test": false, "[::2%a.pages.test]": false} {
+		if got := matchesHost([]string{"git.test", "*.pages.test", "::1"}, host); got != want {
+			t.Errorf("%s is allowed: %t, want %t", host, got, want)
+		}
+	}
+}

@@ -15,6 +15,7 @@ import (
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/files"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/remote"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/worker"
 )
 
 const (
@@ -37,12 +38,13 @@ type Puller struct {
 	anonymous    server
 	registries   *auth.Client
 	repositories func() (*repo.File, error)
+	parser       *worker.Pool
 	indexes      memo[string, indexResult]
 	results      memo[remote.Reference, Result]
 }
 
-// New returns a Puller for a store, whose entries come from lockFile.
-func New(options *Options, store remote.Store, lockFile string) (*Puller, error) {
+// New returns a Puller for a store, whose entries come from lockFile. Indexes are parsed in the workers of parser.
+func New(options *Options, store remote.Store, lockFile string, parser *worker.Pool) (*Puller, error) {
 	if store.Cache == "" {
 		return nil, fmt.Errorf("there is no home directory for the cache. Set %s to a directory", remote.CacheVariable)
 	}
@@ -50,6 +52,7 @@ func New(options *Options, store remote.Store, lockFile string) (*Puller, error)
 	return &Puller{
 		options: options, cache: store.Cache, lockFile: lockFile, locked: store.Lock, saved: store.Lock,
 		requested: map[remote.Request]bool{}, reported: map[remote.Reference]bool{},
+		parser:       parser,
 		anonymous:    server{client: client},
 		registries:   &auth.Client{Client: client, Cache: auth.NewCache(), Credential: registryLogin},
 		repositories: sync.OnceValues(readRepositories),
@@ -99,7 +102,13 @@ func (p *Puller) record(result Result) error {
 	if pin, _ := p.saved.Find(result.Reference); pin == result.Pin {
 		return nil
 	}
-	return p.save(p.saved.With(result.Reference, result.Pin))
+	// Another pull may have added entries.
+	defer files.LockDir(filepath.Dir(p.lockFile))()
+	current, err := remote.ReadLock(files.New(filepath.Dir(p.lockFile)), p.lockFile)
+	if err != nil {
+		return err
+	}
+	return p.save(current.With(result.Reference, result.Pin))
 }
 
 // Prune removes the entries that this pull has not used from the lock file, unless that is frozen.

@@ -76,7 +76,7 @@ func fetchVersion(ctx context.Context, repository *oci.Repository, wanted string
 	if err != nil {
 		return nil, err
 	}
-	tag := cmp.Or(repository.Reference.Reference, strings.ReplaceAll(version, "+", "_")) // a tag cannot have a plus
+	tag := cmp.Or(repository.Reference.Reference, tagOf(version))
 	_, text, err := oras.FetchBytes(ctx, repository, tag, oras.DefaultFetchBytesOptions)
 	if err != nil {
 		return nil, err
@@ -98,8 +98,18 @@ func fetchVersion(ctx context.Context, repository *oci.Repository, wanted string
 	return nil, fmt.Errorf("%s is not a Helm chart, as it has no layer of type %s", tag, registry.ChartLayerMediaType)
 }
 
-// resolveVersion lists the tags only for a range. As for Helm, only strict semantic versions count then.
+// tagOf replaces the plus, which a tag cannot have.
+func tagOf(version string) string { return strings.ReplaceAll(version, "+", "_") }
+
+// resolveVersion mirrors Helm's registry.Client.ValidateReference. It lists the tags only for a range, and only strict
+// semantic versions count then.
 func resolveVersion(ctx context.Context, repository *oci.Repository, wanted string) (string, error) {
+	if digest, err := repository.Reference.Digest(); err == nil {
+		if tagged, err := repository.Resolve(ctx, tagOf(wanted)); err == nil && tagged.Digest != digest { // the tag need not exist
+			return "", fmt.Errorf("version %s has the digest %s. Correct the version or the digest", wanted, tagged.Digest)
+		}
+		return wanted, nil
+	}
 	if _, err := semver.NewVersion(wanted); err == nil {
 		return wanted, nil
 	}

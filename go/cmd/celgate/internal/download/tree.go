@@ -33,6 +33,10 @@ func (p *Puller) fetchTree(ctx context.Context, r remote.Reference, locked strin
 	}
 	b := &treeBuilder{options: p.options, cache: p.cache, skipSubmodules: r.SkipSubmodules, tree: remote.Tree{".": {}}}
 	commit, err := b.addCommit(ctx, ".", r.URL, cmp.Or(locked, r.Version, "HEAD"))
+	// Servers with git's original protocol serve no commit by its hash. The caller checks that the ref has not moved.
+	if err != nil && locked != "" && strings.Contains(err.Error(), "unadvertised object") {
+		return p.fetchTree(ctx, r, "")
+	}
 	if err != nil {
 		return nil, err
 	}
@@ -76,7 +80,7 @@ func (b *treeBuilder) addCommit(ctx context.Context, dir, address, ref string) (
 	// git would fetch submodules from any host.
 	for _, submodule := range byKind["commit"] {
 		source, err := submoduleAddress(ctx, c, address, submodule.name)
-		if err == nil {
+		if err == nil && source != "" {
 			_, err = b.addCommit(ctx, path.Join(dir, submodule.name), source, submodule.hash)
 		}
 		if err != nil {
@@ -157,7 +161,8 @@ func (b *treeBuilder) readNode(output *bufio.Reader, isLink bool) (node remote.N
 	return node, err
 }
 
-// submoduleAddress reads .gitmodules, where an address may be relative to that of the parent.
+// submoduleAddress reads .gitmodules, where an address may be relative to that of the parent. It returns "" if git skips the
+// submodule.
 func submoduleAddress(ctx context.Context, c clone, parent, dir string) (string, error) {
 	listing, err := c.run(ctx, "config", "--no-includes", "--blob=FETCH_HEAD:.gitmodules", "--list", "-z")
 	if err != nil {
@@ -174,6 +179,8 @@ func submoduleAddress(ctx context.Context, c clone, parent, dir string) (string,
 	}
 	address := values[section+".url"]
 	switch {
+	case values[section+".update"] == "none":
+		return "", nil
 	case address == "":
 		return "", errors.New(".gitmodules has no URL for it")
 	case !strings.HasPrefix(address, "."):

@@ -57,7 +57,11 @@ type Request struct {
 	Fallback Reference `json:",omitzero"`
 }
 
-var credentials = regexp.MustCompile(`(//)[^/\s]*@|(?i:([?&][\w-]*(?:token|sig|signature|password|secret|credential|api_?key)=))[^&\s"']*`)
+// userinfo must not match the host of a valid URL, such as https://a.example?@b.example. Its second form has a password
+// with unescaped characters, which is told from a port by not being a number.
+const userinfo = `(?:[^/?#\s]*|[\w.-]*:\d*[^\d/?#@\s][^@\s]*)@`
+
+var credentials = regexp.MustCompile(`(://)` + userinfo + `|(?i:([?&][\w-]*(?:token|sig|signature|password|secret|credential|api_?key)=))[^&\s"']*`)
 
 // Redact removes the users, passwords and tokens from the URLs in a text.
 func Redact(text string) string { return credentials.ReplaceAllString(text, "$1$2") }
