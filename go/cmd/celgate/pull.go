@@ -109,7 +109,7 @@ func pull(command *cobra.Command, s *settings.Settings, options *download.Option
 // coversLock reports whether a pull sees everything that the lock file is for.
 func coversLock(command *cobra.Command, s *settings.Settings) bool {
 	isWhole := func(path string) bool { return files.Same(path, filepath.Dir(s.LockFile)) }
-	narrowing := []string{"config", "no-config", "exclude", "policies", "with", "enable-remote", "enable-helm"}
+	narrowing := []string{"config", "no-config", "exclude", "policies", "with", "old", "enable-remote", "enable-helm"}
 	return slices.ContainsFunc(s.Paths, isWhole) && !slices.ContainsFunc(narrowing, command.Flags().Changed)
 }
 

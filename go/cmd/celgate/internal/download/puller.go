@@ -30,7 +30,7 @@ type Puller struct {
 	options  *Options
 	cache    remote.Cache
 	lockFile string
-	// locked has the entries that the file had at the start, saved those that it has now, and used those of this pull.
+	// locked has the entries at the start, saved those of the latest write, and used those of this pull.
 	locked, saved, used remote.Lock
 	requested           map[remote.Request]bool
 	reported            map[remote.Reference]bool
@@ -99,7 +99,7 @@ func (p *Puller) Pull(ctx context.Context, requests []remote.Request, report fun
 
 func (p *Puller) record(result Result) error {
 	p.used = p.used.With(result.Reference, result.Pin)
-	if pin, _ := p.saved.Find(result.Reference); pin == result.Pin {
+	if pin, _ := p.locked.Find(result.Reference); pin == result.Pin {
 		return nil
 	}
 	// Another pull may have added entries.

@@ -34,7 +34,28 @@ func (s *Settings) readLock() (err error) {
 	}
 	s.Downloads.Cache = remote.DefaultCache()
 	s.Downloads.Lock, err = remote.ReadLock(files.New(filepath.Dir(s.LockFile)), s.LockFile)
-	return err
+	if err != nil {
+		return err
+	}
+	return s.readOldLocks()
+}
+
+// readOldLocks adds the pins of older checkouts, which need versions that a change has removed from the lock file. The
+// first entry for a reference counts.
+func (s *Settings) readOldLocks() error {
+	for _, old := range s.Old {
+		if !files.IsDir(old) {
+			continue
+		}
+		if name := findAbove(old, lockIn); name != "" {
+			lock, err := remote.ReadLock(files.New(filepath.Dir(name)), name)
+			if err != nil {
+				return err
+			}
+			s.Downloads.Lock = append(s.Downloads.Lock, lock...)
+		}
+	}
+	return nil
 }
 
 // lockIn returns the lock file of a directory, or "".
