@@ -69,6 +69,9 @@ func (f *Failure) Message() string {
 	if f.Needs == "" {
 		return f.Text
 	}
+	if f.What == "document" { // a file that the settings name
+		return f.Text + "\nUse " + f.Needs
+	}
 	return f.Text + "\nUse " + f.Needs + ", or exclude the " + f.What
 }
 

@@ -50,7 +50,9 @@ func Plan(w *deployer.Workspace, configured settings.Chart) deployment.Plan {
 func Releases(w *deployer.Workspace) (releases []settings.Chart) {
 	var unlisted []string
 	charts := claimCharts(w.Repository, w.Settings.Charts)
-	claimAccessories(w.Settings.Files, w.Repository, charts)
+	if !w.Existing || len(w.Upgraded) > 0 {
+		claimAccessories(w.Settings.Files, w.Repository, charts)
+	}
 	for _, file := range withoutLibraries(w, charts) {
 		dir := filepath.Dir(file.Name)
 		listed := releasesOf(dir, w.Settings.Charts)
