@@ -9,6 +9,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/apiserver"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/files"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/manifests"
 )
 
@@ -41,7 +42,7 @@ func (c *Cluster) share(document *manifests.Document) error {
 	if err := c.add(object); err != nil {
 		return err
 	}
-	c.oldVersions[keyOf(mapping, object)] = &oldVersion{ofPolicies: true}
+	c.oldVersions[keyOf(mapping, object)] = &oldVersion{ofPolicies: true, sharedBy: document.File}
 	return nil
 }
 
@@ -58,6 +59,18 @@ func (c *Cluster) addShared() error {
 		}
 	}
 	return nil
+}
+
+// Unshare removes the objects of Description.Shared that come from a directory, before that directory is deployed itself.
+func (c *Cluster) Unshare(dir string) {
+	dir = files.Canonical(dir)
+	for key, old := range c.oldVersions {
+		if old != nil && old.sharedBy != "" && files.Within(dir, files.Canonical(old.sharedBy)) && !c.isDeclared(key) {
+			c.server.Remove(schema.ParseGroupResource(key.resource), key.name)
+			delete(c.oldVersions, key)
+		}
+	}
+	c.server.Refresh()
 }
 
 // Return removes the CRD of a kind if it is borrowed.

@@ -107,7 +107,7 @@ func (c *Cluster) adviceFor(kind schema.GroupVersionKind) string {
 	case len(similar) > 0:
 		return question
 	case mayBeCustom:
-		return "If it is a custom resource, add its CustomResourceDefinition with --with FILE"
+		return "If it is a custom resource, add its CustomResourceDefinition with --with FILE, or under `crds` in celgate.yaml"
 	case apiserver.HasType(kind):
 		return fmt.Sprintf("Kubernetes %s does not serve it by default, in this or another version", kubeversion.Current())
 	}

@@ -24,6 +24,8 @@ type oldVersion struct {
 	isOld bool
 	// ofPolicies is true if it comes from --policies. Such directories often contain test manifests that were never applied.
 	ofPolicies bool
+	// sharedBy is the file of an object that Cluster.share has added.
+	sharedBy string
 	// deployed is true if a deployer has stored or deleted the object, so that the server has the old version.
 	deployed bool
 }

@@ -124,7 +124,7 @@ func (w *writer) writeExceptions() {
 		}
 	}
 	if slices.ContainsFunc(w.blocked, func(f *deployment.Failure) bool { return f.Cause == cause.NeedsDownload && !w.isExcluded(f.File) }) {
-		w.decisions = append(w.decisions, "exceptions: To check what is remote, run `celgate pull`, and then `celgate init --force`.")
+		w.decisions = append(w.decisions, "exceptions: To check what is remote, run `celgate pull`, and then remove those with `needs-download`.")
 	}
 	lines = append(lines, "# - {policy: no-host-network, kind: DaemonSet, name: node-exporter, reason: it measures the node}")
 	w.section("Findings that do not count.", lines...)

@@ -43,6 +43,9 @@ func (p *Pipeline) Discover() (*Discovery, error) {
 	if err := d.addPaths(s, s.Paths, false); err != nil {
 		return nil, err
 	}
+	for _, release := range helm.OldRemoteReleases(s) {
+		d.addChart(s, release)
+	}
 	existing := slices.Concat(s.Policies, s.With, s.Old)
 	for _, source := range s.CRDs {
 		switch {
@@ -100,7 +103,7 @@ var loadTask = worker.Register("loading the chart", func(_ context.Context, sour
 // addChart adds a plan that loads a chart, without rendering it.
 func (d *Discovery) addChart(s *settings.Settings, release settings.Chart) {
 	d.plans = append(d.plans, func(ctx context.Context, _ deployment.Server) []*deployment.Deployment {
-		failure := &deployment.Failure{Place: cmp.Or(release.Place, manifests.Place{File: release.Path}), What: "chart"}
+		failure := &deployment.Failure{Place: cmp.Or(manifests.Place{File: release.Path}, release.Place), What: "chart"}
 		switch missing, err := loadTask.Run(ctx, d.pipeline.workers, new(s.ChartSource(release))); {
 		case err != nil:
 			failure.Text = err.Error()

@@ -11,6 +11,7 @@ import (
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/deployer"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/deployer/helm"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/deployment"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/files"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/kubeversion"
@@ -162,7 +163,7 @@ func (r *existingReader) read(ctx context.Context, paths []string) (documents []
 		if err != nil {
 			return nil, err
 		}
-		if len(found) == 0 && len(r.upgraded) == 0 {
+		if len(found) == 0 && len(r.upgraded)+len(helm.OldRemoteReleases(&r.settings)) == 0 {
 			r.warn(path + " has no Kubernetes objects")
 		}
 		documents = append(documents, found...)
@@ -189,7 +190,7 @@ func (r *existingReader) share(entry deployment.Entry) {
 		return // its deployer reports the failure
 	}
 	if object := entry.Document.Object; object.GetAPIVersion() == "apiextensions.k8s.io/v1" || object.GetAPIVersion() == "v1" && object.GetKind() == "Namespace" {
-		r.Shared = append(r.Shared, entry.Document)
+		r.Shared = slices.Insert(r.Shared, 0, entry.Document) // the setting CRDs takes precedence
 	}
 }
 

@@ -2,9 +2,11 @@
 package helm
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"path/filepath"
+	"slices"
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/deployer"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/deployment"
@@ -28,12 +30,14 @@ func (Deployer) Name() string { return Name }
 func (Deployer) Find(w *deployer.Workspace) (plans []deployment.Plan) {
 	releases := Releases(w)
 	var old []oldChart
+	var oldRemote []settings.Chart
 	if w.Goal == deployer.Deploying && len(releases) > 0 {
 		old = findOldCharts(w)
+		oldRemote = OldRemoteReleases(w.Settings)
 	}
 	for _, configured := range releases {
-		r := release{Chart: configured, workspace: w, old: oldVersionOf(w, configured, old)}
-		if r.old != nil {
+		r := release{Chart: configured, workspace: w, old: cmp.Or(oldVersionOf(w, configured, old), oldRemoteVersionOf(configured, oldRemote))}
+		if r.old != nil && r.old.Path != "" {
 			w.Upgraded[files.Canonical(r.old.Path)] = true
 		}
 		plans = append(plans, r.plan)
@@ -69,7 +73,7 @@ func Releases(w *deployer.Workspace) (releases []settings.Chart) {
 	if len(unlisted) > 0 && len(w.Settings.Charts) > 0 && w.Settings.HasNamedConfig() {
 		w.Repository.Warn(fmt.Sprintf("%s does not list these charts, so they get their default values: %s", w.Settings.File, display.Names(unlisted)))
 	}
-	return append(releases, remoteReleases(w)...)
+	return append(releases, releasesOfOtherCharts(w)...)
 }
 
 // releasesOf returns the configured releases of a chart.
@@ -83,18 +87,18 @@ func releasesOf(dir string, configured []settings.Chart) (releases []settings.Ch
 	return releases
 }
 
-// remoteReleases returns those whose settings or values are in the checked directories.
-func remoteReleases(w *deployer.Workspace) (releases []settings.Chart) {
-	for _, release := range w.Settings.Charts {
-		isChecked := w.Repository.DirName(w.Settings.Scope) != ""
-		for _, values := range release.Values {
-			isChecked = isChecked || w.Repository.DirName(files.Canonical(filepath.Dir(values))) != ""
+// releasesOfOtherCharts returns those whose chart is not in the checked directories, but their values are. For a remote
+// chart, celgate.yaml counts, too.
+func releasesOfOtherCharts(w *deployer.Workspace) []settings.Chart {
+	isChecked := func(dir string) bool { return w.Repository.DirName(files.Canonical(dir)) != "" }
+	isWhole := isChecked(w.Settings.Scope)
+	return filter(w.Settings.Charts, func(release settings.Chart) bool {
+		hasValues := slices.ContainsFunc(release.Values, func(values string) bool { return isChecked(filepath.Dir(values)) })
+		if release.Path == "" {
+			return hasValues || isWhole
 		}
-		if release.Path == "" && isChecked {
-			releases = append(releases, release)
-		}
-	}
-	return releases
+		return hasValues && !isWhole && !isChecked(release.Path) && !w.Settings.Exclude.Match(filepath.Join(release.Path, ChartFile))
+	})
 }
 
 // Deploy implements deployer.Deployer.
@@ -105,6 +109,9 @@ func (Deployer) Deploy(ctx context.Context, d *deployment.Deployment, target *de
 	}
 	current := newInstallation(ctx, r, target)
 	if r.old != nil {
+		if r.old.Path != "" {
+			target.Cluster.Unshare(r.old.Path)
+		}
 		old := newInstallation(ctx, r.oldRelease(), target)
 		old.isOld = true
 		old.ownPolicies = current.ownPolicies

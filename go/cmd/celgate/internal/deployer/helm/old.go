@@ -15,6 +15,8 @@ type oldChart struct {
 	root, dir, name string
 	// releases are those of the settings in root, or else of the current ones.
 	releases []settings.Chart
+	// isListed is true if the settings in root list the chart, so that it has no other releases.
+	isListed bool
 }
 
 func findOldCharts(w *deployer.Workspace) (found []oldChart) {
@@ -35,10 +37,11 @@ func findOldCharts(w *deployer.Workspace) (found []oldChart) {
 			metadata, _ := readMetadata(s.Files, file.Name) // Helm reports the error
 			dir := filepath.Dir(file.Name)
 			releases := releasesOf(dir, configured)
-			if hasSettings && len(releases) == 0 {
+			isListed := hasSettings && len(releases) > 0
+			if hasSettings && !isListed {
 				releases = []settings.Chart{{Path: dir}}
 			}
-			found = append(found, oldChart{root, dir, metadata.Name, releases})
+			found = append(found, oldChart{root, dir, metadata.Name, releases, isListed})
 		}
 	}
 	return found
@@ -60,7 +63,7 @@ func oldVersionOf(w *deployer.Workspace, current settings.Chart, candidates []ol
 	if len(matches) != 1 {
 		matches = filter(candidates, func(old oldChart) bool { return old.name == metadata.Name })
 	}
-	if len(matches) != 1 {
+	if len(matches) != 1 || matches[0].isListed && !slices.ContainsFunc(matches[0].releases, sameRelease(current)) {
 		return nil
 	}
 	return new(matches[0].releaseFor(current, w.Settings))
@@ -69,9 +72,7 @@ func oldVersionOf(w *deployer.Workspace, current settings.Chart, candidates []ol
 // releaseFor returns the release of the same name that the settings list for this chart. Otherwise it returns the current one
 // with this chart, and with the old copies of its values as far as there are any.
 func (o oldChart) releaseFor(current settings.Chart, s *settings.Settings) settings.Chart {
-	isSame := func(other settings.Chart) bool {
-		return other.Release == current.Release && other.Namespace == current.Namespace
-	}
+	isSame := sameRelease(current)
 	hasVariants := len(filter(releasesOf(current.Path, s.Charts), isSame)) > 1 // such as those of ci/
 	if listed := filter(o.releases, isSame); len(listed) == 1 && !hasVariants {
 		return listed[0]
@@ -86,6 +87,28 @@ func (o oldChart) releaseFor(current settings.Chart, s *settings.Settings) setti
 		}
 	}
 	return old
+}
+
+func sameRelease(a settings.Chart) func(settings.Chart) bool {
+	return func(b settings.Chart) bool { return a.Release == b.Release && a.Namespace == b.Namespace }
+}
+
+// OldRemoteReleases returns the releases of remote charts in the settings of --old.
+func OldRemoteReleases(s *settings.Settings) (releases []settings.Chart) {
+	for _, root := range s.Old {
+		configured, _, _ := s.ChartsIn(root) // findOldCharts reports the error
+		releases = append(releases, filter(configured, func(c settings.Chart) bool { return c.Path == "" })...)
+	}
+	return releases
+}
+
+// oldRemoteVersionOf returns the only candidate with the same release and the same name of the chart, or nil.
+func oldRemoteVersionOf(current settings.Chart, candidates []settings.Chart) *settings.Chart {
+	matches := filter(candidates, func(old settings.Chart) bool { return sameRelease(current)(old) && old.Name == current.Name })
+	if len(matches) != 1 {
+		return nil
+	}
+	return &matches[0]
 }
 
 func (r *release) oldRelease() *release {

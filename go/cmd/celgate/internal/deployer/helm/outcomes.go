@@ -45,6 +45,9 @@ func (in *installation) Done(outcome helmclient.Outcome) error {
 	if in.failed[step] && (outcome.Phase.IsHook || outcome.Subject == helmclient.Record) {
 		return nil
 	}
+	if _, isRepeated := in.failed[step]; !isRepeated && outcome.Phase.Name == helmclient.PhaseInstall && v.Operation == settings.Update {
+		in.isAdopting = true
+	}
 	in.failed[step] = v.Decision != cluster.Admitted && !v.Excepted
 	r := result{v, o.template, outcome.Phase}
 	if len(in.pending) == 0 && workload.User(v.GroupVersionKind()) == "" {
@@ -144,6 +147,9 @@ func (in *installation) finish(failure error) error {
 		phase.Name = helmclient.PhaseUpgrade
 	}
 	if whole := in.failure(in.start.Missing, message); whole != nil {
+		if in.isOld && whole.Needs != "" {
+			whole.Needs = "`celgate pull` with the same --old"
+		}
 		return in.reportEntry(deployment.Entry{Failure: whole}, "", phase)
 	}
 	return nil
@@ -230,16 +236,15 @@ func (in *installation) describe(v *cluster.Verdict, r result) {
 	v.AwaitsPod = r.phase.IsHook && v.Kind == "Job"
 	v.Assumptions = append(v.Assumptions, in.reader.Assumptions...)
 	in.reader.Assumptions = nil
-	if r.phase.Name == helmclient.PhaseInstall && v.Operation == settings.Update {
-		in.isAdopting = true
+	if in.isAdopting {
 		v.Assumptions = append(v.Assumptions, apiserver.Assumption{
 			Fact: "these releases are installed over their existing objects, and not upgraded", Subject: in.Release,
 			Advice: "To check an upgrade, pass the old chart with --old, or the release's Secret with --with",
 		})
 	}
-	if len(in.workspace.Settings.Old) > 0 && in.old == nil && !in.start.IsUpgrade {
+	if len(in.workspace.Settings.Old) > 0 && in.old == nil && !in.isOld && !in.start.IsUpgrade {
 		v.Assumptions = append(v.Assumptions, apiserver.Assumption{
-			Fact: "these charts are installed for the first time", Subject: in.title(), Advice: "--old has no chart with their path or name",
+			Fact: "these charts are installed for the first time", Subject: in.title(), Advice: "--old has no matching release",
 		})
 	}
 	if r.phase.Name == helmclient.PhaseRecord && v.Status != nil && v.Status.Code == http.StatusNotFound {
