@@ -21,8 +21,9 @@ import (
 func (p *Pipeline) ownDefinitions(ctx context.Context, c *cluster.Cluster) *deployer.Definitions {
 	kinds := c.Server().ServedNow()
 	return deployer.NewDefinitions(func(yield func(*deployment.Deployment) bool) {
-		second := New(p.Settings, p.Progress) // the workers of p may all be waiting for the result
-		defer second.workers.Close()
+		workers, release := p.workers.WithReserve() // all others may be running Helm, and waiting for the result
+		defer release()
+		second := &Pipeline{Settings: p.Settings, Progress: p.Progress, workers: workers}
 		if content, err := second.find(deployer.FindingCRDs); err == nil { // the first time has reported the error
 			content.build(ctx, c.Namespace(), kinds)(yield)
 		}

@@ -108,7 +108,7 @@ func (v *Values) Add(value string) {
 
 func (v *Values) addQuoted(value string, depth int) {
 	v.addForm(value)
-	if depth == 0 {
+	if depth == 0 || !strings.ContainsFunc(value, isEscaped) {
 		return
 	}
 	inJSON, _ := json.Marshal(value) // it cannot fail for a string
@@ -117,6 +117,11 @@ func (v *Values) addQuoted(value string, depth int) {
 			v.addQuoted(inner, depth-1)
 		}
 	}
+}
+
+// isEscaped is false for the characters that neither Go nor JSON escapes.
+func isEscaped(r rune) bool {
+	return r < ' ' || r > '~' || r == '"' || r == '\\' || r == '<' || r == '>' || r == '&'
 }
 
 func (v *Values) addForm(form string) {

@@ -15,12 +15,28 @@ type Pool struct {
 	limits Limits
 	// busy has an element for each running task.
 	busy chan struct{}
-	idle chan *process
+	// reserve is like busy. It is nil unless the pool is from WithReserve.
+	reserve chan struct{}
+	idle    chan *process
 }
 
 // NewPool returns a pool, which must be closed. In a pool of size 1, a task sees the state that earlier tasks have left.
 func NewPool(size int, limits Limits) *Pool {
-	return &Pool{limits: limits, busy: make(chan struct{}, size), idle: make(chan *process, size)}
+	return &Pool{limits: limits, busy: make(chan struct{}, size), idle: make(chan *process, size+1)}
+}
+
+// WithReserve returns a pool with the same workers and one more, for tasks that the handlers of all running tasks may be waiting
+// for. Only one such pool may exist at a time. release ends the extra worker.
+func (p *Pool) WithReserve() (larger *Pool, release func()) {
+	larger = new(*p)
+	larger.reserve = make(chan struct{}, 1)
+	return larger, func() {
+		select {
+		case worker := <-p.idle:
+			worker.stop()
+		default:
+		}
+	}
 }
 
 // Close ends the workers. All tasks must have returned.
@@ -32,8 +48,12 @@ func (p *Pool) Close() {
 
 // exchange sends a call to a worker and returns its result. Its errors complete a sentence that begins with the task.
 func (p *Pool) exchange(ctx context.Context, call message, handlers []Handler) (*message, error) {
-	p.busy <- struct{}{}
-	defer func() { <-p.busy }()
+	select {
+	case p.busy <- struct{}{}:
+		defer func() { <-p.busy }()
+	case p.reserve <- struct{}{}:
+		defer func() { <-p.reserve }()
+	}
 	if ctx.Err() != nil {
 		return nil, fmt.Errorf("was cancelled: %w", ctx.Err())
 	}

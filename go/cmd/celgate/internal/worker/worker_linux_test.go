@@ -81,6 +81,20 @@ func TestTasksCallTheParent(t *testing.T) {
 	}
 }
 
+func TestAHandlerCanRunATaskInTheReserve(t *testing.T) {
+	pool := NewPool(1, limits)
+	defer pool.Close()
+	_, err := testTask.Run(t.Context(), pool, &[]string{"ask", "a"}, testCallback.Handle(func(text string) (string, error) {
+		larger, release := pool.WithReserve()
+		defer release()
+		expect(t, larger, "inner", "echo", "inner")
+		return text, nil
+	}))
+	if err != nil || len(pool.idle) != 1 {
+		t.Errorf("got %v and %d workers, want one", err, len(pool.idle))
+	}
+}
+
 func TestNetworkMustBeAllowed(t *testing.T) {
 	listener, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
