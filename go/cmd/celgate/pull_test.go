@@ -37,8 +37,9 @@ func TestPull(t *testing.T) {
 		Dir: "testdata/pull", RequireExplicitExec: true, Setup: startOrigins,
 		Cmds: map[string]func(*testscript.TestScript, bool, []string){"status": status, "publish": publish, "commit": commit, "edit": edit},
 		Condition: func(string) (bool, error) {
-			_, err := exec.LookPath("helm")
-			return err == nil && os.Getenv("CELGATE_KUBECTL") != "", nil
+			_, noHelm := exec.LookPath("helm")
+			_, noKubectl := exec.LookPath(os.Getenv("CELGATE_KUBECTL"))
+			return noHelm == nil && noKubectl == nil, nil
 		},
 	})
 }

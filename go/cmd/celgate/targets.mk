@@ -53,7 +53,7 @@ CELGATE_PAIRS ?= 2000
 celgate_docs := $(addprefix docs/,lint-rules.md upstream-behaviour.md clusters.md reference.md output.md output.schema.json celgate.schema.json)
 celgate_test = cd $(celgate_dir) && PATH="$$PATH:$(conda)/bin" CELGATE_KUBE_APISERVER="$(CURDIR)/bin/kube-apiserver" CELGATE_REQUESTS=$(CELGATE_REQUESTS) CELGATE_SEED=$(SEED) \
 	CELGATE_ETCD="$(CURDIR)/bin/etcd" CELGATE_KUBECTL="$(CURDIR)/bin/kubectl" CELGATE_PAIRS=$(CELGATE_PAIRS) \
-	$(call go_test,bin/kube-apiserver $(celgate_docs) action.yml .pre-commit-hooks.yaml packaging) $(celgate_build_flags)
+	$(call go_test,bin/kube-apiserver $(wildcard bin/kubectl) $(celgate_docs) action.yml .pre-commit-hooks.yaml packaging) $(celgate_build_flags)
 # Deployments are checked concurrently. This compiles all of Kubernetes again, so it is not part of test-all.
 .PHONY: check-celgate-races
 check-celgate-races: lib celgate-module
