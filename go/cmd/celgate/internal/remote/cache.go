@@ -82,7 +82,7 @@ func (c Cache) read(r Reference, pin Pin) ([]byte, error) {
 // Has reports whether a download is complete and undamaged.
 func (c Cache) Has(r Reference, pin Pin) bool {
 	content, err := c.read(r, pin)
-	if err != nil || r.Kind != Git {
+	if err != nil || r.Kind != Git && r.Kind != OCI {
 		return err == nil
 	}
 	tree, err := parseTree(content)
@@ -108,7 +108,7 @@ func (s Store) Read(r Reference) ([]byte, error) {
 	return content, nil
 }
 
-// ReadTree returns the files of a git repository.
+// ReadTree returns the files of a git repository or an artifact.
 func (s Store) ReadTree(r Reference) (Tree, error) {
 	content, err := s.Read(r)
 	if err != nil {

@@ -25,7 +25,7 @@ const lockFormat = 1
 
 // Pin is what a reference has resolved to.
 type Pin struct {
-	// Resolved is a chart's exact version, or a commit.
+	// Resolved is a chart's exact version, a commit, or an artifact's [TAG@]DIGEST with the digest of its manifest.
 	Resolved string `json:"resolved,omitempty" yaml:"resolved,omitempty"`
 	// Digest is that of a chart's archive, of a file, or of a Tree.
 	Digest string `json:"digest" yaml:"digest"`
@@ -119,12 +119,14 @@ func IsCommit(ref string) bool { return commitPattern.MatchString(ref) }
 
 func (e Entry) validate() error {
 	switch {
-	case !slices.Contains([]Kind{Chart, File, Git}, e.Kind):
-		return fmt.Errorf("kind is %q, but must be chart, file or git", e.Kind)
+	case !slices.Contains([]Kind{Chart, File, Git, OCI}, e.Kind):
+		return fmt.Errorf("kind is %q, but must be chart, file, git or oci", e.Kind)
 	case !digestPattern.MatchString(e.Digest):
 		return errors.New("digest must be sha256: and 64 hexadecimal digits")
 	case e.Kind == Git && !IsCommit(e.Resolved):
 		return errors.New("resolved must be the full hash of a commit")
+	case e.Kind == OCI && !digestPattern.MatchString(e.Resolved[strings.Index(e.Resolved, "@")+1:]):
+		return errors.New("resolved must end with the digest of a manifest")
 	case e.Kind == Chart && e.Resolved == "":
 		return errors.New("resolved must be the chart's version")
 	}
@@ -136,7 +138,9 @@ func (l Lock) Write(fsys *files.FS, name string) error {
 	if info, err := os.Lstat(name); err == nil && !info.Mode().IsRegular() { // a symlink would choose which file is written
 		return &files.Error{Name: name, Err: files.ErrNotRegular}
 	}
-	key := func(e Entry) string { return fmt.Sprintln(e.Kind, e.URL, e.Chart, e.Version, e.SkipSubmodules) }
+	key := func(e Entry) string {
+		return fmt.Sprintln(e.Kind, e.URL, e.Chart, e.Version, e.SkipSubmodules, e.Range, e.Filter, e.MediaType)
+	}
 	sorted := slices.SortedFunc(slices.Values(l), func(a, b Entry) int { return cmp.Compare(key(a), key(b)) })
 	text := bytes.NewBufferString("# Written by `celgate pull`. Commit this file.\n")
 	encoder := yamlv3.NewEncoder(text)

@@ -15,17 +15,24 @@ const (
 	Chart Kind = "chart"
 	File  Kind = "file"
 	Git   Kind = "git"
+	// OCI is a layer of an artifact in a registry. Like a commit, it is kept as a Tree.
+	OCI Kind = "oci"
 )
 
 // Reference is something to download, as the repository asks for it.
 type Reference struct {
 	Kind Kind `json:"kind" yaml:"kind"`
-	// URL is that of a file, a git repository or a chart repository. The last may also be an alias such as @stable.
+	// URL is that of a file, a git repository, an artifact or a chart repository. The last may also be an alias such as @stable.
 	URL   string `json:"url" yaml:"url"`
 	Chart string `json:"chart,omitempty" yaml:"chart,omitempty"`
-	// Version is a chart's version or range, or a git ref. It is empty for the latest.
+	// Version is a chart's version or range, a git ref, or an artifact's tag or digest. It is empty for the latest.
 	Version        string `json:"version,omitempty" yaml:"version,omitempty"`
 	SkipSubmodules bool   `json:"skipSubmodules,omitempty" yaml:"skipSubmodules,omitempty"`
+	// Range takes the place of Version for git and OCI. It chooses the highest of the tags that match Filter, a regular expression.
+	Range  string `json:"range,omitempty" yaml:"range,omitempty"`
+	Filter string `json:"filter,omitempty" yaml:"filter,omitempty"`
+	// MediaType chooses the layer of an artifact. The default is the first layer.
+	MediaType string `json:"mediaType,omitempty" yaml:"mediaType,omitempty"`
 }
 
 // ChartReference returns the reference to a chart in an HTTP repository or an OCI registry.
@@ -43,8 +50,8 @@ func (r Reference) String() string {
 	switch {
 	case r.Kind == Chart:
 		return strings.TrimSpace("chart "+r.Chart+" "+r.Version) + " from " + Redact(r.URL)
-	case r.Version != "":
-		return Redact(r.URL) + " at " + r.Version
+	case r.Version+r.Range != "":
+		return Redact(r.URL) + " at " + r.Version + r.Range
 	}
 	return Redact(r.URL)
 }
