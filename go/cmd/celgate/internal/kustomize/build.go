@@ -11,64 +11,63 @@ import (
 	"sigs.k8s.io/kustomize/kyaml/openapi"
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/deployment"
-	"github.com/celgate/celgate/go/cmd/celgate/internal/files"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/remote"
-	"github.com/celgate/celgate/go/cmd/celgate/internal/settings"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/source"
 )
 
 // build is a request to build a directory. It runs in a worker.
 type build struct {
-	settings.Kustomize
+	Options
 	// Dir and Root are canonical. Allowed are the paths that may be read.
 	Dir, Root string
 	Allowed   []string
 	// Changes may be nil.
-	Changes   *Changes
-	Downloads remote.Store
-	// KubeVersion is the default for helmCharts.
-	KubeVersion string
+	Changes *Changes
+
+	// tree replaces the disk, and top the kustomization of Dir. Both may be nil.
+	tree *source.FS
+	top  []byte
 
 	// inflated caches rendered charts, as kustomize may run more than once. partial is nil in the first run.
 	inflated map[string]string
 	partial  *partial
 }
 
-type buildResult struct {
-	Objects []builtObject
-	// Read has the canonical paths of the files that a successful build has read.
+// Result is the result of a build.
+type Result struct {
+	Objects []Object
+	// Read has the canonical paths of the files that the build has read, even if it has failed.
 	Read []string
 	// Failure comes with Objects if only resources are not downloaded.
 	Failure *deployment.Failure
 }
 
-type builtObject struct {
+// Object is a built object.
+type Object struct {
 	JSON json.RawMessage
-	// File is relative to the build's directory. It is "" if the origin is unknown or remote.
+	// File is absolute. It is "" if the origin is unknown or remote.
 	File string
 	Line int
 }
 
-func (b *build) run() *buildResult {
+func (b *build) run() *Result {
 	f := b.newFiles(false)
 	built, err := f.kustomize()
 	if err != nil && len(f.missing) > 0 && f.refusal == nil {
 		f, built, err = b.runPartial()
 	}
 	if err != nil || f.lacksChanges {
-		return &buildResult{Failure: f.describe(cmp.Or(err, remote.ErrMissing))}
+		return &Result{Read: f.read, Failure: f.describe(cmp.Or(err, remote.ErrMissing))}
 	}
-	result := &buildResult{Read: f.read}
+	result := &Result{Read: f.read}
 	if len(f.missing) > 0 {
 		result.Failure = f.describe(remote.ErrMissing)
 	}
 	origins := f.origins(built)
 	for i, r := range built {
-		object := builtObject{Line: origins[i].Line}
+		object := Object{File: origins[i].File, Line: origins[i].Line}
 		if object.JSON, err = r.MarshalJSON(); err != nil {
-			return &buildResult{Failure: f.describe(fmt.Errorf("%s %s: %w", r.GetKind(), r.GetName(), err))}
-		}
-		if origins[i].File != "" {
-			object.File = files.Relative(b.Dir, origins[i].File)
+			return &Result{Read: f.read, Failure: f.describe(fmt.Errorf("%s %s: %w", r.GetKind(), r.GetName(), err))}
 		}
 		result.Objects = append(result.Objects, object)
 	}

@@ -14,6 +14,7 @@ import (
 	"sigs.k8s.io/kustomize/api/konfig"
 	"sigs.k8s.io/kustomize/api/types"
 	"sigs.k8s.io/kustomize/kyaml/filesys"
+	"sigs.k8s.io/kustomize/kyaml/openapi"
 	"sigs.k8s.io/yaml"
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/files"
@@ -30,10 +31,10 @@ const (
 // buildFiles is the repository's file system as kustomize sees it. It enforces the limits of a build, and edits
 // kustomizations to use downloads, to track origins, and to make a deployer's changes.
 type buildFiles struct {
-	// FileSystem resolves paths and removes clones. All contents come from source and mounts.
+	// FileSystem resolves paths and removes clones. All contents come from disk, tree and mounts.
 	filesys.FileSystem
 	*build
-	source *files.FS
+	disk   *files.FS
 	mounts []*mount
 
 	// read has the paths of the files so far, and bytes their size.
@@ -67,7 +68,7 @@ func (b *build) newFiles(tracksOrigins bool) *buildFiles {
 		b.inflated = map[string]string{}
 	}
 	return &buildFiles{
-		FileSystem: filesys.MakeFsOnDisk(), build: b, source: files.New(b.Allowed...), aliases: manifests.AliasLimit{Inline: true},
+		FileSystem: filesys.MakeFsOnDisk(), build: b, disk: files.New(b.Allowed...), aliases: manifests.AliasLimit{Inline: true},
 		generatorFiles: map[string]bool{}, kustomizations: map[string]*types.Kustomization{}, tracksOrigins: tracksOrigins, namespaces: inheritance{},
 	}
 }
@@ -79,6 +80,9 @@ func (f *buildFiles) refuse(err error) error {
 
 // ReadFile implements filesys.FileSystem.
 func (f *buildFiles) ReadFile(path string) ([]byte, error) {
+	if f.top != nil && filepath.Dir(path) == f.Dir && path == f.kustomizationIn(f.Dir) {
+		return f.loadTop(path)
+	}
 	isAssumed := f.Changes != nil && f.Changes.Resources != nil && path == filepath.Join(f.Dir, konfig.DefaultKustomizationFileName())
 	if info, err := f.filesAt(path).Stat(path); !isAssumed && (err != nil || info.IsDir()) {
 		return f.filesAt(path).ReadFile(path) // kustomize tries several names, and tries each directory as a file
@@ -96,10 +100,33 @@ func (f *buildFiles) ReadFile(path string) ([]byte, error) {
 	return text, nil
 }
 
+// kustomizationIn returns the file that a directory has, or would have.
+func (f *buildFiles) kustomizationIn(dir string) string {
+	return cmp.Or(FileIn(f.filesAt(dir), dir), filepath.Join(dir, konfig.DefaultKustomizationFileName()))
+}
+
+func (f *buildFiles) loadTop(path string) ([]byte, error) {
+	f.read = append(f.read, path)
+	text, err := f.prepare(path, f.top)
+	if err = cmp.Or(err, f.checkAliases(text)); err != nil {
+		return nil, f.refuse(fmt.Errorf("%s: %w", path, err))
+	}
+	return text, nil
+}
+
+// readText reads a file without counting or editing it.
+func (f *buildFiles) readText(path string) ([]byte, error) {
+	content, err := f.filesAt(path).ReadFile(path)
+	if err != nil {
+		return nil, err
+	}
+	return manifests.Normalize(content)
+}
+
 func (f *buildFiles) load(path string) ([]byte, error) {
 	canonical := f.canonical(path)
 	if f.Remote && isClone(canonical) {
-		f.source.Allow(filepath.Dir(canonical))
+		f.disk.Allow(filepath.Dir(canonical))
 	}
 	content, err := f.filesAt(path).ReadFile(path)
 	if err != nil {
@@ -169,6 +196,9 @@ func (f *buildFiles) prepare(path string, text []byte) ([]byte, error) {
 	}
 	f.kustomizations[dir] = k
 	f.hasSchema = f.hasSchema || len(k.OpenAPI) > 0
+	if f.AsFlux && len(k.OpenAPI) > 0 {
+		openapi.Schema() // loads the built-in schema first
+	}
 	f.noteSources(path, k)
 	for _, source := range generatorFilesOf(k) {
 		f.generatorFiles[f.canonical(filepath.Join(dir, source))] = true
@@ -220,7 +250,7 @@ func (f *buildFiles) useDownloads(path string, k *types.Kustomization) error {
 			f.namespaces.push(f.canonical(resolve(dir, base)), namespace)
 		}
 	}
-	if len(k.HelmCharts) == 0 || f.Helm && f.mountOf(dir) == nil { // the helm program cannot see a mount
+	if len(k.HelmCharts) == 0 || f.AsFlux || f.Helm && files.IsDir(dir) { // the helm program sees only the disk
 		return nil
 	}
 	return f.mountCharts(path, k, namespace)

@@ -13,13 +13,11 @@ import (
 	"strings"
 
 	yamlv3 "go.yaml.in/yaml/v3"
-	"sigs.k8s.io/kustomize/api/konfig"
 	"sigs.k8s.io/kustomize/api/provider"
 	"sigs.k8s.io/kustomize/api/types"
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/cause"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/deployment"
-	"github.com/celgate/celgate/go/cmd/celgate/internal/files"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/manifests"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/remote"
 )
@@ -44,6 +42,10 @@ func (f *buildFiles) describe(err error) *deployment.Failure {
 	case errors.Is(err, errNotPullable):
 		failure.Cause = cause.NeedsDownload
 		failure.Needs = "--enable-remote"
+	case f.AsFlux && types.IsErrOnlyBuiltinPluginsAllowed(err):
+		failure.Text = ". Flux runs no plugins"
+	case f.AsFlux && strings.Contains(err.Error(), "must specify --enable-helm"):
+		err = errors.New("it renders a Helm chart, which Flux does not allow in a kustomization. Use a HelmRelease")
 	case types.IsErrOnlyBuiltinPluginsAllowed(err):
 		failure.Cause = cause.NeedsPlugin
 		failure.Needs = "--enable-plugins"
@@ -84,7 +86,7 @@ func (f *buildFiles) findMistake(dir string) error {
 	if f.kustomizations[dir] != nil {
 		return nil
 	}
-	file := cmp.Or(fileIn(dir), filepath.Join(dir, konfig.DefaultKustomizationFileName()))
+	file := f.kustomizationIn(dir)
 	if _, err := f.ReadFile(file); err != nil {
 		return cmp.Or(f.checkSyntax(file), err)
 	}
@@ -101,7 +103,7 @@ func (f *buildFiles) findMistake(dir string) error {
 		if isRemote(reference) {
 			continue
 		}
-		if err := f.checkReference(files.Canonical(resolve(dir, reference)), k, reference); err != nil {
+		if err := f.checkReference(f.canonical(resolve(dir, reference)), k, reference); err != nil {
 			return err
 		}
 	}
@@ -109,10 +111,10 @@ func (f *buildFiles) findMistake(dir string) error {
 }
 
 func (f *buildFiles) checkReference(path string, k *types.Kustomization, reference string) error {
-	switch {
-	case files.IsDir(path):
+	switch info, err := f.filesAt(path).Stat(path); {
+	case err == nil && info.IsDir():
 		return f.findMistake(path)
-	case !files.Exists(path) && len(k.HelmCharts) > 0 && !slices.Contains(k.Resources, reference):
+	case err != nil && len(k.HelmCharts) > 0 && !slices.Contains(k.Resources, reference):
 		return nil // values may come with the chart
 	}
 	text, err := f.ReadFile(path)
@@ -130,7 +132,7 @@ func (f *buildFiles) checkReference(path string, k *types.Kustomization, referen
 
 // checkSyntax returns a *manifests.Error if kustomize's parser rejects a file.
 func (f *buildFiles) checkSyntax(path string) error {
-	text, _ := manifests.ReadText(f.source, path) // the caller reports the error
+	text, _ := f.readText(path) // the caller reports the error
 	if _, err := decodeAll(text); err == nil || filepath.Ext(path) == ".json" {
 		return nil
 	}

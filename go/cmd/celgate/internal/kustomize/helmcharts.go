@@ -89,6 +89,9 @@ func (f *buildFiles) inflate(dir, home string, h types.HelmChart) (string, error
 	if err != nil {
 		return "", err
 	}
+	if len(h.ApiVersions) == 0 {
+		h.ApiVersions = f.APIVersions
+	}
 	rendered, err := charts.Template{
 		Release: h.ReleaseName, NameTemplate: h.NameTemplate, Namespace: h.Namespace,
 		KubeVersion: cmp.Or(h.KubeVersion, f.KubeVersion), APIVersions: h.ApiVersions,

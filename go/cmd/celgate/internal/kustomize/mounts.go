@@ -104,32 +104,51 @@ func (f *buildFiles) filesAt(path string) charts.Files {
 	if m := f.mountOf(path); m != nil {
 		return m
 	}
-	return charts.Local{FS: f.source}
+	if f.isInTree(path) {
+		return f.tree
+	}
+	return charts.Local{FS: f.disk}
+}
+
+func (f *buildFiles) isInTree(path string) bool {
+	return f.tree != nil && (!f.Remote || !isClone(path))
+}
+
+// resolveVirtual resolves the symlinks of a path in a mount or a source. It returns "" for a path on the disk.
+func (f *buildFiles) resolveVirtual(path string) (string, error) {
+	if m := f.mountOf(path); m != nil {
+		name, err := m.resolve(path)
+		return filepath.Join(m.dir, name), err
+	}
+	if f.isInTree(path) {
+		name, err := f.tree.Resolve(path)
+		return filepath.Join(f.tree.Root, name), err
+	}
+	return "", nil
 }
 
 // CleanedAbs implements filesys.FileSystem. Besides ReadFile, it is all that kustomize uses.
 func (f *buildFiles) CleanedAbs(path string) (dir filesys.ConfirmedDir, file string, err error) {
-	m := f.mountOf(path)
-	if m == nil {
-		return f.FileSystem.CleanedAbs(path)
-	}
-	name, err := m.resolve(path)
+	resolved, err := f.resolveVirtual(path)
 	if err != nil {
 		return "", "", err
 	}
-	path = filepath.Join(m.dir, name)
-	if m.tree[name].IsDir() {
-		return filesys.ConfirmedDir(path), "", nil
+	if resolved == "" {
+		return f.FileSystem.CleanedAbs(path)
 	}
-	return filesys.ConfirmedDir(filepath.Dir(path)), filepath.Base(path), nil
+	if info, err := f.filesAt(resolved).Stat(resolved); err == nil && info.IsDir() {
+		return filesys.ConfirmedDir(resolved), "", nil
+	}
+	return filesys.ConfirmedDir(filepath.Dir(resolved)), filepath.Base(resolved), nil
 }
 
-// canonical is like files.Canonical, and also resolves the symlinks of mounts.
+// canonical is like files.Canonical, and also resolves the symlinks of mounts and sources.
 func (f *buildFiles) canonical(path string) string {
-	if m := f.mountOf(path); m != nil {
-		if name, err := m.resolve(path); err == nil {
-			return filepath.Join(m.dir, name)
-		}
+	switch resolved, err := f.resolveVirtual(path); {
+	case err != nil:
+		return filepath.Clean(path)
+	case resolved != "":
+		return resolved
 	}
 	return files.Canonical(path)
 }

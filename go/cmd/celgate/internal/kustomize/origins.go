@@ -11,6 +11,7 @@ import (
 	"sigs.k8s.io/kustomize/api/types"
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/manifests"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/source"
 )
 
 // writtenObject is an object before kustomize changes it. Its file is an absolute path.
@@ -103,20 +104,25 @@ func (f *buildFiles) noteSources(file string, k *types.Kustomization) {
 }
 
 // writtenObjects caches the objects of files for the builds of a worker, which often share bases.
-var writtenObjects = map[string][]writtenObject{}
+var writtenObjects = map[sourceFile][]writtenObject{}
+
+type sourceFile struct {
+	tree *source.FS
+	path string
+}
 
 // objectsIn returns nothing for a directory or a URL.
 func (f *buildFiles) objectsIn(file string) []writtenObject {
-	objects, known := writtenObjects[file]
+	objects, known := writtenObjects[sourceFile{f.tree, file}]
 	if known {
 		return objects
 	}
-	text, _ := manifests.ReadText(f.source, file) // kustomize has read and parsed it
+	text, _ := f.readText(file) // kustomize has read and parsed it
 	documents, _ := decodeAll(text)
 	for _, document := range documents {
 		objects = appendObjects(objects, file, document)
 	}
-	writtenObjects[file] = objects
+	writtenObjects[sourceFile{f.tree, file}] = objects
 	return objects
 }
 

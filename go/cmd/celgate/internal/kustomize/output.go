@@ -10,29 +10,25 @@ import (
 	"github.com/celgate/celgate/go/cmd/celgate/internal/cause"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/deployment"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/files"
-	"github.com/celgate/celgate/go/cmd/celgate/internal/kubeversion"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/manifests"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/worker"
 )
 
-var buildTask = worker.Register("kustomize", func(_ context.Context, b *build) (*buildResult, error) { return b.run(), nil })
+var buildTask = worker.Register("kustomize", func(_ context.Context, b *build) (*Result, error) { return b.run(), nil })
 
 // Output is the result of a build, before variables are substituted.
 type Output struct {
-	result *buildResult
-	// dir is the user's name for the directory, and place is for what has no better origin.
-	dir     string
-	place   manifests.Place
-	exclude files.Patterns
+	result *Result
+	// dir is the user's name for the directory at path, and place is for what has no better origin.
+	dir, path string
+	place     manifests.Place
+	exclude   files.Patterns
 }
 
 // Build builds a canonical directory among the checked paths. changes may be nil.
 func (s *Set) Build(ctx context.Context, dir string, changes *Changes) *Output {
-	request := &build{
-		Kustomize: s.settings.Kustomize, Dir: dir, Root: s.settings.Root, Allowed: s.settings.Files.Allowed(), Changes: changes,
-		Downloads: s.settings.Downloads, KubeVersion: kubeversion.Info().GitVersion,
-	}
-	output := &Output{dir: s.repository.DirName(dir), exclude: s.settings.Exclude}
+	request := &build{Options: OptionsOf(s.settings), Dir: dir, Root: s.settings.Root, Allowed: s.settings.Files.Allowed(), Changes: changes}
+	output := &Output{path: dir, dir: s.repository.DirName(dir), exclude: s.settings.Exclude}
 	if changes != nil {
 		request.LoadAnywhere = request.LoadAnywhere || changes.LoadAnywhere
 		output.place = changes.Place
@@ -42,9 +38,11 @@ func (s *Set) Build(ctx context.Context, dir string, changes *Changes) *Output {
 	}
 	result, err := buildTask.Run(ctx, s.workers, request)
 	if err != nil {
-		result = &buildResult{Failure: &deployment.Failure{Cause: cause.BuildFailed, Text: err.Error()}}
+		result = &Result{Failure: &deployment.Failure{Cause: cause.BuildFailed, Text: err.Error()}}
 	}
-	s.repository.MarkUsed(result.Read...)
+	if result.Failure == nil || result.Failure.Needs != "" {
+		s.repository.MarkUsed(result.Read...)
+	}
 	output.result = result
 	return output
 }
@@ -60,7 +58,7 @@ func (o *Output) Entries(variables manifests.Variables) (entries []deployment.En
 	for _, object := range o.result.Objects {
 		origin := o.place
 		if object.File != "" {
-			origin = manifests.Place{File: filepath.Join(o.dir, object.File), Line: object.Line}
+			origin = manifests.Place{File: filepath.Join(o.dir, files.Relative(o.path, object.File)), Line: object.Line}
 		}
 		// Flux substitutes in YAML, where a variable without quotes can become a number.
 		text := []byte(object.JSON)

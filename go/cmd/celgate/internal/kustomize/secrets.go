@@ -21,7 +21,7 @@ var byteList = regexp.MustCompile(`\[\d+( \d+){3,}\]`)
 func (f *buildFiles) hideSecrets(message string) string {
 	values := &secrets.Values{}
 	for _, path := range slices.Compact(slices.Sorted(slices.Values(f.read))) {
-		if text, _ := manifests.ReadText(f.source, path); bytes.Contains(text, []byte("Secret")) {
+		if text, _ := f.readText(path); bytes.Contains(text, []byte("Secret")) {
 			addDocuments(values, text, false)
 		}
 	}
@@ -36,7 +36,7 @@ func (f *buildFiles) hideSecrets(message string) string {
 		}
 		//lint:ignore SA1019 kustomize still reads this field
 		for _, patch := range slices.Concat(k.Patches, k.PatchesJson6902) {
-			text, _ := manifests.ReadText(f.source, resolve(dir, patch.Path)) // an inline patch has no file
+			text, _ := f.readText(resolve(dir, patch.Path)) // an inline patch has no file
 			addDocuments(values, append(text, patch.Patch...), patch.Target != nil && patch.Target.Kind == "Secret")
 		}
 	}
@@ -46,14 +46,14 @@ func (f *buildFiles) hideSecrets(message string) string {
 func (f *buildFiles) addGenerator(values *secrets.Values, dir string, generator types.SecretArgs) {
 	pairs := slices.Clone(generator.LiteralSources)
 	for _, file := range generator.EnvSources {
-		text, _ := manifests.ReadText(f.source, resolve(dir, file)) // a file that cannot be read is not quoted either
+		text, _ := f.readText(resolve(dir, file)) // a file that cannot be read is not quoted either
 		pairs = append(pairs, strings.Split(string(text), "\n")...)
 	}
 	for _, pair := range pairs {
 		values.Add(strings.Trim(pair[strings.Index(pair, "=")+1:], `"'`))
 	}
 	for _, source := range generator.FileSources {
-		content, _ := f.source.ReadFile(resolve(dir, pathOfSource(source)))
+		content, _ := f.filesAt(dir).ReadFile(resolve(dir, pathOfSource(source)))
 		values.Add(string(content))
 	}
 }

@@ -1,0 +1,67 @@
+package kustomize
+
+import (
+	"path/filepath"
+	"slices"
+
+	"github.com/celgate/celgate/go/cmd/celgate/internal/cause"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/charts"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/deployment"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/kubeversion"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/remote"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/settings"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/source"
+)
+
+// Options say how kustomize runs. They can be sent to a worker.
+type Options struct {
+	settings.Kustomize
+	Downloads remote.Store
+	// KubeVersion and APIVersions are the defaults for helmCharts.
+	KubeVersion string
+	APIVersions []string
+	// AsFlux mirrors Build of github.com/fluxcd/pkg/kustomize: files may be anywhere in the source, plugins and helmCharts fail,
+	// and a custom schema adds to the built-in one.
+	AsFlux bool
+}
+
+// OptionsOf returns the options that the user has chosen.
+func OptionsOf(s *settings.Settings) Options {
+	return Options{Kustomize: s.Kustomize, Downloads: s.Downloads, KubeVersion: kubeversion.Info().GitVersion}
+}
+
+// FileIn returns the kustomization file of a directory, or "".
+func FileIn(fsys charts.Files, dir string) string {
+	for _, name := range FileNames {
+		if info, err := fsys.Stat(filepath.Join(dir, name)); err == nil && !info.IsDir() {
+			return filepath.Join(dir, name)
+		}
+	}
+	return ""
+}
+
+// BuildSource builds a directory of a source. It must run in a worker. Unless top is nil, it is the text of the directory's
+// kustomization, which need not exist. All paths in the result are canonical paths in the checkout.
+func BuildSource(tree *source.FS, dir string, top []byte, options Options) *Result {
+	resolved, err := tree.Resolve(dir)
+	if err != nil {
+		return &Result{Failure: &deployment.Failure{Cause: cause.BuildFailed, Text: err.Error()}}
+	}
+	if options.AsFlux {
+		options.LoadAnywhere = true
+		options.Plugins = false
+		options.Helm = false
+	}
+	b := &build{Options: options, Dir: filepath.Join(tree.Root, resolved), Root: tree.Root, tree: tree, top: top}
+	result := b.run()
+	for i, path := range result.Read {
+		result.Read[i] = tree.Local(path)
+	}
+	result.Read = slices.DeleteFunc(result.Read, func(path string) bool { return path == "" })
+	for i, object := range result.Objects {
+		if object.File != "" {
+			result.Objects[i].File = tree.Local(object.File)
+		}
+	}
+	return result
+}

@@ -1,0 +1,50 @@
+package source
+
+import (
+	"errors"
+	"fmt"
+	"io/fs"
+	"path"
+	"path/filepath"
+
+	"github.com/celgate/celgate/go/cmd/celgate/internal/files"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/remote"
+)
+
+// maxEntries limits the memory for the names in a source.
+const maxEntries = 1_000_000
+
+var errTooMany = fmt.Errorf("the source has more than %d files, which is the limit", maxEntries)
+
+func openCheckout(root string) (*FS, error) {
+	f := newFS(root)
+	f.add(".", entry{local: root})
+	return f, f.addDirectory(files.New(root), ".")
+}
+
+func (f *FS) addDirectory(disk *files.FS, dir string) error {
+	children, err := disk.ReadDir(filepath.Join(f.Root, dir))
+	if err != nil && !errors.Is(err, fs.ErrPermission) { // git cannot have written such a directory
+		return err
+	}
+	if len(f.entries)+len(children) > maxEntries {
+		return errTooMany
+	}
+	for _, child := range children {
+		name := path.Join(dir, child.Name())
+		local := filepath.Join(f.Root, name)
+		switch {
+		case child.Name() == ".git":
+		case child.Type().IsRegular():
+			f.add(name, entry{Node: remote.Node{Digest: local}, local: local, read: disk.ReadFile})
+		case child.Type()&fs.ModeSymlink != 0:
+			f.add(name, entry{Node: remote.Node{Link: files.Relative(filepath.Dir(local), files.Canonical(local))}})
+		case child.IsDir():
+			f.add(name, entry{local: local})
+			if err := f.addDirectory(disk, name); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
