@@ -21,6 +21,7 @@ type Template struct {
 	KubeVersion                       string
 	APIVersions                       []string
 	IncludeCRDs, SkipHooks, SkipTests bool
+	SkipSchemaValidation              bool
 }
 
 // Render returns what `helm template` prints. It changes the chart.
@@ -55,6 +56,7 @@ func (t Template) newInstall(functions template.FuncMap) (install *action.Instal
 	install.DryRunStrategy = action.DryRunClient
 	install.Replace = true
 	install.Namespace = cmp.Or(t.Namespace, "default")
+	install.SkipSchemaValidation = t.SkipSchemaValidation
 	install.IncludeCRDs = t.IncludeCRDs
 	for _, list := range t.APIVersions {
 		install.APIVersions = append(install.APIVersions, strings.Split(list, ",")...)

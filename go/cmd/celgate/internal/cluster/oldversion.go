@@ -87,7 +87,8 @@ func (c *Cluster) establish(session *apiserver.Session, old *oldVersion, mapping
 	if err := session.Put(own, old.object); err != nil || old.isStored() {
 		return err
 	}
-	client, err := kubeclient.New(session.Transport("", nil), own, kubeclient.Options{ServerSide: r.ServerSide, FieldManager: r.FieldManager})
+	options := kubeclient.Options{ServerSide: r.ServerSide, FieldManager: r.FieldManager, FieldValidation: r.FieldValidation}
+	client, err := kubeclient.New(session.Transport("", nil), own, options)
 	if err != nil {
 		return err
 	}

@@ -57,6 +57,9 @@ func (a *attempt) sendTo(mapping *meta.RESTMapping) error {
 	} else if err != nil {
 		return err
 	}
+	if a.Recreate {
+		before = &oldVersion{}
+	}
 	if before.object == nil && (a.Subresource != "" || a.Operation == settings.Delete) {
 		if a.live != nil {
 			a.assume("objects that are missing from the cluster exist as their manifests define them", "A server answers NotFound")

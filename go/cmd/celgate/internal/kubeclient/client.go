@@ -29,6 +29,10 @@ type Options struct {
 	ServerSide, ForceConflicts, DryRun bool
 	// FieldManager defaults to kubectl's manager for each command.
 	FieldManager string
+	// FieldValidation is --validate, and defaults to strict.
+	FieldValidation string
+	// Replace makes Update work as `kubectl replace`.
+	Replace bool
 }
 
 // Client runs kubectl's commands for the objects of one resource. Its errors are those that kubectl would print.
@@ -74,9 +78,11 @@ func (c *Client) info(object *unstructured.Unstructured) *resource.Info {
 	}
 }
 
+func (c *Client) validation() string { return cmp.Or(c.FieldValidation, metav1.FieldValidationStrict) }
+
 func (c *Client) helper(manager string) *resource.Helper {
 	return resource.NewHelper(c.rest, c.mapping).DryRun(c.DryRun).WithFieldManager(cmp.Or(c.FieldManager, manager)).
-		WithFieldValidation(metav1.FieldValidationStrict).WithSubresource(c.Subresource)
+		WithFieldValidation(c.validation()).WithSubresource(c.Subresource)
 }
 
 // Create is `kubectl create`.
@@ -90,7 +96,7 @@ func (c *Client) Apply(object *unstructured.Unstructured) (Result, error) {
 	var stderr strings.Builder
 	o := &apply.ApplyOptions{
 		ServerSideApply: c.ServerSide, ForceConflicts: c.ForceConflicts, FieldManager: cmp.Or(c.FieldManager, apply.FieldManagerClientSideApply),
-		Subresource: c.Subresource, Overwrite: true, ValidationDirective: metav1.FieldValidationStrict,
+		Subresource: c.Subresource, Overwrite: true, ValidationDirective: c.validation(),
 		Recorder: genericclioptions.NoopRecorder{}, DeleteOptions: &cmddelete.DeleteOptions{},
 		PrintFlags: genericclioptions.NewPrintFlags(""), IOStreams: genericiooptions.IOStreams{Out: io.Discard, ErrOut: &stderr},
 		ToPrinter:   func(string) (printers.ResourcePrinter, error) { return printers.NewDiscardingPrinter(), nil },

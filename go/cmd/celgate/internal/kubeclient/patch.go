@@ -36,6 +36,10 @@ var registerKinds = sync.OnceFunc(func() {
 // Unlike Apply it writes no annotation, and sends a request even if nothing changes. If before is nil, the original
 // state comes from the object's last-applied-configuration annotation.
 func (c *Client) Update(before, object *unstructured.Unstructured) (Result, error) {
+	if c.Replace {
+		replaced, err := c.helper("kubectl-replace").Replace(object.GetNamespace(), object.GetName(), true, object.DeepCopy())
+		return Result{Object: replaced}, err
+	}
 	helper := c.helper("kubectl-patch")
 	current, err := resource.NewHelper(c.rest, c.mapping).Get(object.GetNamespace(), object.GetName())
 	if err != nil {

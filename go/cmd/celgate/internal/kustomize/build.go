@@ -31,7 +31,11 @@ type build struct {
 	// inflated caches rendered charts, as kustomize may run more than once. partial is nil in the first run.
 	inflated map[string]string
 	partial  *partial
+	chartUse ChartUse
 }
+
+// ChartUse describes the helmCharts of a build.
+type ChartUse struct{ HasCharts, MayReadAPIVersions bool }
 
 // Result is the result of a build.
 type Result struct {
@@ -40,6 +44,8 @@ type Result struct {
 	Read []string
 	// Failure comes with Objects if only resources are not downloaded.
 	Failure *deployment.Failure
+	// ChartUse is set by BuildSource.
+	ChartUse
 }
 
 // Object is a built object.

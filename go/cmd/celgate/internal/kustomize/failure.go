@@ -30,6 +30,13 @@ var noise = regexp.MustCompile(`(?s)` + strings.Join([]string{
 	`evalsymlink failure on '[^']*' : lstat `,
 }, "|"))
 
+const restrictionAdvice = ". `loadRestrictor: none` in celgate.yaml allows that, as Flux does"
+
+// NeedsLoadAnywhere reports whether the build has failed at a file outside the directory of its kustomization.
+func (r *Result) NeedsLoadAnywhere() bool {
+	return r.Failure != nil && strings.HasSuffix(r.Failure.Text, restrictionAdvice)
+}
+
 // describe returns the failure of a build, with the flag that would help.
 func (f *buildFiles) describe(err error) *deployment.Failure {
 	failure := &deployment.Failure{Cause: cause.BuildFailed}
@@ -55,7 +62,7 @@ func (f *buildFiles) describe(err error) *deployment.Failure {
 		failure.Needs = "--enable-helm"
 		err = errors.New("it has a HelmChartInflationGenerator, which runs helm, unlike helmCharts")
 	case strings.Contains(err.Error(), "is not in or below"):
-		failure.Text = ". `loadRestrictor: none` in celgate.yaml allows that, as Flux does"
+		failure.Text = restrictionAdvice
 	}
 	// A build that needs a flag stops early, and an exception for that must not hide mistakes in the local files.
 	// For syntax errors, kustomize tells neither the line nor the likely cause.

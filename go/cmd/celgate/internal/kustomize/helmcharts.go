@@ -37,6 +37,7 @@ fieldSpecs: [{path: metadata/annotations, create: true}]
 // This file mirrors kustomize's HelmChartInflationGenerator, which runs a program, and writes to paths that the
 // kustomization chooses.
 func (f *buildFiles) mountCharts(file string, k *types.Kustomization, namespace string) error {
+	f.chartUse.HasCharts = true
 	dir := filepath.Dir(file)
 	home := types.HelmDefaultHome
 	if k.HelmGlobals != nil {
@@ -92,6 +93,7 @@ func (f *buildFiles) inflate(dir, home string, h types.HelmChart) (string, error
 	if len(h.ApiVersions) == 0 {
 		h.ApiVersions = f.APIVersions
 	}
+	f.chartUse.MayReadAPIVersions = f.chartUse.MayReadAPIVersions || charts.MayReadAPIVersions(c, values)
 	rendered, err := charts.Template{
 		Release: h.ReleaseName, NameTemplate: h.NameTemplate, Namespace: h.Namespace,
 		KubeVersion: cmp.Or(h.KubeVersion, f.KubeVersion), APIVersions: h.ApiVersions,

@@ -54,6 +54,7 @@ func BuildSource(tree *source.FS, dir string, top []byte, options Options) *Resu
 	}
 	b := &build{Options: options, Dir: filepath.Join(tree.Root, resolved), Root: tree.Root, tree: tree, top: top}
 	result := b.run()
+	result.ChartUse = b.chartUse
 	for i, path := range result.Read {
 		result.Read[i] = tree.Local(path)
 	}

@@ -18,6 +18,8 @@ type Request struct {
 	User   string
 	Groups []string
 	kubeclient.Options
+	// Recreate is true if the tool deletes the object first.
+	Recreate bool
 	// AsDeployed is true unless the user has chosen the operation. Each deployer then sends objects as its tool does.
 	AsDeployed bool
 }
