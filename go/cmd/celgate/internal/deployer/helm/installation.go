@@ -46,6 +46,8 @@ type installation struct {
 	refusals []helmclient.Refusal
 	// failed has the steps that have a finding. A hook that cannot be deleted cannot be created either.
 	failed map[string]bool
+	// created has the objects that did not exist before the release.
+	created map[string]bool
 	// ownPolicies tells for each policy and binding whether the release has introduced it.
 	ownPolicies map[string]bool
 	// isAdopting is true if an install finds objects of the release, so that it stands for an upgrade.
@@ -68,7 +70,7 @@ type object struct {
 }
 
 func newInstallation(ctx context.Context, r *release, target *deployer.Target) *installation {
-	return &installation{release: r, ctx: ctx, target: target, failed: map[string]bool{}, ownPolicies: map[string]bool{}}
+	return &installation{release: r, ctx: ctx, target: target, failed: map[string]bool{}, created: map[string]bool{}, ownPolicies: map[string]bool{}}
 }
 
 func (in *installation) run() error {

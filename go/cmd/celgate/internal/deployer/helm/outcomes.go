@@ -45,9 +45,7 @@ func (in *installation) Done(outcome helmclient.Outcome) error {
 	if in.failed[step] && (outcome.Phase.IsHook || outcome.Subject == helmclient.Record) {
 		return nil
 	}
-	if _, isRepeated := in.failed[step]; !isRepeated && outcome.Phase.Name == helmclient.PhaseInstall && v.Operation == settings.Update {
-		in.isAdopting = true
-	}
+	in.noteAdoption(v, outcome.Phase)
 	in.failed[step] = v.Decision != cluster.Admitted && !v.Excepted
 	r := result{v, o.template, outcome.Phase}
 	if len(in.pending) == 0 && workload.User(v.GroupVersionKind()) == "" {
@@ -55,6 +53,18 @@ func (in *installation) Done(outcome helmclient.Outcome) error {
 	}
 	in.pending = append(in.pending, r)
 	return nil
+}
+
+// noteAdoption sets isAdopting if an install updates an object that it has not created itself:
+// as its namespace, from crds/, as a hook, or from another template.
+func (in *installation) noteAdoption(v *cluster.Verdict, phase helmclient.Phase) {
+	id := v.GroupVersionKind().Group + " " + v.Object()
+	switch {
+	case v.Operation == settings.Create:
+		in.created[id] = true
+	case v.Operation == settings.Update && phase.Name == helmclient.PhaseInstall && !in.created[id]:
+		in.isAdopting = true
+	}
 }
 
 // verdictOn returns the verdict on a step, or nil if there is nothing to say.
