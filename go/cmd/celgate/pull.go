@@ -31,6 +31,7 @@ of kustomizations, and the sources of CRDs. The default is the working directory
 
 Versions and digests are recorded in celgate.lock, which you should commit. Later pulls get the same content, or fail.
 The logins of Helm, Docker and git are used. $CELGATE_CACHE names another directory for the cache.
+$CELGATE_MIRRORS can list values for --mirror, separated by commas.
 
 The exit status is 2 if any download fails, and otherwise 0.`,
 		Example: `  celgate pull
@@ -41,6 +42,7 @@ The exit status is 2 if any download fails, and otherwise 0.`,
 			if len(args) == 0 && !command.Flags().Changed("filename") {
 				args = []string{"."}
 			}
+			options.AddMirrorsOfEnvironment()
 			if err := options.Validate(command.Flags()); err != nil {
 				return err
 			}

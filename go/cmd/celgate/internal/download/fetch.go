@@ -10,6 +10,8 @@ import (
 	"sync"
 	"time"
 
+	oci "oras.land/oras-go/v2/registry/remote"
+
 	"github.com/celgate/celgate/go/cmd/celgate/internal/remote"
 )
 
@@ -109,6 +111,10 @@ func (p *Puller) fetch(ctx context.Context, r remote.Reference, locked string) (
 	switch r.Kind {
 	case remote.Chart:
 		return p.fetchChart(ctx, r, locked)
+	case remote.OCI:
+		return p.inRegistry(ctx, p.options.mirrored(r.URL), func(repository *oci.Repository) (*fetched, error) {
+			return p.fetchArtifact(ctx, repository, r, locked)
+		})
 	case remote.Git:
 		return p.fetchTree(ctx, r, locked)
 	}

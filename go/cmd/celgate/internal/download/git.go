@@ -47,33 +47,38 @@ func (c clone) checkAddress(address string) error {
 
 // fetch downloads one commit, and returns its hash.
 func (c clone) fetch(ctx context.Context, address, ref string) (string, error) {
-	if err := c.checkAddress(address); err != nil {
-		return "", err
-	}
 	if !gitRef.MatchString(ref) {
 		return "", fmt.Errorf("%q is not a branch, tag or commit", ref)
-	}
-	if _, err := c.run(ctx, "init", "--bare", "--template="); err != nil {
-		return "", err
 	}
 	ctx, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)
 	go c.limitSize(ctx, cancel)
 	args := []string{"-c", "fetch.unpackLimit=1", "fetch", "--quiet", "--depth=1", "--no-tags", "--no-auto-gc", "--no-recurse-submodules", "--", address, ref}
+	if _, err := c.contact(ctx, address, args...); err != nil {
+		return "", err
+	}
+	commit, err := c.run(ctx, "rev-parse", "--verify", "FETCH_HEAD^{commit}")
+	return strings.TrimSpace(commit), err
+}
+
+// contact creates the repository, and runs a command that talks to the server at an address.
+func (c clone) contact(ctx context.Context, address string, args ...string) (string, error) {
+	if err := c.checkAddress(address); err != nil {
+		return "", err
+	}
+	if _, err := c.run(ctx, "init", "--bare", "--template="); err != nil {
+		return "", err
+	}
 	advice := ""
 	if len(c.options.AllowedHosts) > 0 { // git cannot check where a redirect leads
 		args = append([]string{"-c", "http.followRedirects=false"}, args...)
 		advice = ". With --allow-host, git follows no redirects, so write the final address, which may end in .git"
 	}
-	_, err := withRetries(ctx, func() (string, error) { return c.run(ctx, args...) })
+	output, err := withRetries(ctx, func() (string, error) { return c.run(ctx, args...) })
 	if err != nil && strings.Contains(err.Error(), "error: 30") {
 		return "", fmt.Errorf("%w%s", err, advice)
 	}
-	if err != nil {
-		return "", err
-	}
-	commit, err := c.run(ctx, "rev-parse", "--verify", "FETCH_HEAD^{commit}")
-	return strings.TrimSpace(commit), err
+	return output, err
 }
 
 // limitSize cancels a fetch whose packs grow too large. git has no such limit.

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"net"
 	"net/url"
+	"os"
 	"path"
 	"regexp"
 	"slices"
@@ -23,6 +24,14 @@ type Options struct {
 	// Mirrors have the form PREFIX=REPLACEMENT.
 	Mirrors   []string
 	PlainHTTP []string
+}
+
+// mirrorsVariable is the environment variable with further mirrors, separated by commas or white space.
+const mirrorsVariable = "CELGATE_MIRRORS"
+
+// AddMirrorsOfEnvironment adds those of mirrorsVariable. A flag with the same prefix wins.
+func (o *Options) AddMirrorsOfEnvironment() {
+	o.Mirrors = append(o.Mirrors, strings.Fields(strings.ReplaceAll(os.Getenv(mirrorsVariable), ",", " "))...)
 }
 
 // AddFlags adds a flag for each option.
@@ -49,7 +58,7 @@ func (o *Options) Validate(flags *pflag.FlagSet) error {
 	}
 	for _, mirror := range o.Mirrors {
 		if prefix, replacement, _ := strings.Cut(mirror, "="); prefix == "" || replacement == "" {
-			return fmt.Errorf("--mirror=%s must have the form PREFIX=REPLACEMENT", remote.Redact(mirror))
+			return fmt.Errorf("the mirror %s must have the form PREFIX=REPLACEMENT. Correct --mirror or $%s", remote.Redact(mirror), mirrorsVariable)
 		}
 	}
 	return nil

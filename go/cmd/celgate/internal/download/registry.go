@@ -22,10 +22,8 @@ import (
 	"oras.land/oras-go/v2/registry/remote/errcode"
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/files"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/remote"
 )
-
-// maxTags ends a list of tags whose pages never do.
-const maxTags = 1_000_000
 
 // registryLogin returns the login of Helm for a host, or else that of Docker.
 func registryLogin(ctx context.Context, host string) (auth.Credential, error) {
@@ -47,6 +45,11 @@ func registryLogin(ctx context.Context, host string) (auth.Credential, error) {
 
 // fetchFromRegistry downloads a chart with the library that Helm uses. Helm's own client cannot be cancelled.
 func (p *Puller) fetchFromRegistry(ctx context.Context, address, wanted string) (*fetched, error) {
+	return p.inRegistry(ctx, address, func(repository *oci.Repository) (*fetched, error) { return fetchVersion(ctx, repository, wanted) })
+}
+
+// inRegistry runs a transfer with logins and retries.
+func (p *Puller) inRegistry(ctx context.Context, address string, transfer func(*oci.Repository) (*fetched, error)) (*fetched, error) {
 	repository, err := oci.NewRepository(strings.TrimPrefix(address, "oci://"))
 	if err != nil {
 		return nil, errors.New("the address must have the form oci://HOST/PATH, in lower case and without a login")
@@ -54,7 +57,7 @@ func (p *Puller) fetchFromRegistry(ctx context.Context, address, wanted string) 
 	host := repository.Reference.Registry
 	repository.Client = p.registries
 	repository.PlainHTTP = matchesHost(p.options.PlainHTTP, host)
-	fetch := func() (*fetched, error) { return fetchVersion(ctx, repository, wanted) }
+	fetch := func() (*fetched, error) { return transfer(repository) }
 	result, err := withRetries(ctx, fetch)
 	if errors.Is(err, http.ErrSchemeMismatch) && isLoopback(host) {
 		repository.PlainHTTP = true
@@ -77,25 +80,38 @@ func fetchVersion(ctx context.Context, repository *oci.Repository, wanted string
 		return nil, err
 	}
 	tag := cmp.Or(repository.Reference.Reference, tagOf(version))
-	_, text, err := oras.FetchBytes(ctx, repository, tag, oras.DefaultFetchBytesOptions)
+	layers, _, err := fetchManifest(ctx, repository, tag)
 	if err != nil {
 		return nil, err
 	}
-	var manifest ocispec.Manifest
-	if err := json.Unmarshal(text, &manifest); err != nil {
-		return nil, fmt.Errorf("decoding the manifest of %s: %w", tag, err)
-	}
-	for _, layer := range manifest.Layers {
+	for _, layer := range layers {
 		if layer.MediaType != registry.ChartLayerMediaType && layer.MediaType != registry.LegacyChartLayerMediaType {
 			continue
 		}
-		if layer.Size > files.MaxSize {
-			return nil, files.ErrTooLarge
-		}
-		packed, err := content.FetchAll(ctx, repository, layer)
+		packed, err := fetchLayer(ctx, repository, layer)
 		return &fetched{packed, version}, err
 	}
 	return nil, fmt.Errorf("%s is not a Helm chart, as it has no layer of type %s", tag, registry.ChartLayerMediaType)
+}
+
+// fetchManifest returns the layers and the digest of the manifest with a tag or digest.
+func fetchManifest(ctx context.Context, repository *oci.Repository, reference string) ([]ocispec.Descriptor, string, error) {
+	_, text, err := oras.FetchBytes(ctx, repository, reference, oras.DefaultFetchBytesOptions)
+	if err != nil {
+		return nil, "", err
+	}
+	var manifest ocispec.Manifest
+	if err := json.Unmarshal(text, &manifest); err != nil {
+		return nil, "", fmt.Errorf("decoding the manifest of %s: %w", reference, err)
+	}
+	return manifest.Layers, remote.Digest(text), nil
+}
+
+func fetchLayer(ctx context.Context, repository *oci.Repository, layer ocispec.Descriptor) ([]byte, error) {
+	if layer.Size > files.MaxSize {
+		return nil, files.ErrTooLarge
+	}
+	return content.FetchAll(ctx, repository, layer)
 }
 
 // tagOf replaces the plus, which a tag cannot have.
@@ -113,20 +129,15 @@ func resolveVersion(ctx context.Context, repository *oci.Repository, wanted stri
 	if _, err := semver.NewVersion(wanted); err == nil {
 		return wanted, nil
 	}
-	var versions []string
-	err := repository.Tags(ctx, "", func(tags []string) error {
-		for _, tag := range tags {
-			if version, err := semver.StrictNewVersion(strings.ReplaceAll(tag, "_", "+")); err == nil {
-				versions = append(versions, version.String())
-			}
-		}
-		if len(versions) > maxTags {
-			return fmt.Errorf("the chart has more than %d versions, which is the limit", maxTags)
-		}
-		return nil
-	})
+	tags, err := listTags(ctx, repository)
 	if err != nil {
 		return "", err
+	}
+	var versions []string
+	for _, tag := range tags {
+		if version, err := semver.StrictNewVersion(strings.ReplaceAll(tag, "_", "+")); err == nil {
+			versions = append(versions, version.String())
+		}
 	}
 	return chooseVersion(versions, wanted)
 }

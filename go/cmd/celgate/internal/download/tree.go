@@ -2,7 +2,6 @@ package download
 
 import (
 	"bufio"
-	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -17,22 +16,28 @@ import (
 	"github.com/celgate/celgate/go/cmd/celgate/internal/remote"
 )
 
-// Limits of a commit, together with its submodules.
+// Limits of an artifact, or of a commit together with its submodules.
 const (
 	maxTreeFiles = 200_000
 	maxTreeBytes = 1 << 30
 	maxLinkBytes = 4096
 )
 
-var errTreeTooLarge = fmt.Errorf("the commit has more than %d files or %d GiB, which is the limit", maxTreeFiles, maxTreeBytes>>30)
+var errTreeTooLarge = fmt.Errorf("the source has more than %d files or %d GiB, which is the limit", maxTreeFiles, maxTreeBytes>>30)
 
 // fetchTree puts the files of a commit into the cache, and returns their remote.Tree. locked is the commit in the lock file, or "".
-func (p *Puller) fetchTree(ctx context.Context, r remote.Reference, locked string) (*fetched, error) {
+func (p *Puller) fetchTree(ctx context.Context, r remote.Reference, locked string) (_ *fetched, err error) {
 	if remote.IsCommit(r.Version) {
 		locked = "" // the lock file must not replace it
 	}
+	ref := locked
+	if ref == "" {
+		if ref, err = p.chooseGitRef(ctx, r); err != nil {
+			return nil, err
+		}
+	}
 	b := &treeBuilder{options: p.options, cache: p.cache, skipSubmodules: r.SkipSubmodules, tree: remote.Tree{".": {}}}
-	commit, err := b.addCommit(ctx, ".", r.URL, cmp.Or(locked, r.Version, "HEAD"))
+	commit, err := b.addCommit(ctx, ".", r.URL, ref)
 	// Servers with git's original protocol serve no commit by its hash. The caller checks that the ref has not moved.
 	if err != nil && locked != "" && strings.Contains(err.Error(), "unadvertised object") {
 		return p.fetchTree(ctx, r, "")
