@@ -12,6 +12,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"github.com/celgate/celgate/go/cmd/celgate/internal/deployment"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/display"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/download"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/files"
@@ -80,24 +81,24 @@ func pull(command *cobra.Command, s *settings.Settings, options *download.Option
 	}
 	p := newPipeline(command, s)
 	defer p.Close()
-	discovery, err := p.Discover()
-	if err != nil {
-		return err
-	}
+	var requests []remote.Request
+	var failures []*deployment.Failure
 	log := &pullLog{command: command, progress: p.Progress}
 	for count := 1; count > 0; {
 		p.Progress.Say("looking for remote charts and bases")
-		requests := discovery.Requests(ctx, puller.Store())
+		if requests, failures, err = p.Downloads(ctx, puller.Store()); err != nil {
+			return err
+		}
 		p.Progress.Say("downloading")
 		if count, err = puller.Pull(ctx, requests, log.add); err != nil {
 			return err
 		}
 	}
 	p.Progress.End()
-	for _, failure := range discovery.Failures {
+	for _, failure := range failures {
 		warn(command, fmt.Sprintf("%s cannot be built, so it may need more downloads: %s", failure.File, strings.ReplaceAll(failure.Message(), "\n", ". ")))
 	}
-	if log.failed+len(discovery.Failures) == 0 && coversLock(command, s) {
+	if log.failed+len(failures) == 0 && coversLock(command, s) {
 		if err := puller.Prune(); err != nil {
 			return err
 		}

@@ -19,7 +19,7 @@ import (
 
 // comparePaths compares the suites among the paths, and then what check finds in them, except for the suites' objects.
 func (u *upgradeRun) comparePaths(ctx context.Context) error {
-	content, err := u.Find()
+	content, err := u.Find(ctx)
 	if err != nil {
 		return err
 	}
@@ -66,7 +66,7 @@ func plainFiles(content *pipeline.Content, used map[string]bool) (plain *deploym
 		for document, err := range source.Documents(nil) {
 			entry := deployment.NewEntry(document, err)
 			entry.Excluded = isUsed
-			entry.Followed = err == nil && content.Followed[document.Place]
+			entry.Followed = content.Followed.Has(document)
 			plain.Entries = append(plain.Entries, entry)
 			hasOwnObjects = hasOwnObjects || !isUsed
 		}
@@ -78,6 +78,9 @@ func plainFiles(content *pipeline.Content, used map[string]bool) (plain *deploym
 func (u *upgradeRun) compareBuilds(ctx context.Context, content *pipeline.Content, summary *findings.Summary) error {
 	outside := u.current
 	for d := range content.Build(ctx, u.pair.Cluster()) {
+		for i, entry := range d.Entries {
+			d.Entries[i].Followed = content.Followed.Has(entry.Document)
+		}
 		scope := newUpgradeScope(d.Name, outside.live)
 		scope.add(outside.documents...)
 		deployed, err := u.enter(ctx, scope, nil, d)
@@ -99,6 +102,7 @@ func (u *upgradeRun) compareDeployed(deployed []sides.Deployed, summary *finding
 			summary.Add(v)
 		}
 		switch {
+		case v.Entry.Failure != nil && v.Decision == cluster.Skipped:
 		case v.Entry.Failure != nil:
 			u.comparison.AddUnknown(v.Place, v.Object(), v.Message, "")
 		case v.Decision == cluster.Skipped:

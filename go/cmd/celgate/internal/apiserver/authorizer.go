@@ -28,7 +28,7 @@ func (s *Server) newAuthorizer() (authorizer.Authorizer, error) {
 	upstream := rbac.New(&rbac.RoleGetter{Lister: lists.Roles().Lister()}, &rbac.RoleBindingLister{Lister: bindings}, roles, clusterBindings)
 	s.rules = upstream
 	known := authorizer.AuthorizerFunc(func(ctx context.Context, a authorizer.Attributes) (authorizer.Decision, string, error) {
-		if slices.Contains(a.GetUser().GetGroups(), user.SystemPrivilegedGroup) {
+		if slices.Contains(a.GetUser().GetGroups(), user.SystemPrivilegedGroup) || s.session.Load().isAdministrator(a.GetUser().GetName()) {
 			return authorizer.DecisionAllow, "", nil
 		}
 		decision, reason, err := upstream.Authorize(ctx, a)

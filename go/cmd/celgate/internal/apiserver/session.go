@@ -31,6 +31,8 @@ type Session struct {
 	Answers []*Answer
 	// AssumesReferences is true if the ServiceAccount and the classes that a Pod names are taken to exist.
 	AssumesReferences bool
+	// Administrator is a user who may do anything, or "".
+	Administrator string
 	// Expected has objects such as "serviceaccounts shop/web" that a deployment is to create. They are not unknown, but absent.
 	Expected  map[string]bool
 	preparing bool
@@ -113,6 +115,11 @@ func (s *Server) Check(ctx context.Context, r *Request) (*Answer, error) {
 		session.Remove(r.Resource.GroupResource(), r.Absent)
 	}
 	return session.Send(ctx, r)
+}
+
+// isAdministrator reports whether a user is the Administrator. s may be nil.
+func (s *Session) isAdministrator(user string) bool {
+	return s != nil && user != "" && user == s.Administrator
 }
 
 // expects reports whether an object is in Expected. s may be nil.

@@ -20,6 +20,7 @@ const (
 	Encrypted       Cause = "encrypted"
 	Unreadable      Cause = "unreadable"
 	Unlisted        Cause = "unlisted"
+	Undeployed      Cause = "undeployed"
 	Unused          Cause = "unused"
 	Symlink         Cause = "symlink"
 	Other           Cause = "other"
@@ -47,6 +48,7 @@ var All = []Description{
 	{Encrypted, "SOPS has encrypted what the verdict depends on", "Pipe the decrypted file into `celgate check -`"},
 	{Unreadable, "the text cannot be read", "Correct the file, or exclude it"},
 	{Unlisted, "the surrounding kustomization, chart or snapshot is not known to deploy it", "Name the file to check it, or exclude it"},
+	{Undeployed, "no entry point of Flux or Argo CD leads there", "Add it to the `entryPoints` of a cluster, or exclude it"},
 	{Unused, "a component or library chart is not built by itself", "Check what uses it, or exclude it"},
 	{Symlink, "the symlink is broken or leads to a directory", "Name the directory to check it, or exclude the link"},
 	{Other, "the request cannot be made", "The finding says why"},

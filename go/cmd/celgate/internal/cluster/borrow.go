@@ -20,7 +20,7 @@ func (c *Cluster) NeedsDefinition(kind schema.GroupVersionKind) bool {
 	return c.borrowed[kind.GroupKind()] != nil || mayBeCustom(kind) && !c.server.Defines(kind.GroupKind()) && !misspellsBuiltIn(kind)
 }
 
-// Borrow adds the CRD of a kind that another deployment installs. The verdicts on its objects say so.
+// Borrow adds the CRD of a kind that another deployment installs. If it has BuiltFrom, verdicts state that as an assumption.
 func (c *Cluster) Borrow(kind schema.GroupKind, definition *manifests.Document) {
 	key := objectKey{definitions.String(), definition.Object.GetName()}
 	if c.borrowed[kind] == definition || c.borrowed[kind] == nil && c.server.Has(definitions, key.name) {
@@ -104,10 +104,12 @@ func (c *Cluster) noteBorrowed(v *Verdict) {
 	if definition == nil {
 		return
 	}
-	v.Assumptions = append(v.Assumptions, apiserver.Assumption{
-		Fact: "the cluster has the CRDs that the repository deploys elsewhere", Subject: fmt.Sprintf("%s (%s)", v.Kind, definition.BuiltFrom),
-		Advice: "To use others, list them under `crds` in celgate.yaml",
-	})
+	if definition.BuiltFrom != "" {
+		v.Assumptions = append(v.Assumptions, apiserver.Assumption{
+			Fact: "the cluster has the CRDs that the repository deploys elsewhere", Subject: fmt.Sprintf("%s (%s)", v.Kind, definition.BuiltFrom),
+			Advice: "To use others, list them under `crds` in celgate.yaml",
+		})
+	}
 	if v.Decision == Denied && !v.Evaluated.DeniedByPolicy && v.Hint == "" {
 		v.Hint = "The CRD is that of " + definition.Place.String()
 	}

@@ -28,6 +28,9 @@ var declaring = []string{
 	"PriorityClass", "RuntimeClass", "StorageClass", "IngressClass", "LimitRange", "ServiceCIDR",
 }
 
+// Declares reports whether Declare installs the objects of a kind, even if they are no params.
+func Declares(kind string) bool { return slices.Contains(declaring, kind) }
+
 // declaration is a checked object that is installed so that other objects see it.
 type declaration struct {
 	mapping *meta.RESTMapping
@@ -39,17 +42,12 @@ type declaration struct {
 // sent with a request and admitted. So a denied Namespace or CRD does not hide the findings on the objects that need it.
 // When such an object is sent later, it is checked against its old version.
 func (c *Cluster) Declare(ctx context.Context, d *deployment.Deployment, request Request) error {
-	return c.DeclareEach(ctx, d, func(deployment.Entry) Request { return request })
-}
-
-// DeclareEach is like Declare, for objects that are sent in different ways.
-func (c *Cluster) DeclareEach(ctx context.Context, d *deployment.Deployment, requestFor func(deployment.Entry) Request) error {
 	own := map[objectKey]bool{}
 	entries := d.OfKinds(declaring)
 	slices.SortStableFunc(entries, func(a, b deployment.Entry) int { return definitionsFirst(a.Document, b.Document) })
 	hasPolicies := false
 	for _, entry := range entries {
-		c.declare(ctx, entry.Document, requestFor(entry), own)
+		c.declare(ctx, entry.Document, request, own)
 		hasPolicies = hasPolicies || IsPolicyOrBinding(entry.Document.Object)
 	}
 	c.server.Refresh()
@@ -59,7 +57,7 @@ func (c *Cluster) DeclareEach(ctx context.Context, d *deployment.Deployment, req
 			params = append(params, c.shared.OfKinds(kinds)...)
 		}
 		for _, entry := range params {
-			c.declare(ctx, entry.Document, requestFor(entry), own)
+			c.declare(ctx, entry.Document, request, own)
 		}
 	}
 	if d.IsShared() {
@@ -162,7 +160,7 @@ func (a *attempt) followOrder(mapping *meta.RESTMapping) error {
 	if a.InFileOrder && a.isNew(objectKey{"customresourcedefinitions.apiextensions.k8s.io", mapping.Resource.GroupResource().String()}) {
 		a.assume("CustomResourceDefinitions are applied before their objects", "kubectl cannot create both in one run")
 	}
-	if mapping.Resource.Group != rbacv1.GroupName || a.User == "" {
+	if mapping.Resource.Group != rbacv1.GroupName || a.User == "" || a.IsAdministrator {
 		return nil
 	}
 	// Users may only grant permissions that they hold. Two new bindings must not authorize each other.

@@ -76,6 +76,7 @@ func (r *Reader) read(ctx context.Context, raw kubeclient.RawRequest) (kubeclien
 	}
 	session := server.Begin()
 	defer session.End()
+	r.Request.authorize(session)
 	if err := server.AssumeNamespace(r.Namespace); err != nil {
 		return notFound, nil, err
 	}

@@ -89,7 +89,7 @@ func (a *attempt) write(mapping *meta.RESTMapping, before *oldVersion, subresour
 		return err
 	}
 	client.Subresource = subresource
-	client.Absent = before.object == nil && (a.User == "" || !a.server.Complete) && a.server.CanGet(mapping.Resource)
+	client.Absent = before.object == nil && (a.User == "" || a.IsAdministrator || !a.server.Complete) && a.server.CanGet(mapping.Resource)
 	a.verdict.Operation = settings.Update
 	if before.object == nil {
 		a.verdict.Operation = settings.Create

@@ -33,6 +33,8 @@ type Request struct {
 	Pods bool
 	// Store is true if an admitted request takes effect, so that later requests see it.
 	Store bool
+	// IsAdministrator is true if the user may do anything, as with a binding to cluster-admin.
+	IsAdministrator bool
 	// InFileOrder is true if the tool does not send namespaces and CRDs first.
 	InFileOrder bool
 	Exceptions  settings.Exceptions `json:"-"`
@@ -40,6 +42,12 @@ type Request struct {
 	Inherited *secrets.Values `json:"-"`
 	// verbatim is true if a tool has encoded the object, so that no value is a placeholder.
 	verbatim bool
+}
+
+func (r *Request) authorize(session *apiserver.Session) {
+	if r.IsAdministrator {
+		session.Administrator = r.User
+	}
 }
 
 // undecidable is an error that says why there is no verdict, and what the user can do.
@@ -82,9 +90,7 @@ type attempt struct {
 func (c *Cluster) SendEntry(ctx context.Context, entry deployment.Entry, r Request) (v *Verdict, err error) {
 	switch {
 	case entry.Failure != nil:
-		v = &Verdict{Place: entry.Failure.Place, Secrets: &secrets.Values{}}
-		v.setUndecided(&undecidable{entry.Failure.Cause, entry.Failure.Message()})
-		v.Excepted = v.addExceptions(r.Exceptions.About(v.Subject()).OfCause(v.Cause))
+		v = failureVerdict(entry, r.Exceptions)
 	case entry.Excluded:
 		v = newVerdict(entry.Document)
 		v.Decision = Skipped
@@ -97,7 +103,28 @@ func (c *Cluster) SendEntry(ctx context.Context, entry deployment.Entry, r Reque
 		}
 	}
 	v.Entry = entry
+	v.Route = entry.Route
 	return v, nil
+}
+
+func failureVerdict(entry deployment.Entry, exceptions settings.Exceptions) *Verdict {
+	failure := entry.Failure
+	v := &Verdict{Place: failure.Place, Secrets: &secrets.Values{}}
+	v.setUndecided(&undecidable{failure.Cause, failure.Message()})
+	if chain := entry.Route.Chain; len(chain) > 0 && failure.What == deployment.Contents {
+		unit := chain[len(chain)-1]
+		v.APIVersion = unit.APIVersion
+		v.Kind = unit.Kind
+		v.Namespace = unit.Namespace
+		v.Name = unit.Name
+	}
+	exceptions = exceptions.About(v.Subject())
+	v.Excepted = v.addExceptions(exceptions.OfCause(v.Cause))
+	if failure.IsUnchecked {
+		v.Decision = Skipped
+		v.Excepted = v.Excepted || v.addExceptions(exceptions.OfCause(cause.NotRendered))
+	}
+	return v
 }
 
 // Skips reports whether the user does not want an entry checked.
@@ -153,6 +180,9 @@ func (c *Cluster) store(v *Verdict) error {
 		return err
 	}
 	c.oldVersions[key] = &oldVersion{deployed: true}
+	if configuresServer {
+		c.takeOver(key)
+	}
 	if configuresServer || slices.Contains(c.paramKinds(), v.Kind) {
 		c.server.Refresh()
 	}
@@ -200,6 +230,7 @@ func (c *Cluster) attempt(
 	v.session = c.server.Begin()
 	defer v.session.End()
 	v.session.Expected = c.expected
+	r.authorize(v.session)
 	a := &attempt{Cluster: c, Request: r, ctx: ctx, session: v.session, object: object, verdict: v}
 	err := send(a)
 	v.Namespace = object.GetNamespace()

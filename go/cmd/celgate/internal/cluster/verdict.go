@@ -48,6 +48,7 @@ type Verdict struct {
 	Release  string `json:"release,omitempty"`
 	Phase    string `json:"phase,omitempty"`
 	Template string `json:"template,omitempty"`
+	deployment.Route
 
 	Decision Decision `json:"decision"`
 	// Message is the server's text, or why there is no decision.
@@ -124,7 +125,7 @@ type Violation struct {
 
 // Object returns the object's kind, namespace and name, for display.
 func (v *Verdict) Object() string {
-	if v.Entry.Failure != nil {
+	if v.Entry.Failure != nil && v.Kind == "" {
 		return v.Entry.Failure.What
 	}
 	name := v.Name

@@ -7,9 +7,14 @@ import (
 )
 
 // Warnf adds a warning for the summary.
-func (c *Cluster) Warnf(format string, args ...any) {
-	if warning := fmt.Sprintf(format, args...); !slices.Contains(c.warnings, warning) {
-		c.warnings = append(c.warnings, warning)
+func (c *Cluster) Warnf(format string, args ...any) { c.Warn(fmt.Sprintf(format, args...)) }
+
+// Warn adds warnings for the summary.
+func (c *Cluster) Warn(warnings ...string) {
+	for _, warning := range warnings {
+		if !slices.Contains(c.warnings, warning) {
+			c.warnings = append(c.warnings, warning)
+		}
 	}
 }
 

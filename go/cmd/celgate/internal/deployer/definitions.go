@@ -1,6 +1,7 @@
 package deployer
 
 import (
+	"cmp"
 	"iter"
 	"maps"
 	"path/filepath"
@@ -8,7 +9,6 @@ import (
 	"slices"
 	"strings"
 	"sync"
-	"unique"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
@@ -23,6 +23,9 @@ import (
 type Definitions struct {
 	// texts are parsed only if they mention a kind that is needed, as the CRDs of one chart can have many megabytes.
 	texts func() []definitionText
+	// kinds is set by WithOwn. fallback, which may be nil, is for other kinds.
+	kinds    []schema.GroupVersionKind
+	fallback *Definitions
 
 	lock   sync.Mutex
 	byKind map[schema.GroupKind][]Definition
@@ -30,8 +33,6 @@ type Definitions struct {
 
 type definitionText struct {
 	deployment.Text
-	// shared keeps one copy of a text that many releases have.
-	shared        unique.Handle[string]
 	builtFrom, id string
 }
 
@@ -49,15 +50,35 @@ type Definition struct {
 // NewDefinitions returns the CRDs of some deployments, which it builds when the first is needed.
 func NewDefinitions(deployments iter.Seq[*deployment.Deployment]) *Definitions {
 	return &Definitions{byKind: map[schema.GroupKind][]Definition{}, texts: sync.OnceValue(func() (texts []definitionText) {
+		shared := map[string]string{} // one copy of a text that many releases have
 		for d := range deployments {
 			for _, text := range d.DefinitionTexts() {
-				shared := unique.Make(text.Content)
-				text.Content = shared.Value()
-				texts = append(texts, definitionText{text, shared, d.Name, d.ID})
+				text.Content = cmp.Or(shared[text.Content], text.Content)
+				shared[text.Content] = text.Content
+				texts = append(texts, definitionText{text, d.Name, d.ID})
 			}
 		}
 		return texts
 	})}
+}
+
+// WithOwn returns definitions in which those of one cluster take precedence. Each text needs Defines. d may be nil.
+func (d *Definitions) WithOwn(own []deployment.Text) *Definitions {
+	var texts []definitionText
+	var kinds []schema.GroupVersionKind
+	for _, text := range own {
+		texts = append(texts, definitionText{Text: text})
+		kinds = append(kinds, text.Defines...)
+	}
+	return &Definitions{byKind: map[schema.GroupKind][]Definition{}, texts: func() []definitionText { return texts }, kinds: kinds, fallback: d}
+}
+
+// Kinds returns those that the cluster of WithOwn serves once all is deployed. d may be nil.
+func (d *Definitions) Kinds() []schema.GroupVersionKind {
+	if d == nil {
+		return nil
+	}
+	return d.kinds
 }
 
 // Of returns the CRDs of a kind. d may be nil.
@@ -71,15 +92,21 @@ func (d *Definitions) Of(kind schema.GroupKind) []Definition {
 	if ok {
 		return found
 	}
-	parsed := map[unique.Handle[string]]*unstructured.Unstructured{}
+	parsed := map[string]*unstructured.Unstructured{}
 	for _, text := range d.texts() {
-		if _, ok := parsed[text.shared]; !ok {
-			parsed[text.shared] = definitionIn(text.Text, kind)
+		if text.Defines != nil && text.Defines[0].GroupKind() != kind {
+			continue
 		}
-		if object := parsed[text.shared]; object != nil {
+		if _, ok := parsed[text.Content]; !ok {
+			parsed[text.Content] = definitionIn(text.Text, kind)
+		}
+		if object := parsed[text.Content]; object != nil {
 			document := &manifests.Document{Place: text.Place, BuiltFrom: text.builtFrom, Object: object}
 			found = append(found, Definition{document, text.id, text.IsSeparate, files.Canonical(text.File)})
 		}
+	}
+	if found == nil {
+		found = d.fallback.Of(kind)
 	}
 	d.byKind[kind] = found
 	return found

@@ -9,8 +9,8 @@ import (
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/deployment"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/display"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/kustomize"
-	"github.com/celgate/celgate/go/cmd/celgate/internal/manifests"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/repository"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/settings"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/worker"
@@ -21,7 +21,7 @@ type Deployer interface {
 	// Name is the value of Deployment.Deployer.
 	Name() string
 	// Find claims the tool's files in the repository, and returns plans to build them.
-	Find(*Workspace) []deployment.Plan
+	Find(context.Context, *Workspace) []deployment.Plan
 	// Deploy sends the objects of a deployment. It must report a verdict for each entry.
 	Deploy(context.Context, *deployment.Deployment, *Target) error
 }
@@ -50,8 +50,17 @@ type Workspace struct {
 	// Existing is true for directories with existing objects, such as policies. Their files count even if no
 	// kustomization lists them, and what controllers would deploy for them does not.
 	Existing bool
-	// Followed has the objects in plain files for which Entry.Followed holds.
-	Followed map[manifests.Place]bool
+	// Releases are those that Helm's deployer gets. It is nil until the charts are claimed.
+	Releases []settings.Chart
+	// Clusters has the entry points of Flux and Argo CD, and Followed the objects for which Entry.Followed holds.
+	Clusters []settings.ManagedCluster
+	Followed deployment.Followed
+
+	Progress *display.Progress
+	// OpenCluster returns a cluster with the existing objects, which the caller must close.
+	OpenCluster func(context.Context) (*cluster.Cluster, error)
+	// Memo has what each deployer keeps, by its name, for the later workspaces of a run.
+	Memo map[string]any
 
 	kustomizations *kustomize.Set
 }
@@ -73,6 +82,8 @@ type Target struct {
 	Definitions *Definitions
 	// Report gets each verdict while the cluster has the deployment's objects.
 	Report func(*cluster.Verdict) error
+	// MayCopy is true if Report does not need the cluster, so that a deployer may use OnCopy.
+	MayCopy bool
 }
 
 // Deploys reports whether the objects are created or updated. Deletions and requests to subresources are only tried, each on its own object.

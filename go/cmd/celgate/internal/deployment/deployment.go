@@ -1,5 +1,5 @@
-// Package deployment describes what one tool deploys as a unit: a set of files, an overlay, a release, or all that Flux
-// applies to a cluster.
+// Package deployment describes what one tool deploys as a unit: a set of files, an overlay, a release, or all that Flux or
+// Argo CD apply to a cluster.
 package deployment
 
 import (
@@ -41,8 +41,7 @@ func (d *Deployment) IsShared() bool { return d.Name == "" }
 type Entry struct {
 	Document *manifests.Document
 	Failure  *Failure
-	// Part tells apart the builds of a deployment that has several.
-	Part int
+	Route    Route
 	// Excluded is true if the user has excluded the object's file. A kustomization reads that file regardless.
 	Excluded bool
 	// Followed is true if the object makes a controller deploy others, and these are checked, too.
@@ -52,7 +51,7 @@ type Entry struct {
 // Failure is a document that cannot be read, or a kustomization or chart that gives no objects.
 type Failure struct {
 	manifests.Place
-	// What is "document", "kustomization" or "chart".
+	// What is "document", "kustomization", "chart" or Contents.
 	What  string
 	Cause cause.Cause
 	Text  string
@@ -60,6 +59,8 @@ type Failure struct {
 	Needs string
 	// Downloads are what `celgate pull` has to get for it.
 	Downloads []remote.Request
+	// IsUnchecked is true if it is no finding, and fails only with --strict.
+	IsUnchecked bool
 }
 
 func (f *Failure) Error() string { return f.Place.String() + ": " + f.Message() }
@@ -69,7 +70,7 @@ func (f *Failure) Message() string {
 	if f.Needs == "" {
 		return f.Text
 	}
-	if f.What == "document" { // a file that the settings name
+	if f.What == "document" || f.What == Contents {
 		return f.Text + "\nUse " + f.Needs
 	}
 	return f.Text + "\nUse " + f.Needs + ", or exclude the " + f.What

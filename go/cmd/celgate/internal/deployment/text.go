@@ -4,6 +4,8 @@ import (
 	"encoding/json"
 	"strings"
 
+	"k8s.io/apimachinery/pkg/runtime/schema"
+
 	"github.com/celgate/celgate/go/cmd/celgate/internal/manifests"
 )
 
@@ -16,6 +18,8 @@ type Text struct {
 	Content string
 	// IsSeparate is true for the files in a chart's crds/, which are not part of its release.
 	IsSeparate bool
+	// Defines is nil unless the content is known to be the JSON of a CRD that serves these kinds.
+	Defines []schema.GroupVersionKind
 }
 
 // All yields the objects and failures.

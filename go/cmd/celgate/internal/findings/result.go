@@ -32,10 +32,28 @@ func Result(v *cluster.Verdict, s *settings.Settings) report.Result {
 	if r.Level != report.OK && v.Release != "" {
 		r.Text += "\n" + releaseLine(v)
 	}
+	if r.Level != report.OK && len(v.Chain) > 0 {
+		r.Text += "\n" + chainLine(v)
+	}
 	if r.Level != report.OK && !s.Verbose {
 		r.Group = groupOf(v, s.All)
 	}
 	return r
+}
+
+// chainLine ends with the file of the last unit, whose values or patches may be the cause.
+func chainLine(v *cluster.Verdict) string {
+	line := "Via: " + v.Cluster
+	for _, unit := range v.Chain {
+		line += " > " + unit.String()
+	}
+	if last := v.Chain[len(v.Chain)-1]; last.Place != v.Place {
+		line += " (" + last.Place.String() + ")"
+	}
+	if v.Destination != "" {
+		line += ", to the cluster " + v.Destination
+	}
+	return line
 }
 
 // releaseLine names the template only if the finding's file is another.

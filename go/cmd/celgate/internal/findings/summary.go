@@ -11,8 +11,8 @@ import (
 	v1 "k8s.io/api/admissionregistration/v1"
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/apiserver"
-	"github.com/celgate/celgate/go/cmd/celgate/internal/cause"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/deployment"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/display"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/files"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/manifests"
@@ -52,6 +52,8 @@ type Summary struct {
 	Warnings    []string `json:"warnings,omitempty"`
 	Assumptions []string `json:"assumptions,omitempty"`
 	apiserver.VersionInfo
+	// Clusters has the entry points of Flux and Argo CD.
+	Clusters []settings.ManagedCluster `json:"-"`
 
 	settings *settings.Settings
 	used     map[*settings.Exception]bool
@@ -111,7 +113,9 @@ func (s *Summary) Add(v *cluster.Verdict) {
 	s.addUnchecked(v)
 	s.policies.addVerdict(v)
 	if v.Decision == cluster.Skipped {
-		s.SkippedKinds.add(v.Kind + " of " + v.APIVersion)
+		if v.Entry.Failure == nil {
+			s.SkippedKinds.add(v.Kind + " of " + v.APIVersion)
+		}
 		return
 	}
 	admitted := v.Decision == cluster.Admitted
@@ -202,7 +206,7 @@ func (s *Summary) Finish(account repository.Account, otherSkipped []repository.S
 	for _, fact := range s.facts {
 		s.Assumptions = append(s.Assumptions, s.assumptionText(fact))
 	}
-	hasUnseenObjects := slices.ContainsFunc(s.Unchecked, func(u *Unchecked) bool { return u.Cause == cause.NotRendered })
+	hasUnseenObjects := slices.ContainsFunc(s.Unchecked, func(u *Unchecked) bool { return u.What == deployment.Contents })
 	s.Warnings = appendNew(s.Warnings, s.policies.warnings(hasUnseenObjects)...)
 	s.Warnings = appendNew(s.Warnings, account.Warnings...)
 	s.warnAboutObjects(account)

@@ -30,6 +30,9 @@ func (s *Summary) Notes() string {
 	for _, line := range s.UncheckedLines() {
 		fmt.Fprintf(&notes, "%s%s.\n", notChecked, display.Printable(line))
 	}
+	for _, line := range s.reasonLines() {
+		fmt.Fprintf(&notes, "  %s\n", display.Printable(line))
+	}
 	if s.settings.Verbose {
 		s.writeDetails(&notes)
 	}
@@ -122,6 +125,7 @@ var skippedNouns = map[repository.Reason][2]string{
 	repository.Excluded:        {"excluded path", "excluded paths"},
 	repository.Unlisted:        {"unlisted file", "unlisted files"},
 	repository.NotATemplate:    {"manifest beside a chart", "manifests beside charts"},
+	repository.Undeployed:      {"undeployed file", "undeployed files"},
 	repository.Unused:          {"unused component or library chart", "unused components or library charts"},
 	repository.NotBuilt:        {"unbuilt file", "unbuilt files"},
 	repository.BrokenLink:      {"broken symlink", "broken symlinks"},

@@ -1,13 +1,16 @@
 package findings
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
+	"strings"
 
 	"k8s.io/client-go/tools/cache"
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/cause"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/deployment"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/display"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/manifests"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/report"
@@ -20,12 +23,15 @@ type Unchecked struct {
 	manifests.Place
 	Cause cause.Cause `json:"cause"`
 	// What is "object", "pod", "document", "path", "kustomization" or "chart", or "contents" for what an object deploys.
-	What       string   `json:"what"`
-	BuiltFrom  string   `json:"builtFrom,omitempty"`
-	APIVersion string   `json:"apiVersion,omitempty"`
-	Kind       string   `json:"kind,omitempty"`
-	Namespace  string   `json:"namespace,omitempty"`
-	Name       string   `json:"name,omitempty"`
+	What       string `json:"what"`
+	BuiltFrom  string `json:"builtFrom,omitempty"`
+	APIVersion string `json:"apiVersion,omitempty"`
+	Kind       string `json:"kind,omitempty"`
+	Namespace  string `json:"namespace,omitempty"`
+	Name       string `json:"name,omitempty"`
+	deployment.Route
+	// Message says more about the cause, or is "".
+	Message    string   `json:"message,omitempty"`
 	Exceptions []string `json:"exceptions,omitempty"`
 	Excepted   bool     `json:"excepted,omitempty"`
 
@@ -33,37 +39,33 @@ type Unchecked struct {
 	failsAnyway bool
 }
 
-// deploying are the kinds whose objects make a controller deploy manifests. Admitting one says nothing about those.
-var deploying = []string{
-	"HelmRelease.helm.toolkit.fluxcd.io", "Kustomization.kustomize.toolkit.fluxcd.io", "HelmRelease.helm.fluxcd.io",
-	"ResourceSet.fluxcd.controlplane.io", "FluxInstance.fluxcd.controlplane.io",
-	"Application.argoproj.io", "ApplicationSet.argoproj.io",
-	"HelmChart.helm.cattle.io", "GitRepo.fleet.cattle.io", "Release.helm.crossplane.io",
-	"App.kappctrl.k14s.io", "PackageInstall.packaging.carvel.dev", "RootSync.configsync.gke.io", "RepoSync.configsync.gke.io",
-}
-
 // addUnchecked records what a verdict leaves open.
 func (s *Summary) addUnchecked(v *cluster.Verdict) {
 	about := func(what string, why cause.Cause) *Unchecked {
 		return &Unchecked{
 			Place: v.Place, Cause: why, What: what, BuiltFrom: v.BuiltFrom, APIVersion: v.APIVersion, Kind: v.Kind, Namespace: v.Namespace, Name: v.Name,
+			Route: v.Route,
 		}
 	}
 	if v.Cause != "" {
 		u := about("object", v.Cause)
+		exceptions := v.Applied.OfCause(u.Cause)
 		if v.Entry.Failure != nil {
 			u.What = v.Entry.Failure.What
+			u.Message = v.Secrets.Hide(v.Entry.Failure.Text)
+			exceptions = v.Applied
 		}
 		u.failsAnyway = v.Decision == cluster.Undecided && !v.Excepted
-		s.record(u, v.Applied)
+		s.record(u, exceptions)
 	}
 	if v.Pod != nil && v.Pod.Cause != "" {
 		u := about("pod", v.Pod.Cause)
 		u.failsAnyway = s.settings.Pods
-		s.record(u, v.Pod.Applied)
+		s.record(u, v.Pod.Applied.OfCause(u.Cause))
 	}
-	if !v.Entry.Followed && !v.Entry.Excluded && (v.Release == "" || v.Operation != settings.Delete) && slices.Contains(deploying, v.GroupVersionKind().GroupKind().String()) {
-		s.record(about("contents", cause.NotRendered), s.settings.Exceptions.About(v.Subject()))
+	if !v.Entry.Followed && !v.Entry.Excluded && (v.Release == "" || v.Operation != settings.Delete) && v.Entry.Failure == nil &&
+		deployment.IsUnit(v.GroupVersionKind().GroupKind()) {
+		s.record(about(deployment.Contents, cause.NotRendered), s.settings.Exceptions.About(v.Subject()).OfCause(cause.NotRendered))
 	}
 }
 
@@ -71,12 +73,11 @@ func (s *Summary) addUnchecked(v *cluster.Verdict) {
 func (s *Summary) addSkipped(skipped repository.SkippedFile) {
 	u := &Unchecked{Place: manifests.Place{File: skipped.File}, Cause: skipped.Reason.Cause(), What: "path"}
 	if u.Cause != "" {
-		s.record(u, s.settings.Exceptions.About(settings.Subject{File: u.File}))
+		s.record(u, s.settings.Exceptions.About(settings.Subject{File: u.File}).OfCause(u.Cause))
 	}
 }
 
 func (s *Summary) record(u *Unchecked, exceptions settings.Exceptions) {
-	exceptions = exceptions.OfCause(u.Cause)
 	s.markUsed(exceptions)
 	u.Exceptions = exceptions.Reasons()
 	u.Excepted = len(exceptions) > 0
@@ -95,7 +96,7 @@ func (u *Unchecked) title() string {
 		return object
 	case "pod":
 		return "the Pod of " + object
-	case "contents":
+	case deployment.Contents:
 		return "what " + object + " deploys"
 	}
 	return u.What
@@ -107,7 +108,7 @@ func (s *Summary) StrictResults() (results []report.Result) {
 		d := describe(u.Cause)
 		result := report.Result{
 			Place: u.Place, Level: report.Error, Title: u.title(), Outcome: "not checked", Rule: string(u.Cause), RuleDescription: "Not checked: " + d.Text,
-			Text: fmt.Sprintf("%s. %s, or add an exception with `cause: %s`", d.Text, d.Advice, u.Cause),
+			Text: fmt.Sprintf("%s. %s, or add an exception with `cause: %s`", cmp.Or(u.Message, d.Text), d.Advice, u.Cause),
 		}
 		if !s.settings.Verbose {
 			result.Group = string(u.Cause)
@@ -165,12 +166,37 @@ func (s *Summary) uncheckedLine(group []*Unchecked, d cause.Description) string 
 	switch group[0].What {
 	case "pod":
 		what = "the Pods of " + display.Count(len(group), "workload", "workloads")
-	case "contents":
+	case deployment.Contents:
 		what = "what " + display.Count(len(group), "object deploys", "objects deploy")
 	}
 	line := fmt.Sprintf("%s, as %s: %s", what, d.Text, display.FirstNames(names, limit))
 	if excepted > 0 {
 		line += fmt.Sprintf(" (%d excepted)", excepted)
 	}
+	if group[0].What == deployment.Contents && d.Cause == cause.NeedsDownload {
+		line += ". " + d.Advice
+	}
 	return line
+}
+
+// maxReasons is the number of lines of reasonLines without --verbose.
+const maxReasons = 10
+
+// reasonLines names the units that are not checked, with one line for each reason.
+func (s *Summary) reasonLines() (lines []string) {
+	var reasons []string
+	units := map[string][]string{}
+	for _, u := range s.Unchecked {
+		if u.Message != "" && !u.failsAnyway && u.What == deployment.Contents && (s.settings.Verbose || !u.Excepted && u.Cause != cause.NeedsDownload) {
+			reasons = appendNew(reasons, u.Message)
+			units[u.Message] = appendNew(units[u.Message], fmt.Sprintf("%s %s (%s)", u.Kind, cache.NewObjectName(u.Namespace, u.Name), u.Place))
+		}
+	}
+	for i, reason := range reasons {
+		if i == maxReasons && !s.settings.Verbose {
+			return append(lines, fmt.Sprintf("and %d more, which --verbose lists", len(reasons)-i))
+		}
+		lines = append(lines, display.FirstNames(units[reason], 2)+": "+strings.ReplaceAll(reason, "\n", ". "))
+	}
+	return lines
 }

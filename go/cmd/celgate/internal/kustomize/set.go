@@ -26,8 +26,6 @@ type Set struct {
 	listed map[string]bool
 	// reserved are the directories that a deployer builds, and reached are those with all their bases.
 	reserved, reached map[string]bool
-	// overlays are the kustomizations that are still to be taken. It is nil until they are determined.
-	overlays []*Kustomization
 }
 
 // Find reads the kustomizations among the unclaimed files, and claims the files that they list.
@@ -128,10 +126,19 @@ func (s *Set) visit(path string, seen map[string]bool, do func(path string)) {
 	}
 }
 
-// AnyResource reports whether a condition holds for a file that a kustomization or one of its bases lists.
-func (s *Set) AnyResource(k *Kustomization, holds func(path string) bool) (found bool) {
-	s.visit(k.Path, map[string]bool{}, func(path string) { found = found || s.byPath[path] == nil && holds(path) })
-	return found
+// FilesOf returns the canonical paths of the files that a kustomization and its bases list.
+func (s *Set) FilesOf(k *Kustomization) (paths []string) {
+	s.visit(k.Path, map[string]bool{}, func(path string) {
+		if s.byPath[path] == nil {
+			paths = append(paths, path)
+		}
+	})
+	return paths
+}
+
+// Unlisted returns the kustomizations that no other one lists, without components.
+func (s *Set) Unlisted() []*Kustomization {
+	return slices.DeleteFunc(slices.Clone(s.All), func(k *Kustomization) bool { return k.IsComponent || s.listed[k.Path] })
 }
 
 // Reserve says that the caller builds a canonical directory, which is then no overlay. It must precede TakeOverlays.
@@ -140,25 +147,8 @@ func (s *Set) Reserve(dir string) {
 	s.visit(dir, s.reached, func(string) {})
 }
 
-// TakeOverlays returns the wanted overlays, unless another caller has taken them. An overlay is a kustomization that
-// nothing else builds, or that the user has named.
-func (s *Set) TakeOverlays(wanted func(*Kustomization) bool) (taken []*Kustomization) {
-	if s.overlays == nil {
-		s.findOverlays()
-	}
-	rest := []*Kustomization{}
-	for _, k := range s.overlays {
-		if wanted(k) {
-			taken = append(taken, k)
-		} else {
-			rest = append(rest, k)
-		}
-	}
-	s.overlays = rest
-	return taken
-}
-
-func (s *Set) findOverlays() {
+// TakeOverlays returns the kustomizations that nothing else builds, or that the user has named.
+func (s *Set) TakeOverlays() (overlays []*Kustomization) {
 	for _, k := range s.All {
 		switch {
 		case s.reserved[k.Path]:
@@ -166,17 +156,18 @@ func (s *Set) findOverlays() {
 			s.repository.Claim(k.File, repository.Unused)
 			s.Reserve(k.Path)
 		case !k.IsComponent && (s.repository.IsNamed(k.Path) || !s.listed[k.Path]):
-			s.overlays = append(s.overlays, k)
+			overlays = append(overlays, k)
 			s.Reserve(k.Path)
 		}
 	}
 	// Only cycles are left. One kustomization of each is built, and fails.
 	for _, k := range s.All {
 		if !s.reached[k.Path] {
-			s.overlays = append(s.overlays, k)
+			overlays = append(overlays, k)
 			s.Reserve(k.Path)
 		}
 	}
+	return overlays
 }
 
 // ClaimUnlisted claims the manifests below kustomizations that none lists. Nothing deploys them.

@@ -4,6 +4,7 @@ package parallel
 import (
 	"context"
 	"iter"
+	"runtime"
 	"sync"
 )
 
@@ -45,3 +46,9 @@ func Map[In, Out any](ctx context.Context, inputs iter.Seq[In], width int, do fu
 		}
 	}
 }
+
+// maxWidth bounds the builds and the clusters that run at once. Each takes some 100 MB.
+const maxWidth = 8
+
+// Width returns how many builds or clusters run at once.
+func Width() int { return min(runtime.GOMAXPROCS(0), maxWidth) }

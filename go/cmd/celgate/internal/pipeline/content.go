@@ -17,7 +17,6 @@ import (
 	"github.com/celgate/celgate/go/cmd/celgate/internal/display"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/files"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/kubeversion"
-	"github.com/celgate/celgate/go/cmd/celgate/internal/manifests"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/parallel"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/repository"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/settings"
@@ -32,26 +31,34 @@ type Content struct {
 	plans []deployment.Plan
 }
 
-// Find returns the content of the paths of the settings. It builds nothing.
-func (p *Pipeline) Find() (*Content, error) { return p.find(deployer.Listing) }
+// Find returns the content of the paths of the settings.
+func (p *Pipeline) Find(ctx context.Context) (*Content, error) { return p.find(ctx, deployer.Listing) }
 
-func (p *Pipeline) find(goal deployer.Goal) (*Content, error) {
+func (p *Pipeline) find(ctx context.Context, goal deployer.Goal) (*Content, error) {
 	s := p.Settings
 	r, err := repository.Scan(s.Files, s.Paths, repository.Options{Exclude: s.Exclude, NoIgnore: s.NoIgnore, Markers: markers})
 	if err != nil {
 		return nil, err
 	}
 	claimOwnFiles(s, r)
-	return p.plan(&deployer.Workspace{Settings: s, Repository: r, Goal: goal, Upgraded: map[string]bool{}}), nil
+	return p.plan(ctx, &deployer.Workspace{Settings: s, Repository: r, Goal: goal, Upgraded: map[string]bool{}}), nil
+}
+
+// equip gives a workspace what all of a run share.
+func (p *Pipeline) equip(w *deployer.Workspace) {
+	w.Workers = p.workers
+	w.Progress = p.Progress
+	w.Memo = p.memo
+	w.OpenCluster = p.openCluster
+	w.Followed = deployment.Followed{}
 }
 
 // plan lets the deployers claim their files.
-func (p *Pipeline) plan(w *deployer.Workspace) *Content {
-	w.Workers = p.workers
-	w.Followed = map[manifests.Place]bool{}
+func (p *Pipeline) plan(ctx context.Context, w *deployer.Workspace) *Content {
+	p.equip(w)
 	content := &Content{Workspace: w}
 	for _, d := range deployers {
-		content.plans = append(d.Find(w), content.plans...) // overlays come first in the output
+		content.plans = append(d.Find(ctx, w), content.plans...) // overlays come first in the output
 	}
 	sources := w.Repository.Sources(w.Settings.Variables)
 	for i := range sources {
@@ -115,7 +122,7 @@ func (c *Content) build(ctx context.Context, namespace string, kinds func() []sc
 	server := serverFor(namespace, kinds)
 	build := func(ctx context.Context, plan deployment.Plan) []*deployment.Deployment { return plan(ctx, server) }
 	return func(yield func(*deployment.Deployment) bool) {
-		for built := range parallel.Map(ctx, slices.Values(c.plans), width(), build) {
+		for built := range parallel.Map(ctx, slices.Values(c.plans), parallel.Width(), build) {
 			for _, d := range built {
 				if !yield(d) {
 					return

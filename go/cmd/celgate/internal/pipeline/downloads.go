@@ -22,25 +22,41 @@ import (
 	"github.com/celgate/celgate/go/cmd/celgate/internal/worker"
 )
 
-// Discovery finds what a repository needs to download, by building it. A deployer takes part by setting Failure.Downloads.
-type Discovery struct {
-	// Failures are those of builds and charts that no download mends. They may hide references.
-	Failures []*deployment.Failure
-
-	pipeline *Pipeline
-	// settings are those that the plans read, one for each workspace.
-	settings []*settings.Settings
-	// plans are the builds that may still lack something, and urls the files that the settings name.
+// discovery has the plans of everything that may need a download.
+type discovery struct {
+	*Pipeline
 	plans []deployment.Plan
-	urls  []remote.Request
+	// urls are the files that the settings name.
+	urls []remote.Request
 }
 
-// Discover reads the checked paths, and those of existing objects and CRDs.
-func (p *Pipeline) Discover() (*Discovery, error) {
+// Downloads finds what a store lacks for the repository, by building it. A deployer takes part by setting Failure.Downloads.
+// Downloads can refer to others, so the caller repeats the call until no request is new. The failures are those that no
+// download mends. They may hide references.
+func (p *Pipeline) Downloads(ctx context.Context, store remote.Store) (requests []remote.Request, failures []*deployment.Failure, err error) {
+	p.Settings.Downloads = store
+	d, err := p.discover(ctx)
+	if err != nil {
+		return nil, nil, err
+	}
+	requests = d.urls
+	for found := range parallel.Map(ctx, slices.Values(d.plans), parallel.Width(), failuresOf) {
+		for _, failure := range found {
+			requests = append(requests, failure.Downloads...)
+			if len(failure.Downloads) == 0 && failure.Cause != cause.Unreadable && !failure.IsUnchecked {
+				failures = append(failures, failure)
+			}
+		}
+	}
+	return requests, failures, nil
+}
+
+// discover reads the checked paths, and those of existing objects and CRDs.
+func (p *Pipeline) discover(ctx context.Context) (*discovery, error) {
 	s := p.Settings
 	kubeversion.Describe(s.KubernetesText)
-	d := &Discovery{pipeline: p}
-	if err := d.addPaths(s, s.Paths, false); err != nil {
+	d := &discovery{Pipeline: p}
+	if err := d.addPaths(ctx, s, s.Paths, false); err != nil {
 		return nil, err
 	}
 	for _, release := range helm.OldRemoteReleases(s) {
@@ -64,26 +80,26 @@ func (p *Pipeline) Discover() (*Discovery, error) {
 		wider := new(*s)
 		wider.Exclude = nil
 		wider.Files = s.Files.WithReference(path)
-		if err := d.addPaths(wider, []string{path}, true); err != nil {
+		if err := d.addPaths(ctx, wider, []string{path}, true); err != nil {
 			return nil, err
 		}
 	}
 	return d, nil
 }
 
-func (d *Discovery) addPaths(s *settings.Settings, paths []string, existing bool) error {
+func (d *discovery) addPaths(ctx context.Context, s *settings.Settings, paths []string, existing bool) error {
 	r, err := repository.Scan(s.Files, paths, repository.Options{Exclude: s.Exclude, NoIgnore: s.NoIgnore, Markers: markers})
 	if err != nil {
 		return err
 	}
-	d.settings = append(d.settings, s)
-	w := &deployer.Workspace{Settings: s, Repository: r, Workers: d.pipeline.workers, Existing: existing, Followed: map[manifests.Place]bool{}}
+	w := &deployer.Workspace{Settings: s, Repository: r, Existing: existing, Goal: deployer.Deploying}
+	d.equip(w)
 	for _, release := range helm.Releases(w) {
 		d.addChart(s, release)
 	}
 	for _, other := range deployers {
 		if other.Name() != helm.Name {
-			d.plans = append(d.plans, other.Find(w)...)
+			d.plans = append(d.plans, other.Find(ctx, w)...)
 		}
 	}
 	return nil
@@ -101,10 +117,10 @@ var loadTask = worker.Register("loading the chart", func(_ context.Context, sour
 })
 
 // addChart adds a plan that loads a chart, without rendering it.
-func (d *Discovery) addChart(s *settings.Settings, release settings.Chart) {
+func (d *discovery) addChart(s *settings.Settings, release settings.Chart) {
 	d.plans = append(d.plans, func(ctx context.Context, _ deployment.Server) []*deployment.Deployment {
 		failure := &deployment.Failure{Place: cmp.Or(manifests.Place{File: release.Path}, release.Place), What: "chart"}
-		switch missing, err := loadTask.Run(ctx, d.pipeline.workers, new(s.ChartSource(release))); {
+		switch missing, err := loadTask.Run(ctx, d.workers, new(s.ChartSource(release))); {
 		case err != nil:
 			failure.Text = err.Error()
 		case len(missing.Requests) == 0:
@@ -116,43 +132,14 @@ func (d *Discovery) addChart(s *settings.Settings, release settings.Chart) {
 	})
 }
 
-// attempt is the result of a plan.
-type attempt struct {
-	plan     deployment.Plan
-	requests []remote.Request
-	failures []*deployment.Failure
-}
-
-// Requests returns what the builds ask for, given a store. Downloads can refer to others, so the caller repeats the call
-// until no request is new.
-func (d *Discovery) Requests(ctx context.Context, store remote.Store) []remote.Request {
-	for _, s := range d.settings {
-		s.Downloads = store
-	}
-	requests := slices.Clone(d.urls)
-	var unfinished []deployment.Plan
-	for a := range parallel.Map(ctx, slices.Values(d.plans), width(), tryPlan) {
-		if len(a.requests) == 0 {
-			d.Failures = append(d.Failures, a.failures...)
-			continue
-		}
-		requests = append(requests, a.requests...)
-		unfinished = append(unfinished, a.plan)
-	}
-	d.plans = unfinished
-	return requests
-}
-
-func tryPlan(ctx context.Context, plan deployment.Plan) attempt {
-	a := attempt{plan: plan}
+func failuresOf(ctx context.Context, plan deployment.Plan) (failures []*deployment.Failure) {
 	server := deployment.Server{Version: kubeversion.Current().String(), Namespace: "default", Kinds: func() []schema.GroupVersionKind { return nil }}
 	for _, built := range plan(ctx, server) {
 		for _, entry := range built.Entries {
-			if entry.Failure != nil && entry.Failure.Cause != cause.Unreadable {
-				a.requests = append(a.requests, entry.Failure.Downloads...)
-				a.failures = append(a.failures, entry.Failure)
+			if entry.Failure != nil {
+				failures = append(failures, entry.Failure)
 			}
 		}
 	}
-	return a
+	return failures
 }

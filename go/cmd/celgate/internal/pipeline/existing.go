@@ -75,6 +75,19 @@ func (p *Pipeline) readExisting(ctx context.Context, s *settings.Settings, upgra
 	return e, nil
 }
 
+// openCluster returns a cluster with the existing objects that builds may read.
+func (p *Pipeline) openCluster(ctx context.Context) (*cluster.Cluster, error) {
+	s := *p.Settings
+	s.Old = nil
+	e, err := p.readExisting(ctx, &s, nil)
+	if err != nil {
+		return nil, err
+	}
+	e.PoliciesOnly = true
+	e.Stored = true
+	return cluster.New(ctx, e.Description)
+}
+
 func (e *Existing) warn(warning string) {
 	if warning != "" {
 		e.Warnings = append(e.Warnings, warning)
@@ -180,7 +193,7 @@ func (r *existingReader) buildPath(ctx context.Context, path string, w *deployer
 	if err != nil {
 		return nil, err
 	}
-	content := r.plan(w)
+	content := r.plan(ctx, w)
 	return slices.AppendSeq([]*deployment.Deployment{content.Plain}, content.build(ctx, r.DefaultNamespace(), r.kinds)), nil
 }
 

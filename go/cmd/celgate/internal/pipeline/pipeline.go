@@ -7,44 +7,43 @@ package pipeline
 
 import (
 	"context"
-	"runtime"
 	"slices"
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/apiserver"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/deployer"
-	"github.com/celgate/celgate/go/cmd/celgate/internal/deployer/flux"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/deployer/gitops"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/deployer/helm"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/deployer/kubectl"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/deployment"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/display"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/findings"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/kustomize"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/parallel"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/settings"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/worker"
 )
 
 // deployers claim the files of a repository in this order. kubectl takes what is left. Add a new deployer here.
-var deployers = []deployer.Deployer{helm.Deployer{}, flux.Deployer{}, kubectl.Deployer{}}
+var deployers = []deployer.Deployer{gitops.Deployer{Controllers: controllers}, helm.Deployer{}, kubectl.Deployer{}}
+
+// controllers follow the objects that deploy others.
+var controllers = []gitops.Controller{}
 
 // markers are the files that describe their directory to a deployer.
 var markers = append([]string{helm.ChartFile}, kustomize.FileNames...)
-
-// maxWidth bounds the builds and the clusters that run at once. Each takes some 100 MB.
-const maxWidth = 8
-
-func width() int { return min(runtime.GOMAXPROCS(0), maxWidth) }
 
 // Pipeline has what all stages of a run share. It must be closed.
 type Pipeline struct {
 	Settings *settings.Settings
 	Progress *display.Progress
 	workers  *worker.Pool
+	memo     map[string]any
 }
 
 // New returns the pipeline for resolved settings.
 func New(s *settings.Settings, progress *display.Progress) *Pipeline {
-	return &Pipeline{Settings: s, Progress: progress, workers: worker.NewPool(width(), s.Workers)}
+	return &Pipeline{Settings: s, Progress: progress, workers: worker.NewPool(parallel.Width(), s.Workers), memo: map[string]any{}}
 }
 
 // Close ends the workers, and clears the line of progress.
@@ -71,7 +70,7 @@ func (p *Pipeline) Check(ctx context.Context, observer Observer) (*findings.Summ
 	if !p.Settings.Request.AsDeployed || p.Settings.Request.DryRun { // no tool would send these requests
 		goal = deployer.Listing
 	}
-	content, err := p.find(goal)
+	content, err := p.find(ctx, goal)
 	if err != nil {
 		return nil, err
 	}
@@ -98,6 +97,7 @@ func (p *Pipeline) Check(ctx context.Context, observer Observer) (*findings.Summ
 	}
 	p.Progress.End()
 	r.summary.Finish(content.Repository.Account(), existing.Skipped)
+	r.summary.Clusters = content.Clusters
 	return r.summary, nil
 }
 

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"iter"
-	"sync"
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/apiserver"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster"
@@ -12,7 +11,6 @@ import (
 	"github.com/celgate/celgate/go/cmd/celgate/internal/deployment"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/findings"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/parallel"
-	"github.com/celgate/celgate/go/cmd/celgate/internal/policyset"
 )
 
 // run is the state of Pipeline.Check.
@@ -30,9 +28,7 @@ func (r *run) target(c *cluster.Cluster, report func(*cluster.Verdict) error) *d
 }
 
 func (r *run) report(d *deployment.Deployment, v *cluster.Verdict, server *apiserver.Server) error {
-	if d.IsShared() {
-		v.Entry.Followed = r.content.Followed[v.Place]
-	}
+	v.Entry.Followed = r.content.Followed.Has(v.Entry.Document)
 	r.summary.Add(v)
 	if err := r.Verdict(v, d.Deployer, server); err != nil {
 		return err
@@ -67,75 +63,21 @@ func (r *run) deployEach(ctx context.Context, c *cluster.Cluster, deployments it
 	return nil
 }
 
-// outcome is what has become of a deployment.
-type outcome struct {
-	deployment *deployment.Deployment
-	verdicts   []*cluster.Verdict
-	policies   *policyset.Set
-	warnings   []string
-	err        error
-}
-
 func (r *run) deployConcurrently(ctx context.Context, original *cluster.Cluster, deployments iter.Seq[*deployment.Deployment]) error {
-	clones := &clones{original: original, idle: make(chan *cluster.Cluster, width())}
-	defer clones.close()
-	deploy := func(ctx context.Context, d *deployment.Deployment) *outcome { return r.deployToClone(ctx, clones, d) }
-	for o := range parallel.Map(ctx, deployments, width(), deploy) {
-		for _, v := range o.verdicts {
-			if err := r.report(o.deployment, v, nil); err != nil {
-				return err
-			}
+	pool := &cluster.Pool{Original: original}
+	defer pool.Close()
+	type result struct {
+		*deployment.Deployment
+		*deployer.Outcome
+	}
+	deploy := func(ctx context.Context, d *deployment.Deployment) result {
+		return result{d, r.target(nil, nil).OnCopy(ctx, pool, func(target *deployer.Target) error { return Deploy(ctx, d, target) })}
+	}
+	for done := range parallel.Map(ctx, deployments, parallel.Width(), deploy) {
+		if err := done.Replay(func(v *cluster.Verdict) error { return r.report(done.Deployment, v, nil) }); err != nil {
+			return err
 		}
-		if o.err != nil {
-			return o.err
-		}
-		r.summary.EndDeployment(o.deployment.Name, o.policies, o.warnings)
+		r.summary.EndDeployment(done.Name, done.Policies, done.Warnings)
 	}
 	return nil
-}
-
-func (r *run) deployToClone(ctx context.Context, clones *clones, d *deployment.Deployment) *outcome {
-	c, err := clones.take()
-	if err != nil {
-		return &outcome{err: err}
-	}
-	defer clones.put(c)
-	rollback := c.Checkpoint()
-	defer rollback()
-	o := &outcome{deployment: d}
-	o.err = Deploy(ctx, d, r.target(c, func(v *cluster.Verdict) error {
-		v.Compact()
-		o.verdicts = append(o.verdicts, v)
-		return ctx.Err()
-	}))
-	o.policies = c.Server().Policies()
-	o.warnings = c.Warnings()
-	return o
-}
-
-// clones has copies of a cluster, which are made when all others are busy. The original stays unchanged.
-type clones struct {
-	original *cluster.Cluster
-	idle     chan *cluster.Cluster
-	// lock is held while a server starts, which touches upstream's global state.
-	lock sync.Mutex
-}
-
-func (c *clones) take() (*cluster.Cluster, error) {
-	c.lock.Lock()
-	defer c.lock.Unlock()
-	select {
-	case clone := <-c.idle:
-		return clone, nil
-	default:
-		return c.original.Clone()
-	}
-}
-
-func (c *clones) put(clone *cluster.Cluster) { c.idle <- clone }
-
-func (c *clones) close() {
-	for len(c.idle) > 0 {
-		(<-c.idle).Close()
-	}
 }

@@ -101,6 +101,16 @@ func RemoteURLs(root string) (urls []string) {
 	return urls
 }
 
+// Branches returns the current branch of a checkout and the default branch of its origin, as far as git knows them.
+func Branches(root string) (names []string) {
+	for _, ref := range []string{"HEAD", "refs/remotes/origin/HEAD"} {
+		if name, err := git(root, "symbolic-ref", "--short", ref); err == nil {
+			names = append(names, strings.TrimPrefix(strings.TrimSpace(name), "origin/"))
+		}
+	}
+	return names
+}
+
 func git(dir string, args ...string) (string, error) {
 	output, err := exec.Command("git", append([]string{"-c", "core.fsmonitor=false", "-C", dir}, args...)...).Output()
 	if exited, ok := errors.AsType[*exec.ExitError](err); ok && len(exited.Stderr) > 0 {

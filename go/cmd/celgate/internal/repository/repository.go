@@ -52,6 +52,7 @@ const (
 	Excluded        Reason = "excluded"
 	Unlisted        Reason = "not in the kustomization"
 	NotATemplate    Reason = "not a template of the chart"
+	Undeployed      Reason = "not deployed to any cluster"
 	Unused          Reason = "unused component or library chart"
 	NotBuilt        Reason = "part of something that is not built"
 	BrokenLink      Reason = "broken symlink"
@@ -65,6 +66,8 @@ func (r Reason) Cause() cause.Cause {
 	switch r {
 	case Unlisted, NotATemplate, OtherSnapshot:
 		return cause.Unlisted
+	case Undeployed:
+		return cause.Undeployed
 	case Unused:
 		return cause.Unused
 	case BrokenLink, LinkedDirectory:
@@ -92,6 +95,23 @@ func (r *Repository) Claim(file *File, reason Reason) {
 	if !file.Named {
 		r.skip(file, reason)
 	}
+}
+
+// ClaimPath is like Claim, for a canonical path.
+func (r *Repository) ClaimPath(path string, reason Reason) {
+	for _, file := range r.byPath[path] {
+		r.Claim(file, reason)
+	}
+}
+
+// Below returns the canonical paths of the files below a canonical directory.
+func (r *Repository) Below(dir string) (paths []string) {
+	for _, file := range r.entries {
+		if files.Within(dir, file.Path) {
+			paths = append(paths, file.Path)
+		}
+	}
+	return paths
 }
 
 // ClaimIfManifest is like Claim, but a file without objects is reported as such.

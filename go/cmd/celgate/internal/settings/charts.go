@@ -32,6 +32,9 @@ type Chart struct {
 	Place manifests.Place `json:"-"`
 }
 
+// IsDefault reports whether the release exists only because the repository has its chart.
+func (c Chart) IsDefault() bool { return c.Place.File == "" && len(c.Values) == 0 }
+
 // Definitions is a source of CRDs. Exactly one field is set.
 type Definitions struct {
 	// Path is a file or directory, and URL that of a file.

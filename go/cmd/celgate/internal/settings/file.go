@@ -45,6 +45,8 @@ type file struct {
 	Variables      map[string]any    `json:"variables"`
 	Charts         []Chart           `json:"charts"`
 	HelmClientSide bool              `json:"helmClientSide"`
+	Clusters       []ManagedCluster  `json:"clusters"`
+	Checkout       Checkout          `json:"checkout"`
 	CRDs           []json.RawMessage `json:"crds"`
 	Exceptions     Exceptions        `json:"exceptions"`
 
@@ -108,7 +110,8 @@ func (f *file) parse(text []byte) error {
 	if err := yamlv3.Unmarshal(text, &f.written); err != nil {
 		return err
 	}
-	return errors.Join(f.checkChoices(), f.parseVersion(), f.parseExclude(), f.parseVariables(), f.parseCharts(), f.parseDefinitions(), f.parseExceptions())
+	return errors.Join(
+		f.checkChoices(), f.parseVersion(), f.parseExclude(), f.parseVariables(), f.parseCharts(), f.parseClusters(), f.parseDefinitions(), f.parseExceptions())
 }
 
 func (f *file) has(key string) bool {

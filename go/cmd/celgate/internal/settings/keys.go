@@ -33,6 +33,8 @@ var Keys = []Key{
 	{"loadRestrictor", "", func(s *Settings, f *file) { s.Kustomize.LoadAnywhere = f.LoadRestrictor == "none" }},
 	{"variables", "", func(s *Settings, f *file) { s.Variables = f.variables }},
 	{"charts", "", func(s *Settings, f *file) { s.Charts = f.Charts }},
+	{"clusters", "", func(s *Settings, f *file) { s.Clusters = f.Clusters }},
+	{"checkout", "", func(s *Settings, f *file) { s.Checkout = f.Checkout }},
 	{"helmClientSide", "helm-client-side", func(s *Settings, f *file) { s.HelmClientSide = f.HelmClientSide }},
 	{"exceptions", "", func(s *Settings, f *file) { s.Exceptions = f.Exceptions }},
 }

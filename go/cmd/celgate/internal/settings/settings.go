@@ -36,6 +36,9 @@ type Settings struct {
 	HelmClientSide bool
 	Kustomize      Kustomize
 	Workers        worker.Limits
+	// Where Flux and Argo CD start: deployer/gitops.
+	Clusters []ManagedCluster
+	Checkout Checkout
 	// LockFile need not exist. Downloads has its entries: charts/load.go and kustomize/remote.go.
 	LockFile  string
 	Downloads remote.Store
@@ -84,6 +87,16 @@ func (s *Settings) IsSnapshot(dir string) bool {
 	}
 	inUse := files.Canonical(s.Snapshot)
 	return dir == inUse || s.IsFromFile("snapshot") && dir == filepath.Join(s.Scope, files.Relative(files.Canonical(filepath.Dir(s.File)), inUse))
+}
+
+// NameOf returns the user's name for a canonical path: as below a checked path, or else relative to the working directory.
+func (s *Settings) NameOf(path string) string {
+	for _, named := range s.Paths {
+		if dir := files.Canonical(named); files.Within(dir, path) {
+			return filepath.Join(named, files.Relative(dir, path))
+		}
+	}
+	return files.Relative(files.Canonical("."), path)
 }
 
 // IsLive reports whether a real cluster is read.

@@ -27,8 +27,9 @@ const Name = "helm"
 func (Deployer) Name() string { return Name }
 
 // Find implements deployer.Deployer.
-func (Deployer) Find(w *deployer.Workspace) (plans []deployment.Plan) {
+func (Deployer) Find(_ context.Context, w *deployer.Workspace) (plans []deployment.Plan) {
 	releases := Releases(w)
+	warnAboutUnlisted(w)
 	var old []oldChart
 	var oldRemote []settings.Chart
 	if w.Goal == deployer.Deploying && len(releases) > 0 {
@@ -51,8 +52,25 @@ func Plan(w *deployer.Workspace, configured settings.Chart) deployment.Plan {
 }
 
 // Releases claims the files of the charts, and returns their releases and the remote ones.
-func Releases(w *deployer.Workspace) (releases []settings.Chart) {
+func Releases(w *deployer.Workspace) []settings.Chart {
+	if w.Releases == nil {
+		w.Releases = append([]settings.Chart{}, findReleases(w)...)
+	}
+	return w.Releases
+}
+
+// warnAboutUnlisted is for the settings of a protected checkout, in which a chart may have another path.
+func warnAboutUnlisted(w *deployer.Workspace) {
 	var unlisted []string
+	for _, release := range filter(w.Releases, settings.Chart.IsDefault) {
+		unlisted = append(unlisted, release.Path)
+	}
+	if len(unlisted) > 0 && len(w.Settings.Charts) > 0 && w.Settings.HasNamedConfig() && !w.Existing {
+		w.Repository.Warn(fmt.Sprintf("%s does not list these charts, so they get their default values: %s", w.Settings.File, display.Names(unlisted)))
+	}
+}
+
+func findReleases(w *deployer.Workspace) (releases []settings.Chart) {
 	charts := claimCharts(w.Repository, w.Settings.Charts)
 	if !w.Existing || len(w.Upgraded) > 0 {
 		claimAccessories(w.Settings.Files, w.Repository, charts)
@@ -62,16 +80,11 @@ func Releases(w *deployer.Workspace) (releases []settings.Chart) {
 		listed := releasesOf(dir, w.Settings.Charts)
 		if len(listed) == 0 {
 			listed = []settings.Chart{{Path: dir}}
-			unlisted = append(unlisted, dir)
 		}
 		releases = append(releases, listed...)
 	}
 	if w.Existing {
 		return releases
-	}
-	// The settings may be those of a protected checkout, in which a chart has another path.
-	if len(unlisted) > 0 && len(w.Settings.Charts) > 0 && w.Settings.HasNamedConfig() {
-		w.Repository.Warn(fmt.Sprintf("%s does not list these charts, so they get their default values: %s", w.Settings.File, display.Names(unlisted)))
 	}
 	return append(releases, releasesOfOtherCharts(w)...)
 }

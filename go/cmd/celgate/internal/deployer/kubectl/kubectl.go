@@ -7,7 +7,6 @@ import (
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/deployer"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/deployment"
-	"github.com/celgate/celgate/go/cmd/celgate/internal/kustomize"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/manifests"
 )
 
@@ -23,9 +22,9 @@ const Name = "kubectl"
 func (Deployer) Name() string { return Name }
 
 // Find implements deployer.Deployer. Each overlay is a deployment.
-func (Deployer) Find(w *deployer.Workspace) (plans []deployment.Plan) {
+func (Deployer) Find(_ context.Context, w *deployer.Workspace) (plans []deployment.Plan) {
 	set := w.Kustomizations()
-	for _, overlay := range set.TakeOverlays(func(*kustomize.Kustomization) bool { return true }) {
+	for _, overlay := range set.TakeOverlays() {
 		plans = append(plans, func(ctx context.Context, _ deployment.Server) []*deployment.Deployment {
 			entries := set.Build(ctx, overlay.Path, nil).Entries(w.Settings.Variables)
 			return []*deployment.Deployment{{Name: filepath.Dir(overlay.File.Name), Deployer: Name, Entries: entries}}

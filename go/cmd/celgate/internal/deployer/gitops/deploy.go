@@ -1,0 +1,137 @@
+package gitops
+
+import (
+	"context"
+	"fmt"
+	"math"
+	"slices"
+
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+
+	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/deployer"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/deployment"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/parallel"
+)
+
+// Deploy implements deployer.Deployer.
+func (Deployer) Deploy(ctx context.Context, d *deployment.Deployment, outer *deployer.Target) error {
+	target := *outer
+	if slices.ContainsFunc(d.Entries, func(entry deployment.Entry) bool { return entry.Failure != nil }) {
+		restore := target.AllowForUnknown() // what is not built may have the namespaces of other objects
+		defer restore()
+	}
+	if err := sendEntries(ctx, d, &target); err != nil {
+		return err
+	}
+	r, ok := d.Spec.(*rollout)
+	if !ok {
+		return nil
+	}
+	target.Definitions = outer.Definitions.WithOwn(r.definitions())
+	if err := r.declare(ctx, &target); err != nil {
+		return err
+	}
+	var independent []*unit
+	for _, u := range filter(r.selected, func(u *unit) bool { return u.Deploy != nil }) {
+		// Units with one name are for different clusters.
+		if u.controller.IsLate && !r.isNeeded[u] || len(r.byKey[homeKey{u.home, u.Key}]) > 1 {
+			independent = append(independent, u)
+		} else if err := r.deploy(ctx, u, target); err != nil {
+			return err
+		}
+	}
+	return r.deployIndependent(ctx, independent, target)
+}
+
+// serverSide adapts a request to what both tools can do.
+func serverSide(r cluster.Request) cluster.Request {
+	if r.AsDeployed {
+		r.ServerSide = true
+		r.ForceConflicts = true
+	}
+	return r
+}
+
+// sendEntries sends the failures, and the objects of a deployment that was built for another goal than deploying.
+func sendEntries(ctx context.Context, d *deployment.Deployment, target *deployer.Target) error {
+	request := serverSide(target.Request)
+	if err := target.Cluster.Declare(ctx, d, request); err != nil {
+		return err
+	}
+	for _, entry := range d.Entries {
+		if err := target.Send(ctx, entry, deployer.ForHook(entry, request)); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// declare puts the namespaces, policies and the like of all units in force. The controllers retry, and apply each object again
+// and again, so it does not matter which unit comes first.
+func (r *rollout) declare(ctx context.Context, target *deployer.Target) error {
+	d := &deployment.Deployment{Name: r.name}
+	for o, u := range r.all {
+		isOrdered := u != nil && u.controller.IsLate && o.Key.Kind == "ServiceAccount" // a hook may run before it exists
+		if !AffectsOthers(o.Key.GroupKind) || o.Key.Kind == deployment.DefinitionKind || isOrdered {
+			continue
+		}
+		document := o.Document()
+		if param, _, _ := unstructured.NestedStringMap(document.Object.Object, "spec", "paramKind"); param != nil {
+			target.Borrow(schema.FromAPIVersionAndKind(param["apiVersion"], param["kind"]), document.File)
+		}
+		d.Entries = append(d.Entries, deployment.Entry{Document: document})
+	}
+	return target.Cluster.Declare(ctx, d, serverSide(target.Request))
+}
+
+func (r *rollout) deploy(ctx context.Context, u *unit, target deployer.Target) error {
+	route := r.routeOf(u)
+	report := target.Report
+	target.Report = func(v *cluster.Verdict) error {
+		v.Route = route
+		v.Assumptions = append(v.Assumptions, u.Assumptions...)
+		return report(v)
+	}
+	if err := u.Deploy(ctx, &target); err != nil {
+		return fmt.Errorf("%s: %s: %w", u.Origin.Place, u.Key, err)
+	}
+	return nil
+}
+
+// deployIndependent deploys each unit into the cluster as it is now.
+func (r *rollout) deployIndependent(ctx context.Context, units []*unit, target deployer.Target) error {
+	width := int(math.Ceil(r.share * float64(parallel.Width())))
+	if target.MayCopy && min(width, len(units)) > 1 {
+		return r.deployConcurrently(ctx, units, target, width)
+	}
+	for _, u := range units {
+		rollback := target.Cluster.Checkpoint()
+		err := r.deploy(ctx, u, target)
+		warnings := target.Cluster.Warnings()
+		rollback()
+		if err != nil {
+			return err
+		}
+		target.Cluster.Warn(warnings...)
+	}
+	return nil
+}
+
+func (r *rollout) deployConcurrently(ctx context.Context, units []*unit, target deployer.Target, width int) error {
+	pool := &cluster.Pool{Original: target.Cluster}
+	defer pool.Close()
+	deploy := func(ctx context.Context, u *unit) *deployer.Outcome {
+		return target.OnCopy(ctx, pool, func(own *deployer.Target) error { return r.deploy(ctx, u, *own) })
+	}
+	var warnings []string
+	for outcome := range parallel.Map(ctx, slices.Values(units), width, deploy) {
+		if err := outcome.Replay(target.Report); err != nil {
+			return err
+		}
+		warnings = append(warnings, outcome.Warnings...)
+	}
+	target.Cluster.Warn(warnings...)
+	return nil
+}

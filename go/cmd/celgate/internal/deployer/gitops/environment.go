@@ -1,0 +1,74 @@
+package gitops
+
+import (
+	"path/filepath"
+	"reflect"
+
+	"k8s.io/apimachinery/pkg/labels"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+
+	"github.com/celgate/celgate/go/cmd/celgate/internal/deployer"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/files"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/manifests"
+)
+
+// Environment is what one build knows about its cluster. It records the answers.
+type Environment struct {
+	*deployer.Workspace
+
+	state *state
+	// checks tell whether another state gives the same answers.
+	checks []func(*state) bool
+	// found are the directories of other repositories that the checkout has, too.
+	found []location
+}
+
+// ask answers a question, and records it.
+func ask[T any](e *Environment, question func(*state) T) T {
+	answer := question(e.state)
+	e.checks = append(e.checks, func(other *state) bool { return reflect.DeepEqual(question(other), answer) })
+	return answer
+}
+
+// Get returns an object that the cluster has or gets, or nil. Something outside the repository may still create it. The
+// values of a Secret from a real cluster look as if SOPS had encrypted them.
+func (e *Environment) Get(key Key) *manifests.Document {
+	if found := ask(e, func(s *state) *Object { return s.get(key) }); found != nil {
+		return found.Document()
+	}
+	return nil
+}
+
+// List returns the objects of a kind that the repository deploys to the cluster, if they have some labels.
+func (e *Environment) List(kind schema.GroupKind, required labels.Set) (documents []*manifests.Document) {
+	for _, found := range ask(e, func(s *state) []*Object { return s.list(kind, required) }) {
+		documents = append(documents, found.Document())
+	}
+	return documents
+}
+
+// Kinds returns the kinds that a Result.Destination serves, with the CRDs of all units so far. As these change often, the
+// build is repeated for them only if it calls depend.
+func (e *Environment) Kinds(destination string) (kinds []schema.GroupVersionKind, depend func()) {
+	question := func(s *state) []schema.GroupVersionKind { return s.kinds(destination) }
+	return question(e.state), func() { ask(e, question) }
+}
+
+// Variables returns those of the settings, with those of the cluster. They stand for values that the repository lacks.
+func (e *Environment) Variables() manifests.Variables {
+	return ask(e, func(s *state) manifests.Variables { return s.variables })
+}
+
+// Root returns the canonical root of the checkout.
+func (e *Environment) Root() string {
+	return ask(e, func(s *state) string { return s.root })
+}
+
+// IsCheckout reports whether a branch of a git repository is the checkout. The branch may be empty, or any other revision.
+// path, which may be empty, is a file or directory that the caller expects there. It helps to recognize a fork.
+func (e *Environment) IsCheckout(url, branch, path string) bool {
+	if relative := filepath.Join(".", path); relative != "." && filepath.IsLocal(relative) && files.Exists(filepath.Join(e.Root(), relative)) {
+		e.found = append(e.found, location{repositoryID(url), relative})
+	}
+	return ask(e, func(s *state) bool { return s.isCheckout(url, branch) })
+}

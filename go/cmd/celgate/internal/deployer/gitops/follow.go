@@ -1,0 +1,202 @@
+package gitops
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+
+	"github.com/celgate/celgate/go/cmd/celgate/internal/deployment"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/manifests"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/parallel"
+)
+
+// unit is an object that has a controller, in one cluster.
+type unit struct {
+	*Object
+	controller *Controller
+	// parent is nil for an object of an entry point. home is the destination that has the object.
+	parent *unit
+	home   string
+	// build is nil until the unit is built.
+	*build
+}
+
+// destination returns the cluster that the unit deploys to.
+func (u *unit) destination() string { return cmp.Or(u.Destination, u.home) }
+
+func (u *unit) link() deployment.Unit {
+	return deployment.Unit{Place: u.Origin.Place, APIVersion: u.APIVersion, Kind: u.Key.Kind, Namespace: u.Key.Namespace, Name: u.Key.Name}
+}
+
+func (u *unit) chain() []deployment.Unit {
+	if u == nil {
+		return nil
+	}
+	return append(u.parent.chain(), u.link())
+}
+
+// build is a result, with the answers that it rests on.
+type build struct {
+	*Result
+	checks []func(*state) bool
+	found  []location
+}
+
+// holdsIn is false if the build or the state is nil.
+func (b *build) holdsIn(s *state) bool {
+	return b != nil && s != nil && !slices.ContainsFunc(b.checks, func(check func(*state) bool) bool { return !check(s) })
+}
+
+// input is what a controller gets from an object.
+type input struct {
+	manifests.Place
+	json, unresolved string
+}
+
+func (o *Object) input() input { return input{o.Origin.Place, o.JSON, fmt.Sprint(o.Origin.Unresolved)} }
+
+// Limits of an entry. A Kustomization with a namePrefix may deploy ever new copies of itself.
+const (
+	maxUnits  = 5000
+	maxRounds = 100
+	maxBytes  = 1 << 30
+)
+
+// follower builds the units of an entry. As in a cluster, each is tried until nothing changes any more.
+type follower struct {
+	*finder
+	*entry
+	// latest has the builds that stand in for those that are due.
+	latest map[input]*build
+	// managed has the versions that units deploy of the entry's own objects, as after `flux bootstrap`.
+	managed map[*Object]*Object
+}
+
+// follow sets the units and states of an entry.
+func (f *finder) follow(ctx context.Context, e *entry) {
+	w := &follower{finder: f, entry: e, latest: map[input]*build{}, managed: map[*Object]*Object{}}
+	e.states = newStates()
+	e.limit = ""
+	for range maxRounds {
+		if size := w.walk(); len(e.units) > maxUnits || size > maxBytes {
+			e.limit = fmt.Sprintf("it leads to more than %d deployments or %d MiB of objects, which is the limit", maxUnits, maxBytes>>20)
+			return
+		}
+		if w.updateManaged() {
+			continue
+		}
+		outdated := filter(e.units, func(u *unit) bool { return !u.holdsIn(e.states.byDestination[u.home]) })
+		if len(outdated) == 0 {
+			return
+		}
+		w.buildNext(ctx, outdated)
+	}
+	e.limit = fmt.Sprintf("its deployments still deploy or change each other after %d rounds, which is the limit", maxRounds)
+}
+
+// walk collects the units and objects that follow from the builds so far. It returns the size of the objects.
+func (w *follower) walk() (size int) {
+	type identity struct{ home, json string }
+	seen := map[identity]bool{}
+	w.units = nil
+	addUnits := func(parent *unit, home string, objects []Object) {
+		for i := range objects {
+			o := cmp.Or(w.managed[&objects[i]], &objects[i])
+			size += len(o.JSON)
+			if c := w.controllerOf(o.Key.GroupKind); c != nil && !seen[identity{home, o.JSON}] && !w.Settings.Exclude.Match(o.Origin.File) {
+				seen[identity{home, o.JSON}] = true
+				w.units = append(w.units, &unit{Object: o, controller: c, parent: parent, home: home})
+			}
+		}
+	}
+	next := newStates()
+	next.add(w.entry, "", w.objects)
+	addUnits(nil, "", w.objects)
+	for i := 0; i < len(w.units); i++ {
+		u := w.units[i]
+		u.build = cmp.Or(w.cached(u), w.latest[u.input()])
+		if u.build == nil {
+			continue
+		}
+		w.latest[u.input()] = u.build
+		for _, found := range u.found {
+			next.found[found] = true
+		}
+		next.add(w.entry, u.destination(), u.Objects)
+		addUnits(u, u.destination(), u.Objects)
+	}
+	w.states = next
+	return size
+}
+
+// cached returns a build that holds for a unit now, or nil.
+func (w *follower) cached(u *unit) *build {
+	for _, b := range w.builds[u.input()] {
+		if b.holdsIn(w.states.byDestination[u.home]) {
+			return b
+		}
+	}
+	return nil
+}
+
+// updateManaged reports whether a unit of the entry has a new version.
+func (w *follower) updateManaged() (changed bool) {
+	for i := range w.objects {
+		own := &w.objects[i]
+		if w.controllerOf(own.Key.GroupKind) == nil {
+			continue
+		}
+		if deployed := w.deployedVersion(own); deployed != nil && deployed.JSON != cmp.Or(w.managed[own], own).JSON {
+			w.managed[own] = deployed
+			changed = true
+		}
+	}
+	return changed
+}
+
+// deployedVersion returns the object that a unit deploys in place of one of the entry, perhaps to another namespace, or nil.
+func (w *follower) deployedVersion(own *Object) (moved *Object) {
+	for _, u := range w.units {
+		for i := 0; u.build != nil && i < len(u.Objects); i++ {
+			switch o := &u.Objects[i]; {
+			case o.Key == own.Key && u.destination() == "":
+				return o
+			case o.Key.Name == own.Key.Name && o.Key.GroupKind == own.Key.GroupKind && o.Origin.Place == own.Origin.Place:
+				moved = cmp.Or(moved, o)
+			}
+		}
+	}
+	return moved
+}
+
+// rank orders builds so that few must be repeated.
+func (u *unit) rank() (rank int) {
+	if u.controller.IsLate {
+		rank += 2
+	}
+	if u.build != nil {
+		rank++
+	}
+	return rank
+}
+
+// buildNext builds the units with the lowest rank.
+func (w *follower) buildNext(ctx context.Context, outdated []*unit) {
+	first := slices.MinFunc(outdated, func(a, b *unit) int { return a.rank() - b.rank() }).rank()
+	due := filter(outdated, func(u *unit) bool { return u.rank() == first && w.cached(u) == nil })
+	run := func(ctx context.Context, u *unit) *unit {
+		environment := &Environment{Workspace: w.Workspace, state: w.states.byDestination[u.home]}
+		result := u.controller.Build(ctx, environment, u.Document())
+		u.build = &build{result, environment.checks, environment.found}
+		return u
+	}
+	for u := range parallel.Map(ctx, slices.Values(due), parallel.Width(), run) {
+		w.Progress.Say(fmt.Sprintf("building %s: %s", w.name, u.Key))
+		w.remember(u.input(), u.build)
+	}
+}
+
+func filter[T any](all []T, keep func(T) bool) []T {
+	return slices.DeleteFunc(slices.Clone(all), func(element T) bool { return !keep(element) })
+}

@@ -1,0 +1,129 @@
+package gitops
+
+import (
+	"cmp"
+	"context"
+	"maps"
+	"slices"
+
+	"github.com/celgate/celgate/go/cmd/celgate/internal/deployer"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/deployment"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/files"
+)
+
+// rollout is what an entry deploys to one cluster.
+type rollout struct {
+	*order
+	destination string
+	// selected are the units to check, in order. Those of other directories only provide namespaces, CRDs and the like.
+	selected []*unit
+	// share is its part of the selected units of all rollouts.
+	share float64
+}
+
+// plans returns a plan for each cluster.
+func (f *finder) plans(entries []*entry) (plans []deployment.Plan) {
+	var rollouts []*rollout
+	total := 0
+	for _, e := range entries {
+		f.Clusters = append(f.Clusters, e.setting(f.Settings))
+		if e.limit != "" {
+			e.units = e.units[:1]
+			e.units[0].build = &build{Result: Failed("the cluster %s cannot be followed: %s", e.name, e.limit)}
+		}
+		o := newOrder(e)
+		selected := filter(o.sorted, f.isSelected)
+		total += len(selected)
+		for _, u := range e.units {
+			f.Followed.Add(u.link())
+		}
+		for _, u := range filter(selected, func(u *unit) bool { return len(u.Objects) > 0 || len(u.Failures)+len(u.Unchecked) == 0 }) {
+			f.Repository.MarkUsed(u.Used...)
+		}
+		for _, destination := range slices.Sorted(maps.Keys(e.states.byDestination)) {
+			if units := filter(selected, func(u *unit) bool { return u.destination() == destination }); len(units) > 0 {
+				rollouts = append(rollouts, &rollout{order: o, destination: destination, selected: units})
+			}
+		}
+	}
+	for _, r := range rollouts {
+		r.share = float64(len(r.selected)) / float64(total)
+		plans = append(plans, func(context.Context, deployment.Server) []*deployment.Deployment {
+			return []*deployment.Deployment{f.deploymentOf(r)}
+		})
+	}
+	return plans
+}
+
+// isSelected reports whether the checked paths have a unit, one of its parents, or one of its files.
+func (f *finder) isSelected(u *unit) bool {
+	isChecked := func(link deployment.Unit) bool { return f.isChecked(files.Canonical(link.File)) }
+	return f.isChecked(f.Settings.Scope) || slices.ContainsFunc(u.chain(), isChecked) || slices.ContainsFunc(slices.Concat(u.Claimed, u.Used), f.isChecked)
+}
+
+func (f *finder) deploymentOf(r *rollout) *deployment.Deployment {
+	d := &deployment.Deployment{Name: r.name, Deployer: Name}
+	if r.destination != "" {
+		d.Name += " to " + r.destination
+	}
+	switch f.Goal {
+	case deployer.Deploying:
+		d.Spec = r
+		for _, u := range r.selected {
+			d.Entries = append(d.Entries, r.failuresOf(u)...)
+		}
+	case deployer.FindingCRDs:
+		d.Texts = r.definitions()
+	case deployer.Listing:
+		for _, u := range r.selected {
+			d.Entries = append(d.Entries, r.failuresOf(u)...)
+			for _, o := range u.Objects {
+				d.Entries = append(d.Entries, deployment.Entry{Document: o.Document(), Route: r.routeOf(u), Excluded: f.Settings.Exclude.Match(o.Origin.File)})
+			}
+		}
+	}
+	return d
+}
+
+func (r *rollout) routeOf(u *unit) deployment.Route {
+	return deployment.Route{Cluster: r.name, Destination: r.destination, Chain: u.chain()}
+}
+
+func (r *rollout) failuresOf(u *unit) (entries []deployment.Entry) {
+	for _, shared := range slices.Concat(r.failures[u], u.Failures, u.Unchecked) {
+		failure := *shared
+		failure.IsUnchecked = failure.IsUnchecked || slices.Contains(u.Unchecked, shared)
+		failure.Place = cmp.Or(failure.Place, u.Origin.Place)
+		if failure.What == "" || failure.IsUnchecked {
+			failure.What = deployment.Contents
+		}
+		entries = append(entries, deployment.Entry{Failure: &failure, Route: r.routeOf(u)})
+	}
+	return entries
+}
+
+// all yields the objects of the cluster with their units, and then those of the entry points with nil.
+func (r *rollout) all(yield func(*Object, *unit) bool) {
+	for _, u := range r.sorted {
+		for i := 0; i < len(u.Objects) && u.destination() == r.destination; i++ {
+			if !yield(&u.Objects[i], u) {
+				return
+			}
+		}
+	}
+	for i := 0; i < len(r.objects) && r.destination == ""; i++ {
+		if !yield(&r.objects[i], nil) {
+			return
+		}
+	}
+}
+
+// definitions returns the CRDs of the cluster. Of several with one name, the last to be deployed counts.
+func (r *rollout) definitions() (texts []deployment.Text) {
+	for o := range r.all {
+		if len(o.Defines) > 0 && r.states.byDestination[r.destination].objects[o.Key] == o {
+			texts = append(texts, deployment.Text{Place: o.Origin.Place, Content: o.JSON, Defines: o.Defines})
+		}
+	}
+	return texts
+}
