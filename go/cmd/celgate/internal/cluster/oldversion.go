@@ -59,6 +59,17 @@ func (c *Cluster) oldVersionOf(ctx context.Context, mapping *meta.RESTMapping, o
 	return &oldVersion{object: existing}, err
 }
 
+// HasOldVersion reports whether a request for an object is known to be an update.
+func (c *Cluster) HasOldVersion(ctx context.Context, mapping *meta.RESTMapping, document *manifests.Document) bool {
+	identity := &unstructured.Unstructured{}
+	identity.SetGroupVersionKind(mapping.GroupVersionKind)
+	identity.SetNamespace(document.Object.GetNamespace())
+	identity.SetName(document.Object.GetName())
+	c.setNamespace(mapping, identity)
+	before, err := c.oldVersionOf(ctx, mapping, identity, document.Place)
+	return err == nil && before.object != nil // the request reports the error
+}
+
 func samePlace(a, b manifests.Place) bool { return a.Line == b.Line && files.Same(a.File, b.File) }
 
 // original returns the manifest that an update uses to find the fields to remove, or nil to use the object's annotation.

@@ -21,8 +21,6 @@ type build struct {
 	// Dir and Root are canonical. Allowed are the paths that may be read.
 	Dir, Root string
 	Allowed   []string
-	// Changes may be nil.
-	Changes *Changes
 
 	// tree replaces the disk, and top the kustomization of Dir. Both may be nil.
 	tree *source.FS

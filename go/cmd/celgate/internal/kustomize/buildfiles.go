@@ -29,7 +29,7 @@ const (
 )
 
 // buildFiles is the repository's file system as kustomize sees it. It enforces the limits of a build, and edits
-// kustomizations to use downloads, to track origins, and to make a deployer's changes.
+// kustomizations to use downloads and to track origins.
 type buildFiles struct {
 	// FileSystem resolves paths and removes clones. All contents come from disk, tree and mounts.
 	filesys.FileSystem
@@ -83,17 +83,10 @@ func (f *buildFiles) ReadFile(path string) ([]byte, error) {
 	if f.top != nil && filepath.Dir(path) == f.Dir && path == f.kustomizationIn(f.Dir) {
 		return f.loadTop(path)
 	}
-	isAssumed := f.Changes != nil && f.Changes.Resources != nil && path == filepath.Join(f.Dir, konfig.DefaultKustomizationFileName())
-	if info, err := f.filesAt(path).Stat(path); !isAssumed && (err != nil || info.IsDir()) {
+	if info, err := f.filesAt(path).Stat(path); err != nil || info.IsDir() {
 		return f.filesAt(path).ReadFile(path) // kustomize tries several names, and tries each directory as a file
 	}
-	var text []byte
-	var err error
-	if isAssumed {
-		text, err = f.prepare(path, []byte("{}"))
-	} else {
-		text, err = f.load(path)
-	}
+	text, err := f.load(path)
 	if err != nil {
 		return nil, f.refuse(fmt.Errorf("%s: %w", path, err))
 	}
@@ -191,9 +184,6 @@ func (f *buildFiles) prepare(path string, text []byte) ([]byte, error) {
 		return nil, err
 	}
 	k.FixKustomization()
-	if dir == f.Dir && f.Changes != nil {
-		f.Changes.apply(k)
-	}
 	f.kustomizations[dir] = k
 	f.hasSchema = f.hasSchema || len(k.OpenAPI) > 0
 	if f.AsFlux && len(k.OpenAPI) > 0 {
@@ -216,10 +206,10 @@ func (f *buildFiles) edit(path string, text []byte, written *types.Kustomization
 		return nil, err
 	}
 	isFirst := filepath.Dir(path) == f.Dir
-	if isChanged := isFirst && (f.Changes != nil || f.tracksOrigins) || !reflect.DeepEqual(k, written); !isChanged {
+	if isChanged := isFirst && f.tracksOrigins || !reflect.DeepEqual(k, written); !isChanged {
 		return text, nil
 	}
-	// Flux adds this to an empty kustomization, which kustomize would reject.
+	// A kustomization whose resources are not downloaded may be empty now, which kustomize would reject.
 	if isFirst && f.tracksOrigins || k.CheckEmpty() != nil {
 		k.BuildMetadata = append(k.BuildMetadata, types.OriginAnnotations)
 	}

@@ -43,7 +43,7 @@ func TestSameBuildsAsKubectl(t *testing.T) {
 		set := find(t, root)
 		built, objects := 0, 0
 		for _, k := range set.All {
-			got, err := objectsOf(set.Build(t.Context(), k.Path, nil).Entries(nil))
+			got, err := objectsOf(set.Build(t.Context(), k.Path, false).Entries(nil))
 			if failed, ok := err.(*deployment.Failure); ok && failed.Needs != "" {
 				t.Logf("skipped: %s needs %s", k.File.Name, failed.Needs)
 				continue

@@ -25,14 +25,11 @@ type Output struct {
 	exclude   files.Patterns
 }
 
-// Build builds a canonical directory among the checked paths. changes may be nil.
-func (s *Set) Build(ctx context.Context, dir string, changes *Changes) *Output {
-	request := &build{Options: OptionsOf(s.settings), Dir: dir, Root: s.settings.Root, Allowed: s.settings.Files.Allowed(), Changes: changes}
+// Build builds a canonical directory among the checked paths. loadAnywhere overrides the load restrictor of the settings.
+func (s *Set) Build(ctx context.Context, dir string, loadAnywhere bool) *Output {
+	request := &build{Options: OptionsOf(s.settings), Dir: dir, Root: s.settings.Root, Allowed: s.settings.Files.Allowed()}
 	output := &Output{path: dir, dir: s.repository.DirName(dir), exclude: s.settings.Exclude}
-	if changes != nil {
-		request.LoadAnywhere = request.LoadAnywhere || changes.LoadAnywhere
-		output.place = changes.Place
-	}
+	request.LoadAnywhere = request.LoadAnywhere || loadAnywhere
 	if k := s.At(dir); k != nil {
 		output.place = manifests.Place{File: k.File.Name, Line: 1}
 	}

@@ -49,9 +49,9 @@ func TestRead(t *testing.T) {
 }
 
 func TestVariables(t *testing.T) {
-	reader := Reader{Variables: Variables{"A": "x", "SECRET": Hidden}}
-	text := strings.Replace(configMap, "a}", `"${A}-${B:=y}-${C}-${SECRET:=z}"}`, 1)
-	if got, want := describe(reader, text), "1 x-y-${C}-${SECRET:=z}"; got != want {
+	reader := Reader{Variables: Variables{"A": "x"}}
+	text := strings.Replace(configMap, "a}", `"${A}-${B:=y}-${C}"}`, 1)
+	if got, want := describe(reader, text), "1 x-y-${C}"; got != want {
 		t.Errorf("got %q, want %q", got, want)
 	}
 }

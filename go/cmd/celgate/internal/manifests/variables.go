@@ -8,11 +8,8 @@ import (
 	"github.com/fluxcd/pkg/envsubst"
 )
 
-// Variables are the values for ${NAME}, which Flux substitutes before it applies an object. With nil, nothing is substituted.
+// Variables are the values for ${NAME}, in files that no Flux Kustomization deploys. With nil, nothing is substituted.
 type Variables map[string]string
-
-// Hidden is the value of a variable that is set to something unknown, so that its default does not apply.
-const Hidden = "\x00"
 
 var (
 	// reference matches an escaped $, and a variable whose default may be another variable.
@@ -43,13 +40,11 @@ func (v Variables) substitute(document []byte) (text []byte, unresolved []string
 		if size > maxDocument {
 			return nil
 		}
-		hidden := false
 		replaced, err := envsubst.Eval(string(written), func(name string) (string, bool) {
 			value, ok := v[name]
-			hidden = hidden || value == Hidden
 			return strings.ReplaceAll(value, "\n", ""), ok // as Flux does
 		})
-		if err != nil || hidden {
+		if err != nil {
 			unresolved = append(unresolved, VariablesIn(string(written))...)
 			return written
 		}

@@ -12,6 +12,7 @@ import (
 	"github.com/celgate/celgate/go/cmd/celgate/internal/apiserver"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/deployer"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/deployer/flux"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/deployer/gitops"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/deployer/helm"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/deployer/kubectl"
@@ -28,7 +29,7 @@ import (
 var deployers = []deployer.Deployer{gitops.Deployer{Controllers: controllers}, helm.Deployer{}, kubectl.Deployer{}}
 
 // controllers follow the objects that deploy others.
-var controllers = []gitops.Controller{}
+var controllers = []gitops.Controller{flux.Kustomizations, flux.Instances}
 
 // markers are the files that describe their directory to a deployer.
 var markers = append([]string{helm.ChartFile}, kustomize.FileNames...)

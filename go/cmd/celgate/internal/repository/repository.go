@@ -23,6 +23,8 @@ type Repository struct {
 	named       map[string]bool
 	// others counts the files that kubectl would not read.
 	others int
+	// ignoredByRoot caches IgnoredByGit.
+	ignoredByRoot sync.Map
 
 	lock     sync.Mutex
 	warnings []string

@@ -43,6 +43,7 @@ type file struct {
 	Exclude        []string          `json:"exclude"`
 	LoadRestrictor string            `json:"loadRestrictor"`
 	Variables      map[string]any    `json:"variables"`
+	Flux           Flux              `json:"flux"`
 	Charts         []Chart           `json:"charts"`
 	HelmClientSide bool              `json:"helmClientSide"`
 	Clusters       []ManagedCluster  `json:"clusters"`

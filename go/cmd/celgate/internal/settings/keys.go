@@ -32,6 +32,7 @@ var Keys = []Key{
 	{"exclude", "exclude", func(s *Settings, f *file) { s.Exclude = f.excluded }},
 	{"loadRestrictor", "", func(s *Settings, f *file) { s.Kustomize.LoadAnywhere = f.LoadRestrictor == "none" }},
 	{"variables", "", func(s *Settings, f *file) { s.Variables = f.variables }},
+	{"flux", "", func(s *Settings, f *file) { s.Flux = f.Flux }},
 	{"charts", "", func(s *Settings, f *file) { s.Charts = f.Charts }},
 	{"clusters", "", func(s *Settings, f *file) { s.Clusters = f.Clusters }},
 	{"checkout", "", func(s *Settings, f *file) { s.Checkout = f.Checkout }},
@@ -40,7 +41,7 @@ var Keys = []Key{
 }
 
 // BuildKeys are the keys that say how directories are built.
-var BuildKeys = []string{"loadRestrictor", "variables", "charts"}
+var BuildKeys = []string{"loadRestrictor", "variables", "flux", "charts"}
 
 // KeysExcept returns the names of all other keys.
 func KeysExcept(names ...string) (others []string) {

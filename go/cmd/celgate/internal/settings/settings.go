@@ -32,6 +32,7 @@ type Settings struct {
 
 	// How they are built: manifests/variables.go, deployer/helm, kustomize/build.go, worker.
 	Variables      manifests.Variables
+	Flux           Flux
 	Charts         []Chart
 	HelmClientSide bool
 	Kustomize      Kustomize

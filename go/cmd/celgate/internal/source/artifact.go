@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"fmt"
 	"io/fs"
+	"maps"
 	"path"
 	"slices"
 	"strings"
@@ -31,7 +32,7 @@ type Include struct {
 	From, To string
 }
 
-// omission is the error for a file that the repository has, and the artifact does not.
+// omission is the error for a file that the checkout has, and the controller does not get.
 type omission string
 
 func (o omission) Error() string { return string(o) }
@@ -39,6 +40,7 @@ func (o omission) Error() string { return string(o) }
 func (omission) Unwrap() error { return fs.ErrNotExist }
 
 const (
+	omittedByGit   omission = "git ignores it, so it is not deployed. --no-ignore includes it"
 	omittedSymlink omission = "it is a symlink, which Flux leaves out of its artifacts"
 	omittedIgnored omission = "Flux ignores it, because of .sourceignore, the source's spec.ignore or its default exclusions"
 	omittedSparse  omission = "it is not in the source's spec.sparseCheckout"
@@ -71,6 +73,7 @@ func (a *Artifact) checkOut(base *FS) (*FS, error) {
 		}
 	}
 	staged := newFS(base.Root)
+	maps.Copy(staged.omitted, base.omitted)
 	for name, e := range base.entries {
 		selects := func(dir string) bool { return strings.HasPrefix(name, strings.TrimPrefix(dir, "./")) } // as go-git's SkipUnless
 		if len(a.SparseCheckout) == 0 || slices.ContainsFunc(a.SparseCheckout, selects) {

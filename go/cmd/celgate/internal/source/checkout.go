@@ -16,9 +16,12 @@ const maxEntries = 1_000_000
 
 var errTooMany = fmt.Errorf("the source has more than %d files, which is the limit", maxEntries)
 
-func openCheckout(root string) (*FS, error) {
+func openCheckout(root string, ignored []string) (*FS, error) {
 	f := newFS(root)
 	f.add(".", entry{local: root})
+	for _, name := range ignored {
+		f.omitted[name] = omittedByGit
+	}
 	return f, f.addDirectory(files.New(root), ".")
 }
 
@@ -34,7 +37,7 @@ func (f *FS) addDirectory(disk *files.FS, dir string) error {
 		name := path.Join(dir, child.Name())
 		local := filepath.Join(f.Root, name)
 		switch {
-		case child.Name() == ".git":
+		case child.Name() == ".git" || f.omitted[name] != "":
 		case child.Type().IsRegular():
 			f.add(name, entry{Node: remote.Node{Digest: local}, local: local, read: disk.ReadFile})
 		case child.Type()&fs.ModeSymlink != 0:

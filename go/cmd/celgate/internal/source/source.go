@@ -14,6 +14,8 @@ type Source struct {
 	// Root is the canonical root of a checkout. If it is empty, the tree is Remote, or has only what Artifact copies.
 	Root   string
 	Remote remote.Reference
+	// Ignored are the sorted paths below Root that git ignores, and that no controller gets.
+	Ignored []string
 	// Artifact is nil if the tree is used as it is.
 	Artifact *Artifact
 }
@@ -73,14 +75,14 @@ func (s Source) cacheKey(lock remote.Lock) string {
 
 func (s Source) open(downloads remote.Store) (*FS, error) {
 	if s.Artifact != nil {
-		base, err := Source{Root: s.Root, Remote: s.Remote}.Open(downloads)
+		base, err := Source{Root: s.Root, Remote: s.Remote, Ignored: s.Ignored}.Open(downloads)
 		if err != nil {
 			return nil, err
 		}
 		return s.Artifact.build(base, downloads)
 	}
 	if s.Root != "" {
-		return openCheckout(s.Root)
+		return openCheckout(s.Root, s.Ignored)
 	}
 	f := newFS(virtualRoot)
 	if s.Remote.URL == "" {

@@ -10,6 +10,7 @@ import (
 	"github.com/celgate/celgate/go/cmd/celgate/internal/deployer"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/files"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/manifests"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/source"
 )
 
 // Environment is what one build knows about its cluster. It records the answers.
@@ -62,6 +63,15 @@ func (e *Environment) Variables() manifests.Variables {
 // Root returns the canonical root of the checkout.
 func (e *Environment) Root() string {
 	return ask(e, func(s *state) string { return s.root })
+}
+
+// Checkout returns the files that a controller gets from the checked repository.
+func (e *Environment) Checkout() source.Source {
+	checkout := source.Source{Root: e.Root()}
+	if !e.Settings.NoIgnore {
+		checkout.Ignored = e.Repository.IgnoredByGit(checkout.Root)
+	}
+	return checkout
 }
 
 // IsCheckout reports whether a branch of a git repository is the checkout. The branch may be empty, or any other revision.

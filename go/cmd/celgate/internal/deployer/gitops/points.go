@@ -16,7 +16,6 @@ import (
 	"github.com/celgate/celgate/go/cmd/celgate/internal/deployment"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/files"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/kubeversion"
-	"github.com/celgate/celgate/go/cmd/celgate/internal/kustomize"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/manifests"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/settings"
 )
@@ -133,7 +132,7 @@ func (f *finder) read(ctx context.Context, w *deployer.Workspace, p point, varia
 	case p.isFile():
 		d.Files = []manifests.Source{{Files: f.Settings.Files, Name: f.Settings.NameOf(p.path), Reader: manifests.Reader{Variables: variables}}}
 	case p.release == nil:
-		d.Entries = w.Kustomizations().Build(ctx, p.path, &kustomize.Changes{LoadAnywhere: true}).Entries(variables)
+		d.Entries = w.Kustomizations().Build(ctx, p.path, true).Entries(variables)
 	default:
 		listing := &deployer.Workspace{Settings: w.Settings, Repository: w.Repository, Workers: w.Workers}
 		d = helm.Plan(listing, *p.release)(ctx, deployment.Server{Version: kubeversion.Info().GitVersion, Namespace: namespace, Kinds: f.base.kinds})[0]

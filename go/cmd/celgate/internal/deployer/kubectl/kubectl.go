@@ -26,7 +26,7 @@ func (Deployer) Find(_ context.Context, w *deployer.Workspace) (plans []deployme
 	set := w.Kustomizations()
 	for _, overlay := range set.TakeOverlays() {
 		plans = append(plans, func(ctx context.Context, _ deployment.Server) []*deployment.Deployment {
-			entries := set.Build(ctx, overlay.Path, nil).Entries(w.Settings.Variables)
+			entries := set.Build(ctx, overlay.Path, false).Entries(w.Settings.Variables)
 			return []*deployment.Deployment{{Name: filepath.Dir(overlay.File.Name), Deployer: Name, Entries: entries}}
 		})
 	}

@@ -1,0 +1,168 @@
+package flux
+
+import (
+	"cmp"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	sourcev1 "github.com/fluxcd/source-controller/api/v1"
+	"k8s.io/utils/ptr"
+
+	"github.com/celgate/celgate/go/cmd/celgate/internal/apiserver"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/cause"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/deployer/gitops"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/files"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/manifests"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/remote"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/source"
+)
+
+// resolvedSource has the files of a sourceRef.
+type resolvedSource struct {
+	source.Source
+	Assumptions []apiserver.Assumption
+}
+
+func sourceKey(kind, namespace, name string) gitops.Key {
+	return gitops.Key{GroupKind: sourcev1.GroupVersion.WithKind(kind).GroupKind(), Namespace: namespace, Name: name}
+}
+
+// bootstrapSource is the GitRepository that `flux bootstrap` writes for the repository that it is in.
+var bootstrapSource = sourceKey(sourcev1.GitRepositoryKind, systemNamespace, systemNamespace)
+
+// resolveSource returns a source that can be opened, or else the result of the unit. path is what the unit expects in the source.
+func resolveSource(env *gitops.Environment, key gitops.Key, path string) (*resolvedSource, *gitops.Result) {
+	r := &sourceResolver{env: env}
+	found, problem := r.resolve(key, path)
+	if problem != nil {
+		return nil, problem
+	}
+	if missing := found.Missing(env.Settings.Downloads); len(missing) > 0 {
+		problem = gitops.Unchecked(cause.NeedsDownload, "%s %s", missing[0], remote.ErrMissing)
+		problem.Unchecked[0].Needs = "`celgate pull`"
+		problem.Unchecked[0].Downloads = missing
+		return nil, problem
+	}
+	return &resolvedSource{found, r.assumptions}, nil
+}
+
+// sourceResolver follows a source to those that it includes or copies from.
+type sourceResolver struct {
+	env         *gitops.Environment
+	assumptions []apiserver.Assumption
+	steps       int
+}
+
+// maxSourceSteps ends cycles, and sources that double with each level.
+const maxSourceSteps = 200
+
+func (r *sourceResolver) resolve(key gitops.Key, path string) (source.Source, *gitops.Result) {
+	r.steps++
+	if r.steps > maxSourceSteps {
+		return source.Source{}, gitops.Failed("%s includes itself, or more than %d sources", key, maxSourceSteps)
+	}
+	path = source.Clean(path)
+	switch d := r.env.Get(key); {
+	case key.Kind == sourcev1.ExternalArtifactKind:
+		return r.generated(key, path)
+	case !slices.Contains([]string{sourcev1.GitRepositoryKind, sourcev1.OCIRepositoryKind, sourcev1.BucketKind}, key.Kind):
+		return source.Source{}, gitops.Unchecked(cause.NotRendered, "celgate does not read sources of the kind %q", key.Kind)
+	case d == nil:
+		return r.absent(key, path)
+	case key.Kind == sourcev1.GitRepositoryKind:
+		return r.git(d, path)
+	case key.Kind == sourcev1.OCIRepositoryKind:
+		return r.oci(d, path)
+	}
+	return source.Source{}, gitops.Unchecked(cause.NotRendered, "celgate does not download %s", key)
+}
+
+func (r *sourceResolver) checkout(artifact *source.Artifact) source.Source {
+	checkout := r.env.Checkout()
+	checkout.Artifact = artifact
+	return checkout
+}
+
+// absent resolves a source that something outside the repository creates, such as Terraform.
+func (r *sourceResolver) absent(key gitops.Key, path string) (source.Source, *gitops.Result) {
+	checkout := r.checkout(&source.Artifact{})
+	if key == bootstrapSource {
+		return checkout, nil
+	}
+	if path == "." || !files.Exists(filepath.Join(checkout.Root, path)) { // every repository has a root
+		return source.Source{}, gitops.Unchecked(cause.UnknownObject, "unknown: %s. Correct the sourceRef, or add the source with --with FILE", key)
+	}
+	r.assumptions = append(r.assumptions, apiserver.Assumption{
+		Fact: "these sources exist, and are this repository", Subject: key.String(), Advice: "Add them with --with FILE",
+	})
+	return checkout, nil
+}
+
+func (r *sourceResolver) git(d *manifests.Document, path string) (source.Source, *gitops.Result) {
+	var repository sourcev1.GitRepository
+	if problem := decode(d, &repository); problem != nil {
+		return source.Source{}, problem
+	}
+	spec := repository.Spec
+	artifact := &source.Artifact{Ignore: ptr.Deref(spec.Ignore, ""), SparseCheckout: spec.SparseCheckout}
+	for _, include := range spec.Include {
+		other, problem := r.resolve(sourceKey(sourcev1.GitRepositoryKind, repository.Namespace, include.GitRepositoryRef.Name), include.GetFromPath())
+		if problem != nil {
+			return source.Source{}, problem
+		}
+		artifact.Includes = append(artifact.Includes, source.Include{Source: other, From: include.GetFromPath(), To: include.GetToPath()})
+	}
+	reference := gitReference(spec)
+	revision := strings.TrimPrefix(reference.Version, branchPrefix) + reference.Range
+	if gitops.KeyOf(d.Object) == bootstrapSource || r.env.IsCheckout(spec.URL, revision, path) {
+		return r.checkout(artifact), nil
+	}
+	return source.Source{Remote: reference, Artifact: artifact}, requireKnown(d, "spec.url or spec.ref", spec.URL, revision)
+}
+
+const branchPrefix = "refs/heads/"
+
+// gitReference has the precedence of Clone in Flux's git client.
+func gitReference(spec sourcev1.GitRepositorySpec) remote.Reference {
+	reference := remote.Reference{Kind: remote.Git, URL: spec.URL, SkipSubmodules: !spec.RecurseSubmodules}
+	switch ref := ptr.Deref(spec.Reference, sourcev1.GitRepositoryRef{}); {
+	case ref.Commit != "" || ref.Name != "":
+		reference.Version = cmp.Or(ref.Commit, ref.Name)
+	case ref.Tag != "":
+		reference.Version = "refs/tags/" + ref.Tag
+	case ref.SemVer != "":
+		reference.Range = ref.SemVer
+	default:
+		reference.Version = branchPrefix + cmp.Or(ref.Branch, "master")
+	}
+	return reference
+}
+
+func (r *sourceResolver) oci(d *manifests.Document, path string) (source.Source, *gitops.Result) {
+	var repository sourcev1.OCIRepository
+	if problem := decode(d, &repository); problem != nil {
+		return source.Source{}, problem
+	}
+	var artifact *source.Artifact
+	if repository.GetLayerOperation() != sourcev1.OCILayerCopy {
+		artifact = &source.Artifact{Ignore: ptr.Deref(repository.Spec.Ignore, "")}
+	}
+	if r.env.IsCheckout(repository.Spec.URL, "", path) { // CI may push the repository as an artifact
+		return r.checkout(artifact), nil
+	}
+	reference := ociReference(&repository)
+	return source.Source{Remote: reference, Artifact: artifact}, requireKnown(d, "spec.url or spec.ref", reference.URL, reference.Version, reference.Range)
+}
+
+// ociReference mirrors getArtifactRef of source-controller.
+func ociReference(repository *sourcev1.OCIRepository) remote.Reference {
+	reference := remote.Reference{Kind: remote.OCI, URL: repository.Spec.URL, MediaType: repository.GetLayerMediaType()}
+	if ref := ptr.Deref(repository.Spec.Reference, sourcev1.OCIRepositoryRef{}); ref.Digest == "" && ref.SemVer != "" {
+		reference.Range = ref.SemVer
+		reference.Filter = ref.SemverFilter
+	} else {
+		reference.Version = cmp.Or(ref.Digest, ref.Tag)
+	}
+	return reference
+}

@@ -1,0 +1,126 @@
+package flux
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	kustomizev1 "github.com/fluxcd/kustomize-controller/api/v1"
+	fluxkustomize "github.com/fluxcd/pkg/kustomize"
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/celgate/celgate/go/cmd/celgate/internal/apiserver"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/deployer/gitops"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/manifests"
+)
+
+// variables are what is known about those of a Kustomization. An unknown value is written as ${NAME}, so that it survives
+// the substitution, and hides a default.
+type variables struct {
+	Values map[string]string
+	// Unknown are the names that stand for unknown values, in Values or elsewhere in the Kustomization.
+	Unknown []string
+	// LacksRequired is true if any other variable may come from an object that is not in the repository. With LacksOptional,
+	// that holds for those without a default.
+	LacksRequired, LacksOptional bool
+	// IsActive is false if Flux substitutes nothing.
+	IsActive, IsStrict bool
+}
+
+func unknownValue(name string) string { return "${" + name + "}" }
+
+func (k *kustomization) loadVariables(ctx context.Context) (*variables, []apiserver.Assumption, error) {
+	v := &variables{Unknown: slices.Clone(k.document.Unresolved), IsStrict: k.flags.strictSubstitution}
+	if k.Spec.PostBuild == nil {
+		return v, nil, nil
+	}
+	sources := &variableSources{env: k.env, variables: v}
+	loaded, err := fluxkustomize.LoadVariables(ctx, sources, asUnstructured(k.Kustomization))
+	if err != nil {
+		return nil, nil, err
+	}
+	assumptions := k.noteAbsentSources(v)
+	v.Values = map[string]string{}
+	if v.LacksRequired || v.LacksOptional {
+		maps.Copy(v.Values, k.env.Variables())
+	}
+	maps.Copy(v.Values, loaded)
+	for name, value := range k.Spec.PostBuild.Substitute {
+		v.Values[name] = sources.valueOf(k.document, name, value)
+	}
+	v.IsActive = len(v.Values) > 0 || v.LacksRequired || k.GetSubstituteStrategy() == kustomizev1.SubstituteStrategyAlways
+	return v, assumptions, nil
+}
+
+func (k *kustomization) noteAbsentSources(v *variables) (assumptions []apiserver.Assumption) {
+	for _, from := range k.Spec.PostBuild.SubstituteFrom {
+		key := gitops.Key{GroupKind: schema.GroupKind{Kind: from.Kind}, Namespace: k.Namespace, Name: from.Name}
+		assumption := apiserver.Assumption{Subject: key.String(), Advice: "Add them with --with FILE"}
+		switch {
+		case k.env.Get(key) != nil:
+			continue
+		case from.Optional:
+			v.LacksOptional = true
+			assumption.Fact = "these optional sources of variables override no value or default in the repository"
+		default:
+			v.LacksRequired = true
+			assumption.Fact = "these sources of variables exist, and override no value in the repository"
+		}
+		assumptions = append(assumptions, assumption)
+	}
+	return assumptions
+}
+
+// variableSources is the client for LoadVariables, which calls only Get.
+type variableSources struct {
+	client.Client
+	env       *gitops.Environment
+	variables *variables
+}
+
+// Get implements client.Client. An absent object is empty.
+func (s *variableSources) Get(_ context.Context, key client.ObjectKey, into client.Object, _ ...client.GetOption) error {
+	switch into := into.(type) {
+	case *corev1.ConfigMap:
+		into.Data = s.dataOf("ConfigMap", key)
+	case *corev1.Secret:
+		into.Data = map[string][]byte{}
+		for name, value := range s.dataOf("Secret", key) {
+			into.Data[name] = []byte(value)
+		}
+	}
+	return nil
+}
+
+func (s *variableSources) dataOf(kind string, key client.ObjectKey) map[string]string {
+	d := s.env.Get(gitops.Key{GroupKind: schema.GroupKind{Kind: kind}, Namespace: key.Namespace, Name: key.Name})
+	if d == nil {
+		return nil
+	}
+	values := map[string]string{}
+	for _, field := range []string{"data", "stringData"} {
+		data, _ := d.Object.Object[field].(map[string]any)
+		for name, value := range data {
+			values[name] = s.valueOf(d, name, fmt.Sprint(cmp.Or(value, "")))
+		}
+	}
+	return values
+}
+
+// valueOf returns what is substituted for a value in a document. That of a Secret counts as unknown, as messages could quote it.
+func (s *variableSources) valueOf(d *manifests.Document, name, written string) string {
+	if d.Object.GetKind() == "Secret" || strings.HasPrefix(written, manifests.Encrypted) {
+		if configured, ok := s.env.Variables()[name]; ok {
+			return configured
+		}
+		s.variables.Unknown = append(s.variables.Unknown, name)
+		return unknownValue(name)
+	}
+	s.variables.Unknown = append(s.variables.Unknown, unknownIn(d, written)...)
+	return written
+}
