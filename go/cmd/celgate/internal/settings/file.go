@@ -45,6 +45,7 @@ type file struct {
 	Variables      map[string]any    `json:"variables"`
 	Flux           Flux              `json:"flux"`
 	Charts         []Chart           `json:"charts"`
+	ArgoCD         ArgoCD            `json:"argoCD"`
 	HelmClientSide bool              `json:"helmClientSide"`
 	Clusters       []ManagedCluster  `json:"clusters"`
 	Checkout       Checkout          `json:"checkout"`
@@ -184,6 +185,8 @@ func (f *file) checkChoices() error {
 	switch {
 	case !slices.Contains([]string{"", FailOnDeny, FailOnWarn}, f.FailOn):
 		return fmt.Errorf("failOn is %q, but must be deny or warn", f.FailOn)
+	case !slices.Contains([]string{"", FailOnDeny, FailOnWarn}, f.ArgoCD.UnknownFields):
+		return fmt.Errorf("argoCD.unknownFields is %q, but must be deny or warn", f.ArgoCD.UnknownFields)
 	case !slices.Contains([]string{"", "rootOnly", "none"}, f.LoadRestrictor):
 		return fmt.Errorf("loadRestrictor is %q, but must be rootOnly or none", f.LoadRestrictor)
 	}

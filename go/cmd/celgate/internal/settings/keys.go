@@ -37,6 +37,7 @@ var Keys = []Key{
 	{"clusters", "", func(s *Settings, f *file) { s.Clusters = f.Clusters }},
 	{"checkout", "", func(s *Settings, f *file) { s.Checkout = f.Checkout }},
 	{"helmClientSide", "helm-client-side", func(s *Settings, f *file) { s.HelmClientSide = f.HelmClientSide }},
+	{"argoCD", "", func(s *Settings, f *file) { s.ArgoCD = f.ArgoCD }},
 	{"exceptions", "", func(s *Settings, f *file) { s.Exceptions = f.Exceptions }},
 }
 

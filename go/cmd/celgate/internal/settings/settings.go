@@ -40,6 +40,7 @@ type Settings struct {
 	// Where Flux and Argo CD start: deployer/gitops.
 	Clusters []ManagedCluster
 	Checkout Checkout
+	ArgoCD   ArgoCD
 	// LockFile need not exist. Downloads has its entries: charts/load.go and kustomize/remote.go.
 	LockFile  string
 	Downloads remote.Store

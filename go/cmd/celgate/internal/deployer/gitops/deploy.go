@@ -72,6 +72,7 @@ func sendEntries(ctx context.Context, d *deployment.Deployment, target *deployer
 // and again, so it does not matter which unit comes first.
 func (r *rollout) declare(ctx context.Context, target *deployer.Target) error {
 	d := &deployment.Deployment{Name: r.name}
+	var fallbacks []deployment.Entry
 	for o, u := range r.all {
 		isOrdered := u != nil && u.controller.IsLate && o.Key.Kind == "ServiceAccount" // a hook may run before it exists
 		if !AffectsOthers(o.Key.GroupKind) || o.Key.Kind == deployment.DefinitionKind || isOrdered {
@@ -81,8 +82,13 @@ func (r *rollout) declare(ctx context.Context, target *deployer.Target) error {
 		if param, _, _ := unstructured.NestedStringMap(document.Object.Object, "spec", "paramKind"); param != nil {
 			target.Borrow(schema.FromAPIVersionAndKind(param["apiVersion"], param["kind"]), document.File)
 		}
-		d.Entries = append(d.Entries, deployment.Entry{Document: document})
+		if !o.IsFallback {
+			d.Entries = append(d.Entries, deployment.Entry{Document: document})
+		} else if !target.Cluster.Has(document.Object) {
+			fallbacks = append(fallbacks, deployment.Entry{Document: document})
+		}
 	}
+	d.Entries = append(d.Entries, fallbacks...) // of two objects with one name, the first counts
 	return target.Cluster.Declare(ctx, d, serverSide(target.Request))
 }
 

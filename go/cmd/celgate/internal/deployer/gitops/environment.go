@@ -3,6 +3,7 @@ package gitops
 import (
 	"path/filepath"
 	"reflect"
+	"sync"
 
 	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/apimachinery/pkg/runtime/schema"
@@ -16,6 +17,8 @@ import (
 // Environment is what one build knows about its cluster. It records the answers.
 type Environment struct {
 	*deployer.Workspace
+	// Cache is shared by all builds that see the same downloads.
+	Cache *sync.Map
 
 	state *state
 	// checks tell whether another state gives the same answers.

@@ -186,7 +186,7 @@ func (w *follower) buildNext(ctx context.Context, outdated []*unit) {
 	first := slices.MinFunc(outdated, func(a, b *unit) int { return a.rank() - b.rank() }).rank()
 	due := filter(outdated, func(u *unit) bool { return u.rank() == first && w.cached(u) == nil })
 	run := func(ctx context.Context, u *unit) *unit {
-		environment := &Environment{Workspace: w.Workspace, state: w.states.byDestination[u.home]}
+		environment := &Environment{Workspace: w.Workspace, Cache: &w.cache, state: w.states.byDestination[u.home]}
 		result := u.controller.Build(ctx, environment, u.Document())
 		u.build = &build{result, environment.checks, environment.found}
 		return u

@@ -6,6 +6,7 @@ import (
 	"maps"
 	"reflect"
 	"slices"
+	"sync"
 
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
@@ -77,6 +78,7 @@ type finder struct {
 	checkouts map[string]*checkout
 	// checked has the canonical paths that the user has named.
 	checked []string
+	cache   sync.Map
 }
 
 // Find implements deployer.Deployer. It builds all units, as only that tells which files they deploy.

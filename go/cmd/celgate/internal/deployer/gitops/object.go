@@ -39,6 +39,8 @@ type Object struct {
 	JSON   string
 	// Defines has the kinds that a CRD serves.
 	Defines []schema.GroupVersionKind
+	// IsFallback is true for a Namespace that is created only if nothing else defines it.
+	IsFallback bool
 }
 
 // NewObject encodes a document.

@@ -1,0 +1,79 @@
+package argocd
+
+import (
+	"cmp"
+	"encoding/base64"
+	"maps"
+	"strings"
+
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/labels"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+
+	"github.com/celgate/celgate/go/cmd/celgate/internal/deployer/argocd/api"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/deployer/gitops"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/manifests"
+)
+
+// The cluster in which Argo CD runs.
+const (
+	localServer = "https://kubernetes.default.svc"
+	localName   = "in-cluster"
+)
+
+// registration is a cluster as Argo CD knows it. Its name or its server is "" if the repository does not tell.
+type registration struct{ name, server, project, namespaces string }
+
+// findCluster returns the cluster of a valid destination.
+func findCluster(env *gitops.Environment, d api.Destination) registration {
+	var known []registration
+	for _, c := range env.Settings.Clusters {
+		if c.Server != "" {
+			known = append(known, registration{name: c.Name, server: c.Server, project: c.Project})
+		}
+	}
+	for _, secret := range secretsOfType(env, "cluster") {
+		maps.DeleteFunc(secret, func(_, value string) bool { return value == unknownValue })
+		known = append(known, registration{secret["name"], secret["server"], secret["project"], secret["namespaces"]})
+	}
+	server := strings.TrimRight(d.Server, "/")
+	for _, c := range append(known, registration{name: localName, server: localServer}) {
+		c.server = strings.TrimRight(c.server, "/")
+		if d.Name != "" && c.name == d.Name || server != "" && c.server == server {
+			return c
+		}
+	}
+	return registration{name: d.Name, server: server}
+}
+
+// destination returns a gitops.Result.Destination.
+func (c registration) destination() string {
+	if c.server == localServer {
+		return ""
+	}
+	return cmp.Or(c.name, c.server)
+}
+
+// unknownValue replaces a value of a Secret that is encrypted.
+const unknownValue = "\x00"
+
+// secretsOfType returns the data of the Secrets that register clusters or repositories.
+func secretsOfType(env *gitops.Environment, secretType string) (all []map[string]string) {
+	for _, secret := range env.List(schema.GroupKind{Kind: "Secret"}, labels.Set{"argocd.argoproj.io/secret-type": secretType}) {
+		values := map[string]string{}
+		for _, field := range []string{"data", "stringData"} {
+			texts, _, _ := unstructured.NestedNullCoercingStringMap(secret.Object.Object, field)
+			for key, text := range texts {
+				if strings.HasPrefix(text, manifests.Encrypted) {
+					text = unknownValue
+				} else if field == "data" {
+					decoded, _ := base64.StdEncoding.DecodeString(text) // the Secret's own verdict reports the error
+					text = string(decoded)
+				}
+				values[key] = text
+			}
+		}
+		all = append(all, values)
+	}
+	return all
+}

@@ -1,0 +1,101 @@
+package argocd
+
+import (
+	"cmp"
+	"fmt"
+	"path"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	chart "helm.sh/helm/v4/pkg/chart/v2"
+	"k8s.io/apimachinery/pkg/util/version"
+
+	"github.com/celgate/celgate/go/cmd/celgate/internal/charts"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/deployer/argocd/api"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/files"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/manifests"
+)
+
+const chartFile = "Chart.yaml"
+
+// renderChart mirrors Argo CD's helmTemplate.
+func (r *renderer) renderChart(options *api.Helm) error {
+	if !r.tree.IsFile(path.Join(r.dir, chartFile)) {
+		return fmt.Errorf("the source sets helm, but %s has no %s", r.dir, chartFile)
+	}
+	values, valuesErr := r.values(options)
+	if valuesErr != nil {
+		r.fail(valuesErr)
+	}
+	c, err := r.loadChart()
+	if err != nil || valuesErr != nil {
+		return err
+	}
+	if err := r.setCapabilities(options.KubeVersion, options.APIVersions); err != nil {
+		return err
+	}
+	r.ReadsKinds = len(options.APIVersions) == 0 && charts.MayReadAPIVersions(c, values)
+	output, err := charts.Template{
+		Release: cmp.Or(options.ReleaseName, r.Name), Namespace: cmp.Or(options.Namespace, r.Tracking.Namespace),
+		KubeVersion: r.Options.KubeVersion, APIVersions: r.Options.APIVersions,
+		IncludeCRDs: !options.SkipCRDs, SkipTests: options.SkipTests, SkipSchemaValidation: options.SkipSchemaValidation,
+	}.Render(c, values)
+	if err != nil {
+		return fmt.Errorf("helm template: %w", err)
+	}
+	r.addHelmOutput(output)
+	return nil
+}
+
+func (r *renderer) loadChart() (*chart.Chart, error) {
+	l := &charts.Loader{Files: r.tree, Downloads: r.Options.Downloads}
+	c, err := l.LoadDir(filepath.Join(r.tree.Root, r.dir))
+	for _, name := range l.Read {
+		// Helm loads all files, but a manifest beside Chart.yaml, such as the Application's own, is no part of the output.
+		if first, _, _ := strings.Cut(files.Relative(filepath.Join(r.tree.Root, r.dir), name), "/"); slices.Contains(chartParts, first) {
+			r.markUsed(r.tree, name)
+		}
+	}
+	if err != nil {
+		return nil, r.failureAt(path.Join(r.dir, chartFile), 1, err)
+	}
+	if len(l.Missing) > 0 {
+		return nil, NotDownloaded(l.Missing)
+	}
+	return c, nil
+}
+
+// chartParts are the entries of a chart's directory that each rendering uses. Local dependencies are reached through "..".
+var chartParts = []string{chartFile, "values.yaml", "values.schema.json", "templates", "charts", "crds", ".."}
+
+// setCapabilities lets a source override what charts learn about the cluster. Argo CD drops a version's suffix.
+func (r *renderer) setCapabilities(kubeVersion string, apiVersions []string) error {
+	parsed, err := version.ParseGeneric(cmp.Or(kubeVersion, r.Options.KubeVersion))
+	if err != nil {
+		return fmt.Errorf("kubeVersion: %w", err)
+	}
+	r.Options.KubeVersion = parsed.String()
+	if len(apiVersions) > 0 {
+		r.Options.APIVersions = apiVersions
+	}
+	return nil
+}
+
+func (r *renderer) addHelmOutput(output []byte) {
+	template := ""
+	for chunk, err := range manifests.Split(output) {
+		template = cmp.Or(chunk.Template(), template)
+		_, inChart, _ := strings.Cut(template, "/")
+		name := path.Join(r.dir, inChart)
+		from := r.originAt(name, 1)
+		from.Rendered = true
+		from.File = cmp.Or(from.File, r.tree.Local(path.Join(r.dir, chartFile))) // a dependency
+		if err == nil {
+			err = r.addObjects(chunk.Text, from)
+		}
+		if err != nil {
+			r.fail(r.failureAt(name, 1, err))
+		}
+	}
+}
