@@ -22,18 +22,22 @@ func (l *Loader) addDependencies(c *chart.Chart, dir *directory) error {
 	if !slices.ContainsFunc(c.Metadata.Dependencies, isLacking) {
 		return nil
 	}
-	wanted, err := lockedDependencies(c)
+	declared := c.Metadata.Dependencies
+	if l.AsFlux && c.Lock != nil {
+		declared = slices.DeleteFunc(c.Lock.Dependencies, func(d *chart.Dependency) bool { return d == nil })
+	}
+	wanted, err := l.lockedDependencies(c, declared)
 	if err != nil {
 		return err
 	}
 	var resolved []*chart.Dependency
 	for i, d := range wanted {
-		subchart := findVendored(c, vendored, c.Metadata.Dependencies[i])
+		subchart := findVendored(c, vendored, declared[i])
 		if subchart == nil {
 			if subchart, err = l.loadDependency(d, dir.root); err != nil {
 				return fmt.Errorf("dependency %s: %w", d.Name, err)
 			}
-			if subchart != nil && dir.ignoresArchive(d.Name+"-"+subchart.Metadata.Version+".tgz") {
+			if subchart != nil && !l.AsFlux && dir.ignoresArchive(d.Name+"-"+subchart.Metadata.Version+".tgz") {
 				return fmt.Errorf("dependency %s: .helmignore hides its archive in charts/ from Helm. Narrow the pattern, as in /*.tgz", d.Name)
 			}
 		}
@@ -91,11 +95,11 @@ func (l *Loader) loadDependency(d *chart.Dependency, dir string) (*chart.Chart, 
 }
 
 // lockedDependencies returns the dependencies of Chart.lock, or without that file those of Chart.yaml.
-func lockedDependencies(c *chart.Chart) ([]*chart.Dependency, error) {
-	if c.Lock == nil {
-		return c.Metadata.Dependencies, nil
+func (l *Loader) lockedDependencies(c *chart.Chart, declared []*chart.Dependency) ([]*chart.Dependency, error) {
+	if c.Lock == nil || l.AsFlux {
+		return declared, nil
 	}
-	if !isLockCurrent(c.Lock, c.Metadata.Dependencies) {
+	if !isLockCurrent(c.Lock, declared) {
 		return nil, fmt.Errorf("the lock file of chart %s is out of sync with its dependencies. Run `helm dependency update`", c.Name())
 	}
 	return c.Lock.Dependencies, nil

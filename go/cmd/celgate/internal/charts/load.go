@@ -6,6 +6,7 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"helm.sh/helm/v4/pkg/ignore"
 	"path/filepath"
 	"slices"
 
@@ -70,6 +71,8 @@ func (s Source) Load() (loaded *Loaded, err error) {
 type Loader struct {
 	Files     Files
 	Downloads remote.Store
+	// AsFlux is true for the rules of source-controller, which adds dependencies in memory and trusts Chart.lock.
+	AsFlux bool
 	// Missing collects the charts that are not downloaded, and Read the names of the files.
 	Missing []remote.Request
 	Read    []string
@@ -102,8 +105,8 @@ func (l *Loader) LoadDir(dir string) (*chart.Chart, error) {
 // LoadRemote loads a chart from the cache. It returns nil if the chart is not downloaded.
 func (l *Loader) LoadRemote(r remote.Reference) (*chart.Chart, error) {
 	c, err := l.loadArchive(r)
-	if c == nil {
-		return nil, err
+	if c == nil || l.AsFlux {
+		return c, err
 	}
 	for _, d := range c.Metadata.Dependencies {
 		if !slices.ContainsFunc(c.Dependencies(), func(subchart *chart.Chart) bool { return subchart.Name() == d.Name }) {
@@ -124,11 +127,35 @@ func (l *Loader) loadArchive(r remote.Reference) (*chart.Chart, error) {
 	if err != nil {
 		return nil, err
 	}
+	return Unpack(r.String(), packed)
+}
+
+// Unpack loads a chart's archive. The name is for errors.
+func Unpack(name string, packed []byte) (*chart.Chart, error) {
 	content, err := archive.LoadArchiveFiles(bytes.NewReader(packed))
 	if err != nil {
-		return nil, fmt.Errorf("%s: %w", r, err)
+		return nil, fmt.Errorf("%s: %w", name, err)
 	}
 	return loadFiles(content)
+}
+
+// LoadUnpacked loads the files of an archive, to which .helmignore no longer applies. Like Helm, it accepts any directory on top.
+func (l *Loader) LoadUnpacked(root string) (*chart.Chart, error) {
+	names, err := l.Files.List(root)
+	if err != nil {
+		return nil, err
+	}
+	d := &directory{Files: l.Files, rules: ignore.Empty()}
+	for _, name := range names {
+		if name == "Chart.yaml" {
+			return nil, errors.New("the artifact has Chart.yaml at its root, but Helm needs it in a directory")
+		}
+		d.root = filepath.Join(root, name)
+		if err := d.addAll(""); err != nil {
+			return nil, err
+		}
+	}
+	return loadFiles(d.read)
 }
 
 func loadFiles(content []*archive.BufferedFile) (*chart.Chart, error) {

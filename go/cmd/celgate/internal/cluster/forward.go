@@ -2,6 +2,7 @@ package cluster
 
 import (
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"net/http"
@@ -34,8 +35,11 @@ func (c *Cluster) Forward(ctx context.Context, document *manifests.Document, f F
 	if err := c.addServices(ctx, document.Object); err != nil {
 		return nil, response, fmt.Errorf("reading the cluster's Services: %w", err)
 	}
-	r.verbatim = true
+	r.verbatim = len(document.Unresolved) == 0 || f.Method == http.MethodGet || f.Method == http.MethodDelete
 	v, effective, err := c.sendWithExceptions(ctx, document, &r, nil, func(a *attempt) error {
+		if a.isProbe {
+			return a.probe(f)
+		}
 		response = kubeclient.RawResponse{Code: http.StatusInternalServerError}
 		mapping, err := a.locate(a.object)
 		if err != nil { // its CRD is gone
@@ -65,6 +69,18 @@ func (c *Cluster) Forward(ctx context.Context, document *manifests.Document, f F
 		}
 	}
 	return v, response, nil
+}
+
+// probe repeats a request with the attempt's object. The tool does not get the response.
+func (a *attempt) probe(f Forwarded) error {
+	mapping, err := a.locate(a.object)
+	if err != nil {
+		return err
+	}
+	if f.Body, err = json.Marshal(a.object.Object); err != nil {
+		return err
+	}
+	return a.forward(mapping, f, &kubeclient.RawResponse{})
 }
 
 func (a *attempt) forward(mapping *meta.RESTMapping, f Forwarded, response *kubeclient.RawResponse) error {

@@ -42,6 +42,8 @@ type Request struct {
 	Inherited *secrets.Values `json:"-"`
 	// verbatim is true if a tool has encoded the object, so that no value is a placeholder.
 	verbatim bool
+	// isProbe is true if unknown values are left out, to see whether the answer changes.
+	isProbe bool
 }
 
 func (r *Request) authorize(session *apiserver.Session) {
@@ -205,7 +207,9 @@ func (c *Cluster) sendKnown(ctx context.Context, document *manifests.Document, r
 	}
 	return v, c.checkUnknownValues(v, unknown, func(omitted []unknownValue) (*Verdict, error) {
 		object, _ := withPlaceholders(document)
-		return c.attempt(ctx, document, without(object, omitted), r, send)
+		probe := *r
+		probe.isProbe = true
+		return c.attempt(ctx, document, without(object, omitted), &probe, send)
 	})
 }
 

@@ -28,7 +28,7 @@ type unknownValue struct {
 	variables []string
 	// literal is true if nothing is known to substitute variables. They may then be those of a shell script.
 	literal bool
-	// text is the value as it is written.
+	// text is the value as it is written. It is empty for a field of manifests.Derived.
 	text string
 }
 
@@ -70,14 +70,32 @@ func withPlaceholders(d *manifests.Document) (object *unstructured.Unstructured,
 		}
 		return text
 	})
+	unknown = append(unknown, derivedValues(d)...)
 	slices.SortFunc(unknown, func(a, b unknownValue) int { return slices.Compare(a.path, b.path) })
 	return object, unknown
+}
+
+// derivedValues returns the fields of d.Derived. The objects that controllers make have those of their workload's template.
+func derivedValues(d *manifests.Document) (unknown []unknownValue) {
+	if d.Derived == nil {
+		return nil
+	}
+	for _, field := range d.Derived.Fields {
+		switch d.Object.GetKind() {
+		case "Pod":
+			field = field[slices.Index(field, "template")+1:]
+		case "Job":
+			field = field[slices.Index(field, "jobTemplate")+1:]
+		}
+		unknown = append(unknown, unknownValue{path: append(policyset.Path{"object"}, field...), variables: d.Derived.Variables})
+	}
+	return unknown
 }
 
 // without removes unknown values from an object.
 func without(object *unstructured.Unstructured, omitted []unknownValue) *unstructured.Unstructured {
 	replaceStrings(object.Object, policyset.Path{"object"}, func(path policyset.Path, text string) any {
-		if slices.ContainsFunc(omitted, func(u unknownValue) bool { return u.text == text && slices.Equal(u.path, path) }) {
+		if slices.ContainsFunc(omitted, func(u unknownValue) bool { return (u.text == text || u.text == "") && slices.Equal(u.path, path) }) {
 			return nil
 		}
 		return text
@@ -93,6 +111,9 @@ func replaceStrings(value any, path policyset.Path, replace func(policyset.Path,
 		}
 	case map[string]any:
 		for key, inner := range value {
+			if strings.Contains(key, "${") {
+				replace(path, key) // it is reported, but stays
+			}
 			value[key] = replaceStrings(inner, append(path, key), replace)
 		}
 	case []any:
@@ -186,15 +207,23 @@ func isUndecodable(v *Verdict) bool {
 	return v.Status != nil && (v.Status.Code == http.StatusBadRequest || v.Status.Code == http.StatusInternalServerError)
 }
 
+var readByPodSecurity = regexp.MustCompile(`\.(securityContext|host[A-Z])|^spec\.(volumes|containers|initContainers)$`)
+
 // isNamedBy reports whether a denial is about the value's field, or quotes the value. A Status has rejected values only in its text.
 func (u *unknownValue) isNamedBy(v *Verdict) bool {
 	isAboutField := func(detail metav1.StatusCause) bool {
 		field := listIndex.ReplaceAllString(detail.Field, "")
 		isImmutable := detail.Type == metav1.CauseTypeForbidden && v.Operation == settings.Update // it names a whole map or struct
-		return field == u.field() || isImmutable && strings.HasPrefix(u.field(), field+".")
+		isInside := u.text == "" && strings.HasPrefix(field, u.field()+".")
+		isEntry := strings.NewReplacer("[", ".", "]", "").Replace(field) == u.field()
+		return isEntry || isInside || isImmutable && strings.HasPrefix(u.field(), field+".")
 	}
 	if !u.literal && v.Status != nil && v.Status.Details != nil && slices.ContainsFunc(v.Status.Details.Causes, isAboutField) {
 		return true
+	}
+	if u.text == "" {
+		return v.Evaluated.DeniedByPodSecurity && readByPodSecurity.MatchString(u.field()) ||
+			strings.Contains(v.Message, "${") || isUndecodable(v) && strings.Contains(v.Message, "."+u.path[len(u.path)-1])
 	}
 	quoted := manifests.VariablesIn(v.Message)
 	return strings.Contains(v.Message, u.text) || slices.ContainsFunc(u.variables, func(name string) bool { return slices.Contains(quoted, name) })

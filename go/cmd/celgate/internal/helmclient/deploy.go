@@ -21,16 +21,22 @@ func deploy(_ context.Context, r *Release) (*struct{}, error) {
 	if err != nil {
 		return nil, helmError(err)
 	}
+	return nil, Run(r, loaded)
+}
+
+// Run installs or upgrades a loaded chart. It is for a task that has Handlers.
+func Run(r *Release, loaded *charts.Loaded) (err error) {
+	startup.Economize(workerBudget)
 	inputs := Inputs{loaded.Used, loaded.Missing}
 	if loaded.Chart == nil {
 		begin.Call(Start{Inputs: inputs})
-		return nil, nil
+		return nil
 	}
 	defer warnAboutUnknownHooks()()
 	kube.ManagedFieldsManager = r.FieldManager
 	config := action.NewConfiguration()
-	if err := config.Init(newConnection(Record), r.Namespace, "secret"); err != nil {
-		return nil, helmError(err)
+	if err := config.Init(newConnection(Record), r.StorageNamespace(), "secret"); err != nil {
+		return helmError(err)
 	}
 	c := newClient(r, loaded.Chart)
 	history := &records{Driver: config.Releases.Driver, client: c}
@@ -39,7 +45,7 @@ func deploy(_ context.Context, r *Release) (*struct{}, error) {
 	config.Releases = storage.Init(history)
 	last := history.last()
 	if last != nil && last.Info == nil {
-		return nil, fmt.Errorf("the Secret of revision %d of the release is damaged", last.Version)
+		return fmt.Errorf("the Secret of revision %d of the release is damaged", last.Version)
 	}
 	c.isUpgrade = last != nil && last.Info.Status != common.StatusUninstalled
 	begin.Call(Start{inputs, c.isUpgrade})
@@ -51,15 +57,20 @@ func deploy(_ context.Context, r *Release) (*struct{}, error) {
 	functions, restore := charts.RepeatableFunctions(r.Name, now)
 	defer restore()
 	config.CustomTemplateFuncs = functions
-	if c.isUpgrade {
+	switch {
+	case r.Flux != nil && c.isUpgrade:
+		err = c.upgradeAsFlux(config, loaded.Values, last)
+	case r.Flux != nil:
+		err = c.installAsFlux(config, loaded.Values)
+	case c.isUpgrade:
 		_, err = newUpgrade(config, r, last).Run(r.Name, loaded.Chart, loaded.Values)
-	} else {
+	default:
 		_, err = newInstall(config, r).Run(loaded.Chart, loaded.Values)
 	}
 	if err == nil && !r.IsOld {
 		c.tryDormant()
 	}
-	return nil, helmError(err)
+	return helmError(err)
 }
 
 func load(source charts.Source) (*charts.Loaded, error) {
@@ -84,7 +95,8 @@ func newInstall(config *action.Configuration, r *Release) *action.Install {
 	install.Namespace = r.Namespace
 	install.CreateNamespace = r.CreateNamespace
 	install.SkipCRDs = r.SkipCRDs
-	install.SkipSchemaValidation = r.SkipSchemaValidation
+	install.SkipSchemaValidation = r.SkipSchemaValidation || r.IsValidated
+	install.TakeOwnership = r.takeOwnership
 	install.ServerSideApply = !r.ClientSide
 	install.ForceConflicts = r.ForceConflicts && !r.ClientSide
 	install.Replace = true // for a release that was uninstalled with --keep-history

@@ -12,7 +12,7 @@ import (
 // tryDormant creates what a chart has for other occasions, so that it does not pass unchecked.
 func (c *client) tryDormant() {
 	method := kube.ClientCreateOptionServerSideApply(c.current.ApplyMethod == string(release.ApplyMethodServerSideApply), false)
-	if c.isUpgrade && !c.release.SkipCRDs {
+	if c.isUpgrade && !c.release.SkipCRDs && c.release.Flux == nil {
 		c.phase = Phase{Name: PhaseCRDs, IsDormant: true}
 		wait.Call(c.phase)
 		for _, crd := range c.chart.CRDObjects() {
@@ -23,10 +23,10 @@ func (c *client) tryDormant() {
 	c.tryDormantHooks(method)
 }
 
-// eventOf returns the first event of a hook other than a test, or "".
-func eventOf(hook *release.Hook) string {
+// eventOf returns the first event of a hook that may occur, or "".
+func (r *Release) eventOf(hook *release.Hook) string {
 	for _, event := range hook.Events {
-		if event != release.HookTest {
+		if r.mayRun(event) {
 			return event.String()
 		}
 	}
@@ -39,8 +39,8 @@ func (c *client) tryDormantHooks(method kube.ClientCreateOption) {
 	hasRun := func(hook *release.Hook) bool { return !hook.LastRun.StartedAt.IsZero() }
 	var events []release.HookEvent
 	for _, hook := range c.current.Hooks {
-		if !hasRun(hook) && eventOf(hook) != "" {
-			events = append(events, release.HookEvent(eventOf(hook)))
+		if !hasRun(hook) && c.release.eventOf(hook) != "" {
+			events = append(events, release.HookEvent(c.release.eventOf(hook)))
 		}
 	}
 	byWeight := func(a, b *release.Hook) int {

@@ -7,6 +7,7 @@ package helmclient
 import (
 	"context"
 
+	helmv2 "github.com/fluxcd/helm-controller/api/v2"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
@@ -25,6 +26,31 @@ type Release struct {
 	CreateNamespace, SkipCRDs, SkipSchemaValidation, ClientSide, ForceConflicts bool
 	// IsOld is true if another version of the release follows.
 	IsOld bool
+
+	// Flux, which may be nil, makes Helm act as it does in helm-controller. Its chart and values are not used.
+	Flux *helmv2.HelmRelease
+	// FurtherKinds are those that the cluster serves only on demand.
+	FurtherKinds []schema.GroupVersionKind
+	// IsValidated is true if the values have been checked against the chart's schema.
+	IsValidated bool
+
+	takeOwnership bool
+}
+
+// StorageNamespace returns the namespace of the release's Secrets.
+func (r *Release) StorageNamespace() string {
+	if r.Flux != nil {
+		return r.Flux.GetStorageNamespace()
+	}
+	return r.Namespace
+}
+
+// APIVersions returns the entries of .Capabilities.APIVersions for some kinds.
+func APIVersions(kinds []schema.GroupVersionKind) (versions []string) {
+	for _, kind := range kinds {
+		versions = append(versions, kind.GroupVersion().String(), kind.GroupVersion().String()+"/"+kind.Kind)
+	}
+	return versions
 }
 
 // Cluster answers Helm, and learns what it does. An error ends the release.
@@ -101,6 +127,8 @@ type Outcome struct {
 	IsRemoval bool
 	// IsConflict is true if Helm refuses the object before it sends any.
 	IsConflict bool
+	// IsKept is true if the object exists, and is left as it is.
+	IsKept bool
 	// Error is Helm's message, or "".
 	Error string
 }
@@ -141,11 +169,17 @@ const (
 // Deploy installs a release, or upgrades it if the cluster has it. An error is about the release as a whole, unless it
 // is a *worker.HandlerError with an error of c.
 func Deploy(ctx context.Context, workers *worker.Pool, r *Release, c Cluster) error {
-	startup.Economize(parentBudget)
-	_, err := deployTask.Run(ctx, workers, r,
-		find.Handle(c.Find), serve.Handle(c.Serve), notify(begin, c.Begin), notify(add, c.Add),
-		notify(warn, c.Warn), notify(done, c.Done), notify(refuse, c.Refuse), notify(wait, c.Wait))
+	_, err := deployTask.Run(ctx, workers, r, Handlers(c)...)
 	return err
+}
+
+// Handlers returns the handlers for a task that calls Run.
+func Handlers(c Cluster) []worker.Handler {
+	startup.Economize(parentBudget)
+	return []worker.Handler{
+		find.Handle(c.Find), serve.Handle(c.Serve), notify(begin, c.Begin), notify(add, c.Add),
+		notify(warn, c.Warn), notify(done, c.Done), notify(refuse, c.Refuse), notify(wait, c.Wait),
+	}
 }
 
 // notify handles a callback that needs no reply.

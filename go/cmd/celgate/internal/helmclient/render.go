@@ -6,12 +6,14 @@ import (
 	"slices"
 	"strings"
 
+	"helm.sh/helm/v4/pkg/action"
 	"helm.sh/helm/v4/pkg/chart/common"
 	chart "helm.sh/helm/v4/pkg/chart/v2"
 	chartutil "helm.sh/helm/v4/pkg/chart/v2/util"
 	release "helm.sh/helm/v4/pkg/release/v1"
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/charts"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/startup"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/worker"
 )
 
@@ -22,6 +24,8 @@ type Rendering struct {
 	APIVersions []string
 	// DefinitionsOnly is true if only the documents that may be CRDs are wanted.
 	DefinitionsOnly bool
+	// SkipPostRendering saves time where Flux would only add its labels.
+	SkipPostRendering bool
 }
 
 // Rendered has the documents of a chart, without its tests.
@@ -47,11 +51,18 @@ func render(_ context.Context, r *Rendering) (*Rendered, error) {
 	if err != nil {
 		return nil, helmError(err)
 	}
+	return r.Run(loaded), nil
+}
+
+// Run renders a loaded chart, in a worker.
+func (r *Rendering) Run(loaded *charts.Loaded) *Rendered {
+	startup.Economize(workerBudget)
+	var err error
 	rendered := &Rendered{Inputs: Inputs{loaded.Used, loaded.Missing}}
 	if loaded.Chart == nil {
-		return rendered, nil
+		return rendered
 	}
-	if r.DefinitionsOnly && !mayTemplateDefinitions(loaded.Chart) {
+	if r.DefinitionsOnly && !MayTemplateDefinitions(loaded.Chart) {
 		err = chartutil.ProcessDependencies(loaded.Chart, loaded.Values)
 	} else {
 		err = r.addTemplates(rendered, loaded)
@@ -69,7 +80,7 @@ func render(_ context.Context, r *Rendering) (*Rendered, error) {
 		rendered.Hooks = slices.DeleteFunc(rendered.Hooks, isOther)
 		rendered.Manifest = slices.DeleteFunc(rendered.Manifest, isOther)
 	}
-	return rendered, nil
+	return rendered
 }
 
 func (r *Rendering) addTemplates(rendered *Rendered, loaded *charts.Loaded) error {
@@ -80,23 +91,28 @@ func (r *Rendering) addTemplates(rendered *Rendered, loaded *charts.Loaded) erro
 	capabilities := &common.Capabilities{KubeVersion: *version, APIVersions: r.APIVersions, HelmVersion: common.DefaultCapabilities.HelmVersion}
 	functions, restore := charts.RepeatableFunctions(r.Name, charts.Epoch)
 	defer restore()
-	result, err := newDryRun(&r.Release, capabilities, nil, functions).Run(loaded.Chart, loaded.Values)
+	install := newDryRun(&r.Release, capabilities, nil, functions)
+	if r.Flux != nil && !r.SkipPostRendering {
+		install.PostRenderer = postRenderer{r.Flux}
+		install.PostRenderStrategy = action.PostRenderStrategy(r.Flux.Spec.PostRenderStrategy)
+	}
+	result, err := install.Run(loaded.Chart, loaded.Values)
 	if err != nil {
 		return err
 	}
 	rendered.Manifest = split(result.(*release.Release).Manifest)
 	for _, hook := range result.(*release.Release).Hooks {
-		if eventOf(hook) != "" {
+		if r.eventOf(hook) != "" {
 			rendered.Hooks = append(rendered.Hooks, Manifest{hook.Path, hook.Manifest})
 		}
 	}
 	return nil
 }
 
-// mayTemplateDefinitions reports whether a template names the kind of CRDs, or a file that one may include.
-func mayTemplateDefinitions(c *chart.Chart) bool {
+// MayTemplateDefinitions reports whether a template names the kind of CRDs, or a file that one may include.
+func MayTemplateDefinitions(c *chart.Chart) bool {
 	mentions := func(file *common.File) bool {
 		return !strings.HasPrefix(file.Name, "crds/") && !strings.HasSuffix(file.Name, ".md") && bytes.Contains(file.Data, []byte(definitionKind))
 	}
-	return slices.ContainsFunc(slices.Concat(c.Templates, c.Files), mentions) || slices.ContainsFunc(c.Dependencies(), mayTemplateDefinitions)
+	return slices.ContainsFunc(slices.Concat(c.Templates, c.Files), mentions) || slices.ContainsFunc(c.Dependencies(), MayTemplateDefinitions)
 }

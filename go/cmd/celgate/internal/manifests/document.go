@@ -46,6 +46,14 @@ type Document struct {
 	// Substituted is true if variables were replaced. Unresolved are those without a value, which are still in the object.
 	Substituted bool
 	Unresolved  []string
+	Derived     *Derived
+}
+
+// Derived has the fields that a template has computed from unresolved variables, which they no longer show.
+type Derived struct {
+	// Fields are paths without the indexes of lists.
+	Fields    [][]string
+	Variables []string
 }
 
 // AddMetadata sets labels and annotations, as deployers do to mark their objects.

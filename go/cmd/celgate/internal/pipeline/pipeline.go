@@ -30,7 +30,7 @@ import (
 var deployers = []deployer.Deployer{gitops.Deployer{Controllers: controllers}, helm.Deployer{}, kubectl.Deployer{}}
 
 // controllers follow the objects that deploy others.
-var controllers = []gitops.Controller{argocd.Applications, flux.Kustomizations, flux.Instances}
+var controllers = []gitops.Controller{argocd.Applications, flux.Kustomizations, flux.HelmReleases, flux.Instances}
 
 // markers are the files that describe their directory to a deployer.
 var markers = append([]string{helm.ChartFile}, kustomize.FileNames...)

@@ -21,6 +21,7 @@ import (
 type controllerFlags struct {
 	controller, defaultServiceAccount        string
 	noCrossNamespaceRefs, strictSubstitution bool
+	helm3Defaults, noDigestTracking          bool
 }
 
 // flagsOf returns the flags in a controller's Deployment, if the cluster has one. The settings override them.
@@ -41,6 +42,7 @@ func flagsOf(env *gitops.Environment, controller string) controllerFlags {
 func (f *controllerFlags) read(installed *appsv1.Deployment) {
 	if release, err := version.ParseGeneric(installed.Labels["app.kubernetes.io/version"]); err == nil {
 		f.strictSubstitution = release.AtLeast(version.MajorMinor(2, 9))
+		f.helm3Defaults = release.LessThan(version.MajorMinor(2, 8))
 	}
 	flags := pflag.NewFlagSet(f.controller, pflag.ContinueOnError)
 	flags.SetOutput(io.Discard)
@@ -54,6 +56,8 @@ func (f *controllerFlags) read(installed *appsv1.Deployment) {
 	if isStrict, err := strconv.ParseBool((*gates)["StrictPostBuildSubstitutions"]); err == nil {
 		f.strictSubstitution = isStrict
 	}
+	f.helm3Defaults = f.helm3Defaults || (*gates)["UseHelm3Defaults"] == "true"
+	f.noDigestTracking = (*gates)["DisableChartDigestTracking"] == "true"
 }
 
 // asServiceAccount adapts a request to the account that the controller impersonates for a unit, unless the user has chosen another.

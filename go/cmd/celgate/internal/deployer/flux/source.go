@@ -39,12 +39,22 @@ func resolveSource(env *gitops.Environment, key gitops.Key, path string) (*resol
 		return nil, problem
 	}
 	if missing := found.Missing(env.Settings.Downloads); len(missing) > 0 {
-		problem = gitops.Unchecked(cause.NeedsDownload, "%s %s", missing[0], remote.ErrMissing)
-		problem.Unchecked[0].Needs = "`celgate pull`"
-		problem.Unchecked[0].Downloads = missing
-		return nil, problem
+		return nil, needsDownloads(missing)
 	}
 	return &resolvedSource{found, r.assumptions}, nil
+}
+
+func needsDownloads(missing []remote.Request) *gitops.Result {
+	result := gitops.Unchecked(cause.NeedsDownload, "%s %s", missing[0], remote.ErrMissing)
+	result.Unchecked[0].Needs = "`celgate pull`"
+	result.Unchecked[0].Downloads = missing
+	return result
+}
+
+func missingSource(key gitops.Key) *gitops.Result {
+	result := gitops.Unchecked(cause.UnknownObject, "unknown: %s. Correct the reference, or add the source with --with FILE", key)
+	result.Needs = []gitops.Key{key}
+	return result
 }
 
 // sourceResolver follows a source to those that it includes or copies from.
@@ -91,7 +101,7 @@ func (r *sourceResolver) absent(key gitops.Key, path string) (source.Source, *gi
 		return checkout, nil
 	}
 	if path == "." || !files.Exists(filepath.Join(checkout.Root, path)) { // every repository has a root
-		return source.Source{}, gitops.Unchecked(cause.UnknownObject, "unknown: %s. Correct the sourceRef, or add the source with --with FILE", key)
+		return source.Source{}, missingSource(key)
 	}
 	r.assumptions = append(r.assumptions, apiserver.Assumption{
 		Fact: "these sources exist, and are this repository", Subject: key.String(), Advice: "Add them with --with FILE",

@@ -75,7 +75,8 @@ func (r *rollout) declare(ctx context.Context, target *deployer.Target) error {
 	var fallbacks []deployment.Entry
 	for o, u := range r.all {
 		isOrdered := u != nil && u.controller.IsLate && o.Key.Kind == "ServiceAccount" // a hook may run before it exists
-		if !AffectsOthers(o.Key.GroupKind) || o.Key.Kind == deployment.DefinitionKind || isOrdered {
+		isReplaced := o.IsImplied && r.states.byDestination[r.destination].objects[o.Key] != o
+		if !AffectsOthers(o.Key.GroupKind) || o.Key.Kind == deployment.DefinitionKind || isOrdered || isReplaced {
 			continue
 		}
 		document := o.Document()

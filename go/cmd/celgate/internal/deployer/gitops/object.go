@@ -37,6 +37,8 @@ type Object struct {
 	// Origin has no Object.
 	Origin manifests.Document
 	JSON   string
+	// IsImplied is true for a namespace that a tool creates only if nothing else does.
+	IsImplied bool
 	// Defines has the kinds that a CRD serves.
 	Defines []schema.GroupVersionKind
 	// IsFallback is true for a Namespace that is created only if nothing else defines it.

@@ -42,7 +42,9 @@ func (all *states) add(e *entry, destination string, objects []Object) {
 		all.byDestination[destination] = s
 	}
 	for i := range objects {
-		s.objects[objects[i].Key] = &objects[i]
+		if !objects[i].IsImplied || s.get(objects[i].Key) == nil {
+			s.objects[objects[i].Key] = &objects[i]
+		}
 	}
 }
 

@@ -74,12 +74,12 @@ func newInstallation(ctx context.Context, r *release, target *deployer.Target) *
 }
 
 func (in *installation) run() error {
-	in.prepare()
 	arguments := in.arguments()
+	in.prepare(arguments.StorageNamespace())
 	arguments.FieldManager = in.request.FieldManager
 	arguments.ForceConflicts = in.request.ForceConflicts
 	arguments.IsOld = in.isOld
-	failure := helmclient.Deploy(in.ctx, in.workspace.Workers, &arguments, in)
+	failure := in.runHelm(&arguments)
 	for _, cleanup := range in.cleanups {
 		defer cleanup()
 	}
@@ -89,7 +89,18 @@ func (in *installation) run() error {
 	return in.finish(failure)
 }
 
-func (in *installation) prepare() {
+func (in *installation) runHelm(arguments *helmclient.Release) error {
+	if in.managed == nil {
+		return helmclient.Deploy(in.ctx, in.workspace.Workers, arguments, in)
+	}
+	for _, value := range in.managed.Secrets {
+		in.reader.Secrets.Add(value)
+	}
+	arguments.FurtherKinds = in.furtherKinds()
+	return in.managed.Run(in.ctx, arguments, helmclient.Handlers(in))
+}
+
+func (in *installation) prepare(storageNamespace string) {
 	in.request = in.target.Request
 	if in.isOld { // an administrator has installed it
 		in.request = cluster.Request{}
@@ -100,7 +111,7 @@ func (in *installation) prepare() {
 	in.reader = &cluster.Reader{Cluster: in.target.Cluster, Request: in.request, Namespace: in.Namespace}
 	in.request.Inherited = &in.reader.Secrets
 	in.record = in.newObject("", map[string]any{
-		"apiVersion": "v1", "kind": "Secret", "metadata": map[string]any{"namespace": in.Namespace, "name": "sh.helm.release.v1." + in.Release},
+		"apiVersion": "v1", "kind": "Secret", "metadata": map[string]any{"namespace": storageNamespace, "name": "sh.helm.release.v1." + in.Release},
 	})
 }
 
@@ -155,6 +166,9 @@ func (in *installation) lacksOwnDefinition(kind schema.GroupVersionKind) bool {
 	if mayHaveMore || !isAbsent && !hasOnlySchema {
 		return false
 	}
+	if in.managed != nil {
+		return in.templatesDefine(kind)
+	}
 	return slices.ContainsFunc(in.target.Definitions.Of(kind.GroupKind()), func(d deployer.Definition) bool {
 		return d.DeploymentID == in.id() && (!d.IsSeparate || isAbsent && !in.SkipCRDs)
 	})
@@ -179,6 +193,7 @@ func (in *installation) Serve(r helmclient.Request) (response kubeclient.RawResp
 	defer func() { in.serving += time.Since(started) }()
 	switch {
 	case r.Subject == helmclient.Lookup:
+		in.borrowForLookup(r.URI)
 		return in.reader.Lookup(in.ctx, r.RawRequest)
 	case r.Subject == helmclient.Record && r.Method == http.MethodGet:
 		return in.reader.Read(in.ctx, r.RawRequest)

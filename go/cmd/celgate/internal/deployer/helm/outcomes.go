@@ -62,6 +62,7 @@ func (in *installation) noteAdoption(v *cluster.Verdict, phase helmclient.Phase)
 	switch {
 	case v.Operation == settings.Create:
 		in.created[id] = true
+	case in.managed != nil && (v.Kind == "Namespace" || v.Kind == deployment.DefinitionKind): // other units often have them, too
 	case v.Operation == settings.Update && phase.Name == helmclient.PhaseInstall && !in.created[id]:
 		in.isAdopting = true
 	}
@@ -72,7 +73,7 @@ func (in *installation) verdictOn(o *object, outcome helmclient.Outcome) *cluste
 	v := o.last
 	isRejected := v != nil && o.code >= http.StatusBadRequest
 	switch {
-	case outcome.Error == "" && o.code == http.StatusConflict: // Helm leaves an existing CRD or namespace alone
+	case outcome.IsKept, outcome.Error == "" && o.code == http.StatusConflict: // Helm leaves an existing CRD or namespace alone
 		return cluster.Unchanged(o.Document)
 	case outcome.Error == "" && (v == nil || o.code == http.StatusNotFound):
 		return nil
@@ -82,7 +83,7 @@ func (in *installation) verdictOn(o *object, outcome helmclient.Outcome) *cluste
 		if v != nil {
 			refused.Secrets.AddAll(v.Secrets)
 		}
-		if outcome.IsConflict && v != nil {
+		if outcome.IsConflict && v != nil && in.managed == nil {
 			refused.Hint = "If the object belongs to this release, set `release` and `namespace` under `charts` in celgate.yaml"
 		}
 		return refused
@@ -257,11 +258,14 @@ func (in *installation) describe(v *cluster.Verdict, r result) {
 			Fact: "these charts are installed for the first time", Subject: in.title(), Advice: "--old has no matching release",
 		})
 	}
-	if r.phase.Name == helmclient.PhaseRecord && v.Status != nil && v.Status.Code == http.StatusNotFound {
+	if in.managed == nil && r.phase.Name == helmclient.PhaseRecord && v.Status != nil && v.Status.Code == http.StatusNotFound {
 		v.Hint = "If you pass --create-namespace to Helm, set `createNamespace: true` under `charts` in celgate.yaml"
 	}
 	if len(in.start.Missing) > 0 && v.Decision == cluster.Denied && v.Hint == "" {
 		v.Hint = "The chart is rendered without the values of its missing dependencies"
+	}
+	if in.managed != nil {
+		in.managed.Review(v)
 	}
 	if r.phase.IsDormant {
 		v.Stored = nil

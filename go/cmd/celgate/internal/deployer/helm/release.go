@@ -24,6 +24,8 @@ type release struct {
 	workspace *deployer.Workspace
 	// old is the version that --old has, or nil.
 	old *settings.Chart
+	// managed is nil unless a controller installs the release.
+	managed *Managed
 }
 
 // plan is a deployment.Plan. A release that is deployed has no entries, as Helm renders it against the cluster.
@@ -44,6 +46,9 @@ func (r release) plan(ctx context.Context, server deployment.Server) []*deployme
 func (r *release) id() string { return fmt.Sprint(r.Chart) }
 
 func (r *release) title() string {
+	if r.managed != nil {
+		return r.managed.Title
+	}
 	title := cmp.Or(r.Path, r.Name)
 	if len(r.Values) > 0 {
 		title += " with " + filepath.Base(r.Values[len(r.Values)-1])
@@ -52,6 +57,9 @@ func (r *release) title() string {
 }
 
 func (r *release) arguments() helmclient.Release {
+	if r.managed != nil {
+		return r.managed.Arguments
+	}
 	return helmclient.Release{
 		Source: r.workspace.Settings.ChartSource(r.Chart), Name: r.Release, Namespace: r.Namespace,
 		CreateNamespace: r.CreateNamespace, SkipCRDs: r.SkipCRDs, SkipSchemaValidation: r.SkipSchemaValidation, ClientSide: r.ClientSide,
@@ -60,6 +68,9 @@ func (r *release) arguments() helmclient.Release {
 
 // placeOf returns the file of a template. If the repository lacks it, that is the chart, or what the user has written about it.
 func (r *release) placeOf(template string) manifests.Place {
+	if r.managed != nil {
+		return r.managed.PlaceOf(template)
+	}
 	if r.Path == "" {
 		return r.Place
 	}
@@ -70,6 +81,9 @@ func (r *release) placeOf(template string) manifests.Place {
 func (r *release) entry(document *manifests.Document) deployment.Entry {
 	document.BuiltFrom = r.title()
 	document.Rendered = true
+	if r.managed != nil {
+		r.managed.Mark(document)
+	}
 	return deployment.Entry{Document: document, Excluded: r.excludes(document.File)}
 }
 
@@ -95,10 +109,13 @@ func (r *release) markUsed(inputs helmclient.Inputs) {
 	}
 }
 
-// addOwnership adds what Helm adds to the objects of a release, for those that it does not send here.
-func (r *release) addOwnership(d *manifests.Document) {
+// addOwnership is for the objects that Helm does not send here.
+func (r *release) addOwnership(d *manifests.Document) { AddOwnership(d, r.Release, r.Namespace) }
+
+// AddOwnership adds what Helm adds to the objects of a release.
+func AddOwnership(d *manifests.Document, name, namespace string) {
 	d.AddMetadata(map[string]string{"app.kubernetes.io/managed-by": "Helm"},
-		map[string]string{"meta.helm.sh/release-name": r.Release, "meta.helm.sh/release-namespace": r.Namespace})
+		map[string]string{"meta.helm.sh/release-name": name, "meta.helm.sh/release-namespace": namespace})
 }
 
 // Helm has the errors of templates only as text.
@@ -122,6 +139,9 @@ func (r *release) failure(missing []string, message string) *deployment.Failure 
 		}
 	case message == "":
 		return nil
+	case r.managed != nil:
+		failure = r.managed.Explain(message)
+		failure.Place = r.Place
 	case strings.Contains(message, "external schema $ref"):
 		failure.Text += "\nInline the schema, or set `skipSchemaValidation` under `charts` in celgate.yaml"
 	case strings.Contains(message, "requires kubeVersion"):

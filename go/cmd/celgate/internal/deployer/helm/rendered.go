@@ -14,9 +14,7 @@ import (
 // render adds the objects of a first install to a deployment, for the goals that install nothing.
 func (r *release) render(ctx context.Context, server deployment.Server, d *deployment.Deployment) {
 	request := &helmclient.Rendering{Release: r.arguments(), KubeVersion: server.Version, DefinitionsOnly: r.workspace.Goal == deployer.FindingCRDs}
-	for _, kind := range server.Kinds() {
-		request.APIVersions = append(request.APIVersions, kind.GroupVersion().String(), kind.GroupVersion().String()+"/"+kind.Kind)
-	}
+	request.APIVersions = helmclient.APIVersions(server.Kinds())
 	rendered, err := helmclient.Render(ctx, r.workspace.Workers, request)
 	if err != nil {
 		rendered = &helmclient.Rendered{Error: err.Error()}

@@ -1,0 +1,154 @@
+package helmclient
+
+import (
+	"errors"
+	"slices"
+	"strconv"
+
+	helmv2 "github.com/fluxcd/helm-controller/api/v2"
+	"helm.sh/helm/v4/pkg/action"
+	"helm.sh/helm/v4/pkg/chart/common"
+	chartutil "helm.sh/helm/v4/pkg/chart/v2/util"
+	"helm.sh/helm/v4/pkg/kube"
+	release "helm.sh/helm/v4/pkg/release/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/labels"
+	"k8s.io/cli-runtime/pkg/resource"
+)
+
+// Reinstall is the message for a release that Flux would uninstall first.
+const Reinstall = "the chart's name or the target namespace has changed, so Flux uninstalls the release first, which celgate does not simulate"
+
+// installAsFlux mirrors helm-controller's internal action.Install.
+func (c *client) installAsFlux(config *action.Configuration, values map[string]any) error {
+	spec := c.release.Flux.GetInstall()
+	c.release.takeOwnership = !spec.DisableTakeOwnership
+	install := newInstall(config, c.release)
+	install.SkipCRDs = true
+	install.DisableHooks = spec.DisableHooks
+	install.PostRenderer = postRenderer{c.release.Flux}
+	install.PostRenderStrategy = action.PostRenderStrategy(c.release.Flux.Spec.PostRenderStrategy)
+	if err := c.applyCRDs(spec.CRDs, values, install.ServerSideApply); err != nil {
+		return err
+	}
+	if err := c.discover(config); err != nil {
+		return err
+	}
+	_, err := install.Run(c.chart, values)
+	return err
+}
+
+// upgradeAsFlux mirrors helm-controller's internal action.Upgrade.
+func (c *client) upgradeAsFlux(config *action.Configuration, values map[string]any, last *release.Release) error {
+	spec := c.release.Flux.GetUpgrade()
+	isRenamed := last.Chart != nil && last.Chart.Name() != c.chart.Name() && spec.ChartNameChangeStrategy != helmv2.ChartNameChangeStrategyInPlaceUpdate
+	if isRenamed || last.Namespace != c.release.Namespace {
+		return errors.New(Reinstall)
+	}
+	if spec.PreserveValues {
+		return errors.New(PreservedValues)
+	}
+	isServerSide := spec.ServerSideApply == helmv2.ServerSideApplyEnabled ||
+		spec.ServerSideApply != helmv2.ServerSideApplyDisabled && last.ApplyMethod == string(release.ApplyMethodServerSideApply)
+	c.release.takeOwnership = !spec.DisableTakeOwnership
+	upgrade := action.NewUpgrade(config)
+	upgrade.Namespace = c.release.Namespace
+	upgrade.ServerSideApply = strconv.FormatBool(isServerSide)
+	upgrade.ForceConflicts = isServerSide
+	upgrade.ForceReplace = spec.Force && !isServerSide
+	upgrade.ResetValues = true
+	upgrade.TakeOwnership = c.release.takeOwnership
+	upgrade.DisableHooks = spec.DisableHooks
+	upgrade.SkipSchemaValidation = spec.DisableSchemaValidation || c.release.IsValidated
+	upgrade.PostRenderer = postRenderer{c.release.Flux}
+	upgrade.PostRenderStrategy = action.PostRenderStrategy(c.release.Flux.Spec.PostRenderStrategy)
+	if err := c.applyCRDs(spec.CRDs, values, isServerSide); err != nil {
+		return err
+	}
+	if err := c.discover(config); err != nil {
+		return err
+	}
+	_, err := upgrade.Run(c.release.Name, c.chart, values)
+	return err
+}
+
+// PreservedValues is the message for an upgrade that reuses values.
+const PreservedValues = "spec.upgrade.preserveValues reuses the values of the installed release, which celgate gives to no chart, as they may be secret"
+
+// applyCRDs mirrors the function of that name in helm-controller.
+func (c *client) applyCRDs(policy helmv2.CRDsPolicy, values map[string]any, isServerSide bool) error {
+	if policy == helmv2.Skip || len(c.chart.CRDObjects()) == 0 {
+		return nil
+	}
+	if err := chartutil.ProcessDependencies(c.chart, values); err != nil {
+		return err
+	}
+	c.phase = Phase{Name: PhaseCRDs}
+	for _, file := range c.chart.CRDObjects() {
+		objects, _ := c.build(Manifest{file.Filename, string(file.File.Data)}, false)
+		for _, info := range objects {
+			if object := info.Object.(*unstructured.Unstructured); object.GetKind() == definitionKind {
+				object.SetLabels(labels.Merge(object.GetLabels(), OriginLabels(c.release.Flux)))
+				c.applyCRD(info, policy, isServerSide)
+			}
+		}
+	}
+	wait.Call(c.phase)
+	return nil
+}
+
+func (c *client) applyCRD(info *resource.Info, policy helmv2.CRDsPolicy, isServerSide bool) {
+	existing := *info
+	err := existing.Get()
+	isKept := false
+	switch {
+	case apierrors.IsNotFound(err):
+		_, err = c.helm.Create(kube.ResourceList{info}, kube.ClientCreateOptionServerSideApply(isServerSide, isServerSide))
+	case err == nil && policy == helmv2.CreateReplace:
+		_, err = c.helm.Update(kube.ResourceList{&existing}, kube.ResourceList{info},
+			kube.ClientUpdateOptionServerSideApply(isServerSide, isServerSide), kube.ClientUpdateOptionForceReplace(!isServerSide))
+	case err == nil:
+		isKept = true
+	}
+	c.report(info, Outcome{IsKept: isKept}, err)
+}
+
+// discover mirrors Helm's getCapabilities, and adds the kinds that the cluster gets on demand. Its requests do not count
+// as lookups, which would make the cluster get them all.
+func (c *client) discover(config *action.Configuration) error {
+	server, err := newConnection(Record).ToDiscoveryClient()
+	if err != nil {
+		return err
+	}
+	version, err := server.ServerVersion()
+	if err != nil {
+		return err
+	}
+	served, err := action.GetVersionSet(server)
+	served = append(served, APIVersions(c.release.FurtherKinds)...)
+	slices.Sort(served)
+	config.Capabilities = &common.Capabilities{
+		APIVersions: slices.Compact(served), HelmVersion: common.DefaultCapabilities.HelmVersion,
+		KubeVersion: common.KubeVersion{Version: version.GitVersion, Major: version.Major, Minor: version.Minor},
+	}
+	return err
+}
+
+// mayRun reports whether the hooks of an event run on some occasion. Those of tests need a command of their own, or Flux.
+func (r *Release) mayRun(event release.HookEvent) bool {
+	if r.Flux == nil {
+		return event != release.HookTest
+	}
+	switch event {
+	case release.HookPreInstall, release.HookPostInstall:
+		return !r.Flux.GetInstall().DisableHooks
+	case release.HookPreUpgrade, release.HookPostUpgrade:
+		return !r.Flux.GetUpgrade().DisableHooks
+	case release.HookPreRollback, release.HookPostRollback:
+		return !r.Flux.GetRollback().DisableHooks
+	case release.HookPreDelete, release.HookPostDelete:
+		return !r.Flux.GetUninstall().DisableHooks
+	}
+	return r.Flux.GetTest().Enable
+}

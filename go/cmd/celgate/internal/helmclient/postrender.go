@@ -1,0 +1,74 @@
+package helmclient
+
+import (
+	"bytes"
+	"cmp"
+	"encoding/json"
+	"errors"
+	"fmt"
+
+	helmv2 "github.com/fluxcd/helm-controller/api/v2"
+	"k8s.io/apimachinery/pkg/labels"
+	"sigs.k8s.io/kustomize/api/builtins"
+	"sigs.k8s.io/kustomize/api/krusty"
+	"sigs.k8s.io/kustomize/api/provider"
+	"sigs.k8s.io/kustomize/api/resmap"
+	"sigs.k8s.io/kustomize/api/types"
+	"sigs.k8s.io/kustomize/kyaml/filesys"
+)
+
+// OriginLabels returns the labels with which Flux marks the objects of a release.
+func OriginLabels(object *helmv2.HelmRelease) map[string]string {
+	return map[string]string{helmv2.GroupVersion.Group + "/name": object.Name, helmv2.GroupVersion.Group + "/namespace": object.Namespace}
+}
+
+// postRenderer mirrors helm-controller's internal postrender.BuildPostRenderers.
+type postRenderer struct{ *helmv2.HelmRelease }
+
+// Run implements postrenderer.PostRenderer.
+func (p postRenderer) Run(rendered *bytes.Buffer) (_ *bytes.Buffer, err error) {
+	text := rendered.Bytes()
+	for i, step := range p.Spec.PostRenderers {
+		if step.Kustomize == nil {
+			continue
+		}
+		if text, err = patch(text, step.Kustomize); err != nil {
+			return nil, fmt.Errorf("spec.postRenderers[%d]: %w", i, err)
+		}
+	}
+	text, err = p.addMetadata(text)
+	return bytes.NewBuffer(text), err
+}
+
+func patch(text []byte, step *helmv2.Kustomize) ([]byte, error) {
+	const input = "helm-output.yaml"
+	kustomization, err := json.Marshal(map[string]any{"resources": []string{input}, "patches": step.Patches, "images": step.Images})
+	memory := filesys.MakeFsInMemory()
+	if err := errors.Join(err, memory.WriteFile(input, text), memory.WriteFile("kustomization.yaml", kustomization)); err != nil {
+		return nil, err
+	}
+	options := &krusty.Options{LoadRestrictions: types.LoadRestrictionsNone, PluginConfig: types.DisabledPluginConfig()}
+	objects, err := krusty.MakeKustomizer(options).Run(memory, ".")
+	if err != nil {
+		return nil, err
+	}
+	return objects.AsYaml()
+}
+
+func (p postRenderer) addMetadata(text []byte) ([]byte, error) {
+	objects, err := resmap.NewFactory(provider.NewDefaultDepProvider().GetResourceFactory()).NewResMapFromBytes(text)
+	if err != nil {
+		return nil, err
+	}
+	common := cmp.Or(p.Spec.CommonMetadata, &helmv2.CommonMetadata{})
+	at := func(path string) []types.FieldSpec { return []types.FieldSpec{{Path: path, CreateIfNotPresent: true}} }
+	for _, step := range []resmap.Transformer{
+		&builtins.AnnotationsTransformerPlugin{Annotations: common.Annotations, FieldSpecs: at("metadata/annotations")},
+		&builtins.LabelTransformerPlugin{Labels: labels.Merge(common.Labels, OriginLabels(p.HelmRelease)), FieldSpecs: at("metadata/labels")},
+	} {
+		if err := step.Transform(objects); err != nil {
+			return nil, err
+		}
+	}
+	return objects.AsYaml()
+}
