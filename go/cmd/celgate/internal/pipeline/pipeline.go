@@ -13,6 +13,7 @@ import (
 	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/deployer"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/deployer/argocd"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/deployer/argocd/appset"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/deployer/flux"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/deployer/gitops"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/deployer/helm"
@@ -30,7 +31,7 @@ import (
 var deployers = []deployer.Deployer{gitops.Deployer{Controllers: controllers}, helm.Deployer{}, kubectl.Deployer{}}
 
 // controllers follow the objects that deploy others.
-var controllers = []gitops.Controller{argocd.Applications, flux.Kustomizations, flux.HelmReleases, flux.Instances}
+var controllers = []gitops.Controller{argocd.Applications, appset.Controller, flux.Kustomizations, flux.HelmReleases, flux.Instances}
 
 // markers are the files that describe their directory to a deployer.
 var markers = append([]string{helm.ChartFile}, kustomize.FileNames...)

@@ -63,6 +63,11 @@ func (e *Environment) Variables() manifests.Variables {
 	return ask(e, func(s *state) manifests.Variables { return s.variables })
 }
 
+// Name returns the name of the cluster whose entry points lead to the unit.
+func (e *Environment) Name() string {
+	return ask(e, func(s *state) string { return s.name })
+}
+
 // Root returns the canonical root of the checkout.
 func (e *Environment) Root() string {
 	return ask(e, func(s *state) string { return s.root })
