@@ -97,7 +97,7 @@ func (f *buildFiles) inflate(dir, home string, h types.HelmChart) (string, error
 	rendered, err := charts.Template{
 		Release: h.ReleaseName, NameTemplate: h.NameTemplate, Namespace: h.Namespace,
 		KubeVersion: cmp.Or(h.KubeVersion, f.KubeVersion), APIVersions: h.ApiVersions,
-		IncludeCRDs: h.IncludeCRDs, SkipHooks: h.SkipHooks, SkipTests: h.SkipTests,
+		IncludeCRDs: h.IncludeCRDs, SkipHooks: h.SkipHooks, SkipTests: h.SkipTests, SkipSchemaValidation: f.SkipSchemaValidation,
 	}.Render(c, values)
 	if err != nil {
 		return "", err

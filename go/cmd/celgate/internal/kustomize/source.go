@@ -20,6 +20,8 @@ type Options struct {
 	// KubeVersion and APIVersions are the defaults for helmCharts.
 	KubeVersion string
 	APIVersions []string
+	// SkipSchemaValidation ignores the values.schema.json of helmCharts.
+	SkipSchemaValidation bool
 	// AsFlux mirrors Build of github.com/fluxcd/pkg/kustomize: files may be anywhere in the source, plugins and helmCharts fail,
 	// and a custom schema adds to the built-in one.
 	AsFlux bool

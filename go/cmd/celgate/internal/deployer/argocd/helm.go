@@ -39,7 +39,7 @@ func (r *renderer) renderChart(options *api.Helm) error {
 	output, err := charts.Template{
 		Release: cmp.Or(options.ReleaseName, r.Name), Namespace: cmp.Or(options.Namespace, r.Tracking.Namespace),
 		KubeVersion: r.Options.KubeVersion, APIVersions: r.Options.APIVersions,
-		IncludeCRDs: !options.SkipCRDs, SkipTests: options.SkipTests, SkipSchemaValidation: options.SkipSchemaValidation,
+		IncludeCRDs: !options.SkipCRDs, SkipTests: options.SkipTests, SkipSchemaValidation: options.SkipSchemaValidation || r.Options.SkipSchemaValidation,
 	}.Render(c, values)
 	if err != nil {
 		return fmt.Errorf("helm template: %w", err)

@@ -9,6 +9,7 @@ import (
 	"fmt"
 	"path"
 	"path/filepath"
+	"slices"
 	"strings"
 
 	jsonpatch "gopkg.in/evanphx/json-patch.v4"
@@ -45,18 +46,30 @@ type rendered struct {
 	// ReadsKinds is true if the result may depend on the kinds that the cluster serves.
 	ReadsKinds    bool
 	ReadsRevision bool
+	SkipsSchema   bool
 	// BuildOptions are the flags without which kustomize fails. KustomizeVersion is the one that the source chooses, or "".
 	BuildOptions     []string
 	KustomizeVersion string
 }
 
 var renderTask = worker.Register("rendering the Application", func(_ context.Context, request *renderRequest) (*rendered, error) {
-	r := &renderer{renderRequest: request}
+	output := request.run()
+	// Helm has this error only as text. Argo CD would download the schema.
+	if slices.ContainsFunc(output.Problems, func(f deployment.Failure) bool { return strings.Contains(f.Text, "external schema $ref") }) {
+		request.Options.SkipSchemaValidation = true
+		output = request.run()
+		output.SkipsSchema = true
+	}
+	return output, nil
+})
+
+func (request renderRequest) run() *rendered {
+	r := &renderer{renderRequest: &request}
 	if err := r.render(); err != nil {
 		r.fail(err)
 	}
-	return &r.rendered, nil
-})
+	return &r.rendered
+}
 
 // renderer mirrors GenerateManifests of Argo CD's repo server.
 type renderer struct {

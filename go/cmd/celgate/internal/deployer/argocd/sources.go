@@ -42,6 +42,9 @@ func (a *application) addSource(ctx context.Context, env *gitops.Environment, s 
 	if output.ReadsRevision && request.Files.Root != "" {
 		a.assume("ARGOCD_APP_REVISION is "+assumedCommit+" for these Applications", "The commit that Argo CD will sync is not known")
 	}
+	if output.SkipsSchema {
+		a.assume("the values of these Applications match the schemas of their charts", "celgate does not download what values.schema.json refers to")
+	}
 	for _, problem := range output.Problems {
 		if problem.File == "" || !a.settings.Exclude.Match(problem.File) {
 			problem.Place = a.placeOf(problem.Place)
