@@ -7,8 +7,10 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/apiserver"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/deployer/gitops"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/manifests"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/settings"
 )
 
 var namespaceKind = schema.GroupKind{Kind: "Namespace"}
@@ -27,9 +29,19 @@ func (a *application) addNamespace() {
 		document.AddMetadata(managed.Labels, managed.Annotations)
 		document.AddMetadata(nil, map[string]string{optionsAnnotation: "ServerSideApply=true"})
 	}
-	t := task{Object: gitops.NewObject(document), Phase: preSync}
+	t := task{Object: gitops.NewObject(document), Phase: preSync, isImplied: true}
 	t.IsFallback = managed == nil
 	a.tasks = append(a.tasks, t)
+}
+
+// isWorthReporting is for the verdict on an implied Namespace, which many Applications may share.
+func isWorthReporting(t *task, v *cluster.Verdict) bool {
+	isNew := v.Operation != settings.Update
+	hasFinding := v.Decision == cluster.Denied || v.Decision == cluster.Undecided || v.IsWarned() || v.IsAudited()
+	if t.IsFallback {
+		return isNew && hasFinding
+	}
+	return isNew || hasFinding
 }
 
 // isDefinedElsewhere reports whether a namespace has metadata, which CreateNamespace=true alone cannot have given it.

@@ -43,7 +43,7 @@ func (a *application) sync(ctx context.Context, target *deployer.Target) error {
 		if err != nil {
 			return err
 		}
-		if t.IsFallback && v.Operation == settings.Update {
+		if t.isImplied && !isWorthReporting(&t, v) {
 			continue
 		}
 		if t.IsHook {
