@@ -5,6 +5,7 @@ import (
 	"flag"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strconv"
 	"strings"
 	"testing"
@@ -43,6 +44,9 @@ func status(ts *testscript.TestScript, _ bool, args []string) {
 	}
 	if strconv.Itoa(code) != args[0] {
 		ts.Fatalf("exit status %d, want %s", code, args[0])
+	}
+	if slices.Contains(args, "--tree") {
+		args[1] = "tree"
 	}
 	if output := ts.ReadFile("stdout"); strings.Contains(strings.Join(args, " "), "-o json") {
 		ts.Check(validateOutput(args[1], output))

@@ -3,6 +3,7 @@ package main
 import (
 	"cmp"
 	"fmt"
+	"io"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -20,8 +21,8 @@ import (
 
 // explainOptions are the flags that only explain has.
 type explainOptions struct {
-	policy string
-	full   bool
+	policy     string
+	full, tree bool
 }
 
 func newExplainCommand(s *settings.Settings) *cobra.Command {
@@ -32,14 +33,18 @@ func newExplainCommand(s *settings.Settings) *cobra.Command {
 		Long: `Show which policies match an object, the values of their subexpressions, and the changes they make.
 
 Violated policies are listed first. For a long policy, only the subexpressions that decide the result are shown, unless
---full is set.
+--full is set. With --tree, it shows instead what Flux, Argo CD, Helm and kubectl deploy from a repository.
 
 The exit status is 0 if every object has a verdict, even a denial, and 2 otherwise.`,
 		Example: `  celgate explain -p policies/ web.yaml
-  celgate explain -p policies/ --policy replica-limit --as alice web.yaml`,
+  celgate explain -p policies/ --policy replica-limit --as alice web.yaml
+  celgate explain --tree .`,
 		RunE: func(command *cobra.Command, args []string) error {
 			if err := resolveWithPaths(command, s, args); err != nil {
 				return err
+			}
+			if options.tree {
+				return explainTree(command, s)
 			}
 			return explainAll(command, s, options)
 		},
@@ -50,7 +55,43 @@ The exit status is 0 if every object has a verdict, even a denial, and 2 otherwi
 	flags.BoolVar(&s.Pods, "pods", false, "Explain the Pods of workloads, too")
 	flags.StringVar(&options.policy, "policy", "", "Explain only this policy")
 	flags.BoolVar(&options.full, "full", false, "Show all policies and all subexpressions, without truncation")
+	flags.BoolVar(&options.tree, "tree", false, "Show the deployments as a tree, with what is not checked")
+	command.MarkFlagsMutuallyExclusive("tree", "policy")
 	return command
+}
+
+func explainTree(command *cobra.Command, s *settings.Settings) error {
+	p := newPipeline(command, s)
+	defer p.Close()
+	tree := &findings.Tree{}
+	add := func(v *cluster.Verdict, deployer string, _ *apiserver.Server) error {
+		tree.Add(v, deployer)
+		return nil
+	}
+	summary, err := p.Check(command.Context(), pipeline.Observer{Verdict: add, SkipPods: !s.Pods})
+	if err != nil {
+		return err
+	}
+	if err := writeTree(command.OutOrStdout(), tree, s.Output); err != nil {
+		return fmt.Errorf("writing the tree: %w", err)
+	}
+	fmt.Fprint(command.ErrOrStderr(), summary.Notes())
+	if summary.Status() == findings.Incomplete {
+		return exit(findings.Incomplete)
+	}
+	return summary.NeedObjects()
+}
+
+func writeTree(out io.Writer, tree *findings.Tree, format string) error {
+	if format != "json" {
+		_, err := fmt.Fprint(out, tree)
+		return err
+	}
+	line, err := display.JSON(tree)
+	if err == nil {
+		_, err = fmt.Fprintf(out, "%s\n", line)
+	}
+	return err
 }
 
 func explainAll(command *cobra.Command, s *settings.Settings, options explainOptions) error {

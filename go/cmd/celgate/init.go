@@ -30,8 +30,8 @@ func newInitCommand(s *settings.Settings) *cobra.Command {
 current directory.
 
 It skips custom resources without a CRD. It excludes templates, test data, and files that a policy test expects to be
-denied. It lists a release for each ci/*-values.yaml of a chart. For a build that needs a download or a plugin, it adds an
-exception for just that cause. It prints each decision.`,
+denied. It lists the entry points of Flux and Argo CD, and a release for each ci/*-values.yaml of a chart. For a build
+that needs a download or a plugin, it adds an exception for just that cause. It prints each decision.`,
 		Example: "  celgate init && celgate check .",
 		Args:    cobra.MaximumNArgs(1),
 		RunE: func(command *cobra.Command, args []string) error {
@@ -72,7 +72,11 @@ func writeSettings(command *cobra.Command, s *settings.Settings, dir string) err
 	if above := settings.Find(".."); above != "" && !files.Exists(".git") {
 		warn(command, fmt.Sprintf("the settings of %s no longer apply when this directory is checked", filepath.Join(dir, above)))
 	}
-	_, err = fmt.Fprintf(out, "Next, run `celgate check %s`.\n", display.Printable(filepath.Clean(dir)))
+	next := "`celgate check " + filepath.Clean(dir) + "`"
+	if d.NeedsPull {
+		next = "`celgate pull " + filepath.Clean(dir) + "` and " + next
+	}
+	_, err = fmt.Fprintf(out, "Next, run %s.\n", display.Printable(next))
 	return err
 }
 
@@ -104,9 +108,13 @@ func newDraft(command *cobra.Command, s *settings.Settings) (*draft.Draft, error
 	}
 	p := newPipeline(command, s)
 	defer p.Close()
-	_, err = p.Check(command.Context(), pipeline.Observer{Verdict: func(v *cluster.Verdict, deployer string, _ *apiserver.Server) error {
+	summary, err := p.Check(command.Context(), pipeline.Observer{Verdict: func(v *cluster.Verdict, deployer string, _ *apiserver.Server) error {
 		d.Add(s.Files, v, deployer)
 		return nil
 	}})
-	return d, err
+	if err != nil {
+		return nil, err
+	}
+	d.Clusters = summary.Clusters
+	return d, nil
 }

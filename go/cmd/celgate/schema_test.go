@@ -34,6 +34,7 @@ var outputs = map[string]reflect.Type{
 	"lint":    reflect.TypeFor[jsonReport[lint.Finding, lintResults]](),
 	"upgrade": reflect.TypeFor[jsonReport[upgrade.Change, upgrade.Summary]](),
 	"audit":   reflect.TypeFor[audit.Result](),
+	"tree":    reflect.TypeFor[findings.Tree](),
 	"explain": reflect.TypeFor[explainedVerdict](),
 }
 

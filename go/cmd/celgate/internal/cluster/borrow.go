@@ -9,6 +9,8 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/apiserver"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/bundled"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/cause"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/files"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/manifests"
 )
@@ -30,6 +32,21 @@ func (c *Cluster) Borrow(kind schema.GroupKind, definition *manifests.Document) 
 		c.borrowed[kind] = definition
 		c.server.Refresh()
 	}
+}
+
+// BorrowBundled adds celgate's own CRD for a kind of Flux or Argo CD, unless the cluster has one.
+func (c *Cluster) BorrowBundled(kind schema.GroupVersionKind) {
+	if defined, definition := bundled.Find(kind.GroupKind()); definition != nil && !c.server.Defines(defined) {
+		c.Borrow(defined, definition)
+	}
+}
+
+// shareBundled is like BorrowBundled for an existing object, whose CRD must stay.
+func (c *Cluster) shareBundled(kind schema.GroupVersionKind) error {
+	if defined, definition := bundled.Find(kind.GroupKind()); definition != nil && !c.server.Defines(defined) {
+		return c.share(definition)
+	}
+	return nil
 }
 
 // share adds a CRD or a Namespace for the objects that need it. A deployment that has the same one creates it.
@@ -110,8 +127,12 @@ func (c *Cluster) noteBorrowed(v *Verdict) {
 			Advice: "To use others, list them under `crds` in celgate.yaml",
 		})
 	}
-	if v.Decision == Denied && !v.Evaluated.DeniedByPolicy && v.Hint == "" {
-		v.Hint = "The CRD is that of " + definition.Place.String()
+	if isRejected := v.Decision == Denied && !v.Evaluated.DeniedByPolicy || v.Cause == cause.UnknownKind; !isRejected || v.Hint != "" {
+		return
+	}
+	v.Hint = "The CRD is that of " + definition.Place.String()
+	if definition.Line == 0 {
+		v.Hint += ". For another version, list it under `crds` in celgate.yaml"
 	}
 }
 

@@ -167,6 +167,9 @@ func (c *Cluster) addExisting() error {
 // addDocument adds an existing object and returns it. The object is nil if it is left out.
 func (c *Cluster) addDocument(document *manifests.Document) (objectKey, *unstructured.Unstructured, error) {
 	object, encrypted := c.asStored(document)
+	if err := c.shareBundled(object.GroupVersionKind()); err != nil {
+		return objectKey{}, nil, err
+	}
 	mapping, err := c.server.FindStored(object)
 	switch {
 	case meta.IsNoMatchError(err) && (c.skipCause(object) != "" || isEncrypted(document.Object)):

@@ -240,6 +240,7 @@ func (c *Cluster) attempt(
 	v.Namespace = object.GetNamespace()
 	if unknown, ok := errors.AsType[*undecidable](err); ok {
 		v.setUndecided(unknown)
+		c.noteBorrowed(v)
 		return v, nil
 	}
 	if err == nil {

@@ -143,7 +143,7 @@ func mayDefine(text, name string) bool {
 // Borrow gives the cluster the repository's CRD for a kind, unless it has one. Of several, it prefers those that serve the
 // version, and then those that are closest to a file. If their schemas differ, it takes none.
 func (t *Target) Borrow(kind schema.GroupVersionKind, file string) {
-	if t.Definitions == nil || !t.Cluster.NeedsDefinition(kind) {
+	if !t.Cluster.NeedsDefinition(kind) {
 		return
 	}
 	candidates := t.Definitions.Of(kind.GroupKind())
@@ -151,6 +151,7 @@ func (t *Target) Borrow(kind schema.GroupVersionKind, file string) {
 		candidates = serving
 	}
 	if len(candidates) == 0 {
+		t.Cluster.BorrowBundled(kind)
 		return
 	}
 	from := files.Canonical(file)

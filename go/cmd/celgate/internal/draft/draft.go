@@ -22,6 +22,9 @@ import (
 // Draft collects what the settings should say. Paths are relative to the repository.
 type Draft struct {
 	Snapshot string
+	Clusters []settings.ManagedCluster
+	// NeedsPull is true if something is not downloaded.
+	NeedsPull bool
 
 	// excluded has the reason for each path.
 	excluded map[string]string
@@ -70,14 +73,17 @@ func (d *Draft) Add(fsys *files.FS, v *cluster.Verdict, deployer string) {
 	path := cmp.Or(v.BuiltFrom, v.File)
 	isOverlay := deployer == kubectl.Name && v.BuiltFrom != ""
 	d.notes = append(d.notes, note{
-		path: path, variables: v.Variables, lacksCRD: v.Cause == cause.NoCRD, isTooLarge: v.TooLarge, isUnbuilt: v.Cause == cause.BuildFailed,
+		path: path, variables: v.Variables, lacksCRD: v.Cause == cause.NoCRD, isUnbuilt: v.Cause == cause.BuildFailed,
+		isTooLarge: v.TooLarge && deployer == kubectl.Name,
 		isChart:    deployer == helm.Name && v.BuiltFrom != "",
 		isBinding:  isOverlay && strings.HasSuffix(v.Kind, "AdmissionPolicyBinding"),
 		isWorkload: isOverlay && (v.Pod != nil || v.Kind == "Pod"),
 	})
 	failure := v.Entry.Failure
 	isPlain := deployer == kubectl.Name && v.BuiltFrom == ""
+	d.NeedsPull = d.NeedsPull || v.Cause == cause.NeedsDownload
 	switch {
+	case failure != nil && failure.IsUnchecked:
 	case failure != nil && failure.Needs != "":
 		d.blocked = append(d.blocked, failure)
 	case failure != nil && failure.What == "kustomization" && filepath.Dir(v.File) != "." && files.Exists(filepath.Join(filepath.Dir(v.File), helm.ChartFile)):

@@ -33,6 +33,7 @@ func (d *Draft) Text() (text string, decisions []string) {
 	w.section("A workload fails if its Pod is denied.", "pods: true")
 	w.section("Anything that is not checked fails, unless it has an exception.", "# strict: true")
 	w.writeCluster()
+	w.writeClusters()
 	w.writeVariables()
 	w.writeCharts()
 	w.writeExclusions()
@@ -75,6 +76,8 @@ func (w *writer) writeCluster() {
 	if n := len(w.paths(func(n note) bool { return n.lacksCRD })); n > 0 {
 		w.decide("skipUnknown", " true",
 			fmt.Sprintf("The CRDs of %s are missing. To check them, run `celgate snapshot`, or list their sources under `crds`.", display.Count(n, "object", "objects")))
+	} else if w.NeedsPull && len(w.Clusters) > 0 {
+		w.decide("skipUnknown", " true", "What is not downloaded yet may have objects whose CRDs are missing.")
 	}
 	if n := len(w.paths(func(n note) bool { return n.isTooLarge })); n > 0 {
 		w.decide("serverSide", " true", fmt.Sprintf("Only `kubectl apply --server-side` can send %s of this size.", display.Count(n, "object", "objects")))

@@ -63,10 +63,15 @@ func (s *Summary) addUnchecked(v *cluster.Verdict) {
 		u.failsAnyway = s.settings.Pods
 		s.record(u, v.Pod.Applied.OfCause(u.Cause))
 	}
-	if !v.Entry.Followed && !v.Entry.Excluded && (v.Release == "" || v.Operation != settings.Delete) && v.Entry.Failure == nil &&
-		deployment.IsUnit(v.GroupVersionKind().GroupKind()) {
+	if isUnfollowed(v) {
 		s.record(about(deployment.Contents, cause.NotRendered), s.settings.Exceptions.About(v.Subject()).OfCause(cause.NotRendered))
 	}
+}
+
+// isUnfollowed reports whether an object deploys others that no deployer has looked at.
+func isUnfollowed(v *cluster.Verdict) bool {
+	isRemoved := v.Release != "" && v.Operation == settings.Delete
+	return v.Entry.Failure == nil && !v.Entry.Followed && !v.Entry.Excluded && !isRemoved && deployment.IsUnit(v.GroupVersionKind().GroupKind())
 }
 
 // addSkipped records a skipped file if it may have objects.

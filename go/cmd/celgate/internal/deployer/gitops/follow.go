@@ -192,7 +192,8 @@ func (w *follower) buildNext(ctx context.Context, outdated []*unit) {
 		return u
 	}
 	for u := range parallel.Map(ctx, slices.Values(due), parallel.Width(), run) {
-		w.Progress.Say(fmt.Sprintf("building %s: %s", w.name, u.Key))
+		w.built += int64(len(u.Objects))
+		w.Progress.Objects("building "+w.name, w.built, 0)
 		w.remember(u.input(), u.build)
 	}
 }

@@ -79,6 +79,8 @@ type finder struct {
 	// checked has the canonical paths that the user has named.
 	checked []string
 	cache   sync.Map
+	// built counts objects, to show progress.
+	built int64
 }
 
 // Find implements deployer.Deployer. It builds all units, as only that tells which files they deploy.

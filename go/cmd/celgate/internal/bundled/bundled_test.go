@@ -1,0 +1,28 @@
+package bundled
+
+import (
+	"strings"
+	"testing"
+
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+)
+
+func TestEachFileDefinesItsKind(t *testing.T) {
+	for _, d := range definitions() {
+		_, crd := Find(d.GroupKind)
+		kind, _, _ := unstructured.NestedString(crd.Object.Object, "spec", "names", "kind")
+		if kind != d.Kind || !strings.HasSuffix(crd.Object.GetName(), "s."+d.Group) {
+			t.Errorf("%s has the CRD %q of %q", d.GroupKind, crd.Object.GetName(), kind)
+		}
+	}
+}
+
+func TestFind(t *testing.T) {
+	for written, want := range map[string]string{
+		"HelmRelase.helm.toolkit.fluxcd.io": "HelmRelease", "ApplicationSet.argoproj.io": "ApplicationSet", "Rollout.argoproj.io": "", "Application.example.com": "",
+	} {
+		if kind, crd := Find(schema.ParseGroupKind(written)); (crd == nil) != (want == "") || crd != nil && kind.Kind != want {
+			t.Errorf("%s is %s, want %q", written, kind, want)
+		}
+	}
+}
