@@ -185,12 +185,10 @@ func (f *file) checkChoices() error {
 	switch {
 	case !slices.Contains([]string{"", FailOnDeny, FailOnWarn}, f.FailOn):
 		return fmt.Errorf("failOn is %q, but must be deny or warn", f.FailOn)
-	case !slices.Contains([]string{"", FailOnDeny, FailOnWarn}, f.ArgoCD.UnknownFields):
-		return fmt.Errorf("argoCD.unknownFields is %q, but must be deny or warn", f.ArgoCD.UnknownFields)
 	case !slices.Contains([]string{"", "rootOnly", "none"}, f.LoadRestrictor):
 		return fmt.Errorf("loadRestrictor is %q, but must be rootOnly or none", f.LoadRestrictor)
 	}
-	return nil
+	return f.ArgoCD.validate()
 }
 
 func (f *file) parseVersion() error {

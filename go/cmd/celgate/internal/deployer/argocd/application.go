@@ -118,6 +118,11 @@ func (a *application) prepare(env *gitops.Environment) error {
 	a.tracking = a.installation.tracking(instance, a.Destination.Namespace)
 	a.cluster = findCluster(env, a.Destination)
 	a.result.Destination = a.cluster.destination()
+	if a.cluster.name == "" || a.cluster.server == "" {
+		a.result.Assumptions = append(a.result.Assumptions, apiserver.Assumption{
+			Fact: "these clusters are registered in Argo CD", Subject: a.result.Destination, Advice: "List them under `clusters` in celgate.yaml",
+		})
+	}
 	if a.installation.config["application.sync.impersonation.enabled"] == "true" {
 		a.assume("these Applications are synced with the permissions of Argo CD", "celgate does not implement destinationServiceAccounts. --as chooses a user")
 	}

@@ -5,7 +5,9 @@ import (
 	"fmt"
 	"path"
 	"path/filepath"
+	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 
 	chart "helm.sh/helm/v4/pkg/chart/v2"
@@ -42,10 +44,20 @@ func (r *renderer) renderChart(options *api.Helm) error {
 		IncludeCRDs: !options.SkipCRDs, SkipTests: options.SkipTests, SkipSchemaValidation: options.SkipSchemaValidation || r.Options.SkipSchemaValidation,
 	}.Render(c, values)
 	if err != nil {
-		return fmt.Errorf("helm template: %w", err)
+		return r.atTemplate(fmt.Errorf("helm template: %w", err))
 	}
 	r.addHelmOutput(output)
 	return nil
+}
+
+// atTemplate places an error at the first template that it names, if the checkout has that file. Helm has the name only as text.
+func (r *renderer) atTemplate(err error) error {
+	found := regexp.MustCompile(`/((?:charts/[\w.-]+/)*templates/[^\s:)"]+)(?::(\d+))?`).FindStringSubmatch(err.Error())
+	if found == nil || r.tree.Local(path.Join(r.dir, found[1])) == "" {
+		return err
+	}
+	line, _ := strconv.Atoi(found[2])
+	return r.failureAt(path.Join(r.dir, found[1]), max(line, 1), err)
 }
 
 func (r *renderer) loadChart() (*chart.Chart, error) {

@@ -20,7 +20,7 @@ import (
 func (r *renderer) renderKustomization(options *api.Kustomize) error {
 	file := kustomize.FileIn(r.tree, r.dir)
 	if file == "" {
-		return fmt.Errorf("the source sets kustomize, but %s has no kustomization", r.dir)
+		return fmt.Errorf("the source needs kustomize, but %s has no kustomization", r.dir)
 	}
 	if err := r.setCapabilities(options.KubeVersion, options.APIVersions); err != nil {
 		return err

@@ -12,6 +12,7 @@ import (
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/deployer/argocd/api"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/deployer/gitops"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/manifests"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/remote"
 )
 
@@ -30,7 +31,13 @@ type kindPattern struct{ Group, Kind, Name string }
 // findProject mirrors Argo CD's GetAppProjectByName. It returns nil if the restrictions are not known.
 func (a *application) findProject(env *gitops.Environment) *project {
 	p := &project{name: a.Project}
-	found := env.Get(gitops.Key{GroupKind: schema.GroupKind{Group: Group, Kind: "AppProject"}, Namespace: a.installation.namespace, Name: p.name})
+	key := gitops.Key{GroupKind: schema.GroupKind{Group: Group, Kind: "AppProject"}, Namespace: a.installation.namespace, Name: p.name}
+	found := env.Get(key)
+	// Argo CD creates the default project. Any namespace counts, as that of Argo CD may not be known.
+	hasName := func(other *manifests.Document) bool { return other.Object.GetName() == p.name }
+	if found == nil && p.name != "default" && !slices.ContainsFunc(env.List(key.GroupKind, nil), hasName) {
+		a.result.Needs = append(a.result.Needs, key)
+	}
 	if found == nil || len(found.Unresolved) > 0 || json.Unmarshal(encode(found.Object.Object["spec"]), p) != nil {
 		return nil
 	}

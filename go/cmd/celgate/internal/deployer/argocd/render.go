@@ -35,6 +35,7 @@ type renderRequest struct {
 	Name      string
 	Tracking  tracking
 	Variables variables
+	Plugins   map[string]string
 	Options   kustomize.Options
 }
 
@@ -91,7 +92,7 @@ func (r *renderer) render() error {
 	r.ReadsRevision = bytes.Contains(encode(r.Source), []byte("ARGOCD_APP_REVISION"))
 	switch s := r.Source; {
 	case s.Plugin != nil:
-		return r.skipPlugin()
+		return r.renderPlugin(s.Plugin.Name)
 	case s.Directory != nil:
 		return r.renderDirectory(s.Directory)
 	case s.Kustomize != nil || s.Helm == nil && kustomize.FileIn(r.tree, r.dir) != "":
@@ -159,16 +160,6 @@ func (r *renderer) override(name string) error {
 		return fmt.Errorf("with this file the source sets %s, but it may set only one of them", strings.Join(tools, " and "))
 	}
 	return err
-}
-
-// skipPlugin marks the files as used, as a plugin's input often has placeholders.
-func (r *renderer) skipPlugin() error {
-	for name, isDir := range r.tree.Walk(r.dir) {
-		if !isDir && r.dir != "." {
-			r.markUsed(r.tree, name)
-		}
-	}
-	return unchecked(cause.NotRendered, "celgate does not run the config management plugin %s", cmp.Or(r.Source.Plugin.Name, "that Argo CD discovers"))
 }
 
 func (r *renderer) read(tree *source.FS, name string) ([]byte, error) {

@@ -45,8 +45,10 @@ func (a *application) addSource(ctx context.Context, env *gitops.Environment, s 
 	if output.SkipsSchema {
 		a.assume("the values of these Applications match the schemas of their charts", "celgate does not download what values.schema.json refers to")
 	}
+	// Excluding one file must not hide that nothing of the source is checked.
+	mayExclude := len(output.Tasks) > 0 || a.settings.Exclude.Match(filepath.Join(request.Files.Root, s.Path, chartFile))
 	for _, problem := range output.Problems {
-		if problem.File == "" || !a.settings.Exclude.Match(problem.File) {
+		if problem.File == "" || !mayExclude || !a.settings.Exclude.Match(problem.File) {
 			problem.Place = a.placeOf(problem.Place)
 			a.addProblem(&problem)
 		}
@@ -56,7 +58,7 @@ func (a *application) addSource(ctx context.Context, env *gitops.Environment, s 
 
 func (a *application) newRequest(env *gitops.Environment, s *api.Source) *renderRequest {
 	request := &renderRequest{
-		Source: *s, Files: a.claim(env, s), Name: a.key.Name, Tracking: a.tracking,
+		Source: *s, Files: a.claim(env, s), Name: a.key.Name, Tracking: a.tracking, Plugins: a.settings.ArgoCD.Plugins,
 	}
 	if len(a.Sources) > 0 {
 		request.Refs = map[string]source.Source{}
