@@ -35,6 +35,9 @@ func (f *buildFiles) origins(built []*resource.Resource) []manifests.Place {
 	for i, r := range built {
 		// An object that is included twice has two equal matches, and may be used twice.
 		matches := bestMatches(written, r)
+		if len(matches) == 0 && !f.Plugins && !f.Helm && !f.Remote { // it is renamed, as a Namespace often is
+			matches = slices.DeleteFunc(slices.Clone(written), func(o writtenObject) bool { return o.kind != r.GetKind() })
+		}
 		if len(matches) <= uses[cmp.Or(matches...)] || len(slices.Compact(matches)) > 1 {
 			return f.trackedOrigins(built)
 		}

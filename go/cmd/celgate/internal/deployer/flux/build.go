@@ -8,6 +8,7 @@ import (
 	"path"
 	"path/filepath"
 	"slices"
+	"strings"
 
 	kustomizev1 "github.com/fluxcd/kustomize-controller/api/v1"
 	ssautils "github.com/fluxcd/pkg/ssa/utils"
@@ -64,6 +65,18 @@ func (r *buildReply) claim(tree *source.FS, name string) {
 	}
 }
 
+// checkDuplicates mirrors ResMap.Replace, which the controller calls after each substitution.
+func (r *buildReply) checkDuplicates() {
+	seen := map[string]bool{}
+	for _, object := range r.Objects {
+		id := object.content.GetAPIVersion() + " " + object.Key.String()
+		if seen[id] && len(unknownIn(&object.Origin, id)) == 0 {
+			r.fail(object.Origin.Place, fmt.Errorf("with the values of their variables, two objects are %s", object.Key))
+		}
+		seen[id] = true
+	}
+}
+
 // run mirrors KustomizationReconciler.reconcile, up to the first request. Unlike that, it goes on after an object has failed.
 func (b *buildRequest) run(ctx context.Context, reply *buildReply) error {
 	built, err := b.kustomize(reply)
@@ -81,6 +94,7 @@ func (b *buildRequest) run(ctx context.Context, reply *buildReply) error {
 		}
 		reply.Objects = append(reply.Objects, prepared...)
 	}
+	reply.checkDuplicates()
 	sortForApply(reply.Objects)
 	return nil
 }
@@ -123,6 +137,9 @@ func (b *buildRequest) kustomize(reply *buildReply) ([]kustomize.Object, error) 
 	reply.Read = append(reply.Read, built.Read...)
 	if built.Failure != nil {
 		built.Failure.Place = place
+		if kustomize.FileIn(tree, dir) == "" && strings.Contains(built.Failure.Text, "missing Resource metadata") {
+			built.Failure.Text += "\nFlux applies every YAML file below " + dir + ". List other files in .sourceignore"
+		}
 		reply.Failures = append(reply.Failures, built.Failure)
 	}
 	return built.Objects, nil

@@ -38,9 +38,16 @@ type instance struct {
 	}
 }
 
+// read rejects unknown fields only in spec.sync.
+func (i *instance) read(d *manifests.Document) error {
+	written, _, _ := unstructured.NestedFieldNoCopy(d.Object.Object, "spec", "sync")
+	encoded, _ := json.Marshal(written) // it was decoded from JSON
+	return cmp.Or(json.Unmarshal([]byte(gitops.NewObject(d).JSON), i), yaml.UnmarshalStrict(encoded, &i.Spec.Sync))
+}
+
 func buildInstance(ctx context.Context, env *gitops.Environment, d *manifests.Document) *gitops.Result {
 	var i instance
-	if err := json.Unmarshal([]byte(gitops.NewObject(d).JSON), &i); err != nil {
+	if err := i.read(d); err != nil {
 		return gitops.Unchecked(cause.NotRendered, "celgate cannot read its spec: %s", err)
 	}
 	result := gitops.Unchecked(cause.NotRendered, "celgate does not render Flux's own components")

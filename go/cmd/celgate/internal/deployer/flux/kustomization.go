@@ -3,7 +3,6 @@ package flux
 import (
 	"cmp"
 	"context"
-	"slices"
 
 	kustomizev1 "github.com/fluxcd/kustomize-controller/api/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
@@ -65,7 +64,7 @@ func (k *kustomization) build(ctx context.Context) *gitops.Result {
 	if problem != nil {
 		return problem
 	}
-	variables, assumptions, err := k.loadVariables(ctx)
+	variables, err := k.loadVariables(ctx)
 	if err != nil {
 		return gitops.Failed("spec.postBuild: %s", err)
 	}
@@ -75,7 +74,8 @@ func (k *kustomization) build(ctx context.Context) *gitops.Result {
 		return gitops.Failed("%s", err)
 	}
 	result := k.resultOf(built)
-	result.Assumptions = slices.Concat(result.Assumptions, from.Assumptions, assumptions)
+	result.Assumptions = append(result.Assumptions, from.Assumptions...)
+	k.checkVariableSources(result)
 	return result
 }
 

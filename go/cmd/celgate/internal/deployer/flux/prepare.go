@@ -66,10 +66,14 @@ func prepare(k *kustomizev1.Kustomization, d *manifests.Document) *preparedObjec
 		}
 		ssautils.SetCommonMetadata(list, common.Labels, common.Annotations)
 	}
-	if isDecrypted {
+	switch problem := "it is SOPS encrypted, but Kustomization " + k.Name + " has no spec.decryption"; {
+	case isDecrypted:
 		d.Object.Object[sopsField] = sops // it tells the cluster that values are unknown
-	} else if isEncrypted && ssautils.IsSecret(d.Object) && !staysEncrypted {
-		p.Refusal = "it is SOPS encrypted, but Kustomization " + k.Name + " has no spec.decryption"
+	case !isEncrypted || staysEncrypted:
+	case ssautils.IsSecret(d.Object):
+		p.Refusal = problem
+	case d.Object.Object[sopsField] != nil && d.Object.GetKind() != "SopsSecret": // an operator decrypts that kind
+		p.Warnings = append(p.Warnings, problem)
 	}
 	ssautils.RemoveCABundleFromCRD(d.Object)
 	p.IsIgnored = ssautils.AnyInMetadata(d.Object, exclusionSelector)

@@ -34,17 +34,22 @@ type variables struct {
 
 func unknownValue(name string) string { return "${" + name + "}" }
 
-func (k *kustomization) loadVariables(ctx context.Context) (*variables, []apiserver.Assumption, error) {
+func (k *kustomization) loadVariables(ctx context.Context) (*variables, error) {
 	v := &variables{Unknown: slices.Clone(k.document.Unresolved), IsStrict: k.flags.strictSubstitution}
 	if k.Spec.PostBuild == nil {
-		return v, nil, nil
+		return v, nil
 	}
 	sources := &variableSources{env: k.env, variables: v}
 	loaded, err := fluxkustomize.LoadVariables(ctx, sources, asUnstructured(k.Kustomization))
 	if err != nil {
-		return nil, nil, err
+		return nil, err
 	}
-	assumptions := k.noteAbsentSources(v)
+	for _, from := range k.Spec.PostBuild.SubstituteFrom {
+		if k.env.Get(k.keyOf(from)) == nil {
+			v.LacksOptional = v.LacksOptional || from.Optional
+			v.LacksRequired = v.LacksRequired || !from.Optional
+		}
+	}
 	v.Values = map[string]string{}
 	if v.LacksRequired || v.LacksOptional {
 		maps.Copy(v.Values, k.env.Variables())
@@ -54,26 +59,36 @@ func (k *kustomization) loadVariables(ctx context.Context) (*variables, []apiser
 		v.Values[name] = sources.valueOf(k.document, name, value)
 	}
 	v.IsActive = len(v.Values) > 0 || v.LacksRequired || k.GetSubstituteStrategy() == kustomizev1.SubstituteStrategyAlways
-	return v, assumptions, nil
+	return v, nil
 }
 
-func (k *kustomization) noteAbsentSources(v *variables) (assumptions []apiserver.Assumption) {
-	for _, from := range k.Spec.PostBuild.SubstituteFrom {
-		key := gitops.Key{GroupKind: schema.GroupKind{Kind: from.Kind}, Namespace: k.Namespace, Name: from.Name}
-		assumption := apiserver.Assumption{Subject: key.String(), Advice: "Add them with --with FILE"}
-		switch {
-		case k.env.Get(key) != nil:
-			continue
-		case from.Optional:
-			v.LacksOptional = true
-			assumption.Fact = "these optional sources of variables override no value or default in the repository"
-		default:
-			v.LacksRequired = true
-			assumption.Fact = "these sources of variables exist, and override no value in the repository"
-		}
-		assumptions = append(assumptions, assumption)
+func (k *kustomization) keyOf(from kustomizev1.SubstituteReference) gitops.Key {
+	return gitops.Key{GroupKind: schema.GroupKind{Kind: from.Kind}, Namespace: k.Namespace, Name: from.Name}
+}
+
+// checkVariableSources adds to a result what the objects in substituteFrom leave in doubt.
+func (k *kustomization) checkVariableSources(result *gitops.Result) {
+	if k.Spec.PostBuild == nil {
+		return
 	}
-	return assumptions
+	for _, from := range k.Spec.PostBuild.SubstituteFrom {
+		key := k.keyOf(from)
+		assume := func(fact, advice string) {
+			result.Assumptions = append(result.Assumptions, apiserver.Assumption{Fact: fact, Subject: key.String(), Advice: advice})
+		}
+		switch {
+		case !from.Optional && slices.ContainsFunc(result.Objects, func(o gitops.Object) bool { return o.Key == key }):
+			assume("these sources of variables exist before the Kustomization that needs and deploys them", "In a new cluster, apply them by hand")
+		case k.env.Get(key) != nil:
+		case from.Optional:
+			assume("these optional sources of variables override no value or default in the repository", "Add them with --with FILE")
+		// Snapshots lack most ConfigMaps, and operators make Secrets.
+		case k.env.Settings.Complete && k.env.Settings.Snapshot == "" && from.Kind == "ConfigMap":
+			result.Failures = append(result.Failures, gitops.Failed("spec.postBuild.substituteFrom needs %s, which the cluster lacks", key).Failures...)
+		default:
+			assume("these sources of variables exist, and override no value in the repository", "Add them with --with FILE")
+		}
+	}
 }
 
 // variableSources is the client for LoadVariables, which calls only Get.
