@@ -26,6 +26,8 @@ type Rendering struct {
 	DefinitionsOnly bool
 	// SkipPostRendering saves time where Flux would only add its labels.
 	SkipPostRendering bool
+	// SkipTemplates leaves only the files of crds/.
+	SkipTemplates bool
 }
 
 // Rendered has the documents of a chart, without its tests.
@@ -62,7 +64,7 @@ func (r *Rendering) Run(loaded *charts.Loaded) *Rendered {
 	if loaded.Chart == nil {
 		return rendered
 	}
-	if r.DefinitionsOnly && !MayTemplateDefinitions(loaded.Chart) {
+	if r.SkipTemplates || r.DefinitionsOnly && !mayTemplateDefinitions(loaded.Chart) {
 		err = chartutil.ProcessDependencies(loaded.Chart, loaded.Values)
 	} else {
 		err = r.addTemplates(rendered, loaded)
@@ -109,10 +111,10 @@ func (r *Rendering) addTemplates(rendered *Rendered, loaded *charts.Loaded) erro
 	return nil
 }
 
-// MayTemplateDefinitions reports whether a template names the kind of CRDs, or a file that one may include.
-func MayTemplateDefinitions(c *chart.Chart) bool {
+// mayTemplateDefinitions reports whether a template names the kind of CRDs, or a file that one may include.
+func mayTemplateDefinitions(c *chart.Chart) bool {
 	mentions := func(file *common.File) bool {
 		return !strings.HasPrefix(file.Name, "crds/") && !strings.HasSuffix(file.Name, ".md") && bytes.Contains(file.Data, []byte(definitionKind))
 	}
-	return slices.ContainsFunc(slices.Concat(c.Templates, c.Files), mentions) || slices.ContainsFunc(c.Dependencies(), MayTemplateDefinitions)
+	return slices.ContainsFunc(slices.Concat(c.Templates, c.Files), mentions) || slices.ContainsFunc(c.Dependencies(), mayTemplateDefinitions)
 }

@@ -54,7 +54,7 @@ func (h *helmRelease) deployer(rendered *renderedRelease) func(context.Context, 
 
 // explain returns the failure for Helm's message about the whole release.
 func (reply *renderedRelease) explain(message string) *deployment.Failure {
-	failure := &deployment.Failure{What: "HelmRelease", Cause: cause.BuildFailed, Text: reply.Values.hide(message)}
+	failure := &deployment.Failure{What: "chart", Cause: cause.BuildFailed, Text: reply.Values.hide(message)}
 	switch {
 	case message == "helm: "+helmclient.Reinstall, message == "helm: "+helmclient.PreservedValues:
 		failure.Cause = cause.NotRendered

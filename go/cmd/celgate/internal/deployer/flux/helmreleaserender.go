@@ -12,12 +12,14 @@ import (
 	"k8s.io/apimachinery/pkg/util/sets"
 	"sigs.k8s.io/kustomize/kyaml/resid"
 
+	"github.com/celgate/celgate/go/cmd/celgate/internal/charts"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/deployer/gitops"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/deployer/helm"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/deployment"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/helmclient"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/manifests"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/remote"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/startup"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/worker"
 )
 
@@ -47,14 +49,19 @@ type renderedRelease struct {
 
 	// The files of CRDs and Objects are the names of templates. CRDs are those of crds/.
 	CRDs, Objects []gitops.Object
-	MayDefine     bool
+	// MayDefine is true if a CRD may depend on the kinds of the cluster.
+	MayDefine bool
 	// Derived has the fields that depend on unknown values, by derivedID.
 	Derived map[string][][]string
 }
 
+// releaseBudget is the memory in which a worker handles typical releases. Post-rendering makes much garbage.
+const releaseBudget = 144 << 20
+
 var releaseRenderTask = worker.Register("rendering the HelmRelease", renderRelease)
 
 func renderRelease(ctx context.Context, r *releaseRendering) (*renderedRelease, error) {
+	startup.Economize(releaseBudget)
 	built, err := r.Chart.load()
 	reply := &renderedRelease{Dir: built.dir, Used: built.Used, Downloads: built.Requests, Values: &releaseValues{}}
 	if err != nil {
@@ -68,14 +75,14 @@ func renderRelease(ctx context.Context, r *releaseRendering) (*renderedRelease, 
 		return reply, nil
 	}
 	built.Values = runtime.DeepCopyJSON(reply.Values.Tree)
-	rendered := r.Run(&built.Loaded)
 	r.IsValidated = true
-	if strings.HasPrefix(rendered.Error, schemaFailure) {
-		reply.judgeSchema(rendered.Error)
-		rendered = r.renderWith(reply.Values.Tree)
+	r.SkipTemplates = !r.needsTemplates(built, reply.Values)
+	rendered := r.Run(&built.Loaded)
+	if !r.SkipSchemaValidation {
+		reply.judgeSchema(charts.Validate(built.Chart, reply.Values.Tree))
 	}
 	reply.Error = rendered.Error
-	reply.MayDefine = helmclient.MayTemplateDefinitions(built.Chart)
+	reply.MayDefine = anyFile(built.Chart, guardsDefinition)
 	r.traceUnknown(rendered, reply)
 	r.addObjects(rendered, reply)
 	return reply, nil
@@ -83,12 +90,16 @@ func renderRelease(ctx context.Context, r *releaseRendering) (*renderedRelease, 
 
 const schemaFailure = "helm: values don't meet the specifications of the schema(s)"
 
-func (reply *renderedRelease) judgeSchema(message string) {
+func (reply *renderedRelease) judgeSchema(err error) {
+	if err == nil {
+		return
+	}
+	message := err.Error()
 	reply.HasRemoteSchema = strings.Contains(message, "external schema $ref")
 	if certain := reply.Values.certainViolations(message); len(certain) > 0 {
 		reply.Fatal = schemaFailure + ":\n" + strings.Join(certain, "\n")
 	} else if !reply.HasRemoteSchema && !violationLine.MatchString(message) {
-		reply.Fatal = message
+		reply.Fatal = schemaFailure + ":\n" + message
 	}
 }
 
@@ -221,6 +232,7 @@ type releaseInstall struct {
 }
 
 var releaseInstallTask = worker.Register("installing the HelmRelease", func(ctx context.Context, r *releaseInstall) (*struct{}, error) {
+	startup.Economize(releaseBudget)
 	built, err := r.Chart.load()
 	if err != nil {
 		return nil, err
