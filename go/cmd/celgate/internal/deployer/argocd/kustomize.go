@@ -71,7 +71,11 @@ func (r *renderer) edit(file string, options *api.Kustomize) ([]byte, error) {
 	if k.Unmarshal(text) != nil {
 		return nil, nil // the build reports it, with its line
 	}
-	k.Patches = append(k.Patches, options.Patches...)
+	var patches []types.Patch
+	if err := yaml.UnmarshalStrict(encode(options.Patches), &patches); err != nil {
+		return nil, fmt.Errorf("kustomize.patches: %w", err)
+	}
+	k.Patches = append(k.Patches, patches...)
 	for _, component := range options.Components {
 		isIgnored := options.IgnoreMissingComponents && kustomize.FileIn(r.tree, path.Join(r.dir, component)) == ""
 		switch {

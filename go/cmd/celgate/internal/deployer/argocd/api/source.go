@@ -66,13 +66,21 @@ type Kustomize struct {
 	Namespace                 string            `json:"namespace,omitempty"`
 	CommonAnnotationsEnvsubst bool              `json:"commonAnnotationsEnvsubst,omitempty"`
 	Replicas                  []Replica         `json:"replicas,omitempty"`
-	Patches                   []types.Patch     `json:"patches,omitempty"`
+	Patches                   []Patch           `json:"patches,omitempty"`
 	Components                []string          `json:"components,omitempty"`
 	IgnoreMissingComponents   bool              `json:"ignoreMissingComponents,omitempty"`
 	LabelWithoutSelector      bool              `json:"labelWithoutSelector,omitempty"`
 	KubeVersion               string            `json:"kubeVersion,omitempty"`
 	APIVersions               []string          `json:"apiVersions,omitempty"`
 	LabelIncludeTemplates     bool              `json:"labelIncludeTemplates,omitempty"`
+}
+
+// Patch is an entry of a kustomization's patches.
+type Patch struct {
+	Path    string          `json:"path,omitempty"`
+	Patch   string          `json:"patch,omitempty"`
+	Target  *types.Selector `json:"target,omitempty"`
+	Options map[string]bool `json:"options,omitempty"`
 }
 
 // Replica sets the replicas of a workload.

@@ -68,11 +68,7 @@ func (m *matrixGenerator) generate(g *generation, depth int) (rows []parameters,
 func (g *generation) combine(first, second parameters) (parameters, error) {
 	row := parameters{}
 	if g.spec.GoTemplate {
-		if err := mergo.Merge(&row, second, mergo.WithOverride); err != nil {
-			return nil, err
-		}
-		err := mergo.Merge(&row, first, mergo.WithOverride)
-		return row, err
+		return row, override(row, second, first)
 	}
 	for key, value := range first {
 		row[key] = fmt.Sprint(value)
@@ -85,6 +81,22 @@ func (g *generation) combine(first, second parameters) (parameters, error) {
 		row[key] = value
 	}
 	return row, nil
+}
+
+// override merges parameters of Go templates into a row. The library panics, in Argo CD too, when it merges a
+// map[string]any into a map[string]string.
+func override(row parameters, others ...parameters) (err error) {
+	defer func() {
+		if recover() != nil {
+			err = errors.New("with goTemplate, Argo CD cannot merge a map from a list or file into the values, labels or annotations of a clusters or git generator. Use another key")
+		}
+	}()
+	for _, other := range others {
+		if err := mergo.Merge(&row, other, mergo.WithOverride); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 type mergeGenerator struct {
@@ -112,7 +124,7 @@ func (m *mergeGenerator) generate(g *generation, depth int) (rows []parameters, 
 		for _, table := range tables[1:] {
 			if !g.spec.GoTemplate {
 				maps.Copy(row, table[key])
-			} else if err := mergo.Merge(&row, table[key], mergo.WithOverride); err != nil {
+			} else if err := override(row, table[key]); err != nil {
 				return nil, fmt.Errorf("merge: %w", err)
 			}
 		}

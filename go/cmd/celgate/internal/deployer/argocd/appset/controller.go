@@ -10,6 +10,7 @@ import (
 
 	"github.com/google/uuid"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/types"
 
@@ -74,7 +75,9 @@ func build(ctx context.Context, env *gitops.Environment, set *manifests.Document
 	result := &gitops.Result{Failures: generated.Failures, Unchecked: generated.Unchecked, Assumptions: generated.Assumptions, Used: generated.Used}
 	for _, app := range generated.Applications {
 		document := *set
-		document.Object = app
+		if document.Object, err = convert[unstructured.Unstructured](app); err != nil {
+			return gitops.Failed("%s", err)
+		}
 		document.Rendered = true
 		result.Objects = append(result.Objects, gitops.NewObject(&document))
 	}

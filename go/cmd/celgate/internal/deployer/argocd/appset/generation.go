@@ -10,8 +10,6 @@ import (
 
 	"dario.cat/mergo"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
-	"k8s.io/apimachinery/pkg/runtime"
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/apiserver"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/cause"
@@ -37,7 +35,7 @@ type request struct {
 }
 
 type reply struct {
-	Applications        []*unstructured.Unstructured
+	Applications        []*api.Application
 	Failures, Unchecked []*deployment.Failure
 	Assumptions         []apiserver.Assumption
 	Used                []string
@@ -150,12 +148,7 @@ func (g *generation) addValid(all []*api.Application) {
 			g.report(err)
 			continue
 		}
-		fields, err := runtime.DefaultUnstructuredConverter.ToUnstructured(g.created(byName[name][0]))
-		if err != nil {
-			g.report(err)
-			continue
-		}
-		g.reply.Applications = append(g.reply.Applications, &unstructured.Unstructured{Object: fields})
+		g.reply.Applications = append(g.reply.Applications, g.created(byName[name][0]))
 	}
 }
 

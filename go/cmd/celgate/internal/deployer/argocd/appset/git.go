@@ -33,6 +33,9 @@ func (git *gitGenerator) generate(g *generation, _ int) (rows []parameters, err 
 	if len(patterns) == 0 {
 		return nil, errors.New("a git generator must have directories or files")
 	}
+	if g.spec.Template.Spec.Project == "" { // resolveSourceIntegrity does not read the generator's template
+		return nil, errors.New("a git generator needs spec.template.spec.project")
+	}
 	expected, _ := doublestar.SplitPattern(patterns[0].Path)
 	tree, err := g.open(location{URL: git.RepoURL, Revision: git.Revision, Path: expected})
 	if err != nil {

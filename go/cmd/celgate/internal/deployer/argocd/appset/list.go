@@ -19,7 +19,7 @@ func (l *listGenerator) overrides() applicationTemplate { return l.Template }
 
 // generate mirrors ListGenerator.GenerateParams.
 func (l *listGenerator) generate(g *generation, _ int) (rows []parameters, err error) {
-	elements, err := clone(&l.Elements) // this also makes all numbers floats, as they are in Argo CD
+	elements, err := convert[[]parameters](l.Elements) // this also makes all numbers floats, as they are in Argo CD
 	if err != nil {
 		return nil, err
 	}

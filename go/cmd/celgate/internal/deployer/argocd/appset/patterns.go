@@ -59,7 +59,7 @@ func matchNewGlob(pattern, name string) bool {
 func (g *generation) selectFiles(tree *source.FS, patterns []pathPattern) ([]string, error) {
 	newer := matchingFiles(tree, patterns, matchNewGlob)
 	if g.Installation.NewGlobbing {
-		return newer, nil
+		return newer, refuseDirectories(tree, patterns)
 	}
 	for _, pattern := range patterns {
 		if strings.HasPrefix(pattern.Path, ":") || strings.Contains(pattern.Path, "[:") {
@@ -74,6 +74,18 @@ func (g *generation) selectFiles(tree *source.FS, patterns []pathPattern) ([]str
 		g.assume("git file generators use Argo CD's default globbing, in which * also matches /", "Otherwise add the ConfigMap argocd-cmd-params-cm with --with")
 	}
 	return names, nil
+}
+
+// refuseDirectories fails as GetGitFiles does, which reads all that the new globbing finds, even for an exclusion.
+func refuseDirectories(tree *source.FS, patterns []pathPattern) error {
+	for name, isDir := range tree.Walk(".") {
+		for _, pattern := range patterns {
+			if isDir && name != "." && matchNewGlob(pattern.Path, name) && hasFiles(tree, name) {
+				return fmt.Errorf("%q matches the directory %s, but must match only files", pattern.Path, name)
+			}
+		}
+	}
+	return nil
 }
 
 func matchingFiles(tree *source.FS, patterns []pathPattern, match func(pattern, name string) bool) (names []string) {

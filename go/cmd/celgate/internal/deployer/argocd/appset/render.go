@@ -85,7 +85,7 @@ func hasTag(line string) bool {
 
 // render returns a copy in which each string and map key is rendered. Without parameters, Argo CD renders nothing.
 func render[T any](r renderer, original *T, row parameters) (*T, error) {
-	copied, err := clone(original)
+	copied, err := convert[T](original)
 	if err != nil || len(row) == 0 {
 		return copied, err
 	}

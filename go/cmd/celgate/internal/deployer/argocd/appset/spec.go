@@ -71,8 +71,8 @@ func decode(encoded []byte, into any) error {
 	return err
 }
 
-// clone returns a deep copy of a value that was decoded from JSON.
-func clone[T any](original *T) (*T, error) {
+// convert returns a deep copy, by way of JSON.
+func convert[T any](original any) (*T, error) {
 	encoded, err := json.Marshal(original)
 	if err != nil {
 		return nil, err
