@@ -75,7 +75,7 @@ func (h *helmRelease) build(ctx context.Context) *gitops.Result {
 	if err != nil {
 		return gitops.Failed("%s", err)
 	}
-	if end := cmp.Or(wrongValues, unknownName, h.failureOf(rendered)); end != nil {
+	if end := cmp.Or(wrongValues, unknownName, h.requireKnownTargets(), h.failureOf(rendered)); end != nil {
 		return end
 	}
 	h.result.Deploy = h.deployer(rendered)
@@ -87,6 +87,17 @@ func (h *helmRelease) build(ctx context.Context) *gitops.Result {
 		return gitops.Unchecked(cause.UnknownVariable, "the release is checked without these unknown values: %s. %s", strings.Join(lacking, ", "), giveStandIns)
 	}
 	return nil
+}
+
+// requireKnownTargets is for the selectors of patches, which would silently match nothing.
+func (h *helmRelease) requireKnownTargets() *gitops.Result {
+	var targets []string
+	for _, step := range h.Spec.PostRenderers {
+		for _, patch := range cmp.Or(step.Kustomize, &helmv2.Kustomize{}).Patches {
+			targets = append(targets, asJSON(patch.Target))
+		}
+	}
+	return requireKnown(h.document, "the target of a patch", targets...)
 }
 
 func (h *helmRelease) assume(fact, subject, advice string) {

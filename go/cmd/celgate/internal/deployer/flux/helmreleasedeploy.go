@@ -9,6 +9,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/cause"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/deployer"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/deployer/gitops"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/deployer/helm"
@@ -38,7 +39,14 @@ func (h *helmRelease) managed(rendered *renderedRelease) *helm.Managed {
 // deployer returns the function for gitops.Result.Deploy.
 func (h *helmRelease) deployer(rendered *renderedRelease) func(context.Context, *deployer.Target) error {
 	release := h.managed(rendered)
-	release.Review = rendered.Values.allowForLacking
+	release.Review = func(v *cluster.Verdict) {
+		for ; v != nil; v = v.Pod {
+			rendered.Values.allowForLacking(v)
+			if v.Name != release.Arguments.Name && len(release.Secrets) > 0 {
+				v.Name = rendered.Values.hide(v.Name)
+			}
+		}
+	}
 	release.Run = func(ctx context.Context, arguments *helmclient.Release, handlers []worker.Handler) error {
 		_, err := releaseInstallTask.Run(ctx, h.env.Workers, &releaseInstall{arguments, &h.chart, h.sources}, handlers...)
 		return err

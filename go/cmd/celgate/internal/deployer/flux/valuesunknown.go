@@ -136,11 +136,7 @@ func (v *releaseValues) describeUnknown() string {
 
 // allowForLacking makes a denial undecided if it is only for empty fields, which a lacking document may fill.
 func (v *releaseValues) allowForLacking(verdict *cluster.Verdict) {
-	if len(v.Lacking) == 0 || verdict == nil {
-		return
-	}
-	v.allowForLacking(verdict.Pod)
-	if verdict.Decision != cluster.Denied {
+	if len(v.Lacking) == 0 || verdict.Decision != cluster.Denied {
 		return
 	}
 	verdict.Hint = strings.TrimPrefix(verdict.Hint+". The chart is rendered without "+strings.Join(v.Lacking, ", "), ". ")
