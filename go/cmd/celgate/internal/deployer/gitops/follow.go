@@ -48,6 +48,12 @@ func (b *build) holdsIn(s *state) bool {
 	return b != nil && s != nil && !slices.ContainsFunc(b.checks, func(check func(*state) bool) bool { return !check(s) })
 }
 
+// outdated returns a copy that holds in no state.
+func (b build) outdated() *build {
+	b.checks = []func(*state) bool{func(*state) bool { return false }}
+	return &b
+}
+
 // input is what a controller gets from an object.
 type input struct {
 	manifests.Place
@@ -69,13 +75,15 @@ type follower struct {
 	*entry
 	// latest has the builds that stand in for those that are due.
 	latest map[input]*build
+	// replaced stands in for a unit whose object has changed. The unit may deploy the cause of that change, such as argocd-cm.
+	replaced map[homeKey]*build
 	// managed has the versions that units deploy of the entry's own objects, as after `flux bootstrap`.
 	managed map[*Object]*Object
 }
 
 // follow sets the units and states of an entry.
 func (f *finder) follow(ctx context.Context, e *entry) {
-	w := &follower{finder: f, entry: e, latest: map[input]*build{}, managed: map[*Object]*Object{}}
+	w := &follower{finder: f, entry: e, latest: map[input]*build{}, replaced: map[homeKey]*build{}, managed: map[*Object]*Object{}}
 	e.states = newStates()
 	e.limit = ""
 	for range maxRounds {
@@ -115,7 +123,7 @@ func (w *follower) walk() (size int) {
 	addUnits(nil, "", w.objects)
 	for i := 0; i < len(w.units); i++ {
 		u := w.units[i]
-		u.build = cmp.Or(w.cached(u), w.latest[u.input()])
+		u.build = cmp.Or(w.cached(u), w.latest[u.input()], w.replaced[homeKey{u.home, u.Key}])
 		if u.build == nil {
 			continue
 		}
@@ -125,6 +133,9 @@ func (w *follower) walk() (size int) {
 		}
 		next.add(w.entry, u.destination(), u.Objects)
 		addUnits(u, u.destination(), u.Objects)
+	}
+	for _, u := range filter(w.units, func(u *unit) bool { return u.build != nil }) {
+		w.replaced[homeKey{u.home, u.Key}] = u.outdated()
 	}
 	w.states = next
 	return size
