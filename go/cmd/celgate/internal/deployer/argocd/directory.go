@@ -53,7 +53,7 @@ func (r *renderer) addFile(name string, options *api.Directory) error {
 	case bytes.Contains(text, []byte("+argocd:skip-file-rendering")):
 	case path.Ext(name) == ".jsonnet":
 		err = r.addJsonnet(name, options.Jsonnet)
-	case path.Ext(name) == ".json" && !json.Valid(text):
+	case path.Ext(name) == ".json" && (!json.Valid(text) || string(bytes.TrimSpace(text)) == "null"):
 		err = errors.New("a .json file must have exactly one valid JSON object")
 	case path.Ext(name) == ".json":
 		err = r.addObjects(text, r.originAt(name, 1))

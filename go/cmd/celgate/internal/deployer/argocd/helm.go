@@ -21,10 +21,19 @@ import (
 
 const chartFile = "Chart.yaml"
 
+// resemblesChart mirrors Argo CD's Discover, which also accepts a name such as helmChart.yaml.
+func (r *renderer) resemblesChart() bool {
+	names, _ := r.tree.List(r.dir) // the directory exists
+	return slices.ContainsFunc(names, func(name string) bool { return strings.HasSuffix(name, chartFile) })
+}
+
 // renderChart mirrors Argo CD's helmTemplate.
 func (r *renderer) renderChart(options *api.Helm) error {
 	if !r.tree.IsFile(path.Join(r.dir, chartFile)) {
-		return fmt.Errorf("the source sets helm, but %s has no %s", r.dir, chartFile)
+		return fmt.Errorf("%s counts as a chart, but has no %s", r.dir, chartFile)
+	}
+	if !slices.Contains([]string{"", "v3", "v4"}, options.Version) {
+		return fmt.Errorf("helm.version is %q, which Argo CD does not support. Remove it", options.Version)
 	}
 	values, valuesErr := r.values(options)
 	if valuesErr != nil {

@@ -90,7 +90,7 @@ func (r *renderer) add(object *unstructured.Unstructured, from origin) {
 	}
 	err := r.Tracking.mark(object)
 	if object.GroupVersionKind().Group == "kustomize.config.k8s.io" {
-		err = errors.New("Argo CD sends it to the cluster instead of building it. Remove `directory` from the source, or exclude the file there")
+		err = errors.New("it is sent to the cluster instead of being built. Remove `directory` from the source, or exclude the file there")
 	}
 	if err != nil {
 		r.fail(&deployment.Failure{Place: from.Place, Cause: cause.BuildFailed, Text: strings.TrimSpace(object.GetKind()+" "+object.GetName()) + ": " + err.Error()})

@@ -97,7 +97,7 @@ func (r *renderer) render() error {
 		return r.renderDirectory(s.Directory)
 	case s.Kustomize != nil || s.Helm == nil && kustomize.FileIn(r.tree, r.dir) != "":
 		return r.renderKustomization(cmp.Or(s.Kustomize, &api.Kustomize{}))
-	case s.Helm != nil || r.tree.IsFile(path.Join(r.dir, chartFile)):
+	case s.Helm != nil || r.resemblesChart():
 		return r.renderChart(cmp.Or(s.Helm, &api.Helm{}))
 	}
 	return r.renderDirectory(&api.Directory{})

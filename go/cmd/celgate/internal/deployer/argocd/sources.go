@@ -96,8 +96,12 @@ func apiVersions(kinds []schema.GroupVersionKind) (versions []string) {
 
 // checkBuildOptions tells whether the installation allows what a kustomization has needed.
 func (a *application) checkBuildOptions(output *rendered) {
+	config := a.installation.config
+	if v := output.KustomizeVersion; v != "" && a.installation.isKnown && config["kustomize.path."+v]+config["kustomize.version."+v] == "" {
+		a.addProblem(asFailure(fmt.Errorf("kustomize.version is %q, but argocd-cm has no kustomize.path for it", v)))
+	}
 	key := strings.TrimSuffix(buildOptionsKey+"."+output.KustomizeVersion, ".")
-	options, isSet := a.installation.config[key]
+	options, isSet := config[key]
 	for _, needed := range output.BuildOptions {
 		switch {
 		case !isSet && !a.installation.isKnown:

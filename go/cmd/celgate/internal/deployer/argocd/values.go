@@ -110,7 +110,7 @@ func (r *renderer) findValueFiles(names []string, ignoresMissing bool) (found []
 
 // expand returns the files that exist, in the order of doublestar's Glob: a directory's own come before those below it.
 func (f valuesFile) expand() (found []valuesFile) {
-	if f.tree == nil || f.tree.IsFile(f.name) {
+	if f.tree == nil || f.tree.IsFile(f.name) || f.tree.IsDir(f.name) {
 		return []valuesFile{f}
 	}
 	if !strings.ContainsAny(f.name, "*?[") {
