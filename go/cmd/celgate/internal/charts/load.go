@@ -6,13 +6,14 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
-	"helm.sh/helm/v4/pkg/ignore"
 	"path/filepath"
 	"slices"
 
 	"helm.sh/helm/v4/pkg/chart/loader/archive"
 	chart "helm.sh/helm/v4/pkg/chart/v2"
 	"helm.sh/helm/v4/pkg/chart/v2/loader"
+	"helm.sh/helm/v4/pkg/ignore"
+	"k8s.io/utils/lru"
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/files"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/remote"
@@ -139,8 +140,15 @@ func Unpack(name string, packed []byte) (*chart.Chart, error) {
 	return loadFiles(content)
 }
 
+// unpacked caches the files of archives, as many releases share a chart.
+var unpacked = lru.New(2)
+
 // LoadUnpacked loads the files of an archive, to which .helmignore no longer applies. Like Helm, it accepts any directory on top.
 func (l *Loader) LoadUnpacked(root string) (*chart.Chart, error) {
+	key := [2]any{l.Files, root}
+	if content, ok := unpacked.Get(key); ok {
+		return loadFiles(content.([]*archive.BufferedFile))
+	}
 	names, err := l.Files.List(root)
 	if err != nil {
 		return nil, err
@@ -155,6 +163,7 @@ func (l *Loader) LoadUnpacked(root string) (*chart.Chart, error) {
 			return nil, err
 		}
 	}
+	unpacked.Add(key, d.read)
 	return loadFiles(d.read)
 }
 

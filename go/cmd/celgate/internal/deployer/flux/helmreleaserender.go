@@ -3,13 +3,17 @@ package flux
 import (
 	"cmp"
 	"context"
+	"encoding/json"
 	"fmt"
 	"regexp"
 	"slices"
 	"strings"
 
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime"
+	utiljson "k8s.io/apimachinery/pkg/util/json"
 	"k8s.io/apimachinery/pkg/util/sets"
+	utilyaml "k8s.io/apimachinery/pkg/util/yaml"
 	"sigs.k8s.io/kustomize/kyaml/resid"
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/charts"
@@ -166,16 +170,27 @@ func textsByTemplate(rendered *helmclient.Rendered) map[string]string {
 	return texts
 }
 
-// parseRendered leaves out unreadable documents, which the install reports.
-func parseRendered(rendered ...helmclient.Manifest) (documents []*manifests.Document) {
-	for _, m := range rendered {
-		for entry := range (deployment.Text{Place: manifests.Place{File: m.Template}, Content: m.Text}).All {
-			if entry.Document != nil {
-				documents = append(documents, entry.Document)
-			}
+// parseRendered ends at an unreadable document, which the install reports.
+// It is faster than package manifests, which matters for megabytes of CRDs.
+func parseRendered(m helmclient.Manifest) (documents []*manifests.Document) {
+	decoder := utilyaml.NewYAMLOrJSONDecoder(strings.NewReader(m.Text), 4096)
+	add := func(object runtime.Object) error {
+		documents = append(documents, &manifests.Document{Place: manifests.Place{File: m.Template}, Rendered: true, Object: object.(*unstructured.Unstructured)})
+		return nil
+	}
+	for {
+		var encoded json.RawMessage
+		object := &unstructured.Unstructured{}
+		switch {
+		case decoder.Decode(&encoded) != nil:
+			return documents
+		case utiljson.Unmarshal(encoded, &object.Object) != nil || object.GetKind() == "":
+		case object.IsList():
+			_ = object.EachListItem(add)
+		default:
+			_ = add(object)
 		}
 	}
-	return documents
 }
 
 func (r *releaseRendering) addObjects(rendered *helmclient.Rendered, reply *renderedRelease) {
