@@ -26,7 +26,7 @@ func (c *client) tryDormant() {
 // eventOf returns the first event of a hook that may occur, or "".
 func (r *Release) eventOf(hook *release.Hook) string {
 	for _, event := range hook.Events {
-		if r.mayRun(event) {
+		if r.mayRun(hook.Name, event) {
 			return event.String()
 		}
 	}
@@ -47,7 +47,9 @@ func (c *client) tryDormantHooks(method kube.ClientCreateOption) {
 		return cmp.Or(cmp.Compare(a.Weight, b.Weight), strings.Compare(a.Name, b.Name))
 	}
 	for _, hook := range slices.SortedStableFunc(slices.Values(c.current.Hooks), byWeight) {
-		at := slices.IndexFunc(hook.Events, func(event release.HookEvent) bool { return slices.Contains(events, event) })
+		at := slices.IndexFunc(hook.Events, func(event release.HookEvent) bool {
+			return slices.Contains(events, event) && c.release.mayRun(hook.Name, event)
+		})
 		if at < 0 || hasRun(hook) && hook.Kind != serviceAccount {
 			continue
 		}

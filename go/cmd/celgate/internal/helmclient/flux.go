@@ -135,8 +135,8 @@ func (c *client) discover(config *action.Configuration) error {
 	return err
 }
 
-// mayRun reports whether the hooks of an event run on some occasion. Those of tests need a command of their own, or Flux.
-func (r *Release) mayRun(event release.HookEvent) bool {
+// mayRun reports whether a hook runs if an event occurs. Tests need a command of their own, or Flux.
+func (r *Release) mayRun(name string, event release.HookEvent) bool {
 	if r.Flux == nil {
 		return event != release.HookTest
 	}
@@ -150,5 +150,8 @@ func (r *Release) mayRun(event release.HookEvent) bool {
 	case release.HookPreDelete, release.HookPostDelete:
 		return !r.Flux.GetUninstall().DisableHooks
 	}
-	return r.Flux.GetTest().Enable
+	filters := r.Flux.GetTest().GetFilters()
+	includesAll := !slices.ContainsFunc(filters, func(f helmv2.Filter) bool { return !f.Exclude })
+	isIncluded := includesAll || slices.Contains(filters, helmv2.Filter{Name: name})
+	return r.Flux.GetTest().Enable && isIncluded && !slices.Contains(filters, helmv2.Filter{Name: name, Exclude: true})
 }

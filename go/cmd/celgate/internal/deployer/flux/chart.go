@@ -3,6 +3,7 @@ package flux
 import (
 	"cmp"
 	"fmt"
+	"path/filepath"
 	"strings"
 
 	"github.com/Masterminds/semver/v3"
@@ -79,6 +80,9 @@ func (h *helmRelease) useHelmChart(document *manifests.Document, namespace strin
 		if spec.ReconcileStrategy == sourcev1.ReconcileStrategyRevision {
 			metadata = append(metadata, h.shortRevision())
 		}
+	}
+	if len(spec.ValuesFiles) == 1 && filepath.Clean(spec.ValuesFiles[0]) == "values.yaml" { // as in BuildOptions.GetValuesFiles
+		spec.ValuesFiles = nil
 	}
 	if len(spec.ValuesFiles) > 0 {
 		metadata = append(metadata, "1")

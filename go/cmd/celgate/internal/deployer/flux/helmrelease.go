@@ -139,7 +139,7 @@ func (h *helmRelease) addNamespace() {
 // render adds the release's objects and files to the result.
 func (h *helmRelease) render(ctx context.Context) (*renderedRelease, error) {
 	kinds, depend := h.env.Kinds(h.result.Destination)
-	request := &releaseRendering{Chart: &h.chart, Sources: h.sources, WantsAll: h.env.Goal == deployer.Listing}
+	request := &releaseRendering{Chart: &h.chart, Sources: h.sources, WantsAll: h.env.Goal == deployer.Listing, IsComplete: h.env.Settings.Complete}
 	request.Rendering = helmclient.Rendering{
 		Release: h.arguments(), KubeVersion: kustomize.OptionsOf(h.env.Settings).KubeVersion, APIVersions: helmclient.APIVersions(kinds),
 		SkipPostRendering: !request.WantsAll && len(h.Spec.PostRenderers) == 0 && h.Spec.CommonMetadata == nil,

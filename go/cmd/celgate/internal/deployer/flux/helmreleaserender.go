@@ -34,6 +34,8 @@ type releaseRendering struct {
 	Sources valueSources
 	// WantsAll is false if only the objects that affect other units are wanted.
 	WantsAll bool
+	// IsComplete is true if an object that nothing is known to deploy counts as missing.
+	IsComplete bool
 }
 
 // renderedRelease is the reply to a releaseRendering.

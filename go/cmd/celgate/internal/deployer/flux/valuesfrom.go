@@ -32,6 +32,8 @@ func (h *helmRelease) findValues() *gitops.Result {
 		case h.hashedName(key) != "":
 			return gitops.Failed("spec.valuesFrom refers to %s, but kustomize names it %s. Set disableNameSuffixHash in the generator's options, "+
 				"or add a nameReference for spec/valuesFrom/name under `configurations`", key, h.hashedName(key))
+		case h.env.Settings.Complete && h.env.Settings.Snapshot == "" && ref.Kind == "ConfigMap":
+			return cmp.Or(requireKnown(h.document, "spec.valuesFrom", ref.Name), gitops.Failed("spec.valuesFrom refers to %s, which the cluster lacks", key))
 		}
 		maps.Copy(texts, h.sources.Texts[ref.Kind+"/"+ref.Name])
 		h.sources.Texts[ref.Kind+"/"+ref.Name] = texts

@@ -216,7 +216,7 @@ func (in *installation) forward(r helmclient.Request) (response kubeclient.RawRe
 		request.Operation = settings.Create
 	}
 	isNamespace := o.template == "" && o != in.record
-	forwarded := cluster.Forwarded{RawRequest: r.RawRequest, IsOld: in.isOld, IsShared: isNamespace, Mark: in.addOwnership}
+	forwarded := cluster.Forwarded{RawRequest: r.RawRequest, IsOld: in.isOld, IsShared: isNamespace && !in.hasBareNamespace(), Mark: in.addOwnership}
 	o.last, response, err = in.target.Cluster.Forward(in.ctx, o.Document, forwarded, request)
 	o.code = response.Code
 	return response, err

@@ -2,9 +2,11 @@ package helm
 
 import (
 	"context"
+	"maps"
 	"slices"
 	"strings"
 
+	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster"
@@ -80,4 +82,17 @@ func (in *installation) borrowForLookup(uri string) {
 			in.target.Borrow(kind, in.Place.File)
 		}
 	}
+}
+
+// hasBareNamespace reports whether the namespace of a managed release is as Helm would create it. It may have been declared
+// for other units only, and is then still to be created.
+func (in *installation) hasBareNamespace() bool {
+	server := in.target.Cluster.Server()
+	mapping, err := server.Find(corev1.SchemeGroupVersion.WithKind("Namespace"))
+	if err != nil || in.managed == nil {
+		return false
+	}
+	existing, _ := server.Get(mapping, in.Namespace) // the request reports the error
+	bare := map[string]string{"name": in.Namespace, corev1.LabelMetadataName: in.Namespace}
+	return existing != nil && maps.Equal(existing.GetLabels(), bare) && len(existing.GetAnnotations()) == 0
 }
