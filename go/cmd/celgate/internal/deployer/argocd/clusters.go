@@ -17,8 +17,8 @@ import (
 
 // The cluster in which Argo CD runs.
 const (
-	localServer = "https://kubernetes.default.svc"
-	localName   = "in-cluster"
+	LocalServer = "https://kubernetes.default.svc"
+	LocalName   = "in-cluster"
 )
 
 // registration is a cluster as Argo CD knows it. Its name or its server is "" if the repository does not tell.
@@ -37,7 +37,7 @@ func findCluster(env *gitops.Environment, d api.Destination) registration {
 		known = append(known, registration{secret["name"], secret["server"], secret["project"], secret["namespaces"]})
 	}
 	server := strings.TrimRight(d.Server, "/")
-	for _, c := range append(known, registration{name: localName, server: localServer}) {
+	for _, c := range append(known, registration{name: LocalName, server: LocalServer}) {
 		c.server = strings.TrimRight(c.server, "/")
 		if d.Name != "" && c.name == d.Name || server != "" && c.server == server {
 			return c
@@ -48,32 +48,39 @@ func findCluster(env *gitops.Environment, d api.Destination) registration {
 
 // destination returns a gitops.Result.Destination.
 func (c registration) destination() string {
-	if c.server == localServer {
+	if c.server == LocalServer {
 		return ""
 	}
 	return cmp.Or(c.name, c.server)
 }
 
 // unknownValue replaces a value of a Secret that is encrypted.
-const unknownValue = "\x00"
+const unknownValue = manifests.Encrypted
+
+// SecretTypeLabel marks the Secrets that Argo CD reads.
+const SecretTypeLabel = "argocd.argoproj.io/secret-type"
 
 // secretsOfType returns the data of the Secrets that register clusters or repositories.
 func secretsOfType(env *gitops.Environment, secretType string) (all []map[string]string) {
-	for _, secret := range env.List(schema.GroupKind{Kind: "Secret"}, labels.Set{"argocd.argoproj.io/secret-type": secretType}) {
-		values := map[string]string{}
-		for _, field := range []string{"data", "stringData"} {
-			texts, _, _ := unstructured.NestedNullCoercingStringMap(secret.Object.Object, field)
-			for key, text := range texts {
-				if strings.HasPrefix(text, manifests.Encrypted) {
-					text = unknownValue
-				} else if field == "data" {
-					decoded, _ := base64.StdEncoding.DecodeString(text) // the Secret's own verdict reports the error
-					text = string(decoded)
-				}
-				values[key] = text
-			}
-		}
-		all = append(all, values)
+	for _, secret := range env.List(schema.GroupKind{Kind: "Secret"}, labels.Set{SecretTypeLabel: secretType}) {
+		all = append(all, SecretData(secret))
 	}
 	return all
+}
+
+// SecretData returns the decoded values of a Secret. Those that SOPS has encrypted are manifests.Encrypted.
+func SecretData(secret *manifests.Document) map[string]string {
+	values := map[string]string{}
+	for _, field := range []string{"data", "stringData"} {
+		texts, _, _ := unstructured.NestedNullCoercingStringMap(secret.Object.Object, field)
+		for key, text := range texts {
+			if strings.HasPrefix(text, manifests.Encrypted) {
+				text = unknownValue
+			} else if decoded, err := base64.StdEncoding.DecodeString(text); field == "data" && err == nil {
+				text = string(decoded)
+			}
+			values[key] = text
+		}
+	}
+	return values
 }

@@ -93,7 +93,7 @@ func TestSettingsExcludeKinds(t *testing.T) {
 		{"resource.inclusions", `[{kinds: [Pod]}]`, true},
 	} {
 		in := installation{config: map[string]string{test.key: test.filters}}
-		if err := in.parseFilters(); err != nil || in.excludes(schema.GroupKind{Group: "shop.example", Kind: "Cart"}, localServer) != test.want {
+		if err := in.parseFilters(); err != nil || in.excludes(schema.GroupKind{Group: "shop.example", Kind: "Cart"}, LocalServer) != test.want {
 			t.Errorf("%v fails, with the error %v", test, err)
 		}
 	}

@@ -11,13 +11,8 @@ import (
 	"k8s.io/apimachinery/pkg/labels"
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/cause"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/deployer/argocd"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/settings"
-)
-
-// The cluster that Argo CD runs in needs no Secret.
-const (
-	localName   = "in-cluster"
-	localServer = "https://kubernetes.default.svc"
 )
 
 // hiddenAnnotations are excludedClusterAnnotations. The first has a copy of the credentials.
@@ -39,7 +34,7 @@ func (c *clusterGenerator) overrides() applicationTemplate { return c.Template }
 func (c *clusterGenerator) generate(g *generation, _ int) (rows []parameters, err error) {
 	written := c.Selector.DeepCopy()
 	selectsAll := len(written.MatchLabels)+len(written.MatchExpressions) == 0
-	selector, err := metav1.LabelSelectorAsSelector(metav1.AddLabelToSelector(written, secretTypeLabel, "cluster"))
+	selector, err := metav1.LabelSelectorAsSelector(metav1.AddLabelToSelector(written, argocd.SecretTypeLabel, "cluster"))
 	if err != nil {
 		return nil, fmt.Errorf("clusters.selector: %w", err)
 	}
@@ -49,7 +44,7 @@ func (c *clusterGenerator) generate(g *generation, _ int) (rows []parameters, er
 	for _, cluster := range registry.Clusters {
 		if selector.Matches(labels.Set(cluster.Labels)) {
 			rows = append(rows, g.clusterParameters(cluster))
-			needsLocal = needsLocal && cluster.Server != localServer
+			needsLocal = needsLocal && cluster.Server != argocd.LocalServer
 		}
 	}
 	// Unknown Secrets would change a flat list, and could give labels to the local cluster.
@@ -57,7 +52,7 @@ func (c *clusterGenerator) generate(g *generation, _ int) (rows []parameters, er
 		return nil, unknownClusters(registry.Missing)
 	}
 	if needsLocal && (registry.Missing == "" || !readsMetadata(g.Spec)) {
-		rows = append(rows, parameters{"name": localName, "nameNormalized": localName, "server": localServer, "project": ""})
+		rows = append(rows, parameters{"name": argocd.LocalName, "nameNormalized": argocd.LocalName, "server": argocd.LocalServer, "project": ""})
 	}
 	for _, row := range rows {
 		if err := g.addValues(row, c.Values); err != nil {

@@ -76,7 +76,7 @@ func (g *generation) combine(first, second parameters) (parameters, error) {
 	for _, key := range slices.Sorted(maps.Keys(second)) {
 		value := fmt.Sprint(second[key])
 		if other, ok := row[key]; ok && other != value {
-			return nil, fmt.Errorf("the generators give the parameter %q the different values %q and %q", key, other, value)
+			return nil, fmt.Errorf("the generators give the parameter %q different values", key)
 		}
 		row[key] = value
 	}

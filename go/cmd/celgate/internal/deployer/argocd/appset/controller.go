@@ -6,6 +6,8 @@ import (
 	"bytes"
 	"context"
 	"encoding/json"
+	"slices"
+	"strings"
 	"sync"
 
 	"github.com/google/uuid"
@@ -60,7 +62,7 @@ func (r *request) openSource(at location) (*source.FS, error) {
 
 func build(ctx context.Context, env *gitops.Environment, set *manifests.Document) *gitops.Result {
 	encoded, _ := json.Marshal(set.Object.Object["spec"]) // it was decoded from JSON
-	if bytes.Contains(encoded, []byte(manifests.Encrypted)) {
+	if set.Object.Object["sops"] != nil && bytes.Contains(encoded, []byte(manifests.Encrypted)) {
 		return gitops.Unchecked(cause.Encrypted, "SOPS has encrypted values of its spec")
 	}
 	r := &request{Owner: ownerOf(set), Spec: encoded, Unresolved: set.Unresolved, Installation: findInstallation(env, set.Object.GetNamespace()), Downloads: env.Settings.Downloads}
@@ -103,9 +105,21 @@ func create(ctx context.Context, target *deployer.Target, apps []gitops.Object, 
 		request.Options = kubeclient.Options{FieldManager: controllerName, DryRun: request.DryRun}
 	}
 	for _, app := range apps {
-		if err := target.Send(ctx, deployment.Entry{Document: app.Document()}, request); err != nil {
+		document := app.Document()
+		target.Borrow(document.Object.GroupVersionKind(), document.File)
+		v, err := target.Cluster.SendEntry(ctx, deployment.Entry{Document: document}, request)
+		if err != nil {
+			return err
+		}
+		v.Warnings = slices.DeleteFunc(v.Warnings, isAboutOwnFinalizer)
+		if err := target.Report(v); err != nil {
 			return err
 		}
 	}
 	return nil
+}
+
+// isAboutOwnFinalizer recognizes the server's warning about a name that Argo CD has chosen, and not the user.
+func isAboutOwnFinalizer(warning string) bool {
+	return strings.HasPrefix(warning, `metadata.finalizers: "`+resourcesFinalizer+`"`)
 }

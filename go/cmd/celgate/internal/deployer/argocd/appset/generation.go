@@ -178,5 +178,5 @@ func (g *generation) report(err error) {
 		g.report(uncheckedf(cause.UnknownVariable, "without values for the variables %s: %s", strings.Join(g.Unresolved, ", "), err))
 		return
 	}
-	g.reply.Failures = append(g.reply.Failures, &deployment.Failure{Cause: cause.BuildFailed, Text: err.Error()})
+	g.reply.Failures = append(g.reply.Failures, &deployment.Failure{Cause: cause.BuildFailed, Text: remote.Redact(manifests.WithoutValues(err.Error()))})
 }

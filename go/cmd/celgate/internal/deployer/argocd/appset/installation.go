@@ -2,7 +2,6 @@ package appset
 
 import (
 	"cmp"
-	"encoding/base64"
 	"fmt"
 	"maps"
 	"slices"
@@ -17,8 +16,6 @@ import (
 	"github.com/celgate/celgate/go/cmd/celgate/internal/manifests"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/settings"
 )
-
-const secretTypeLabel = "argocd.argoproj.io/secret-type"
 
 // installation has the settings of Argo CD that affect generators.
 type installation struct {
@@ -56,7 +53,7 @@ type registry struct {
 
 // findRegistry combines cluster Secrets and settings. A cluster of the settings replaces a Secret with its name.
 func findRegistry(env *gitops.Environment, namespace string) (r registry) {
-	required := labels.Set{secretTypeLabel: "cluster"}
+	required := labels.Set{argocd.SecretTypeLabel: "cluster"}
 	byName := map[string]settings.ManagedCluster{}
 	for _, secret := range env.List(schema.GroupKind{Kind: "Secret"}, required) {
 		if secret.Object.GetNamespace() != namespace {
@@ -69,7 +66,7 @@ func findRegistry(env *gitops.Environment, namespace string) (r registry) {
 		}
 	}
 	for _, cluster := range env.Settings.Clusters {
-		hasOtherArgoCD := cluster.Server == localServer && len(cluster.EntryPoints) > 0 && cluster.Name != env.Name()
+		hasOtherArgoCD := cluster.Server == argocd.LocalServer && len(cluster.EntryPoints) > 0 && cluster.Name != env.Name()
 		if cluster.Server != "" && !hasOtherArgoCD {
 			cluster.Labels = labels.Merge(cluster.Labels, required)
 			byName[cluster.Name] = cluster
@@ -86,20 +83,11 @@ func findRegistry(env *gitops.Environment, namespace string) (r registry) {
 	return r
 }
 
-// clusterOf reads what identifies a cluster. The credentials may be encrypted, as they are never read.
+// clusterOf reads what identifies a cluster. The credentials may be encrypted, as they are not used.
 func clusterOf(secret *manifests.Document) (cluster settings.ManagedCluster, isReadable bool) {
-	value := func(key string) string {
-		if text, found, _ := unstructured.NestedString(secret.Object.Object, "stringData", key); found {
-			return text
-		}
-		text, _, _ := unstructured.NestedString(secret.Object.Object, "data", key)
-		if decoded, err := base64.StdEncoding.DecodeString(text); err == nil {
-			return string(decoded)
-		}
-		return text
-	}
+	data := argocd.SecretData(secret)
 	cluster = settings.ManagedCluster{
-		Name: value("name"), Server: value("server"), Project: value("project"),
+		Name: data["name"], Server: data["server"], Project: data["project"],
 		Labels: secret.Object.GetLabels(), Annotations: secret.Object.GetAnnotations(),
 	}
 	text := fmt.Sprint(cluster)
