@@ -15,7 +15,6 @@ import (
 	"github.com/celgate/celgate/go/cmd/celgate/internal/helmclient"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/manifests"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/settings"
-	"github.com/celgate/celgate/go/cmd/celgate/internal/startup"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/worker"
 )
 
@@ -40,12 +39,8 @@ type Managed struct {
 	Explain func(message string) *deployment.Failure
 }
 
-// clusterBudget is the memory in which a typical cluster fits, with the CRDs of all its releases.
-const clusterBudget = 352 << 20
-
 // Deploy installs the release, or upgrades it if the cluster has it.
 func (m *Managed) Deploy(ctx context.Context, w *deployer.Workspace, target *deployer.Target) error {
-	startup.Economize(clusterBudget)
 	for kind := range m.Defines { // a chart may leave out a CRD that the cluster seems to have
 		target.Cluster.Return(kind)
 	}
