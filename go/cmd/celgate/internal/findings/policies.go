@@ -23,11 +23,14 @@ type policyUse struct {
 	// withOwn are the deployments that have policies of their own. hasOthers is true if there are others.
 	withOwn   []string
 	hasOthers bool
+	// isCluster is true while the verdicts are those on a whole cluster, whose policies need no warning.
+	isCluster bool
 	// idle are the policies for kinds that are skipped for the lack of a CRD.
 	idle []string
 }
 
 func (p *policyUse) addVerdict(v *cluster.Verdict) {
+	p.isCluster = v.Cluster != ""
 	for _, policy := range v.IdlePolicies {
 		p.idle = appendNew(p.idle, fmt.Sprintf("%s (%s)", policy, v.Kind))
 	}
@@ -46,7 +49,7 @@ func (p *policyUse) addDeployment(name string, policies *policyset.Set, hasObjec
 		p.inForce[key] = p.inForce[key] || name == ""
 		hasOwn = hasOwn || !p.inForce[key]
 	}
-	if hasOwn {
+	if hasOwn && !p.isCluster {
 		p.withOwn = appendNew(p.withOwn, name)
 	} else if hasObjects {
 		p.hasOthers = true

@@ -5,6 +5,7 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"path/filepath"
 	"slices"
 	"strings"
 
@@ -173,11 +174,18 @@ func (s *Summary) addPlace(v *cluster.Verdict) {
 		return
 	}
 	key := v.Phase + "/" + v.GroupVersionKind().Group + "/" + v.Object()
+	if v.BuiltFrom == "" && s.isEntryPoint(filepath.Dir(v.File)) { // each is for another cluster
+		key += filepath.Dir(v.File)
+	}
 	if first, ok := s.places[key]; !ok {
 		s.places[key] = v.Place
 	} else if first != v.Place || v.BuiltFrom == "" {
 		s.repeated = append(s.repeated, fmt.Sprintf("%s (%s and %s)", v.Object(), first, v.Place))
 	}
+}
+
+func (s *Summary) isEntryPoint(dir string) bool {
+	return slices.ContainsFunc(s.Clusters, func(c settings.ManagedCluster) bool { return slices.Contains(c.EntryPoints, dir) })
 }
 
 // EndDeployment follows the verdicts on a deployment, with the policies and warnings of its cluster. The plain files come

@@ -87,6 +87,7 @@ func (p *Pipeline) Check(ctx context.Context, observer Observer) (*findings.Summ
 	}
 	defer c.Close()
 	r := &run{Pipeline: p, Observer: observer, content: content, summary: findings.NewSummary(p.Settings)}
+	r.summary.Clusters = content.Clusters
 	if content.HasBuilds() {
 		r.definitions = p.ownDefinitions(ctx, c)
 	}
@@ -100,7 +101,6 @@ func (p *Pipeline) Check(ctx context.Context, observer Observer) (*findings.Summ
 	}
 	p.Progress.End()
 	r.summary.Finish(content.Repository.Account(), existing.Skipped)
-	r.summary.Clusters = content.Clusters
 	return r.summary, nil
 }
 
