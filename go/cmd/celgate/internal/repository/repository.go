@@ -99,11 +99,14 @@ func (r *Repository) Claim(file *File, reason Reason) {
 	}
 }
 
-// ClaimPath is like Claim, for a canonical path.
-func (r *Repository) ClaimPath(path string, reason Reason) {
+// At returns the file with a File.Path, or nil.
+func (r *Repository) At(path string) *File {
 	for _, file := range r.byPath[path] {
-		r.Claim(file, reason)
+		if file.Path == path {
+			return file
+		}
 	}
+	return nil
 }
 
 // Below returns the canonical paths of the files below a canonical directory.

@@ -8,7 +8,6 @@ import (
 	"path/filepath"
 	"reflect"
 	"slices"
-	"strings"
 
 	"k8s.io/apimachinery/pkg/labels"
 
@@ -63,7 +62,7 @@ type search struct {
 	entries []*entry
 	// takers has the entries that deploy a path.
 	takers map[string][]*entry
-	// inner has the directories above the files of units that other units deploy.
+	// inner has the directories above the files of units that Flux deploys.
 	inner map[string]bool
 }
 
@@ -79,17 +78,13 @@ func (f *finder) findEntries(ctx context.Context, whole *deployer.Workspace, can
 		}
 	}
 	for _, p := range candidates {
-		switch {
-		case s.isTaken(p, nil) || s.isEntryPoint(p):
-		case s.isFragment(p):
-			unreached = append(unreached, p)
-		default:
+		if !s.isTaken(p, nil) && !s.isEntryPoint(p) && !s.isFragment(p) {
 			s.add(ctx, s.entryAt(p))
 		}
 	}
 	s.dropTaken(ctx)
 	s.addNearby(ctx)
-	return s.entries, filter(unreached, func(p point) bool { return !s.isTaken(p, nil) })
+	return s.entries, s.unreached()
 }
 
 // entryAt returns the entry for a point. The plain files of a directory are for one cluster.
@@ -131,7 +126,7 @@ func (s *search) add(ctx context.Context, e *entry) bool {
 	for path := range e.taken() {
 		s.takers[path] = append(s.takers[path], e)
 	}
-	for _, u := range filter(e.units, func(u *unit) bool { return u.parent != nil }) {
+	for _, u := range filter(e.units, func(u *unit) bool { return u.parent != nil && isOfFlux(u.parent.Key.GroupKind) }) {
 		for dir := range files.Ancestors(files.Canonical(u.Origin.File)) {
 			s.inner[dir] = true
 		}
@@ -162,10 +157,10 @@ func (s *search) isEntryPoint(p point) bool {
 	})
 }
 
-// isFragment reports whether a point has objects of Flux, and lies among those that Kustomizations deploy. It is then switched
-// off, and makes no sense without the patches and variables of a parent.
+// isFragment reports whether a point lies among what Flux deploys, away from the entry points. Unless it is deployed, it is then
+// switched off, and makes no sense without the patches and variables of a Kustomization.
 func (s *search) isFragment(p point) bool {
-	if p.release != nil || slices.ContainsFunc(p.controllers, func(c *Controller) bool { return !strings.Contains(c.Kind.Group, "fluxcd.") }) {
+	if p.release != nil || slices.ContainsFunc(p.controllers, func(c *Controller) bool { return !isOfFlux(c.Kind) }) {
 		return false
 	}
 	for dir := range files.Ancestors(p.file) {
@@ -174,6 +169,20 @@ func (s *search) isFragment(p point) bool {
 		}
 	}
 	return false
+}
+
+// unreached returns the fragments among the checked paths that nothing deploys, unless the user has named them.
+func (s *search) unreached() []point {
+	var all []point
+	for _, k := range s.Kustomizations().Unlisted() {
+		all = append(all, point{path: k.Path, file: k.File.Path})
+	}
+	for _, file := range s.Repository.Unclaimed() {
+		all = append(all, point{path: file.Path, file: file.Path})
+	}
+	return filter(all, func(p point) bool {
+		return !s.isTaken(p, nil) && !slices.Contains(s.checked, p.path) && s.isFragment(p)
+	})
 }
 
 // dropTaken removes the points that later entries have turned out to deploy.

@@ -158,8 +158,12 @@ func (f *finder) claim(entries []*entry, unreached []point) {
 		}
 	}
 	for _, p := range unreached {
-		set.Reserve(p.path)
-		f.Repository.ClaimPath(p.file, repository.Undeployed)
+		if p.isFile() {
+			f.Repository.ClaimIfManifest(f.Repository.At(p.path), repository.Undeployed)
+		} else {
+			set.Reserve(p.path)
+			f.Repository.Claim(set.At(p.path).File, repository.Undeployed)
+		}
 	}
 }
 

@@ -151,5 +151,7 @@ func (f *finder) read(ctx context.Context, w *deployer.Workspace, p point, varia
 
 // isReferable reports whether units refer to the objects of a kind by namespace and name.
 func isReferable(kind schema.GroupKind) bool {
-	return strings.Contains(kind.Group, "fluxcd.") || kind.Group == "argoproj.io" || kind.Group == "" && (kind.Kind == "ConfigMap" || kind.Kind == "Secret")
+	return isOfFlux(kind) || kind.Group == "argoproj.io" || kind.Group == "" && (kind.Kind == "ConfigMap" || kind.Kind == "Secret")
 }
+
+func isOfFlux(kind schema.GroupKind) bool { return strings.Contains(kind.Group, "fluxcd.") }
