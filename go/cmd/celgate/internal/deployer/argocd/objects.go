@@ -83,12 +83,17 @@ func (r *renderer) addItems(content map[string]any, from origin) bool {
 
 // add sets the namespace and marks the object. The sync corrects both for the cluster-scoped kinds that only the server knows.
 func (r *renderer) add(object *unstructured.Unstructured, from origin) {
+	// Argo CD marks a CRD only when it removes its namespace.
+	isTracked := object.GetKind() != deployment.DefinitionKind || object.GetNamespace() != ""
 	if isClusterScoped(object) {
 		object.SetNamespace("")
 	} else if object.GetNamespace() == "" {
 		object.SetNamespace(r.Tracking.Namespace)
 	}
-	err := r.Tracking.mark(object)
+	var err error
+	if isTracked {
+		err = r.Tracking.mark(object)
+	}
 	if object.GroupVersionKind().Group == "kustomize.config.k8s.io" {
 		err = errors.New("it is sent to the cluster instead of being built. Remove `directory` from the source, or exclude the file there")
 	}

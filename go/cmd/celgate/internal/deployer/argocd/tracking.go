@@ -11,7 +11,6 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/deployer/gitops"
-	"github.com/celgate/celgate/go/cmd/celgate/internal/deployment"
 )
 
 const (
@@ -42,9 +41,6 @@ func (in *installation) tracking(instance, namespace string) tracking {
 // mark mirrors Argo CD's SetAppInstance.
 func (t tracking) mark(object *unstructured.Unstructured) error {
 	key := gitops.KeyOf(object)
-	if key.Kind == deployment.DefinitionKind {
-		return nil
-	}
 	label := t.Instance
 	if t.Annotates {
 		added := map[string]string{

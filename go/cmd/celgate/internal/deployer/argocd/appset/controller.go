@@ -84,6 +84,9 @@ func build(ctx context.Context, env *gitops.Environment, set *manifests.Document
 		result.Objects = append(result.Objects, gitops.NewObject(&document))
 	}
 	result.Deploy = func(ctx context.Context, target *deployer.Target) error {
+		for _, i := range generated.EmptyGenerators {
+			target.Cluster.Warnf("%s: spec.generators[%d] generates no Application. Check its paths and selectors", gitops.KeyOf(set.Object), i)
+		}
 		return create(ctx, target, result.Objects, r.Installation.Namespace)
 	}
 	return result

@@ -39,6 +39,8 @@ type reply struct {
 	Failures, Unchecked []*deployment.Failure
 	Assumptions         []apiserver.Assumption
 	Used                []string
+	// EmptyGenerators are indices of spec.generators.
+	EmptyGenerators []int
 }
 
 // generation generates the Applications of one ApplicationSet. It runs in a worker.
@@ -76,7 +78,7 @@ func (g *generation) run() *reply {
 		if err != nil {
 			g.report(fmt.Errorf("spec.generators[%d]: %w", i, err))
 		} else if len(apps) == 0 {
-			g.assume(fmt.Sprintf("spec.generators[%d] of ApplicationSet %s is meant to generate nothing", i, g.Owner.Name), "Otherwise correct its paths or selectors")
+			g.reply.EmptyGenerators = append(g.reply.EmptyGenerators, i)
 		}
 		all = append(all, apps...)
 	}

@@ -26,6 +26,7 @@ files:
   plain/G.YAML: "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: upper}\n"
   jsonnet/main.jsonnet: "function(t=\"none\") [{apiVersion: \"v1\", kind: \"ConfigMap\", metadata: {name: \"j\"}, data: {t: std.toString(t), e: std.toString(std.extVar(\"e\")), l: import \"l.libsonnet\"}}]\n"
   shared/l.libsonnet: "\"lib\"\n"
+  crds/a.yaml: "apiVersion: apiextensions.k8s.io/v1\nkind: CustomResourceDefinition\nmetadata: {name: dies.example.com}\nspec: {group: example.com, scope: Cluster, names: {kind: Die, plural: dies}, versions: [{name: v1, served: true, storage: true, schema: {openAPIV3Schema: {type: object}}}]}\n---\napiVersion: apiextensions.k8s.io/v1\nkind: CustomResourceDefinition\nmetadata: {namespace: own, name: dies.example.org}\nspec: {group: example.org, scope: Cluster, names: {kind: Die, plural: dies}, versions: [{name: v1, served: true, storage: true, schema: {openAPIV3Schema: {type: object}}}]}\n"
 cases:
 
 - source: {path: chart, helm: {valueFiles: [env/b.yaml, env/a.yaml]}}
@@ -237,6 +238,11 @@ cases:
 - source: {path: plain, directory: {include: '**/e.yaml', recurse: true}}
   objects:
   - {apiVersion: v1, kind: ConfigMap, metadata: {annotations: {argocd.argoproj.io/tracking-id: 'a:/ConfigMap:mill/e'}, name: e, namespace: mill}}
+
+- source: {path: crds}
+  objects:
+  - {apiVersion: apiextensions.k8s.io/v1, kind: CustomResourceDefinition, metadata: {name: dies.example.com}, spec: {group: example.com, names: {kind: Die, plural: dies}, scope: Cluster, versions: [{name: v1, schema: {openAPIV3Schema: {type: object}}, served: true, storage: true}]}}
+  - {apiVersion: apiextensions.k8s.io/v1, kind: CustomResourceDefinition, metadata: {annotations: {argocd.argoproj.io/tracking-id: 'a:apiextensions.k8s.io/CustomResourceDefinition:mill/dies.example.org'}, name: dies.example.org}, spec: {group: example.org, names: {kind: Die, plural: dies}, scope: Cluster, versions: [{name: v1, schema: {openAPIV3Schema: {type: object}}, served: true, storage: true}]}}
 
 - source: {path: plain, directory: {disableExtensionFilter: true, exclude: '[a-c].*'}}
   objects:
