@@ -5,6 +5,7 @@
 #   make tools           installs helm, pre-commit, skopeo and bubblewrap with micromamba, for the tests that need them
 #   make test-celgate    tests it, and compares its answers with those of bin/kubectl, bin/helm and bin/kube-apiserver
 #   make test-charts     compares it with bin/helm on the charts of CELGATE_CHARTS; ARGS adds flags of go test
+#   make test-flux       compares it with Flux's controllers; ARGS=-update records their results for test-celgate
 #   make helm            bin/helm, in the version of the command's Helm libraries
 
 celgate_dir := go/cmd/celgate
@@ -69,10 +70,26 @@ helm_test = cd $(celgate_dir) && CELGATE_COMMAND="$(CURDIR)/bin/celgate" CELGATE
 test-celgate: server etcd kubectl helm celgate-program
 	$(celgate_test) ./...
 	$(call helm_test) -run=TestSameResultsAsHelm
+	cd $(celgate_dir) && CELGATE_COMMAND="$(CURDIR)/bin/celgate" $(GO) test -vet=off -count=1 $(celgate_build_flags) ./internal/fluxtest
 
+without_network = unshare --map-root-user --net sh -c 'ip link set lo up && exec "$$@"' -
 need_charts = @[ -d "$(CELGATE_CHARTS)/new" ] || { echo "set CELGATE_CHARTS to a directory with charts in new/NAME" >&2; exit 2; }
 # Helm downloads the schemas that a chart refers to, so the test has only the loopback interface.
 .PHONY: test-charts
 test-charts: server etcd helm celgate-program
 	$(need_charts)
-	$(call helm_test,unshare --map-root-user --net sh -c 'ip link set lo up && exec "$$@"' -) -v -run=TestPublicCharts $(ARGS)
+	$(call helm_test,$(without_network)) -v -run=TestPublicCharts $(ARGS)
+
+flux_controllers := $(foreach name,helm kustomize source,github.com/fluxcd/$(name)-controller)
+# The controllers need a newer Go. They run only briefly, so they are compiled without optimizations.
+build/flux/crds.yaml: $(celgate_dir)/internal/fluxtest/controllers.mod
+	mkdir -p $(@D) && cp $< $(@D)/go.mod
+	cd $(@D) && export GOFLAGS=-mod=mod GOTOOLCHAIN=go$$(sed -n 's/^go //p' go.mod) CGO_ENABLED=0 && \
+	$(GO) build -buildvcs=false -gcflags='all=-N -l -dwarf=false' -ldflags='-s -w' -o . $(flux_controllers) && \
+	cat $$($(GO) list -f '{{.Dir}}/config/crd/bases/*.yaml' $(flux_controllers)) >$(@F)
+
+.PHONY: test-flux
+test-flux: server etcd celgate-program build/flux/crds.yaml
+	cd $(celgate_dir) && $(GO) test -vet=off $(celgate_build_flags) -c -o "$(CURDIR)/build/flux/test" ./internal/fluxtest
+	cd $(celgate_dir)/internal/fluxtest && CELGATE_COMMAND="$(CURDIR)/bin/celgate" CELGATE_FLUX="$(CURDIR)/build/flux" CELGATE_ETCD="$(CURDIR)/bin/etcd" \
+	CELGATE_KUBE_APISERVER="$(CURDIR)/bin/kube-apiserver" $(without_network) "$(CURDIR)/build/flux/test" -test.v -test.run=AsControllers $(ARGS)

@@ -6,11 +6,9 @@ import (
 	"encoding/json"
 	"fmt"
 	"io"
-	"net"
 	"net/http"
 	"os"
 	"path"
-	"path/filepath"
 	"slices"
 	"strings"
 	"time"
@@ -28,14 +26,6 @@ const (
 	exemptUser  = "exempt"
 )
 
-// noEgress sends the connections for APIServices and conversion webhooks to a socket that does not exist.
-const noEgress = `apiVersion: apiserver.k8s.io/v1beta1
-kind: EgressSelectorConfiguration
-egressSelections:
-- {name: cluster, connection: {proxyProtocol: HTTPConnect, transport: {uds: {udsName: %[1]q}}}}
-- {name: controlplane, connection: {proxyProtocol: HTTPConnect, transport: {uds: {udsName: %[1]q}}}}
-`
-
 // cluster is a kube-apiserver with upstream's engine and without controllers. It serves one case at a time.
 type cluster struct {
 	server *testserver.Server
@@ -46,17 +36,7 @@ type cluster struct {
 }
 
 func (c *cluster) start(dir string) {
-	writeFile(filepath.Join(dir, "egress.yaml"), fmt.Sprintf(noEgress, filepath.Join(dir, "absent")))
-	listener := must(net.Listen("tcp", "127.0.0.1:0"))
-	check(listener.Close())
-	c.server = must(testserver.Start(context.Background(), testserver.Options{
-		Binary: os.Getenv("CELGATE_KUBE_APISERVER"), Etcd: os.Getenv("CELGATE_ETCD"), Engine: "upstream",
-		Dir: filepath.Join(dir, "server"), Port: fmt.Sprint(listener.Addr().(*net.TCPAddr).Port),
-		Flags: []string{
-			"--disable-admission-plugins=MutatingAdmissionWebhook,ValidatingAdmissionWebhook",
-			"--egress-selector-config-file=" + filepath.Join(dir, "egress.yaml"), "--etcd-compaction-interval=30s",
-		},
-	}))
+	c.server = must(testserver.StartIsolated(context.Background(), os.Getenv("CELGATE_KUBE_APISERVER"), os.Getenv("CELGATE_ETCD"), dir))
 	config := must(c.server.Config(""))
 	config.DisableCompression = true
 	c.host = config.Host

@@ -11,6 +11,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/celgate/celgate/go/cmd/celgate/internal/storedtest"
 )
 
 // comparison is a run of a case.
@@ -208,24 +210,24 @@ func (c *comparison) compareObjects(stored []*object) {
 func (c *comparison) differences(stored, want, again []*object, counts map[string]int) (found []string) {
 	stored = sortedByID(stored)
 	isExpected := func(o *object) bool {
-		return slices.ContainsFunc(want, func(w *object) bool { return idOf(w) == idOf(o) })
+		return slices.ContainsFunc(want, func(w *object) bool { return storedtest.ID(w) == storedtest.ID(o) })
 	}
 	for n, expected := range want {
-		hasRandomName := idOf(expected) != idOf(again[n])
+		hasRandomName := storedtest.ID(expected) != storedtest.ID(again[n])
 		i := slices.IndexFunc(stored, func(o *object) bool {
-			return idOf(o) == idOf(expected) || hasRandomName && o.GetKind() == expected.GetKind() && !isExpected(o)
+			return storedtest.ID(o) == storedtest.ID(expected) || hasRandomName && o.GetKind() == expected.GetKind() && !isExpected(o)
 		})
 		if i < 0 {
-			found = append(found, idOf(expected)+" is missing")
+			found = append(found, storedtest.ID(expected)+" is missing")
 			continue
 		}
 		counts["objects compared"]++
-		found = append(found, c.helm.fieldDifferences(stored[i], expected, again[n], counts)...)
+		found = append(found, storedtest.Differences(stored[i], expected, again[n], c.helm.ServiceRequests, counts)...)
 		stored = slices.Delete(stored, i, i+1)
 	}
 	for _, o := range stored {
 		if c.helm.Error == "" {
-			found = append(found, idOf(o)+" is not written by Helm")
+			found = append(found, storedtest.ID(o)+" is not written by Helm")
 		} else {
 			counts["objects skipped, as Helm has stopped before them"]++
 		}

@@ -17,6 +17,8 @@ import (
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/client-go/kubernetes/scheme"
+
+	"github.com/celgate/celgate/go/cmd/celgate/internal/storedtest"
 )
 
 // recording is what Helm has done in a case.
@@ -84,7 +86,7 @@ func (c *cluster) record(tc *testCase, dir string) *recording {
 		}
 	}
 	for _, w := range r.Writes {
-		delete(r.Untouched, idOf(w.Object))
+		delete(r.Untouched, storedtest.ID(w.Object))
 	}
 	for _, id := range r.Deleted {
 		delete(r.Untouched, id)
@@ -151,13 +153,13 @@ func (r *recorder) observe(response *http.Response) error {
 		}
 	case request.Method == http.MethodDelete:
 		if deleted := r.known[path]; deleted != nil && hookEvents(deleted) == "" {
-			r.Deleted = append(r.Deleted, idOf(deleted))
+			r.Deleted = append(r.Deleted, storedtest.ID(deleted))
 		}
 		r.finalize(path)
 	case o.UnmarshalJSON(body) != nil || o.GetName() == "" || o.Object["type"] == "helm.sh/release.v1":
 		// Discovery, a list, or the release's Secret, which is the only write in protobuf.
 	case request.Method == http.MethodGet:
-		r.Untouched[idOf(o)] = o
+		r.Untouched[storedtest.ID(o)] = o
 	case request.Method == http.MethodPost:
 		r.written(path+"/"+o.GetName(), o, true)
 	default:
