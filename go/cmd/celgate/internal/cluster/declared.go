@@ -147,6 +147,15 @@ func (c *Cluster) keepPolicy(mapping *meta.RESTMapping, inForce, checked *unstru
 	_ = c.server.Add(inForce) // it was stored before
 }
 
+// MarkSentExcept takes the declared objects as sent, except those with names such as "Role shop/reader". Only the roles and
+// bindings that are sent let a user grant permissions.
+func (c *Cluster) MarkSentExcept(pending map[string]bool) {
+	for key, d := range c.declared {
+		d.reached = !pending[d.mapping.GroupVersionKind.Kind+" "+key.name]
+		c.declared[key] = d
+	}
+}
+
 // followOrder accounts for declared objects that kubectl would not have sent before this one.
 func (a *attempt) followOrder(mapping *meta.RESTMapping) error {
 	if key := keyOf(mapping, a.object); a.isDeclared(key) {

@@ -101,6 +101,11 @@ func (r *rollout) deploy(ctx context.Context, u *unit, target deployer.Target) e
 		v.Assumptions = append(v.Assumptions, u.Assumptions...)
 		return report(v)
 	}
+	own := map[string]bool{}
+	for _, o := range u.Objects {
+		own[o.Key.String()] = true
+	}
+	target.Cluster.MarkSentExcept(own) // a later or unselected unit may give this one its permissions
 	if err := u.Deploy(ctx, &target); err != nil {
 		return fmt.Errorf("%s: %s: %w", u.Origin.Place, u.Key, err)
 	}
