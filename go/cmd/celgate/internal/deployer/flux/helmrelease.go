@@ -51,6 +51,7 @@ func buildHelmRelease(ctx context.Context, env *gitops.Environment, document *ma
 		h.result.Unchecked = end.Unchecked
 		h.result.Needs = end.Needs
 	}
+	h.result.Failures = append(h.result.Failures, checkExpressions(ctx, env, document)...)
 	return new(h.result)
 }
 

@@ -34,6 +34,7 @@ func buildKustomization(ctx context.Context, env *gitops.Environment, d *manifes
 		return problem
 	}
 	result := k.build(ctx)
+	result.Failures = append(result.Failures, checkExpressions(ctx, env, d)...)
 	result.Destination = destinationOf(k.Namespace, k.Spec.KubeConfig)
 	for _, dependency := range k.Spec.DependsOn {
 		key := gitops.Key{GroupKind: kustomizationKind, Namespace: cmp.Or(dependency.Namespace, k.Namespace), Name: dependency.Name}
