@@ -22,7 +22,8 @@ type objects struct {
 
 // table holds the objects of a resource, keyed by namespace/name, or by name if they are cluster-scoped.
 type table struct {
-	all *objects
+	all    *objects
+	prefix string
 	// byKey holds the objects, which must not be modified.
 	byKey map[string]runtime.Object
 	// watchers are called sequentially for each change. old is nil for an addition, and new for a deletion.
@@ -40,7 +41,7 @@ func (o *objects) table(prefix string) *table {
 	defer o.lock.Unlock()
 	t := o.tables[prefix]
 	if t == nil {
-		t = &table{all: o, byKey: map[string]runtime.Object{}}
+		t = &table{all: o, prefix: prefix, byKey: map[string]runtime.Object{}}
 		o.tables[prefix] = t
 	}
 	return t

@@ -75,26 +75,30 @@ func (s *Session) End() {
 
 // Commit makes the writes of a session that has ended visible to later sessions, until a checkpoint is rolled back. Changes to
 // policies and params need Refresh.
-func (s *Session) Commit() error {
+func (s *Session) Commit() error { return s.CommitTo(s.server) }
+
+// CommitTo is like Commit for any server. An earlier commit must have been rolled back.
+func (s *Session) CommitTo(server *Server) error {
 	for ref, object := range s.written {
+		ref.table = server.objects.table(ref.table.prefix)
 		if object == nil {
 			ref.table.remove(ref.key)
-		} else if err := s.commit(ref, object); err != nil {
+		} else if err := server.commit(ref, object, s.picked); err != nil {
 			return fmt.Errorf("storing %s: %w", ref.key, err)
 		}
 	}
 	return nil
 }
 
-func (s *Session) commit(ref objectRef, object runtime.Object) error {
+func (s *Server) commit(ref objectRef, object runtime.Object, picked []string) error {
 	switch object := object.(type) {
 	case *api.ResourceQuota:
 		return nil // the plugin caches the latest usage, which would outlive a checkpoint
 	case *api.Service:
-		s.server.arbitrary[object.UID] = append(slices.Clip(s.server.arbitrary[object.UID]), s.picked...)
+		s.arbitrary[object.UID] = append(slices.Clip(s.arbitrary[object.UID]), picked...)
 	case *api.Namespace:
-		delete(s.server.assumedNamespaces, object.Name)
-		if err := s.server.AddDefaultAccount(object.Name); err != nil {
+		delete(s.assumedNamespaces, object.Name)
+		if err := s.AddDefaultAccount(object.Name); err != nil {
 			return err
 		}
 	case *apiextensions.CustomResourceDefinition:

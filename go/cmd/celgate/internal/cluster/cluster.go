@@ -46,6 +46,8 @@ type state struct {
 	// shared are the plain files, or nil.
 	shared *deployment.Deployment
 	params live.Params
+	// journal is nil unless Record was called.
+	journal *Journal
 	// hasServices is true once the real cluster's Services are loaded.
 	hasServices bool
 	warnings    []string

@@ -13,6 +13,21 @@ type Pool struct {
 // poolLock is for all pools, as starting a server touches upstream's global state.
 var poolLock sync.Mutex
 
+// Fill makes the pool ready for up to n users at once, of which one gets the original. That has compiled its schemas already.
+func (p *Pool) Fill(n int) error {
+	poolLock.Lock()
+	defer poolLock.Unlock()
+	p.idle = []*Cluster{p.Original}
+	for len(p.idle) < n {
+		c, err := p.Original.Clone()
+		if err != nil {
+			return err
+		}
+		p.idle = append(p.idle, c)
+	}
+	return nil
+}
+
 // Use calls do with a copy, and then undoes its changes. It is safe for concurrent use.
 func (p *Pool) Use(do func(*Cluster) error) error {
 	c, err := p.take()
@@ -45,6 +60,8 @@ func (p *Pool) put(c *Cluster) {
 // Close frees the copies.
 func (p *Pool) Close() {
 	for _, c := range p.idle {
-		c.Close()
+		if c != p.Original {
+			c.Close()
+		}
 	}
 }

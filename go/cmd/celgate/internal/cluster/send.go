@@ -181,6 +181,7 @@ func (c *Cluster) store(v *Verdict) error {
 	if err := v.session.Commit(); err != nil {
 		return err
 	}
+	c.record(key, v)
 	c.oldVersions[key] = &oldVersion{deployed: true}
 	if configuresServer {
 		c.takeOver(key)

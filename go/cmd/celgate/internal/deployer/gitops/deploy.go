@@ -3,7 +3,6 @@ package gitops
 import (
 	"context"
 	"fmt"
-	"math"
 	"slices"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
@@ -12,7 +11,6 @@ import (
 	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/deployer"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/deployment"
-	"github.com/celgate/celgate/go/cmd/celgate/internal/parallel"
 )
 
 // Deploy implements deployer.Deployer.
@@ -33,16 +31,12 @@ func (Deployer) Deploy(ctx context.Context, d *deployment.Deployment, outer *dep
 	if err := r.declare(ctx, &target); err != nil {
 		return err
 	}
-	var independent []*unit
-	for _, u := range filter(r.selected, func(u *unit) bool { return u.Deploy != nil }) {
-		// Units with one name are for different clusters.
-		if u.controller.IsLate && !r.isNeeded[u] || len(r.byKey[homeKey{u.home, u.Key}]) > 1 {
-			independent = append(independent, u)
-		} else if err := r.deploy(ctx, u, target); err != nil {
+	for _, s := range r.stages() {
+		if err := r.deployStage(ctx, s, target); err != nil {
 			return err
 		}
 	}
-	return r.deployIndependent(ctx, independent, target)
+	return nil
 }
 
 // serverSide adapts a request to what both tools can do.
@@ -109,41 +103,5 @@ func (r *rollout) deploy(ctx context.Context, u *unit, target deployer.Target) e
 	if err := u.Deploy(ctx, &target); err != nil {
 		return fmt.Errorf("%s: %s: %w", u.Origin.Place, u.Key, err)
 	}
-	return nil
-}
-
-// deployIndependent deploys each unit into the cluster as it is now.
-func (r *rollout) deployIndependent(ctx context.Context, units []*unit, target deployer.Target) error {
-	width := int(math.Ceil(r.share * float64(parallel.Width())))
-	if target.MayCopy && min(width, len(units)) > 1 {
-		return r.deployConcurrently(ctx, units, target, width)
-	}
-	for _, u := range units {
-		rollback := target.Cluster.Checkpoint()
-		err := r.deploy(ctx, u, target)
-		warnings := target.Cluster.Warnings()
-		rollback()
-		if err != nil {
-			return err
-		}
-		target.Cluster.Warn(warnings...)
-	}
-	return nil
-}
-
-func (r *rollout) deployConcurrently(ctx context.Context, units []*unit, target deployer.Target, width int) error {
-	pool := &cluster.Pool{Original: target.Cluster}
-	defer pool.Close()
-	deploy := func(ctx context.Context, u *unit) *deployer.Outcome {
-		return target.OnCopy(ctx, pool, func(own *deployer.Target) error { return r.deploy(ctx, u, *own) })
-	}
-	var warnings []string
-	for outcome := range parallel.Map(ctx, slices.Values(units), width, deploy) {
-		if err := outcome.Replay(target.Report); err != nil {
-			return err
-		}
-		warnings = append(warnings, outcome.Warnings...)
-	}
-	target.Cluster.Warn(warnings...)
 	return nil
 }

@@ -16,8 +16,9 @@ type order struct {
 	sorted []*unit
 	// failures are about dependencies.
 	failures map[*unit][]*deployment.Failure
-	// isNeeded is true for the units that others come after.
-	isNeeded map[*unit]bool
+	// predecessors are the units that one comes after. isNeeded is true for each of them.
+	predecessors map[*unit][]*unit
+	isNeeded     map[*unit]bool
 
 	byKey    map[homeKey][]*unit
 	children map[*unit][]*unit
@@ -31,7 +32,7 @@ type homeKey struct {
 
 func newOrder(e *entry) *order {
 	o := &order{
-		entry: e, failures: map[*unit][]*deployment.Failure{}, isNeeded: map[*unit]bool{},
+		entry: e, failures: map[*unit][]*deployment.Failure{}, predecessors: map[*unit][]*unit{}, isNeeded: map[*unit]bool{},
 		byKey: map[homeKey][]*unit{}, children: map[*unit][]*unit{}, visited: map[*unit]bool{},
 	}
 	for _, u := range e.units {
@@ -62,17 +63,21 @@ func (o *order) visit(u *unit) {
 	}
 	o.visited[u] = true
 	if u.parent != nil {
-		o.isNeeded[u.parent] = true
-		o.visit(u.parent)
+		o.visitBefore(u.parent, u)
 	}
 	for _, dependency := range o.dependencies(u) {
 		// To depend on a Kustomization usually means to wait for its releases.
 		for _, earlier := range append([]*unit{dependency}, filter(o.children[dependency], func(c *unit) bool { return c.controller.IsLate })...) {
-			o.isNeeded[earlier] = true
-			o.visit(earlier)
+			o.visitBefore(earlier, u)
 		}
 	}
 	o.sorted = append(o.sorted, u)
+}
+
+func (o *order) visitBefore(earlier, later *unit) {
+	o.predecessors[later] = append(o.predecessors[later], earlier)
+	o.isNeeded[earlier] = true
+	o.visit(earlier)
 }
 
 // pathTo returns the names of the dependencies that lead from one unit to another, or nil.
