@@ -29,8 +29,8 @@ func (a *application) addNamespace() {
 		document.AddMetadata(managed.Labels, managed.Annotations)
 		document.AddMetadata(nil, map[string]string{optionsAnnotation: "ServerSideApply=true"})
 	}
-	t := task{Object: gitops.NewObject(document), Phase: preSync, isImplied: true}
-	t.IsFallback = managed == nil
+	t := task{Object: gitops.NewObject(document), Phase: preSync, isDestination: true}
+	t.IsImplied = managed == nil
 	a.tasks = append(a.tasks, t)
 }
 
@@ -38,7 +38,7 @@ func (a *application) addNamespace() {
 func isWorthReporting(t *task, v *cluster.Verdict) bool {
 	isNew := v.Operation != settings.Update
 	hasFinding := v.Decision == cluster.Denied || v.Decision == cluster.Undecided || v.IsWarned() || v.IsAudited()
-	if t.IsFallback {
+	if t.IsImplied {
 		return isNew && hasFinding
 	}
 	return isNew || hasFinding

@@ -36,14 +36,14 @@ func (a *application) sync(ctx context.Context, target *deployer.Target) error {
 		target.Cluster.Warnf("%s: %s", a.key, warning)
 	}
 	for _, t := range a.tasks {
-		if t.IsFallback && isDefinedElsewhere(target.Cluster.Server(), t.Key.Name) {
+		if t.IsImplied && isDefinedElsewhere(target.Cluster.Server(), t.Key.Name) {
 			continue
 		}
 		v, err := a.send(ctx, target, &t)
 		if err != nil {
 			return err
 		}
-		if t.isImplied && !isWorthReporting(&t, v) {
+		if t.isDestination && !isWorthReporting(&t, v) {
 			continue
 		}
 		if t.IsHook {
@@ -84,7 +84,7 @@ func (a *application) send(ctx context.Context, target *deployer.Target, t *task
 // permit returns why Argo CD refuses an object by itself, and removes the namespace from one that is cluster-scoped.
 func (a *application) permit(server *apiserver.Server, t *task, object *unstructured.Unstructured) error {
 	mapping, err := server.Find(object.GroupVersionKind())
-	if err != nil || t.IsFallback && !server.Complete {
+	if err != nil || t.IsImplied && !server.Complete {
 		return nil // the verdict names an unknown kind, and a namespace may exist already
 	}
 	switch isNamespaced := mapping.Scope.Name() == meta.RESTScopeNameNamespace; {
@@ -116,7 +116,7 @@ func hasOwnOption(object *unstructured.Unstructured, option string) bool {
 func (a *application) requestFor(r cluster.Request, t *task, object *unstructured.Unstructured) cluster.Request {
 	has := func(option string) bool { return a.hasOption(option) || hasOwnOption(object, option) }
 	r = gitops.AsController(r, a.installation.namespace, serviceAccount)
-	r.Store = !t.IsFallback && t.Phase < syncFail
+	r.Store = !t.IsImplied && t.Phase < syncFail
 	r.Recreate = t.IsHook
 	r.Operation = settings.Apply
 	r.Options = kubeclient.Options{DryRun: r.DryRun, FieldManager: fieldManager, FieldValidation: a.validationOf(t)}

@@ -51,8 +51,8 @@ type task struct {
 	IsHook bool
 	// IsDownloaded is true if the object comes from a source other than the checkout.
 	IsDownloaded bool
-	// isImplied is true for the Namespace of CreateNamespace=true.
-	isImplied bool
+	// isDestination is true for the Namespace of CreateNamespace=true.
+	isDestination bool
 }
 
 func newTask(document *manifests.Document) task {

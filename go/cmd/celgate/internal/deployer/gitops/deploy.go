@@ -66,7 +66,6 @@ func sendEntries(ctx context.Context, d *deployment.Deployment, target *deployer
 // and again, so it does not matter which unit comes first.
 func (r *rollout) declare(ctx context.Context, target *deployer.Target) error {
 	d := &deployment.Deployment{Name: r.name}
-	var fallbacks []deployment.Entry
 	for o, u := range r.all {
 		isOrdered := u != nil && u.controller.IsLate && o.Key.Kind == "ServiceAccount" // a hook may run before it exists
 		isReplaced := o.IsImplied && r.states.byDestination[r.destination].objects[o.Key] != o
@@ -77,13 +76,10 @@ func (r *rollout) declare(ctx context.Context, target *deployer.Target) error {
 		if param, _, _ := unstructured.NestedStringMap(document.Object.Object, "spec", "paramKind"); param != nil {
 			target.Borrow(schema.FromAPIVersionAndKind(param["apiVersion"], param["kind"]), document.File)
 		}
-		if !o.IsFallback {
+		if !o.IsImplied || !target.Cluster.Has(document.Object) {
 			d.Entries = append(d.Entries, deployment.Entry{Document: document})
-		} else if !target.Cluster.Has(document.Object) {
-			fallbacks = append(fallbacks, deployment.Entry{Document: document})
 		}
 	}
-	d.Entries = append(d.Entries, fallbacks...) // of two objects with one name, the first counts
 	return target.Cluster.Declare(ctx, d, serverSide(target.Request))
 }
 

@@ -41,8 +41,6 @@ type Object struct {
 	IsImplied bool
 	// Defines has the kinds that a CRD serves.
 	Defines []schema.GroupVersionKind
-	// IsFallback is true for a Namespace that is created only if nothing else defines it.
-	IsFallback bool
 }
 
 // NewObject encodes a document.
