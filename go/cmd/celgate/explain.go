@@ -72,6 +72,9 @@ func explainTree(command *cobra.Command, s *settings.Settings) error {
 	if err != nil {
 		return err
 	}
+	for _, route := range summary.Routes {
+		tree.AddRoute(route)
+	}
 	if err := writeTree(command.OutOrStdout(), tree, s.Output); err != nil {
 		return fmt.Errorf("writing the tree: %w", err)
 	}

@@ -70,6 +70,15 @@ func (c *Cluster) HasOldVersion(ctx context.Context, mapping *meta.RESTMapping, 
 	return err == nil && before.object != nil // the request reports the error
 }
 
+// SetOldVersion makes the next request for an object an update, if its kind is known.
+func (c *Cluster) SetOldVersion(document *manifests.Document) {
+	object, _ := c.asStored(document)
+	if mapping, err := c.server.Find(object.GroupVersionKind()); err == nil {
+		c.setNamespace(mapping, object)
+		c.oldVersions[keyOf(mapping, object)] = &oldVersion{object: object, place: document.Place, isOld: true}
+	}
+}
+
 func samePlace(a, b manifests.Place) bool { return a.Line == b.Line && files.Same(a.File, b.File) }
 
 // original returns the manifest that an update uses to find the fields to remove, or nil to use the object's annotation.

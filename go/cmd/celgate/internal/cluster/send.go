@@ -106,6 +106,9 @@ func (c *Cluster) SendEntry(ctx context.Context, entry deployment.Entry, r Reque
 	}
 	v.Entry = entry
 	v.Route = entry.Route
+	if len(v.Chain) > 0 && entry.Document != nil {
+		v.HideInNames(entry.Document.Secrets)
+	}
 	return v, nil
 }
 
@@ -250,7 +253,8 @@ func (c *Cluster) attempt(
 	c.noteBorrowed(v)
 	v.Secrets.AddAll(r.Inherited)
 	if v.Evaluated.Request != nil {
-		v.Evaluated.Inherited = r.Inherited
+		v.Evaluated.Inherited = secrets.Of(document.Secrets)
+		v.Evaluated.Inherited.AddAll(r.Inherited)
 	}
 	if err == nil {
 		err = redact.AddSecrets(v.Secrets, &v.Evaluated, c.server.Policies())
@@ -264,7 +268,7 @@ func (c *Cluster) attempt(
 func newVerdict(d *manifests.Document) *Verdict {
 	v := &Verdict{
 		Place: d.Place, BuiltFrom: d.BuiltFrom, APIVersion: d.Object.GetAPIVersion(), Kind: d.Object.GetKind(), Namespace: d.Object.GetNamespace(),
-		Name: cmp.Or(d.Object.GetName(), d.Object.GetGenerateName()), Entry: deployment.Entry{Document: d}, Secrets: &secrets.Values{},
+		Name: cmp.Or(d.Object.GetName(), d.Object.GetGenerateName()), Entry: deployment.Entry{Document: d}, Secrets: secrets.Of(d.Secrets),
 	}
 	v.Secrets.AddObject(d.Object)
 	return v

@@ -221,6 +221,27 @@ func (v *Verdict) Compact() {
 	}
 }
 
+// HideInNames hides secret values from which a chart has made names. The names of the chain are no secret.
+func (v *Verdict) HideInNames(values []string) {
+	if len(values) == 0 {
+		return
+	}
+	hidden := secrets.Of(values)
+	hide := func(name string) string {
+		if slices.ContainsFunc(v.Chain, func(u deployment.Unit) bool { return name == u.Name || name == u.Namespace }) {
+			return name
+		}
+		return hidden.Hide(name)
+	}
+	for part := v; part != nil; part = part.Pod {
+		part.Name = hide(part.Name)
+		part.Namespace = hide(part.Namespace)
+		for i, a := range part.Assumptions {
+			part.Assumptions[i].Subject = hide(a.Subject)
+		}
+	}
+}
+
 // Redacted returns a copy without the values of Secrets in the fields that JSON output has.
 func (v *Verdict) Redacted() *Verdict {
 	shown := *v

@@ -7,6 +7,7 @@ package deployer
 import (
 	"context"
 
+	"github.com/celgate/celgate/go/cmd/celgate/internal/apiserver"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/deployment"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/display"
@@ -55,6 +56,9 @@ type Workspace struct {
 	// Clusters has the entry points of Flux and Argo CD, and Followed the objects for which Entry.Followed holds.
 	Clusters []settings.ManagedCluster
 	Followed deployment.Followed
+	// Routes and Assumptions are those of all checked units, as a unit may have no verdict to carry them.
+	Routes      []deployment.Route
+	Assumptions []apiserver.Assumption
 
 	Progress *display.Progress
 	// OpenCluster returns a cluster with the existing objects, which the caller must close.
@@ -84,6 +88,8 @@ type Target struct {
 	Report func(*cluster.Verdict) error
 	// MayCopy is true if Report does not need the cluster, so that a deployer may use OnCopy.
 	MayCopy bool
+	// IsOld is true if a release is installed only to be upgraded. Report then gets nothing but failures.
+	IsOld bool
 }
 
 // Deploys reports whether the objects are created or updated. Deletions and requests to subresources are only tried, each on its own object.

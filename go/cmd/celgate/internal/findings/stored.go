@@ -19,7 +19,7 @@ func WriteStored(out io.Writer, v *cluster.Verdict) error {
 	if object == nil {
 		return err
 	}
-	if secrets.IsSecret(object) || len(v.Changes) > 0 || v.Evaluated.Inherited != nil && !v.Evaluated.Inherited.IsEmpty() {
+	if secrets.IsSecret(object) || len(v.Changes) > 0 || hasInherited(v) {
 		object = withoutSecrets(object, v)
 	}
 	text, err := yaml.Marshal(object)
@@ -38,6 +38,11 @@ func WriteStored(out io.Writer, v *cluster.Verdict) error {
 	return err
 }
 
+// hasInherited reports whether a chart may have copied secret values into any field.
+func hasInherited(v *cluster.Verdict) bool {
+	return v.Evaluated.Inherited != nil && !v.Evaluated.Inherited.IsEmpty()
+}
+
 // withoutSecrets keeps what identifies the object, even if a value such as a user name equals it.
 func withoutSecrets(object map[string]any, v *cluster.Verdict) map[string]any {
 	original := unstructured.Unstructured{Object: object}
@@ -45,7 +50,11 @@ func withoutSecrets(object map[string]any, v *cluster.Verdict) map[string]any {
 	shown.SetGroupVersionKind(original.GroupVersionKind())
 	shown.SetNamespace(original.GetNamespace())
 	shown.SetName(original.GetName())
-	if len(v.Changes) == 0 {
+	if strings.Contains(v.Object(), secrets.Hidden) { // see Verdict.HideInNames
+		shown.SetNamespace(v.Namespace)
+		shown.SetName(v.Name)
+	}
+	if len(v.Changes) == 0 && !hasInherited(v) {
 		shown.SetLabels(original.GetLabels())
 	}
 	if data, ok := shown.Object["data"].(map[string]any); ok && secrets.IsSecret(object) {

@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	v1 "k8s.io/api/admissionregistration/v1"
+	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/apiserver"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster"
@@ -55,6 +56,8 @@ type Summary struct {
 	apiserver.VersionInfo
 	// Clusters has the entry points of Flux and Argo CD.
 	Clusters []settings.ManagedCluster `json:"-"`
+	// Routes lead to all their units, including those without objects.
+	Routes []deployment.Route `json:"-"`
 
 	settings *settings.Settings
 	used     map[*settings.Exception]bool
@@ -90,7 +93,7 @@ type FileCounts struct {
 func NewSummary(s *settings.Settings) *Summary {
 	return &Summary{
 		settings: s, used: map[*settings.Exception]bool{}, subjects: map[string]map[string]bool{}, places: map[string]manifests.Place{},
-		policies: policyUse{inForce: map[policyName]bool{}, matched: map[policyName]bool{}},
+		policies: policyUse{inForce: map[policyName]bool{}, matched: map[policyName]bool{}, outside: map[schema.GroupResource]string{}},
 	}
 }
 
@@ -171,6 +174,9 @@ func (s *Summary) markUsed(exceptions settings.Exceptions) {
 // addPlace records the position of a named object, to warn about objects that are deployed twice.
 func (s *Summary) addPlace(v *cluster.Verdict) {
 	if v.Entry.Document == nil || v.Entry.Document.Object.GetName() == "" {
+		return
+	}
+	if v.Phase == "crds" && len(v.Chain) > 0 { // several releases may have the same file in crds/
 		return
 	}
 	key := v.Phase + "/" + v.GroupVersionKind().Group + "/" + v.Object()

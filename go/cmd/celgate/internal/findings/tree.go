@@ -54,11 +54,7 @@ func (t *Tree) Add(v *cluster.Verdict, deployer string) {
 	case failure != nil && failure.What != "document":
 		top.Name = cmp.Or(v.BuiltFrom, filepath.Dir(v.File))
 	}
-	node := t.child(top)
-	for _, unit := range v.Chain {
-		node = node.child(unit)
-	}
-	node.Destination = v.Destination
+	node := t.child(top).follow(v.Route)
 	if v.Entry.Failure != nil {
 		node.Unchecked = appendNew(node.Unchecked, v.Secrets.Hide(v.Entry.Failure.Text))
 		return
@@ -68,6 +64,19 @@ func (t *Tree) Add(v *cluster.Verdict, deployer string) {
 		unit := deployment.Unit{Place: v.Place, APIVersion: v.APIVersion, Kind: v.Kind, Namespace: v.Namespace, Name: v.Name}
 		node.child(unit).Unchecked = []string{describe(cause.NotRendered).Text}
 	}
+}
+
+// AddRoute adds a unit that may have no verdicts.
+func (t *Tree) AddRoute(route deployment.Route) {
+	t.child(deployment.Unit{Kind: "cluster", Name: route.Cluster}).follow(route)
+}
+
+func (t *Tree) follow(route deployment.Route) *Tree {
+	for _, unit := range route.Chain {
+		t = t.child(unit)
+	}
+	t.Destination = route.Destination
+	return t
 }
 
 func (t *Tree) count(v *cluster.Verdict) {
@@ -105,7 +114,7 @@ func (t *Tree) label() string {
 	if t.Destination != "" {
 		label += " → " + t.Destination
 	}
-	if t.Objects > 0 {
+	if t.Objects > 0 || len(t.Children)+len(t.Unchecked) == 0 {
 		label += "  " + display.Count(t.Objects, "object", "objects")
 	}
 	optional := func(n int, what string) {

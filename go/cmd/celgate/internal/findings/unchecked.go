@@ -3,6 +3,7 @@ package findings
 import (
 	"cmp"
 	"fmt"
+	"reflect"
 	"slices"
 	"strings"
 
@@ -148,6 +149,9 @@ const (
 )
 
 func (s *Summary) uncheckedLine(group []*Unchecked, d cause.Description) string {
+	group = slices.CompactFunc(group, func(a, b *Unchecked) bool { // a unit may have several reasons
+		return a.What == deployment.Contents && a.Message != "" && b.Message != "" && reflect.DeepEqual(a.Route, b.Route)
+	})
 	var kinds counts
 	var names []string
 	excepted := 0

@@ -47,6 +47,8 @@ type Document struct {
 	Substituted bool
 	Unresolved  []string
 	Derived     *Derived
+	// Secrets are values of Secrets that a template may have copied into the object.
+	Secrets []string
 }
 
 // Derived has the fields that a template has computed from unresolved variables, which they no longer show.

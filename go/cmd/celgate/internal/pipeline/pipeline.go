@@ -100,6 +100,8 @@ func (p *Pipeline) Check(ctx context.Context, observer Observer) (*findings.Summ
 		return nil, err
 	}
 	p.Progress.End()
+	r.summary.Routes = content.Routes
+	r.summary.Assume(content.Assumptions)
 	r.summary.Finish(content.Repository.Account(), existing.Skipped)
 	return r.summary, nil
 }

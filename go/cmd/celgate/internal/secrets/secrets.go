@@ -25,6 +25,15 @@ const Hidden = "(not shown)"
 // Values is a set of secret values, each in all the forms in which a message may quote it. The zero value is empty.
 type Values struct{ forms map[string]bool }
 
+// Of returns the set of some values.
+func Of(values []string) *Values {
+	v := &Values{}
+	for _, value := range values {
+		v.Add(value)
+	}
+	return v
+}
+
 // IsEmpty reports whether there is nothing to hide.
 func (v *Values) IsEmpty() bool { return len(v.forms) == 0 }
 

@@ -51,6 +51,11 @@ func (b *chartBuild) load() (*builtChart, error) {
 	l := &charts.Loader{Files: tree, Downloads: b.Downloads, AsFlux: true}
 	built.Chart, err = b.read(l, tree)
 	built.Requests = l.Missing
+	if b.Path == "" && built.dir != "" { // the whole source is the chart
+		for name := range tree.Walk(".") {
+			l.Read = append(l.Read, name)
+		}
+	}
 	for _, name := range slices.Concat(l.Read, b.ValuesFiles) {
 		if local := tree.Local(name); local != "" {
 			built.Used = append(built.Used, local)

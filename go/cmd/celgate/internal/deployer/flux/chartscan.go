@@ -23,7 +23,7 @@ var (
 // needsTemplates reports whether the templates are worth rendering before the install. The other objects of a published chart,
 // such as its ConfigMaps, are visible only to the units that depend on its release.
 func (r *releaseRendering) needsTemplates(built *builtChart, v *releaseValues) bool {
-	return r.WantsAll || r.IsComplete || built.dir != "" || v.describeUnknown() != "" || manifestInValues.MatchString(asJSON(v.Tree)) ||
+	return r.WantsAll || r.IsComplete || len(v.Secrets) > 0 || built.dir != "" || v.describeUnknown() != "" || manifestInValues.MatchString(asJSON(v.Tree)) ||
 		anyFile(built.Chart, func(text []byte) bool { return sharedKind.Match(text) || bytes.Contains(text, []byte(`"crds/`)) })
 }
 

@@ -154,6 +154,7 @@ func (h *helmRelease) render(ctx context.Context) (*renderedRelease, error) {
 	if !hasCRDs && (request.WantsAll || rendered.MayDefine || rendered.Error != "") {
 		depend()
 	}
+	h.result.Secrets = rendered.Values.Secrets
 	h.result.Used = rendered.Used
 	if rendered.Dir != "" {
 		h.result.Claimed = []string{rendered.Dir}

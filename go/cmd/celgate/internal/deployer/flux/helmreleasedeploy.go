@@ -22,7 +22,7 @@ import (
 func (h *helmRelease) managed(rendered *renderedRelease) *helm.Managed {
 	release := &helm.Managed{
 		Title: gitops.KeyOf(h.document.Object).String(), Place: h.document.Place, Arguments: h.arguments(),
-		Defines: map[schema.GroupKind]bool{}, Secrets: rendered.Values.Secrets, Mark: rendered.mark, Explain: rendered.explain,
+		Defines: map[schema.GroupKind]bool{}, Mark: rendered.mark, Explain: rendered.explain,
 	}
 	release.Arguments.IsValidated = !release.Arguments.SkipSchemaValidation
 	if rendered.Dir != "" {
@@ -42,9 +42,6 @@ func (h *helmRelease) deployer(rendered *renderedRelease) func(context.Context, 
 	release.Review = func(v *cluster.Verdict) {
 		for ; v != nil; v = v.Pod {
 			rendered.Values.allowForLacking(v)
-			if v.Name != release.Arguments.Name && len(release.Secrets) > 0 {
-				v.Name = rendered.Values.hide(v.Name)
-			}
 		}
 	}
 	release.Run = func(ctx context.Context, arguments *helmclient.Release, handlers []worker.Handler) error {

@@ -90,6 +90,7 @@ func renderRelease(ctx context.Context, r *releaseRendering) (*renderedRelease, 
 	reply.Error = rendered.Error
 	reply.MayDefine = anyFile(built.Chart, guardsDefinition)
 	r.traceUnknown(rendered, reply)
+	r.traceSecrets(built, rendered, reply.Values)
 	r.addObjects(rendered, reply)
 	return reply, nil
 }

@@ -152,11 +152,7 @@ func (v *releaseValues) addSecrets(ref helmv2.ValuesReference, tree any) {
 
 // hide removes secret values from a message.
 func (v *releaseValues) hide(message string) string {
-	var hidden secrets.Values
-	for _, value := range v.Secrets {
-		hidden.Add(value)
-	}
-	return hidden.Hide(manifests.WithoutValues(strings.TrimSpace(message)))
+	return secrets.Of(v.Secrets).Hide(manifests.WithoutValues(strings.TrimSpace(message)))
 }
 
 // mapLeaves returns a copy of decoded JSON with other scalars.

@@ -1,12 +1,14 @@
 package gitops
 
 import (
+	"maps"
 	"path"
 	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
 
+	"github.com/celgate/celgate/go/cmd/celgate/internal/display"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/repository"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/settings"
 )
@@ -16,6 +18,8 @@ type checkout struct {
 	root string
 	// ids are results of repositoryID.
 	ids, branches []string
+	// isListed is true if the settings have its URLs, so that there is nothing to guess.
+	isListed bool
 }
 
 // location is a path in the repository with an ID.
@@ -28,7 +32,18 @@ func newCheckout(s *settings.Settings, root string) *checkout {
 			c.ids = append(c.ids, repositoryID(url))
 		}
 	}
+	c.isListed = len(s.Checkout.URLs) > 0
 	return c
+}
+
+func (f *finder) checkoutAt(root string) *checkout {
+	if f.oldCheckout != nil {
+		return f.oldCheckout
+	}
+	if f.checkouts[root] == nil {
+		f.checkouts[root] = newCheckout(f.Settings, root)
+	}
+	return f.checkouts[root]
 }
 
 var urlHost = regexp.MustCompile(`^(\w+://[^/]*|[^/:]*)[/:]+`)
@@ -44,6 +59,10 @@ func (s *state) isCheckout(url, branch string) bool {
 	if !slices.Contains(s.branches, strings.TrimPrefix(branch, "refs/heads/")) {
 		return false
 	}
+	return slices.Contains(s.ids, id) || !s.isListed && s.resembles(id)
+}
+
+func (s *state) resembles(id string) bool {
 	evidence := 0
 	for found := range s.all.found {
 		if found.repository == id {
@@ -54,5 +73,21 @@ func (s *state) isCheckout(url, branch string) bool {
 	if len(s.ids) == 0 {
 		return evidence > 0 || hasName(strings.ToLower(filepath.Base(s.root)))
 	}
-	return slices.Contains(s.ids, id) || evidence > 1 || evidence > 0 && slices.ContainsFunc(s.ids, hasName)
+	return evidence > 1 || evidence > 0 && slices.ContainsFunc(s.ids, hasName)
+}
+
+// warnAboutForks names the guesses that contradict git. Unrelated repositories may have equal paths.
+func (f *finder) warnAboutForks(entries []*entry) {
+	guessed := map[string]bool{}
+	for _, e := range filter(entries, func(e *entry) bool { return len(e.ids) > 0 && !e.isListed }) {
+		for found := range e.states.found {
+			if !slices.Contains(e.ids, found.repository) && e.states.byDestination[""].resembles(found.repository) {
+				guessed[found.repository] = true
+			}
+		}
+	}
+	if len(guessed) > 0 {
+		f.Repository.Warn("this checkout is taken for a fork of " + display.Names(slices.Sorted(maps.Keys(guessed))) +
+			", as it has the same paths. List its URLs under `checkout` in celgate.yaml")
+	}
 }

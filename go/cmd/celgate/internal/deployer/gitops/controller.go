@@ -39,6 +39,8 @@ type Result struct {
 	// Place and What default to those of the unit. `celgate pull` gets the Downloads of both.
 	Failures, Unchecked []*deployment.Failure
 	Assumptions         []apiserver.Assumption
+	// Secrets are the values of Secrets that the objects may have.
+	Secrets []string
 
 	// Destination names another cluster than that of the unit, or is "".
 	Destination string

@@ -28,6 +28,7 @@ func (Deployer) Deploy(ctx context.Context, d *deployment.Deployment, outer *dep
 		return nil
 	}
 	target.Definitions = outer.Definitions.WithOwn(r.definitions())
+	r.addOldVersions(&target)
 	if err := r.declare(ctx, &target); err != nil {
 		return err
 	}
@@ -84,11 +85,17 @@ func (r *rollout) declare(ctx context.Context, target *deployer.Target) error {
 }
 
 func (r *rollout) deploy(ctx context.Context, u *unit, target deployer.Target) error {
+	target.Request.Inherited = u.secrets()
+	if err := r.deployOld(ctx, u, target); err != nil {
+		return fmt.Errorf("the old version of %s: %w", u.Key, err)
+	}
 	route := r.routeOf(u)
 	report := target.Report
 	target.Report = func(v *cluster.Verdict) error {
 		v.Route = route
+		v.Secrets.AddAll(target.Request.Inherited)
 		v.Assumptions = append(v.Assumptions, u.Assumptions...)
+		v.HideInNames(u.secretValues())
 		return report(v)
 	}
 	own := map[string]bool{}

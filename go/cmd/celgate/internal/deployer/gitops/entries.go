@@ -36,6 +36,8 @@ type entry struct {
 	states *states
 	// limit says why the units are not followed to the end, or is "".
 	limit string
+	// old is its version in --old, or nil.
+	old *order
 }
 
 // taken returns the canonical paths of the files, kustomizations and charts that the units deploy.
@@ -45,7 +47,11 @@ func (e *entry) taken() map[string]bool {
 		if u.build == nil {
 			continue
 		}
-		for _, path := range slices.Concat(u.Claimed, u.Used) {
+		own := u.Used
+		if len(u.Failures)+len(u.Unchecked) > 0 { // otherwise, a kustomization or chart that it has not read is not deployed
+			own = slices.Concat(u.Claimed, own)
+		}
+		for _, path := range own {
 			paths[path] = true
 			if name := filepath.Base(path); name == helm.ChartFile || slices.Contains(kustomize.FileNames, name) {
 				paths[filepath.Dir(path)] = true
@@ -73,7 +79,7 @@ func (f *finder) findEntries(ctx context.Context, whole *deployer.Workspace, can
 		if len(c.Variables) > 0 {
 			e.variables = manifests.Variables(labels.Merge(labels.Set(e.variables), c.Variables))
 		}
-		if !s.add(ctx, e) && len(e.points) > 0 {
+		if !s.add(ctx, e) && len(e.points) > 0 && !f.Existing {
 			f.Repository.Warn(fmt.Sprintf("the entry points of the cluster %s have no object of Flux or Argo CD that deploys anything", c.Name))
 		}
 	}
@@ -112,13 +118,11 @@ func (s *search) add(ctx context.Context, e *entry) bool {
 	if dir := e.points[0].dir(); !files.Within(root, dir) || s.Settings.HasKnownRoot(dir) { // several repositories may be checked
 		root = s.Settings.RootOf(dir)
 	}
-	if s.checkouts[root] == nil {
-		s.checkouts[root] = newCheckout(s.Settings, root)
-	}
-	e.checkout = s.checkouts[root]
+	e.checkout = s.checkoutAt(root)
 	e.existing = s.base
 	s.readPoints(ctx, e)
 	s.follow(ctx, e)
+	s.tryWorkingDirectory(ctx, e)
 	if len(e.units) == 0 {
 		return false
 	}
@@ -132,6 +136,21 @@ func (s *search) add(ctx context.Context, e *entry) bool {
 		}
 	}
 	return true
+}
+
+// tryWorkingDirectory takes that for the root if nothing else tells, and the units find their files only there.
+func (s *search) tryWorkingDirectory(ctx context.Context, e *entry) {
+	first := e.checkout
+	here := files.Canonical(".")
+	if len(e.taken()) > 0 || here == first.root || !files.Within(here, first.root) || s.Settings.File != "" || s.Settings.HasKnownRoot(first.root) {
+		return
+	}
+	e.checkout = s.checkoutAt(here)
+	s.follow(ctx, e)
+	if len(e.taken()) == 0 {
+		e.checkout = first
+		s.follow(ctx, e)
+	}
 }
 
 func (s *search) readPoints(ctx context.Context, e *entry) {

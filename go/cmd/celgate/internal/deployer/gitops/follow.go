@@ -9,6 +9,7 @@ import (
 	"github.com/celgate/celgate/go/cmd/celgate/internal/deployment"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/manifests"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/parallel"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/secrets"
 )
 
 // unit is an object that has a controller, in one cluster.
@@ -33,8 +34,22 @@ func (u *unit) chain() []deployment.Unit {
 	if u == nil {
 		return nil
 	}
-	return append(u.parent.chain(), u.link())
+	link := u.link()
+	hidden := u.parent.secrets()
+	link.Name = hidden.Hide(link.Name)
+	link.Namespace = hidden.Hide(link.Namespace)
+	return append(u.parent.chain(), link)
 }
+
+// secretValues includes those of the parents, which may have passed them on. The unit may be nil.
+func (u *unit) secretValues() []string {
+	if u == nil {
+		return nil
+	}
+	return slices.Concat(u.parent.secretValues(), u.Secrets)
+}
+
+func (u *unit) secrets() *secrets.Values { return secrets.Of(u.secretValues()) }
 
 // build is a result, with the answers that it rests on.
 type build struct {

@@ -45,6 +45,8 @@ type memo struct {
 	builds map[input][]*build
 	// texts keeps one copy of an object that several builds have.
 	texts map[string]string
+	// deployed are the entries for the goal deployer.Deploying.
+	deployed []*entry
 }
 
 func (m *memo) remember(key input, b *build) {
@@ -76,6 +78,8 @@ type finder struct {
 	*memo
 	base      *existing
 	checkouts map[string]*checkout
+	// oldCheckout is nil unless the workspace is a directory of --old.
+	oldCheckout *checkout
 	// checked has the canonical paths that the user has named.
 	checked []string
 	cache   sync.Map
@@ -86,7 +90,7 @@ type finder struct {
 // Find implements deployer.Deployer. It builds all units, as only that tells which files they deploy.
 func (d Deployer) Find(ctx context.Context, w *deployer.Workspace) (plans []deployment.Plan) {
 	if w.Existing {
-		return nil
+		return d.findOld(ctx, w)
 	}
 	candidates := d.candidates(w)
 	if len(candidates) == 0 && (len(w.Settings.Clusters) == 0 || !slices.ContainsFunc(w.Settings.Paths, files.IsDir)) {
@@ -105,6 +109,10 @@ func (d Deployer) Find(ctx context.Context, w *deployer.Workspace) (plans []depl
 	}
 	entries, unreached := f.findEntries(ctx, whole, candidates)
 	f.claim(entries, unreached)
+	f.warnAboutForks(entries)
+	if w.Goal == deployer.Deploying {
+		f.deployed = entries
+	}
 	return f.plans(entries)
 }
 
@@ -157,12 +165,16 @@ func (f *finder) claim(entries []*entry, unreached []point) {
 			f.Repository.Claim(file, repository.NotBuilt)
 		}
 	}
+	reason := repository.Undeployed
+	if f.Existing { // an old version is not meant to be checked
+		reason = repository.NotBuilt
+	}
 	for _, p := range unreached {
 		if p.isFile() {
-			f.Repository.ClaimIfManifest(f.Repository.At(p.path), repository.Undeployed)
+			f.Repository.ClaimIfManifest(f.Repository.At(p.path), reason)
 		} else {
 			set.Reserve(p.path)
-			f.Repository.Claim(set.At(p.path).File, repository.Undeployed)
+			f.Repository.Claim(set.At(p.path).File, reason)
 		}
 	}
 }

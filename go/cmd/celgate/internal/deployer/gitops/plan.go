@@ -47,12 +47,24 @@ func (f *finder) plans(entries []*entry) (plans []deployment.Plan) {
 		}
 	}
 	for _, r := range rollouts {
+		f.announce(r)
 		r.share = float64(len(r.selected)) / float64(total)
 		plans = append(plans, func(context.Context, deployment.Server) []*deployment.Deployment {
 			return []*deployment.Deployment{f.deploymentOf(r)}
 		})
 	}
 	return plans
+}
+
+// announce adds the routes and assumptions of the selected units to the workspace.
+func (f *finder) announce(r *rollout) {
+	for _, u := range r.selected {
+		f.Routes = append(f.Routes, r.routeOf(u))
+		for _, a := range u.Assumptions {
+			a.Subject = u.parent.secrets().Hide(a.Subject)
+			f.Assumptions = append(f.Assumptions, a)
+		}
+	}
 }
 
 // isSelected reports whether the checked paths have a unit, one of its parents, or one of its files.
@@ -78,7 +90,9 @@ func (f *finder) deploymentOf(r *rollout) *deployment.Deployment {
 		for _, u := range r.selected {
 			d.Entries = append(d.Entries, r.failuresOf(u)...)
 			for _, o := range u.Objects {
-				d.Entries = append(d.Entries, deployment.Entry{Document: o.Document(), Route: r.routeOf(u), Excluded: f.Settings.Exclude.Match(o.Origin.File)})
+				document := o.Document()
+				document.Secrets = u.secretValues()
+				d.Entries = append(d.Entries, deployment.Entry{Document: document, Route: r.routeOf(u), Excluded: f.Settings.Exclude.Match(o.Origin.File)})
 			}
 		}
 	}
@@ -93,6 +107,10 @@ func (r *rollout) failuresOf(u *unit) (entries []deployment.Entry) {
 	for _, shared := range slices.Concat(r.failures[u], u.Failures, u.Unchecked) {
 		failure := *shared
 		failure.IsUnchecked = failure.IsUnchecked || slices.Contains(u.Unchecked, shared)
+		failure.Text = u.parent.secrets().Hide(failure.Text)
+		if release := r.points[0].release; release != nil && release.IsDefault() && !failure.IsUnchecked {
+			failure.Text += "\nThe entry point " + release.Path + " has only its default values. If it needs others, give it `values` under `clusters` in celgate.yaml, or exclude it"
+		}
 		failure.Place = cmp.Or(failure.Place, u.Origin.Place)
 		if failure.What == "" || failure.IsUnchecked {
 			failure.What = deployment.Contents

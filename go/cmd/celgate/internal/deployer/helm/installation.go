@@ -93,9 +93,7 @@ func (in *installation) runHelm(arguments *helmclient.Release) error {
 	if in.managed == nil {
 		return helmclient.Deploy(in.ctx, in.workspace.Workers, arguments, in)
 	}
-	for _, value := range in.managed.Secrets {
-		in.reader.Secrets.Add(value)
-	}
+	in.reader.Secrets.AddAll(in.target.Request.Inherited)
 	arguments.FurtherKinds = in.furtherKinds()
 	return in.managed.Run(in.ctx, arguments, helmclient.Handlers(in))
 }

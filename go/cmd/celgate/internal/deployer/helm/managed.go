@@ -30,8 +30,6 @@ type Managed struct {
 
 	// Defines has the kinds of the release's CRDs. The value is true for those in templates/.
 	Defines map[schema.GroupKind]bool
-	// Secrets are the values that come from Secrets.
-	Secrets []string
 	// Mark records the unknown values of an object. Review may change a verdict before it is reported.
 	Mark   func(*manifests.Document)
 	Review func(*cluster.Verdict)
@@ -45,7 +43,9 @@ func (m *Managed) Deploy(ctx context.Context, w *deployer.Workspace, target *dep
 		target.Cluster.Return(kind)
 	}
 	chart := settings.Chart{Path: m.Dir, Place: m.Place, Release: m.Arguments.Name, Namespace: m.Arguments.Namespace, ClientSide: m.Arguments.ClientSide}
-	return newInstallation(ctx, &release{Chart: chart, workspace: w, managed: m}, target).run()
+	in := newInstallation(ctx, &release{Chart: chart, workspace: w, managed: m}, target)
+	in.isOld = target.IsOld
+	return in.run()
 }
 
 // PlaceOf returns the file of a template if the repository has it, and otherwise the place of the controller's object.
