@@ -27,7 +27,8 @@ func openCheckout(root string, ignored []string) (*FS, error) {
 
 func (f *FS) addDirectory(disk *files.FS, dir string) error {
 	children, err := disk.ReadDir(filepath.Join(f.Root, dir))
-	if err != nil && !errors.Is(err, fs.ErrPermission) { // git cannot have written such a directory
+	// git cannot have written a directory that is unreadable, or a temporary one that has just been removed.
+	if err != nil && !errors.Is(err, fs.ErrPermission) && !errors.Is(err, fs.ErrNotExist) {
 		return err
 	}
 	if len(f.entries)+len(children) > maxEntries {
