@@ -80,6 +80,13 @@ func (s *Server) customHandlerFor(resource schema.GroupResource) (http.Handler, 
 	return s.custom.handler, nil
 }
 
+// ForgetSchemas frees the compiled schemas of custom resources.
+func (s *Server) ForgetSchemas() {
+	s.custom.lock.Lock()
+	defer s.custom.lock.Unlock()
+	s.custom.handler = nil
+}
+
 // newCustomResources returns the handler of all custom resources.
 func (s *Server) newCustomResources() (http.Handler, error) {
 	schemas, err := schemasOf(definitions.Group, openapiutil.GetCanonicalTypeName(&apiextensionsv1.CustomResourceDefinition{}))

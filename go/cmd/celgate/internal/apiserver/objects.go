@@ -15,9 +15,14 @@ type objects struct {
 	// tables is keyed by the resource's etcd prefix. Equivalent resources share a table.
 	tables  map[string]*table
 	version uint64
-	// undo reverts each change since the first checkpoint that is still open. checkpoints counts those.
-	undo        []func()
-	checkpoints int
+	// undo belongs to the innermost checkpoint, or is nil.
+	undo *undoLog
+}
+
+// undoLog has the objects that have changed since a checkpoint, as they were then.
+type undoLog struct {
+	changed []objectRef
+	before  map[objectRef]runtime.Object
 }
 
 // table holds the objects of a resource, keyed by namespace/name, or by name if they are cluster-scoped.
@@ -86,9 +91,7 @@ func (t *table) put(key string, object runtime.Object) error {
 	}
 	old := t.byKey[key]
 	t.byKey[key] = object
-	if t.all.checkpoints > 0 {
-		t.all.undo = append(t.all.undo, func() { t.restore(key, old) })
-	}
+	t.all.remember(objectRef{t, key}, old)
 	watchers := t.watchers
 	t.all.lock.Unlock()
 	for _, watcher := range watchers {
@@ -108,14 +111,24 @@ func (t *table) restore(key string, object runtime.Object) {
 
 // checkpoint returns a function that reverts all later changes. Checkpoints nest.
 func (o *objects) checkpoint() (rollback func()) {
-	o.checkpoints++
-	mark := len(o.undo)
+	outer := o.undo
+	log := &undoLog{before: map[objectRef]runtime.Object{}}
+	o.undo = log
 	return func() {
-		for _, undo := range slices.Backward(o.undo[mark:]) {
-			undo()
+		for _, ref := range slices.Backward(log.changed) {
+			ref.table.restore(ref.key, log.before[ref])
 		}
-		o.undo = slices.Delete(o.undo, mark, len(o.undo))
-		o.checkpoints = o.checkpoints - 1
+		o.undo = outer
+	}
+}
+
+func (o *objects) remember(ref objectRef, old runtime.Object) {
+	if o.undo == nil {
+		return
+	}
+	if _, hasChanged := o.undo.before[ref]; !hasChanged {
+		o.undo.changed = append(o.undo.changed, ref)
+		o.undo.before[ref] = old
 	}
 }
 
@@ -123,9 +136,7 @@ func (t *table) remove(key string) {
 	t.all.lock.Lock()
 	old := t.byKey[key]
 	delete(t.byKey, key)
-	if t.all.checkpoints > 0 {
-		t.all.undo = append(t.all.undo, func() { t.restore(key, old) })
-	}
+	t.all.remember(objectRef{t, key}, old)
 	t.all.version++
 	watchers := t.watchers
 	t.all.lock.Unlock()

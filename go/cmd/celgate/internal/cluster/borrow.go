@@ -107,6 +107,16 @@ func (c *Cluster) ReturnAll() {
 	}
 }
 
+// Shrink frees what can be borrowed or compiled again. Schemas are most of the memory, and slow down each garbage collection.
+func (c *Cluster) Shrink() {
+	for kind := range c.borrowed {
+		if !slices.Contains(c.paramKinds(), kind.Kind) {
+			c.Return(kind)
+		}
+	}
+	c.server.ForgetSchemas()
+}
+
 // takeOver records that a deployment has stored an object, in place of one that was declared or borrowed.
 func (c *Cluster) takeOver(key objectKey) {
 	delete(c.declared, key)

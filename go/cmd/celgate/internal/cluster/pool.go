@@ -13,7 +13,7 @@ type Pool struct {
 // poolLock is for all pools, as starting a server touches upstream's global state.
 var poolLock sync.Mutex
 
-// Fill makes the pool ready for up to n users at once, of which one gets the original. That has compiled its schemas already.
+// Fill makes the pool ready for up to n users at once, of which one gets the original.
 func (p *Pool) Fill(n int) error {
 	poolLock.Lock()
 	defer poolLock.Unlock()

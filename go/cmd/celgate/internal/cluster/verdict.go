@@ -214,6 +214,12 @@ func (v *Verdict) Compact() {
 	v.session = nil
 	v.effective = nil
 	v.Evaluated.Request = nil
+	v.Evaluated.Interfaces = nil
+	for _, other := range []*Verdict{v.Pod, v.Remaining} {
+		if other != nil {
+			other.Compact()
+		}
+	}
 	if d := v.Entry.Document; d != nil && v.Kind == deployment.DefinitionKind && v.Decision == Admitted { // a schema can have megabytes
 		v.Entry.Document = new(*d)
 		v.Entry.Document.Object = &unstructured.Unstructured{Object: maps.Clone(d.Object.Object)}

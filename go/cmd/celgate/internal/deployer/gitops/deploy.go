@@ -11,7 +11,11 @@ import (
 	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/deployer"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/deployment"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/startup"
 )
+
+// memoryBudget is the memory in which a typical cluster fits.
+const memoryBudget = 384 << 20
 
 // Deploy implements deployer.Deployer.
 func (Deployer) Deploy(ctx context.Context, d *deployment.Deployment, outer *deployer.Target) error {
@@ -27,6 +31,7 @@ func (Deployer) Deploy(ctx context.Context, d *deployment.Deployment, outer *dep
 	if !ok {
 		return nil
 	}
+	startup.Economize(memoryBudget)
 	target.Definitions = outer.Definitions.WithOwn(r.definitions())
 	r.addOldVersions(&target)
 	if err := r.declare(ctx, &target); err != nil {

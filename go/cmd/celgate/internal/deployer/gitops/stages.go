@@ -56,6 +56,9 @@ func (r *rollout) deployStage(ctx context.Context, s stage, target deployer.Targ
 			return err
 		}
 	}
+	if len(s.atOnce) > 0 {
+		target.Cluster.Shrink()
+	}
 	deployAtOnce := r.deployInTurn
 	if target.MayCopy && min(r.width(), len(s.atOnce)) > 1 {
 		deployAtOnce = r.deployConcurrently
