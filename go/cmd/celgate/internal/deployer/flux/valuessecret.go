@@ -44,8 +44,8 @@ func (r *releaseRendering) traceSecrets(built *builtChart, rendered *helmclient.
 
 // nextCharacter keeps the class of a character, so that most values stay valid.
 func nextCharacter(r rune) rune {
-	for _, class := range []string{"az", "AZ", "09"} {
-		if first, last := rune(class[0]), rune(class[1]); first <= r && r <= last {
+	for first, last := range map[rune]rune{'a': 'z', 'A': 'Z', '0': '9'} {
+		if first <= r && r <= last {
 			return first + (r-first+1)%(last-first+1)
 		}
 	}

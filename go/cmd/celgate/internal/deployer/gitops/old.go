@@ -135,7 +135,7 @@ func (r *rollout) deployOld(ctx context.Context, u *unit, target deployer.Target
 	}
 	old := versions[0]
 	target.Request.Inherited.AddAll(old.secrets()) // a denied update may quote the old object
-	if problems := slices.Concat(old.Failures, old.Unchecked); len(problems) > 0 {
+	if problems := slices.Concat(old.Failures, old.Unchecked); len(problems) > 0 && len(u.Failures)+len(u.Unchecked) == 0 {
 		warn(old.secrets().Hide(problems[0].Text))
 	}
 	if !old.controller.IsLate || old.Deploy == nil {
