@@ -8,7 +8,6 @@ import (
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/deployer"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/deployment"
-	"github.com/celgate/celgate/go/cmd/celgate/internal/files"
 )
 
 // rollout is what an entry deploys to one cluster.
@@ -32,10 +31,13 @@ func (f *finder) plans(entries []*entry) (plans []deployment.Plan) {
 			e.units[0].build = &build{Result: Failed("the cluster %s cannot be followed: %s", e.name, e.limit)}
 		}
 		o := newOrder(e)
-		selected := filter(o.sorted, f.isSelected)
+		selected := f.selectUnits(o)
 		total += len(selected)
 		for _, u := range e.units {
 			f.Followed.Add(u.link())
+			if first := e.firstVersionOf(u); first != nil {
+				f.Followed.Add((&unit{Object: first}).link())
+			}
 		}
 		for _, u := range filter(selected, func(u *unit) bool { return len(u.Objects) > 0 || len(u.Failures)+len(u.Unchecked) == 0 }) {
 			f.Repository.MarkUsed(u.Used...)
@@ -65,12 +67,6 @@ func (f *finder) announce(r *rollout) {
 			f.Assumptions = append(f.Assumptions, a)
 		}
 	}
-}
-
-// isSelected reports whether the checked paths have a unit, one of its parents, or one of its files.
-func (f *finder) isSelected(u *unit) bool {
-	isChecked := func(link deployment.Unit) bool { return f.isChecked(files.Canonical(link.File)) }
-	return f.isChecked(f.Settings.Scope) || slices.ContainsFunc(u.chain(), isChecked) || slices.ContainsFunc(slices.Concat(u.Claimed, u.Used), f.isChecked)
 }
 
 func (f *finder) deploymentOf(r *rollout) *deployment.Deployment {

@@ -1,0 +1,50 @@
+package gitops
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/celgate/celgate/go/cmd/celgate/internal/files"
+)
+
+// selectUnits returns the units that the checked paths may affect, in order.
+func (f *finder) selectUnits(o *order) []*unit {
+	if f.isChecked(f.Settings.Scope) || slices.ContainsFunc(o.points, func(p point) bool { return !p.isFile() && f.isChecked(p.file) }) {
+		return o.sorted
+	}
+	withChildren := map[*unit]bool{}
+	for _, u := range o.units { // parents come first
+		first := cmp.Or(o.firstVersionOf(u), u.Object)
+		withChildren[u] = withChildren[u.parent] || f.isChecked(u.path()) || f.isChecked(first.path()) ||
+			slices.ContainsFunc(f.checked, func(path string) bool { return o.mayChangeChildren(u, path) })
+	}
+	return filter(o.sorted, func(u *unit) bool { return withChildren[u] || slices.ContainsFunc(u.inputs(), f.isChecked) })
+}
+
+func (o *Object) path() string { return files.Canonical(o.Origin.File) }
+
+func (u *unit) inputs() []string { return slices.Concat(u.Claimed, u.Used) }
+
+// mayChangeChildren reports whether a path may have patches or values for any child of a unit. A part of the unit with
+// children of its own, such as the directory of one app, is taken to change only those.
+func (o *order) mayChangeChildren(u *unit, path string) bool {
+	isInside := func(other string) bool { return files.Within(path, other) }
+	if len(u.Claimed) > 0 && isInside(u.Claimed[0]) {
+		return true
+	}
+	return slices.ContainsFunc(u.inputs(), isInside) && !slices.ContainsFunc(o.children[u], func(child *unit) bool { return isInside(child.path()) })
+}
+
+// firstVersionOf returns the object of an entry point that starts a unit, which may then have replaced it, or nil.
+func (e *entry) firstVersionOf(u *unit) (first *Object) {
+	for i := range e.objects {
+		if u.parent != nil || e.objects[i].Key != u.Key {
+			continue
+		}
+		if first != nil { // they are for different clusters
+			return nil
+		}
+		first = &e.objects[i]
+	}
+	return first
+}
