@@ -12,6 +12,7 @@ import (
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
+	utiljson "k8s.io/apimachinery/pkg/util/json"
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/deployment"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/files"
@@ -114,6 +115,11 @@ func (d *Definitions) Of(kind schema.GroupKind) []Definition {
 
 // definitionIn returns the CRD of a kind, or nil.
 func definitionIn(text deployment.Text, kind schema.GroupKind) *unstructured.Unstructured {
+	if text.Defines != nil {
+		object := &unstructured.Unstructured{}
+		_ = utiljson.Unmarshal([]byte(text.Content), &object.Object) // it is known to be JSON
+		return object
+	}
 	if !strings.Contains(text.Content, "."+kind.Group) || !mayDefine(text.Content, kind.Kind) {
 		return nil
 	}

@@ -7,6 +7,7 @@ import (
 	"os"
 	"os/exec"
 	"slices"
+	"sync/atomic"
 	"time"
 )
 
@@ -16,8 +17,9 @@ type Pool struct {
 	// busy has an element for each running task.
 	busy chan struct{}
 	// reserve is like busy. It is nil unless the pool is from WithReserve.
-	reserve chan struct{}
-	idle    chan *process
+	reserve     chan struct{}
+	idle        chan *process
+	usedReserve *atomic.Bool
 }
 
 // NewPool returns a pool, which must be closed. In a pool of size 1, a task sees the state that earlier tasks have left.
@@ -30,7 +32,11 @@ func NewPool(size int, limits Limits) *Pool {
 func (p *Pool) WithReserve() (larger *Pool, release func()) {
 	larger = new(*p)
 	larger.reserve = make(chan struct{}, 1)
+	larger.usedReserve = new(atomic.Bool)
 	return larger, func() {
+		if !larger.usedReserve.Load() { // the others have filled their caches
+			return
+		}
 		select {
 		case worker := <-p.idle:
 			worker.stop()
@@ -53,6 +59,7 @@ func (p *Pool) exchange(ctx context.Context, call message, handlers []Handler) (
 		defer func() { <-p.busy }()
 	case p.reserve <- struct{}{}:
 		defer func() { <-p.reserve }()
+		p.usedReserve.Store(true)
 	}
 	if ctx.Err() != nil {
 		return nil, fmt.Errorf("was cancelled: %w", ctx.Err())

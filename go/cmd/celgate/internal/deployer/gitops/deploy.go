@@ -75,7 +75,7 @@ func (r *rollout) declare(ctx context.Context, target *deployer.Target) error {
 	for o, u := range r.all {
 		isOrdered := u != nil && u.controller.IsLate && o.Key.Kind == "ServiceAccount" // a hook may run before it exists
 		isReplaced := o.IsImplied && r.states.byDestination[r.destination].objects[o.Key] != o
-		if !AffectsOthers(o.Key.GroupKind) || o.Key.Kind == deployment.DefinitionKind || isOrdered || isReplaced {
+		if !AffectsOthers(o.Key.GroupKind) || o.Key.Kind == deployment.DefinitionKind && !updatesDefinition(o, u, target.Cluster) || isOrdered || isReplaced {
 			continue
 		}
 		document := o.Document()
@@ -87,6 +87,12 @@ func (r *rollout) declare(ctx context.Context, target *deployer.Target) error {
 		}
 	}
 	return target.Cluster.Declare(ctx, d, serverSide(target.Request))
+}
+
+// updatesDefinition reports whether a unit, which may be nil, applies a CRD that the cluster has. New CRDs are borrowed
+// instead. Helm decides by itself whether it updates one.
+func updatesDefinition(crd *Object, u *unit, c *cluster.Cluster) bool {
+	return len(crd.Defines) > 0 && (u == nil || !u.controller.IsLate) && !c.NeedsDefinition(crd.Defines[0])
 }
 
 func (r *rollout) deploy(ctx context.Context, u *unit, target deployer.Target) error {

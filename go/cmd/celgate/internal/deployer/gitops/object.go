@@ -50,7 +50,7 @@ func NewObject(document *manifests.Document) Object {
 	o.Origin.Object = nil
 	o.APIVersion = document.Object.GetAPIVersion()
 	o.Labels = document.Object.GetLabels()
-	if o.Key.Kind == deployment.DefinitionKind {
+	if o.Key.Kind == deployment.DefinitionKind && o.APIVersion == "apiextensions.k8s.io/v1" {
 		o.Defines = servedKinds(document.Object.Object)
 	}
 	return o
