@@ -39,7 +39,7 @@ var keysOf = map[string][]string{
 	// Policies and test data are often excluded from check, so exclude is not for test and lint.
 	"test": append([]string{"kubernetes", "policies", "with", "snapshot", "crds", "complete", "namespace", "skipUnknown", "skipKinds"}, settings.BuildKeys...),
 	"lint": append([]string{"kubernetes", "with", "snapshot"}, settings.BuildKeys...),
-	"pull": append([]string{"kubernetes", "policies", "with", "crds", "exclude"}, settings.BuildKeys...),
+	"pull": append([]string{"kubernetes", "policies", "with", "snapshot", "crds", "namespace", "exclude", "clusters", "checkout", "flux", "argoCD"}, settings.BuildKeys...),
 	// These two are about a real cluster, so they take its version.
 	"audit":    settings.BuildKeys,
 	"snapshot": append([]string{"policies", "snapshot"}, settings.BuildKeys...),

@@ -41,6 +41,7 @@ func (d *Draft) Releases(s *settings.Settings) ([]settings.Chart, error) {
 
 func (w *writer) writeCharts() {
 	unbuilt := w.paths(func(n note) bool { return n.isChart && n.isUnbuilt })
+	installed := w.paths(func(n note) bool { return n.isChart })
 	var lines strings.Builder
 	variants := 0
 	for _, release := range w.releases {
@@ -49,6 +50,7 @@ func (w *writer) writeCharts() {
 		case len(release.Values) > 0:
 			variants++
 			fmt.Fprintf(&lines, "\n- {path: %s, values: [%s]}", quote(release.Path), quote(release.Values[0]))
+		case !slices.Contains(installed, release.Path): // Flux or Argo CD deploy it with other values
 		case slices.Contains(unbuilt, release.Path):
 			fmt.Fprintf(&lines, "\n# - {path: %s} # it cannot be rendered with its own values alone", quote(release.Path))
 			w.decisions = append(w.decisions, fmt.Sprintf("charts: %s is checked only with the values in ci/, as it cannot be rendered without them.", release.Path))
@@ -59,8 +61,8 @@ func (w *writer) writeCharts() {
 	if variants > 0 {
 		w.decide("charts", lines.String(),
 			fmt.Sprintf("%s for ci/*-values.yaml. Charts that are not listed get their own values.", display.Count(variants, "release", "releases")))
-	} else if charts := w.paths(func(n note) bool { return n.isChart }); len(charts) > 0 {
+	} else if len(installed) > 0 {
 		w.section("Charts are installed with their own values, unless they are listed here.",
-			"# charts:", "# - path: "+quote(charts[0]), "#   values: ["+quote(filepath.Join(charts[0], "values.yaml"))+"]")
+			"# charts:", "# - path: "+quote(installed[0]), "#   values: ["+quote(filepath.Join(installed[0], "values.yaml"))+"]")
 	}
 }

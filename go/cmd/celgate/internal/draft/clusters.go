@@ -23,6 +23,6 @@ func (w *writer) writeClusters() {
 		lines.WriteString("}")
 	}
 	if len(names) > 0 {
-		w.decide("clusters", lines.String(), "Flux or Argo CD start from "+display.Names(names)+". Join the entry points that are for one cluster.")
+		w.decide("clusters", lines.String(), "The entry points of Flux or Argo CD ("+display.Names(names)+"). Join those that are for one cluster.")
 	}
 }

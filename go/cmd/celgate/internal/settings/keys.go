@@ -42,7 +42,7 @@ var Keys = []Key{
 }
 
 // BuildKeys are the keys that say how directories are built.
-var BuildKeys = []string{"loadRestrictor", "variables", "flux", "charts"}
+var BuildKeys = []string{"loadRestrictor", "variables", "charts"}
 
 // KeysExcept returns the names of all other keys.
 func KeysExcept(names ...string) (others []string) {

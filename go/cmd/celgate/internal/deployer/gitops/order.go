@@ -104,8 +104,9 @@ func (o *order) fail(u *unit, text string) {
 // checkReferences reports the missing objects of a unit. doubt names a unit that may deploy them, or is "".
 func (o *order) checkReferences(u *unit, doubt string) {
 	s := o.states.byDestination[u.home]
+	isReported := doubt != "" && slices.ContainsFunc(u.Unchecked, func(f *deployment.Failure) bool { return f.Cause == cause.UnknownObject })
 	// A repository without any object of a kind leaves those to something else, such as Terraform.
-	needs := filter(u.Needs, func(key Key) bool { return doubt == "" && len(s.list(key.GroupKind, nil)) > 0 })
+	needs := filter(u.Needs, func(key Key) bool { return !isReported && len(s.list(key.GroupKind, nil)) > 0 })
 	for _, key := range slices.Concat(u.DependsOn, needs) {
 		switch {
 		case s.get(key) != nil || len(manifests.VariablesIn(key.String())) > 0:

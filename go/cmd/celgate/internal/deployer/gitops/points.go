@@ -60,7 +60,8 @@ func (d Deployer) candidates(w *deployer.Workspace) (found []point) {
 	}
 	for _, release := range helm.Releases(w) {
 		if release.Path != "" {
-			add(chartPoint(release), w.Repository.Below(filepath.Join(files.Canonical(release.Path), "templates"))...)
+			p := chartPoint(release)
+			add(p, append(w.Repository.Below(filepath.Join(p.path, "templates")), p.file)...)
 		}
 	}
 	set := w.Kustomizations()
@@ -82,10 +83,15 @@ func chartPoint(release settings.Chart) point {
 	return point{path: dir, file: filepath.Join(dir, helm.ChartFile), release: &release}
 }
 
+// unitCharts are the public charts that make units from their values. A chart that depends on one has no such template itself.
+var unitCharts = map[string]string{"Application": "argocd-apps", "Kustomization": "flux2-sync"}
+
 func (d Deployer) mentionedIn(fsys *files.FS, path string) (controllers []*Controller) {
 	text, _ := manifests.ReadText(fsys, path) // the file reports the error when it is checked
 	for i, c := range d.Controllers {
-		if bytes.Contains(text, []byte(c.Kind.Group+"/v")) && bytes.Contains(text, []byte(c.Kind.Kind)) {
+		hasKind := bytes.Contains(text, []byte(c.Kind.Group+"/v")) && bytes.Contains(text, []byte(c.Kind.Kind))
+		chart := unitCharts[c.Kind.Kind]
+		if hasKind || chart != "" && filepath.Base(path) == helm.ChartFile && bytes.Contains(text, []byte(chart)) {
 			controllers = append(controllers, &d.Controllers[i])
 		}
 	}
