@@ -57,7 +57,7 @@ bench-repository: celgate
 	cd benchmarks && $(GO) build -modfile=../build/benchmarks.mod $(shared_build_flags) -o ../$(BIN)/bench-repository ./repository
 	$(BIN)/bench-repository $(BENCH_FLAGS)
 
-# The command on 100 releases of the charts in $(CELGATE_CHARTS)/new.
+# The command on releases and HelmReleases of the charts in $(CELGATE_CHARTS)/new.
 .PHONY: bench-charts
 bench-charts:
 	$(need_charts)
