@@ -24,7 +24,8 @@ func newCheckCommand(s *settings.Settings) *cobra.Command {
 
 Each object is sent by kubectl's own code, and decoded, defaulted, validated and admitted by the API server's own code.
 Policies, namespaces and CRDs may be in the same files. In directories, kustomizations are built, Helm installs charts,
-and other files are skipped. For each workload, the Pod that its controller would create is checked, too.
+the objects of Flux and Argo CD are followed, and other files are skipped.
+For each workload, the Pod that its controller would create is checked, too.
 
 Settings come from the closest celgate.yaml, which celgate init writes. Flags override them.
 

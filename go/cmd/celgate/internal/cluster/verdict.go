@@ -49,6 +49,8 @@ type Verdict struct {
 	Phase    string `json:"phase,omitempty"`
 	Template string `json:"template,omitempty"`
 	deployment.Route
+	// Mentions are lines of patches and values that have the result of Rejected.
+	Mentions []manifests.Place `json:"mentions,omitempty"`
 
 	Decision Decision `json:"decision"`
 	// Message is the server's text, or why there is no decision.

@@ -1,6 +1,7 @@
 package findings
 
 import (
+	"cmp"
 	"fmt"
 	"path/filepath"
 	"slices"
@@ -31,6 +32,10 @@ func Result(v *cluster.Verdict, s *settings.Settings) report.Result {
 	}
 	if r.Level != report.OK && v.Release != "" {
 		r.Text += "\n" + releaseLine(v)
+	}
+	for _, place := range v.Mentions {
+		rejected := v.Rejected()
+		r.Text += fmt.Sprintf("\nSee: %s, which has %q", place, cmp.Or(rejected.Value, rejected.Field))
 	}
 	if r.Level != report.OK && len(v.Chain) > 0 {
 		r.Text += "\n" + chainLine(v)

@@ -2,12 +2,14 @@ package gitops
 
 import (
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/cause"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/deployment"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/manifests"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/remote"
 )
 
 // order has the units of an entry, each after its parent and its dependencies.
@@ -121,9 +123,10 @@ func (o *order) checkReferences(u *unit, doubt string) {
 
 // unknownDeployer names a unit whose objects are not all known, or returns "".
 func (e *entry) unknownDeployer() string {
+	isWritten := func(o Object) bool { return !o.IsImplied }
 	objects := slices.Clone(e.objects)
 	for _, u := range e.units {
-		if !u.controller.IsLate && (len(u.Failures) > 0 || len(u.Unchecked) > 0 && len(u.Objects) == 0) {
+		if !u.controller.IsLate && (len(u.Failures) > 0 || slices.ContainsFunc(u.Unchecked, mayHideUnits) && !slices.ContainsFunc(u.Objects, isWritten)) {
 			return u.Key.String()
 		}
 		objects = append(objects, filter(u.Objects, func(o Object) bool { return deployment.IsUnit(o.Key.GroupKind) })...)
@@ -135,4 +138,11 @@ func (e *entry) unknownDeployer() string {
 		}
 	}
 	return ""
+}
+
+// mayHideUnits is false if only ordinary charts are missing.
+func mayHideUnits(unchecked *deployment.Failure) bool {
+	return len(unchecked.Downloads) == 0 || slices.ContainsFunc(unchecked.Downloads, func(r remote.Request) bool {
+		return r.Kind != remote.Chart || slices.Contains(slices.Collect(maps.Values(unitCharts)), r.Chart)
+	})
 }

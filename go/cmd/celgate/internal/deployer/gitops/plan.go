@@ -17,12 +17,14 @@ type rollout struct {
 	// selected are the units to check, in order. Those of other directories only provide namespaces, CRDs and the like.
 	selected []*unit
 	// share is its part of the selected units of all rollouts.
-	share float64
+	share  float64
+	inputs *inputTexts
 }
 
 // plans returns a plan for each cluster.
 func (f *finder) plans(entries []*entry) (plans []deployment.Plan) {
 	var rollouts []*rollout
+	inputs := &inputTexts{settings: f.Settings}
 	total := 0
 	for _, e := range entries {
 		f.Clusters = append(f.Clusters, e.setting(f.Settings))
@@ -44,7 +46,7 @@ func (f *finder) plans(entries []*entry) (plans []deployment.Plan) {
 		}
 		for _, destination := range slices.Sorted(maps.Keys(e.states.byDestination)) {
 			if units := filter(selected, func(u *unit) bool { return u.destination() == destination }); len(units) > 0 {
-				rollouts = append(rollouts, &rollout{order: o, destination: destination, selected: units})
+				rollouts = append(rollouts, &rollout{order: o, destination: destination, selected: units, inputs: inputs})
 			}
 		}
 	}
