@@ -59,9 +59,13 @@ func (m *memo) remember(key input, b *build) {
 
 // forgetDownloaded drops the builds that have lacked something that the store has now.
 func (m *memo) forgetDownloaded(store remote.Store) {
+	verified := map[remote.Reference]bool{} // hundreds of releases may share one large repository
 	has := func(r remote.Reference) bool {
-		pin, isLocked := store.Lock.Find(r)
-		return isLocked && store.Cache.Has(r, pin)
+		if _, isKnown := verified[r]; !isKnown {
+			pin, isLocked := store.Lock.Find(r)
+			verified[r] = isLocked && store.Cache.Has(r, pin)
+		}
+		return verified[r]
 	}
 	isMended := func(failure *deployment.Failure) bool {
 		return slices.ContainsFunc(failure.Downloads, func(r remote.Request) bool { return has(r.Reference) || has(r.Fallback) })
