@@ -36,7 +36,7 @@ func (f *buildFiles) origins(built []*resource.Resource) []manifests.Place {
 		// An object that is included twice has two equal matches, and may be used twice.
 		matches := bestMatches(written, r)
 		if len(matches) == 0 && !f.Plugins && !f.Helm && !f.Remote { // it is renamed, as a Namespace often is
-			matches = slices.DeleteFunc(slices.Clone(written), func(o writtenObject) bool { return o.kind != r.GetKind() })
+			matches = ofKind(written, r.GetKind())
 		}
 		if len(matches) <= uses[cmp.Or(matches...)] || len(slices.Compact(matches)) > 1 {
 			return f.trackedOrigins(built)
@@ -56,10 +56,18 @@ func (f *buildFiles) trackedOrigins(built []*resource.Resource) []manifests.Plac
 	for i, r := range tracked {
 		if origin, err := r.GetOrigin(); err == nil && origin != nil && origin.Repo == "" && !strings.Contains(origin.Path, ":/") {
 			file := filepath.Join(f.Dir, cmp.Or(origin.Path, origin.ConfiguredIn))
-			places[i] = manifests.Place{File: file, Line: max(cmp.Or(bestMatches(f.objectsIn(file), r)...).Line, 1)}
+			matches := ofKind(f.objectsIn(file), r.GetKind())
+			if len(matches) > 1 {
+				matches = bestMatches(matches, r)
+			}
+			places[i] = manifests.Place{File: file, Line: max(cmp.Or(matches...).Line, 1)}
 		}
 	}
 	return places
+}
+
+func ofKind(written []writtenObject, kind string) []writtenObject {
+	return slices.DeleteFunc(slices.Clone(written), func(o writtenObject) bool { return o.kind != kind })
 }
 
 // bestMatches returns the objects that a built one may come from: those of its kind with the longest part of its name, to

@@ -48,7 +48,7 @@ func TestInvalidLocksAreRejected(t *testing.T) {
 		{"format: 1", "format: 2\nmore: true", "needs a newer celgate"},
 		{"format: 1", "", "format must be 1"},
 		{"sha256:", "sha256:../", "digest must be"},
-		{"kind: file", "kind: image", "must be chart, file or git"},
+		{"kind: file", "kind: image", "must be chart, file, git or oci"},
 		{"true\n    resolved: ", "true\n    resolved: --", "hash of a commit"},
 		{"  - kind: file", "<<<<<<< HEAD\n  - kind: file", "line 1"},
 	} {
