@@ -66,3 +66,22 @@ func parse(name, release string) *manifests.Document {
 	_ = yaml.Unmarshal(text, object)
 	return &manifests.Document{Place: manifests.Place{File: release}, Object: object}
 }
+
+// defaultVersions has the API groups of a default installation of each tool, with their newest versions.
+var defaultVersions = map[string]string{
+	"argoproj.io": "v1alpha1", "source.toolkit.fluxcd.io": "v1", "kustomize.toolkit.fluxcd.io": "v1", "helm.toolkit.fluxcd.io": "v2",
+	"notification.toolkit.fluxcd.io": "v1",
+}
+
+// InstalledWith returns the kinds of a default installation of the tool that has a kind. It parses no CRD.
+func InstalledWith(kind schema.GroupKind) (kinds []schema.GroupVersionKind) {
+	if defaultVersions[kind.Group] == "" {
+		return nil
+	}
+	for _, d := range definitions() {
+		if version := defaultVersions[d.Group]; version != "" && releaseOf(d.GroupKind) == releaseOf(kind) {
+			kinds = append(kinds, d.WithVersion(version))
+		}
+	}
+	return kinds
+}

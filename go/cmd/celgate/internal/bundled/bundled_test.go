@@ -12,6 +12,10 @@ func TestEachFileDefinesItsKind(t *testing.T) {
 	for _, d := range definitions() {
 		_, crd := Find(d.GroupKind)
 		kind, _, _ := unstructured.NestedString(crd.Object.Object, "spec", "names", "kind")
+		versions, _, _ := unstructured.NestedSlice(crd.Object.Object, "spec", "versions")
+		if want := defaultVersions[d.Group]; want != "" && versions[0].(map[string]any)["name"] != want {
+			t.Errorf("%s lacks the version %s", d.GroupKind, want)
+		}
 		if kind != d.Kind || !strings.HasSuffix(crd.Object.GetName(), "s."+d.Group) {
 			t.Errorf("%s has the CRD %q of %q", d.GroupKind, crd.Object.GetName(), kind)
 		}

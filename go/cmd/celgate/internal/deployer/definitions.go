@@ -63,10 +63,10 @@ func NewDefinitions(deployments iter.Seq[*deployment.Deployment]) *Definitions {
 	})}
 }
 
-// WithOwn returns definitions in which those of one cluster take precedence. Each text needs Defines. d may be nil.
-func (d *Definitions) WithOwn(own []deployment.Text) *Definitions {
+// WithOwn returns definitions in which those of one cluster take precedence. Each text needs Defines. kinds are
+// further ones that the cluster serves. d may be nil.
+func (d *Definitions) WithOwn(own []deployment.Text, kinds []schema.GroupVersionKind) *Definitions {
 	var texts []definitionText
-	var kinds []schema.GroupVersionKind
 	for _, text := range own {
 		texts = append(texts, definitionText{Text: text})
 		kinds = append(kinds, text.Defines...)

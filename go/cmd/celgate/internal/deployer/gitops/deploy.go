@@ -32,7 +32,7 @@ func (Deployer) Deploy(ctx context.Context, d *deployment.Deployment, outer *dep
 		return nil
 	}
 	startup.Economize(memoryBudget)
-	target.Definitions = outer.Definitions.WithOwn(r.definitions())
+	target.Definitions = outer.Definitions.WithOwn(r.definitions(), r.states.byDestination[r.destination].toolKinds())
 	r.addOldVersions(&target)
 	if err := r.declare(ctx, &target); err != nil {
 		return err

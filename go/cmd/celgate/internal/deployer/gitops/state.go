@@ -9,7 +9,9 @@ import (
 	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
+	"github.com/celgate/celgate/go/cmd/celgate/internal/bundled"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/deployment"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/manifests"
 )
 
@@ -84,9 +86,30 @@ func (s *state) collectKinds() []schema.GroupVersionKind {
 			kinds = append(kinds, o.Defines...)
 		}
 	}
+	kinds = append(kinds, s.toolKinds()...)
 	slices.SortFunc(kinds, func(a, b schema.GroupVersionKind) int {
 		return cmp.Or(cmp.Compare(a.Group, b.Group), cmp.Compare(a.Version, b.Version), cmp.Compare(a.Kind, b.Kind))
 	})
+	return slices.Compact(kinds)
+}
+
+// toolKinds returns the kinds of Flux or Argo CD if the cluster has units, but no known CRDs for them.
+func (s *state) toolKinds() (kinds []schema.GroupVersionKind) {
+	units := map[schema.GroupKind]bool{}
+	defined := slices.Clone(s.existing.kinds())
+	for key, o := range s.objects {
+		units[key.GroupKind] = deployment.IsUnit(key.GroupKind)
+		defined = append(defined, o.Defines...)
+	}
+	for _, kind := range defined {
+		delete(units, kind.GroupKind())
+	}
+	for kind, isUnit := range units {
+		if isUnit {
+			kinds = append(kinds, bundled.InstalledWith(kind)...)
+		}
+	}
+	slices.SortFunc(kinds, func(a, b schema.GroupVersionKind) int { return cmp.Compare(a.String(), b.String()) })
 	return slices.Compact(kinds)
 }
 
