@@ -26,6 +26,8 @@ func encode(value any) []byte {
 	return encoded
 }
 
+var validRef = regexp.MustCompile(`^[\w-]*$`)
+
 // validate mirrors Argo CD's GetDestinationServer, validateSourcePermissions and GetRefSources.
 func (a *application) validate() error {
 	if (a.Destination.Server == "") == (a.Destination.Name == "") {
@@ -37,7 +39,6 @@ func (a *application) validate() error {
 		if len(a.Sources) > 0 {
 			field = fmt.Sprintf("spec.sources[%d]", i)
 		}
-		isValidRef, _ := regexp.MatchString(`^[\w-]*$`, s.Ref)
 		switch tools := toolsOf(&s); {
 		case s.RepoURL == "":
 			return fmt.Errorf("%s needs a repoURL", field)
@@ -47,7 +48,7 @@ func (a *application) validate() error {
 			return fmt.Errorf("%s needs the chart's version as targetRevision", field)
 		case len(tools) > 1 && !isOnlyRef(&s):
 			return fmt.Errorf("%s sets %s, but may set only one of them", field, strings.Join(tools, " and "))
-		case !isValidRef:
+		case !validRef.MatchString(s.Ref):
 			return fmt.Errorf("%s.ref is %q, but may only have letters, digits, _ and -", field, s.Ref)
 		case s.Ref != "" && refs[s.Ref]:
 			return fmt.Errorf("%s.ref: another source has the ref %q, too", field, s.Ref)
