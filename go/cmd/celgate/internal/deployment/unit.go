@@ -45,7 +45,10 @@ func (f Followed) Add(u Unit) { f[followedKey{files.Canonical(u.File), u.Kind, u
 
 // Has reports whether a document, which may be nil, is one of the units.
 func (f Followed) Has(d *manifests.Document) bool {
-	return d != nil && len(f) > 0 && f[followedKey{files.Canonical(d.File), d.Object.GetKind(), d.Object.GetName()}]
+	if d == nil || !IsUnit(d.Object.GroupVersionKind().GroupKind()) { // resolving the path takes system calls
+		return false
+	}
+	return f[followedKey{files.Canonical(d.File), d.Object.GetKind(), d.Object.GetName()}]
 }
 
 // deploying are the kinds of units, including those of tools without a deployer.

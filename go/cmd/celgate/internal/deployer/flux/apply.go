@@ -1,7 +1,6 @@
 package flux
 
 import (
-	"cmp"
 	"context"
 
 	kustomizev1 "github.com/fluxcd/kustomize-controller/api/v1"
@@ -13,6 +12,7 @@ import (
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/deployer"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/deployer/gitops"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/deployment"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/files"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/kustomize"
@@ -34,7 +34,7 @@ type applier struct {
 }
 
 func (a *applier) deploy(ctx context.Context, target *deployer.Target) error {
-	request := serverSide(a.flags.asServiceAccount(target.Request, a.Namespace, a.Spec.ServiceAccountName), owner.Field)
+	request := gitops.ServerSide(a.flags.asServiceAccount(target.Request, a.Namespace, a.Spec.ServiceAccountName), owner.Field)
 	request.Store = target.Deploys()
 	for _, object := range a.objects {
 		v, err := a.apply(ctx, target, object, request)
@@ -49,16 +49,6 @@ func (a *applier) deploy(ctx context.Context, target *deployer.Target) error {
 		}
 	}
 	return nil
-}
-
-// serverSide adapts a request to Flux's way of applying, unless the user has chosen the operation.
-func serverSide(r cluster.Request, manager string) cluster.Request {
-	if r.AsDeployed {
-		r.ServerSide = true
-		r.ForceConflicts = true
-		r.FieldManager = cmp.Or(r.FieldManager, manager)
-	}
-	return r
 }
 
 func (a *applier) apply(ctx context.Context, target *deployer.Target, object *preparedObject, request cluster.Request) (*cluster.Verdict, error) {

@@ -64,7 +64,7 @@ func (h *helmRelease) build(ctx context.Context) *gitops.Result {
 		h.result.DependsOn = append(h.result.DependsOn, gitops.Key{GroupKind: helmReleaseKind, Namespace: cmp.Or(other.Namespace, h.Namespace), Name: other.Name})
 	}
 	if h.Spec.Suspend {
-		h.assume("these suspended objects are resumed", gitops.KeyOf(h.document.Object).String(), "Until then, Flux deploys nothing for them")
+		h.result.Assumptions = append(h.result.Assumptions, resumed(h.document))
 	}
 	h.addNamespace()
 	wrongValues := h.findValues()

@@ -65,7 +65,7 @@ func buildInstance(ctx context.Context, env *gitops.Environment, d *manifests.Do
 		result.Objects = append(result.Objects, gitops.NewObject(&generated))
 	}
 	result.Deploy = func(ctx context.Context, target *deployer.Target) error {
-		request := serverSide(gitops.AsController(target.Request, systemNamespace, operatorName), operatorName)
+		request := gitops.ServerSide(gitops.AsController(target.Request, systemNamespace, operatorName), operatorName)
 		request.Store = target.Deploys()
 		for _, object := range result.Objects {
 			if err := target.Send(ctx, deployment.Entry{Document: object.Document()}, request); err != nil {

@@ -43,9 +43,7 @@ func buildKustomization(ctx context.Context, env *gitops.Environment, d *manifes
 		}
 	}
 	if k.Spec.Suspend {
-		result.Assumptions = append(result.Assumptions, apiserver.Assumption{
-			Fact: "these suspended objects are resumed", Subject: gitops.KeyOf(d.Object).String(), Advice: "Until then, Flux deploys nothing for them",
-		})
+		result.Assumptions = append(result.Assumptions, resumed(d))
 	}
 	return result
 }

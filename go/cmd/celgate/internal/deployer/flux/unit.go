@@ -10,6 +10,7 @@ import (
 	"github.com/fluxcd/pkg/apis/meta"
 	kjson "sigs.k8s.io/json"
 
+	"github.com/celgate/celgate/go/cmd/celgate/internal/apiserver"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/cause"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/deployer/gitops"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/manifests"
@@ -59,4 +60,11 @@ func destinationOf(namespace string, kubeConfig *meta.KubeConfigReference) strin
 		return namespace + "/" + kubeConfig.ConfigMapRef.Name
 	}
 	return ""
+}
+
+// resumed returns the assumption for a suspended unit.
+func resumed(d *manifests.Document) apiserver.Assumption {
+	return apiserver.Assumption{
+		Fact: "these suspended objects are resumed", Subject: gitops.KeyOf(d.Object).String(), Advice: "Until then, Flux deploys nothing for them",
+	}
 }

@@ -4,6 +4,7 @@
 package gitops
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 
@@ -72,6 +73,17 @@ func AsController(r cluster.Request, namespace, name string) cluster.Request {
 	if r.User == "" {
 		r.User = serviceaccount.MakeUsername(namespace, name)
 		r.IsAdministrator = true
+	}
+	return r
+}
+
+// ServerSide adapts a request to server-side apply with forced conflicts, unless the user has chosen the operation. The
+// manager is a default, and may be empty.
+func ServerSide(r cluster.Request, manager string) cluster.Request {
+	if r.AsDeployed {
+		r.ServerSide = true
+		r.ForceConflicts = true
+		r.FieldManager = cmp.Or(r.FieldManager, manager)
 	}
 	return r
 }

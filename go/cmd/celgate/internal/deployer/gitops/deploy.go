@@ -45,18 +45,9 @@ func (Deployer) Deploy(ctx context.Context, d *deployment.Deployment, outer *dep
 	return nil
 }
 
-// serverSide adapts a request to what both tools can do.
-func serverSide(r cluster.Request) cluster.Request {
-	if r.AsDeployed {
-		r.ServerSide = true
-		r.ForceConflicts = true
-	}
-	return r
-}
-
 // sendEntries sends the failures, and the objects of a deployment that was built for another goal than deploying.
 func sendEntries(ctx context.Context, d *deployment.Deployment, target *deployer.Target) error {
-	request := serverSide(target.Request)
+	request := ServerSide(target.Request, "")
 	if err := target.Cluster.Declare(ctx, d, request); err != nil {
 		return err
 	}
@@ -86,7 +77,7 @@ func (r *rollout) declare(ctx context.Context, target *deployer.Target) error {
 			d.Entries = append(d.Entries, deployment.Entry{Document: document})
 		}
 	}
-	return target.Cluster.Declare(ctx, d, serverSide(target.Request))
+	return target.Cluster.Declare(ctx, d, ServerSide(target.Request, ""))
 }
 
 // updatesDefinition reports whether a unit, which may be nil, applies a CRD that the cluster has. New CRDs are borrowed
