@@ -84,6 +84,12 @@ type Verdict struct {
 	// Cause is why there is no decision. It is empty for an object that the user has excluded.
 	Cause cause.Cause `json:"cause,omitempty"`
 
+	// Effect is nil unless there is a base. Existing is true if the base has all findings on the object, too. A Pod has its own.
+	Effect   *Effect `json:"effect,omitempty"`
+	Existing bool    `json:"existing,omitempty"`
+
+	// Part is the ID of the deployment.Part, if there is a base.
+	Part string `json:"-"`
 	// Entry is what was sent.
 	Entry deployment.Entry `json:"-"`
 	// Status is the server's error, or nil. TooLarge is true if only server-side apply can send the object.

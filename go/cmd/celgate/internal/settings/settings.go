@@ -49,6 +49,10 @@ type Settings struct {
 	Policies, With, Old []string
 	Snapshot            string
 	CRDs                []Definitions
+	// BaseRef is a revision of git, and Base the result of OpenBase. Full also checks what the change cannot affect: pipeline/compare.go.
+	BaseRef string
+	Base    *Base
+	Full    bool
 	// NeedsCluster is true if the subcommand always reads the real cluster, so that live.Path cannot mean a directory.
 	NeedsCluster bool
 	// Kubernetes is 0 unless it is chosen: kubeversion. KubernetesText is that choice as it is written, which charts see.
