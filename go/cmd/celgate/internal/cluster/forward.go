@@ -153,7 +153,7 @@ func (v *Verdict) TookEffect() bool { return v.effective != nil && v.effective.D
 // CheckPod adds the verdict on the Pod to that on a forwarded request.
 func (c *Cluster) CheckPod(ctx context.Context, v *Verdict, r Request) (err error) {
 	if r.Pods && v.TookEffect() && v.Operation != settings.Delete && v.effective.Stored != nil {
-		v.Pod, err = c.checkPod(ctx, v.Entry.Document, r.Exceptions, v, v.effective)
+		v.Pod, err = c.checkPod(ctx, v.Entry.Document, &r, v, v.effective)
 	}
 	return err
 }

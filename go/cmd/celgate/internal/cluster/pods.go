@@ -20,7 +20,7 @@ import (
 
 // checkPod follows the controllers from parent, which is the workload root or an object below it, to the Pod. It returns
 // the verdict on the Pod, or on an object before it that is not admitted. It returns nil unless parent is an admitted workload.
-func (c *Cluster) checkPod(ctx context.Context, document *manifests.Document, exceptions settings.Exceptions, root, parent *Verdict) (*Verdict, error) {
+func (c *Cluster) checkPod(ctx context.Context, document *manifests.Document, r *Request, root, parent *Verdict) (*Verdict, error) {
 	user := workload.User(parent.GroupVersionKind())
 	if user == "" || parent.Decision != Admitted {
 		return nil, nil
@@ -29,7 +29,7 @@ func (c *Cluster) checkPod(ctx context.Context, document *manifests.Document, ex
 	if err != nil {
 		return nil, fmt.Errorf("%s: the Pod of %s: %w", document.Place, parent.Object(), err)
 	}
-	request := &Request{Request: settings.Request{Operation: settings.Create, User: user}, Exceptions: exceptions, Inherited: parent.Secrets}
+	request := &Request{Request: settings.Request{Operation: settings.Create, User: user}, Exceptions: r.Exceptions, Inherited: parent.Secrets, Pending: r.Pending}
 	var v, effective, excepted *Verdict
 	child := *document
 	for _, child.Object = range children {
@@ -46,7 +46,7 @@ func (c *Cluster) checkPod(ctx context.Context, document *manifests.Document, ex
 	}
 	v.owners = append(slices.Clip(parent.owners), stored)
 	effective.owners = v.owners
-	pod, err := c.checkPod(ctx, &child, exceptions, root, effective)
+	pod, err := c.checkPod(ctx, &child, r, root, effective)
 	if err != nil {
 		return nil, err
 	}

@@ -40,6 +40,8 @@ type Request struct {
 	Exceptions  settings.Exceptions `json:"-"`
 	// Inherited has secret values that may have been copied into the object, by a chart or by a mutation of its workload.
 	Inherited *secrets.Values `json:"-"`
+	// Pending are the objects that come too late for this one and for its Pod.
+	Pending []Pending `json:"-"`
 	// verbatim is true if a tool has encoded the object, so that no value is a placeholder.
 	verbatim bool
 	// isProbe is true if unknown values are left out, to see whether the answer changes.
@@ -165,7 +167,8 @@ func (c *Cluster) Send(ctx context.Context, document *manifests.Document, r Requ
 		}
 	}
 	if r.Pods && r.Subresource == "" && r.Operation != settings.Delete {
-		v.Pod, err = c.checkPod(ctx, document, r.Exceptions, v, effective)
+		v.Pod, err = c.checkPod(ctx, document, &r, v, effective)
+		v.AwaitsPod = v.Pod != nil && v.Pod.isPremature
 	}
 	return v, err
 }
@@ -199,7 +202,10 @@ func (c *Cluster) store(v *Verdict) error {
 func (c *Cluster) sendKnown(ctx context.Context, document *manifests.Document, r *Request, send func(*attempt) error) (*Verdict, error) {
 	object, unknown := r.copyOf(document)
 	v, err := c.attempt(ctx, document, object, r, send)
-	if err != nil || v.Decision == Undecided {
+	if err == nil && v.Decision == Admitted && v.Operation != settings.Update && !r.verbatim {
+		v, err = c.checkPending(ctx, v, document, r, send)
+	}
+	if err != nil || v.Decision == Undecided || v.isPremature {
 		return v, err
 	}
 	c.checkEncryptedInputs(v)

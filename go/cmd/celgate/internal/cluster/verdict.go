@@ -100,6 +100,8 @@ type Verdict struct {
 	Remaining *Verdict            `json:"-"`
 	// StillWarned is true if a denial is excepted, but a warning is not.
 	StillWarned bool `json:"-"`
+	// isPremature is true if the object is denied because it needs one of Request.Pending.
+	isPremature bool
 	// AwaitsPod is true if the tool fails when the Pod is denied.
 	AwaitsPod bool `json:"-"`
 	// IdlePolicies are the policies for a skipped object's kind, which lacks a CRD.

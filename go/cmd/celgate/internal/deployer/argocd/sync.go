@@ -117,6 +117,7 @@ func (a *application) requestFor(r cluster.Request, t *task, object *unstructure
 	has := func(option string) bool { return a.hasOption(option) || hasOwnOption(object, option) }
 	r = gitops.AsController(r, a.installation.namespace, serviceAccount)
 	r.Store = !t.IsImplied && t.Phase < syncFail
+	r.Pending = a.pendingFor(t, object, r.Pending)
 	r.Recreate = t.IsHook
 	r.Operation = settings.Apply
 	r.Options = kubeclient.Options{DryRun: r.DryRun, FieldManager: fieldManager, FieldValidation: a.validationOf(t)}

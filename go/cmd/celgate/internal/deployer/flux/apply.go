@@ -37,6 +37,7 @@ func (a *applier) deploy(ctx context.Context, target *deployer.Target) error {
 	request := gitops.ServerSide(a.flags.asServiceAccount(target.Request, a.Namespace, a.Spec.ServiceAccountName), owner.Field)
 	request.Store = target.Deploys()
 	for _, object := range a.objects {
+		request.Pending = a.pendingFor(object, target.Request.Pending)
 		v, err := a.apply(ctx, target, object, request)
 		if err != nil {
 			return err
@@ -70,6 +71,20 @@ func (a *applier) apply(ctx context.Context, target *deployer.Target, object *pr
 		return target.Cluster.SendEntry(ctx, entry, request)
 	}
 	return (&updateClient{cluster: target.Cluster, mapping: mapping, document: d, request: request}).update(ctx, a.options())
+}
+
+// pendingFor mirrors ResourceManager.ApplyAllStaged, which applies a stage only after a dry run of all its objects. Units,
+// ServiceAccounts and Roles are in the last stage, unless a flag moves them.
+func (a *applier) pendingFor(object *preparedObject, all []cluster.Pending) (pending []cluster.Pending) {
+	for _, p := range all {
+		isEarlier := a.flags.isInCustomStage(p.Via.GroupKind) && !a.flags.isInCustomStage(object.Key.GroupKind)
+		isRetried := p.Kind == "ServiceAccount" && object.Key.Kind != "Pod" // by the controller of a workload
+		if !isEarlier && !isRetried {
+			p.Advice = "Flux tries all objects of a Kustomization in a dry run first. Split the Kustomization, and order the parts with dependsOn"
+			pending = append(pending, p)
+		}
+	}
+	return pending
 }
 
 // options are those of KustomizationReconciler.apply.

@@ -5,6 +5,7 @@ import (
 	"io"
 	"strconv"
 
+	ssautils "github.com/fluxcd/pkg/ssa/utils"
 	"github.com/spf13/pflag"
 	appsv1 "k8s.io/api/apps/v1"
 	"k8s.io/apimachinery/pkg/runtime"
@@ -22,6 +23,7 @@ type controllerFlags struct {
 	controller, defaultServiceAccount        string
 	noCrossNamespaceRefs, strictSubstitution bool
 	helm3Defaults, noDigestTracking          bool
+	customStage                              map[schema.GroupKind]struct{}
 }
 
 // flagsOf returns the flags in a controller's Deployment, if the cluster has one. The settings override them.
@@ -49,15 +51,22 @@ func (f *controllerFlags) read(installed *appsv1.Deployment) {
 	flags.ParseErrorsAllowlist.UnknownFlags = true
 	flags.StringVar(&f.defaultServiceAccount, "default-service-account", "", "")
 	flags.BoolVar(&f.noCrossNamespaceRefs, "no-cross-namespace-refs", false, "")
+	customStage := flags.String("custom-apply-stage-kinds", "", "")
 	gates := flags.StringToString("feature-gates", nil, "")
 	for _, container := range installed.Spec.Template.Spec.Containers {
 		_ = flags.Parse(container.Args) // it has the flags that are valid
 	}
+	f.customStage, _ = ssautils.ParseGroupKindSet(*customStage) // the controller does not start with an invalid list
 	if isStrict, err := strconv.ParseBool((*gates)["StrictPostBuildSubstitutions"]); err == nil {
 		f.strictSubstitution = isStrict
 	}
 	f.helm3Defaults = f.helm3Defaults || (*gates)["UseHelm3Defaults"] == "true"
 	f.noDigestTracking = (*gates)["DisableChartDigestTracking"] == "true"
+}
+
+func (f controllerFlags) isInCustomStage(kind schema.GroupKind) bool {
+	_, found := f.customStage[kind]
+	return found
 }
 
 // asServiceAccount adapts a request to the account that the controller impersonates for a unit, unless the user has chosen another.

@@ -54,7 +54,7 @@ type Result struct {
 	Claimed, Used []string
 
 	// Deploy, which may be nil, sends the objects. The cluster has the namespaces, policies and the like of all units, and
-	// Target.Borrow finds their CRDs.
+	// Target.Borrow finds their CRDs. Deploy must narrow Request.Pending to what comes too late for each object.
 	Deploy func(context.Context, *deployer.Target) error
 }
 

@@ -101,6 +101,7 @@ func (r *rollout) deploy(ctx context.Context, u *unit, target deployer.Target) e
 		v.HideInNames(u.secretValues())
 		return report(v)
 	}
+	target.Request.Pending = r.pendingOf(u, target.Cluster)
 	own := map[string]bool{}
 	for _, o := range u.Objects {
 		own[o.Key.String()] = true

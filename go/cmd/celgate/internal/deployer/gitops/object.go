@@ -8,7 +8,6 @@ import (
 	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	utiljson "k8s.io/apimachinery/pkg/util/json"
-	"k8s.io/client-go/tools/cache"
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/apiserver"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster"
@@ -17,17 +16,12 @@ import (
 )
 
 // Key identifies an object in a cluster.
-type Key struct {
-	schema.GroupKind
-	Namespace, Name string
-}
+type Key = cluster.ObjectID
 
 // KeyOf returns the key of an object.
 func KeyOf(object *unstructured.Unstructured) Key {
-	return Key{object.GroupVersionKind().GroupKind(), object.GetNamespace(), object.GetName()}
+	return Key{GroupKind: object.GroupVersionKind().GroupKind(), Namespace: object.GetNamespace(), Name: object.GetName()}
 }
-
-func (k Key) String() string { return k.Kind + " " + cache.NewObjectName(k.Namespace, k.Name).String() }
 
 // Object is a document in a compact form, as those of all clusters are kept. A worker can make it.
 type Object struct {
