@@ -53,6 +53,7 @@ Maintain
   make bench-realistic          only realistic policies in one process, with those of CELGATE_CORPUS
   make bench-repository         measure the command on generated repositories
   make bench-charts             measure the command on releases of the charts of CELGATE_CHARTS
+  make bench-base               measure check --base on a change of one line among 1,000 objects
   make bench-expressions        measure the evaluator alone
   make record                   record examples/*/expected.json from upstream's engine
   make go-mod                   write the versions of versions.mk into all go.mod files

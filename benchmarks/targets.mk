@@ -62,3 +62,8 @@ bench-repository: celgate
 bench-charts:
 	$(need_charts)
 	$(MAKE) bench-repository BENCH_FLAGS='--charts=$(CELGATE_CHARTS)/new $(BENCH_FLAGS)'
+
+# `celgate check --base` on a change of one line in repositories of 1,000 objects.
+.PHONY: bench-base
+bench-base:
+	$(MAKE) bench-repository BENCH_FLAGS='--change $(BENCH_FLAGS)'

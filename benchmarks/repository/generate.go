@@ -4,8 +4,10 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"maps"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 )
 
@@ -72,25 +74,43 @@ configMapGenerator: [{name: settings, literals: [ENVIRONMENT=NAMESPACE]}]
 patches: [{path: replicas.yaml}]
 `
 
-// writeRepository writes applications that each have a base and two overlays.
-func writeRepository(dir string, overlays int) error {
+var environments = []string{"staging", "production"}
+
+func namespaceManifest(name string) string {
+	return "apiVersion: v1\nkind: Namespace\nmetadata: {name: " + name + "}\n"
+}
+
+// applicationFiles returns the manifests of a base, by file name.
+func applicationFiles(app string) map[string]string {
+	files := map[string]string{"others.yaml": others}
+	for i := range 7 {
+		kind := map[bool]string{true: "StatefulSet", false: "Deployment"}[i == 6]
+		name := fmt.Sprintf("%s-%d", app, i)
+		workload := "apiVersion: apps/v1\nkind: " + kind + "\nmetadata: {name: NAME}\nspec:\n  selector: {matchLabels: {app: NAME}}\n" + podTemplate
+		files[name+".yaml"] = strings.ReplaceAll(workload+"---\n"+service, "NAME", name)
+	}
+	return files
+}
+
+// overlayFiles returns applications that each have a base and two overlays.
+func overlayFiles(overlays int) map[string]string {
 	files := map[string]string{}
 	for i := range overlays {
-		app, environment := fmt.Sprintf("app%d", i/2), []string{"staging", "production"}[i%2]
-		resources := []string{"others.yaml"}
-		for j := range 7 {
-			kind := map[bool]string{true: "StatefulSet", false: "Deployment"}[j == 6]
-			name := fmt.Sprintf("%s-%d", app, j)
-			workload := "apiVersion: apps/v1\nkind: " + kind + "\nmetadata: {name: NAME}\nspec:\n  selector: {matchLabels: {app: NAME}}\n" + podTemplate
-			files[app+"/base/"+name+".yaml"], resources = strings.ReplaceAll(workload+"---\n"+service, "NAME", name), append(resources, name+".yaml")
+		app, environment := fmt.Sprintf("app%d", i/2), environments[i%2]
+		base := applicationFiles(app)
+		for name, text := range base {
+			files[app+"/base/"+name] = text
 		}
-		files[app+"/base/others.yaml"] = others
-		files[app+"/base/kustomization.yaml"] = "resources: [" + strings.Join(resources, ", ") + "]\n"
+		files[app+"/base/kustomization.yaml"] = "resources: [" + strings.Join(slices.Sorted(maps.Keys(base)), ", ") + "]\n"
 		prefix, namespace := app+"/overlays/"+environment+"/", app+"-"+environment
 		files[prefix+"kustomization.yaml"] = strings.NewReplacer("NAMESPACE", namespace, "APP", app).Replace(overlay)
-		files[prefix+"namespace.yaml"] = "apiVersion: v1\nkind: Namespace\nmetadata: {name: " + namespace + "}\n"
+		files[prefix+"namespace.yaml"] = namespaceManifest(namespace)
 		files[prefix+"replicas.yaml"] = fmt.Sprintf("apiVersion: apps/v1\nkind: Deployment\nmetadata: {name: %s-0}\nspec: {replicas: %d}\n", app, 1+i%5)
 	}
+	return files
+}
+
+func writeFiles(dir string, files map[string]string) error {
 	for name, text := range files {
 		file := filepath.Join(dir, name)
 		if err := errors.Join(os.MkdirAll(filepath.Dir(file), 0o777), os.WriteFile(file, []byte(text), 0o666)); err != nil {

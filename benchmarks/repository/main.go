@@ -1,4 +1,4 @@
-// Command repository measures `celgate check` on generated repositories of kustomize overlays, or on Helm charts.
+// Command repository measures `celgate check` on generated repositories of kustomize overlays, on Helm charts, or on a change.
 package main
 
 import (
@@ -23,11 +23,15 @@ func main() {
 	out := flag.String("out", "benchmarks/results", "directory for the results; with an empty name, nothing is written")
 	dir := flag.String("dir", "build/bench-repository", "directory for the generated files")
 	charts := flag.String("charts", "", "directory with charts to measure instead of overlays; the result is only printed")
+	change := flag.Bool("change", false, "measure --base on a change of one line; the result is only printed")
 	flag.Parse()
 	var err error
-	if *charts != "" {
+	switch {
+	case *change:
+		err = runChanges(*binary, filepath.Join(*dir, "change"), *rounds)
+	case *charts != "":
 		err = runCharts(*binary, *charts, filepath.Join(*dir, "charts"), *rounds)
-	} else {
+	default:
 		err = run(*binary, *dir, *out, *rounds)
 	}
 	if err != nil {
@@ -51,7 +55,7 @@ func run(binary, dir, out string, rounds int) error {
 	fmt.Fprintln(&table, "| overlays | objects | Pods | policies | seconds, median (range) | memory of all processes, MB |\n| ---: | ---: | ---: | ---: | ---: | ---: |")
 	for _, overlays := range []int{50, 500} {
 		repository := filepath.Join(dir, fmt.Sprint(overlays))
-		if err := writeRepository(repository, overlays); err != nil {
+		if err := writeFiles(repository, overlayFiles(overlays)); err != nil {
 			return err
 		}
 		var seconds []float64
