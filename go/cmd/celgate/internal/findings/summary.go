@@ -27,6 +27,9 @@ import (
 type Summary struct {
 	Unchecked []*Unchecked `json:"unchecked,omitempty"`
 
+	// Comparison is nil unless there is a base.
+	Comparison *Comparison `json:"comparison,omitempty"`
+
 	Admitted  int `json:"admitted"`
 	Warned    int `json:"warned"`
 	Audited   int `json:"audited"`

@@ -6,6 +6,7 @@ import (
 	"encoding/base64"
 	"encoding/json"
 	"fmt"
+	"maps"
 	"slices"
 	"strconv"
 	"strings"
@@ -40,6 +41,13 @@ func (v *Values) IsEmpty() bool { return len(v.forms) == 0 }
 // IsSecret reports whether a manifest is a Secret, even one with a wrong apiVersion.
 func IsSecret(manifest map[string]any) bool { return manifest["kind"] == "Secret" }
 
+// HoldsValues reports whether a map is a Secret, and one of its fields may hold values. A reference to a Secret has no metadata.
+func HoldsValues(manifest map[string]any, field string) bool {
+	return IsSecret(manifest) && manifest["metadata"] != nil && !slices.Contains(publicFields, field)
+}
+
+var publicFields = []string{"apiVersion", "kind", "metadata", "type", "immutable", "sops"}
+
 // AddObject adds the values of a Secret. It ignores nil and objects of other kinds.
 func (v *Values) AddObject(object runtime.Object) {
 	switch object := object.(type) {
@@ -71,7 +79,7 @@ func (v *Values) addStored(data map[string][]byte, annotations map[string]string
 // addManifest adds all fields that may hold values, which includes a misspelt stringData.
 func (v *Values) addManifest(manifest map[string]any) {
 	for name, value := range manifest {
-		if !slices.Contains([]string{"apiVersion", "kind", "metadata", "type", "immutable", "sops"}, name) {
+		if !slices.Contains(publicFields, name) {
 			v.AddTree(value)
 		}
 	}
@@ -105,6 +113,17 @@ func (v *Values) AddAll(other *Values) {
 	}
 	for form := range other.forms {
 		v.addForm(form)
+	}
+}
+
+// AddLines also hides each line of the values by itself, as a template may have indented them.
+func (v *Values) AddLines() {
+	for _, form := range slices.Collect(maps.Keys(v.forms)) {
+		for line := range strings.Lines(form) {
+			if line := strings.TrimSpace(line); len(line) >= shortValue {
+				v.addForm(line)
+			}
+		}
 	}
 }
 
