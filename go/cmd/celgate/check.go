@@ -42,11 +42,18 @@ denied, and otherwise 0.`,
 			if err := resolveWithPaths(command, s, args); err != nil {
 				return err
 			}
+			closeBase, err := s.OpenBase()
+			if err != nil {
+				return err
+			}
+			defer closeBase()
 			return check(command, s)
 		},
 	}
 	flags := command.Flags()
 	s.AddPipelineFlags(flags)
+	s.AddBaseFlag(flags)
+	flags.BoolVar(&s.Full, "full", false, "With --base, also check what the change cannot affect")
 	s.AddOutputFlag(flags, append(slices.Clip(report.Formats), "yaml")...)
 	flags.Lookup("output").Usage += " (the objects as they would be stored)"
 	flags.BoolVar(&s.All, "all", false, "List every violation of an object. The API server reports only the first denial")

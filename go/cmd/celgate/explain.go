@@ -43,6 +43,11 @@ The exit status is 0 if every object has a verdict, even a denial, and 2 otherwi
 			if err := resolveWithPaths(command, s, args); err != nil {
 				return err
 			}
+			closeBase, err := s.OpenBase()
+			if err != nil {
+				return err
+			}
+			defer closeBase()
 			if options.tree {
 				return explainTree(command, s)
 			}
@@ -51,6 +56,7 @@ The exit status is 0 if every object has a verdict, even a denial, and 2 otherwi
 	}
 	flags := command.Flags()
 	s.AddPipelineFlags(flags)
+	s.AddBaseFlag(flags)
 	s.AddOutputFlag(flags, "text", "json")
 	flags.BoolVar(&s.Pods, "pods", false, "Explain the Pods of workloads, too")
 	flags.StringVar(&options.policy, "policy", "", "Explain only this policy")

@@ -20,6 +20,7 @@ import (
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/apiserver"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/display"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/files"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/findings"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/settings"
 	_ "github.com/celgate/celgate/go/cmd/celgate/internal/startup"
@@ -59,6 +60,7 @@ func endOnSignals() {
 			signal.Notify(received, number)
 			go func() {
 				<-received
+				files.RemoveScratchDirs()
 				os.Exit(128 + int(number))
 			}()
 		}

@@ -50,6 +50,11 @@ The exit status is 2 if any download fails, and otherwise 0.`,
 			if err := resolve(command, s, args); err != nil {
 				return err
 			}
+			closeBase, err := s.OpenBase()
+			if err != nil {
+				return err
+			}
+			defer closeBase()
 			return pull(command, s, options)
 		},
 	}
@@ -60,7 +65,7 @@ The exit status is 2 if any download fails, and otherwise 0.`,
 
 // addFlagsOfCheck lets one list of arguments serve both subcommands. It hides the flags that do not matter to pull.
 func addFlagsOfCheck(flags *pflag.FlagSet, s *settings.Settings) {
-	shown := []string{"config", "no-config", "root", "exclude", "no-ignore", "policies", "with", "old", "enable-plugins", "worker-memory", "worker-timeout"}
+	shown := []string{"config", "no-config", "root", "exclude", "no-ignore", "policies", "with", "old", "base", "enable-plugins", "worker-memory", "worker-timeout"}
 	newCheckCommand(s).Flags().VisitAll(func(flag *pflag.Flag) {
 		flag.Hidden = !slices.Contains(shown, flag.Name)
 		flags.AddFlag(flag)

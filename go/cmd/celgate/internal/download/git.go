@@ -6,15 +6,14 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"os"
 	"os/exec"
 	"path/filepath"
 	"regexp"
-	"slices"
 	"strings"
 	"time"
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/files"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/git"
 )
 
 // These accept only addresses in which git, curl and ssh all find the same host. The first group is that host.
@@ -93,13 +92,10 @@ func (c clone) limitSize(ctx context.Context, cancel context.CancelCauseFunc) {
 	}
 }
 
-// repositoryVariable matches the variables with which a git hook would lead git into the user's repository.
-var repositoryVariable = regexp.MustCompile(`^GIT_(WORK_TREE|COMMON_DIR|INDEX_FILE|SHALLOW_FILE|QUARANTINE_PATH|\w*OBJECT_DIRECTOR\w*)=`)
-
 func (c clone) command(ctx context.Context, args ...string) *exec.Cmd {
 	command := exec.CommandContext(ctx, "git", args...)
 	command.Dir = c.dir
-	command.Env = append(slices.DeleteFunc(os.Environ(), repositoryVariable.MatchString),
+	command.Env = append(git.Environment(),
 		"GIT_DIR="+c.dir, "GIT_ALLOW_PROTOCOL=https:http:ssh", "GIT_TERMINAL_PROMPT=0", "LC_ALL=C")
 	endWithHelpers(command)
 	command.WaitDelay = time.Second // an ssh master process may keep the pipes open

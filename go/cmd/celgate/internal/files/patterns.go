@@ -19,6 +19,8 @@ type Pattern struct {
 	// dir is the canonical directory that glob is relative to.
 	dir, glob        string
 	negated, onlyDir bool
+	// translate is nil, or the same for all Patterns.
+	translate func(path string) string
 }
 
 // braces matches what doublestar would read as alternatives, which git does not have, and escapes.
@@ -82,6 +84,15 @@ func Literal(path string) string {
 
 var special = regexp.MustCompile(`[*?\[\]\\]| $`)
 
+// Through returns the patterns for a copy of their files. translate returns the original of a canonical path.
+func (p Patterns) Through(translate func(path string) string) Patterns {
+	p = slices.Clone(p)
+	for i := range p {
+		p[i].translate = translate
+	}
+	return p
+}
+
 // Match reports whether a file or directory is selected.
 func (p Patterns) Match(name string) bool {
 	if len(p) == 0 {
@@ -93,6 +104,9 @@ func (p Patterns) Match(name string) bool {
 
 // MatchPath is like Match, for an entry of a canonical directory.
 func (p Patterns) MatchPath(path string, isDir bool) bool {
+	if len(p) > 0 && p[0].translate != nil {
+		path = p[0].translate(path)
+	}
 	for dir := range Ancestors(path) {
 		if p.selects(dir, true) {
 			return true

@@ -1,15 +1,14 @@
 package repository
 
 import (
-	"errors"
 	"fmt"
-	"os/exec"
 	"path/filepath"
 	"slices"
 	"strings"
 	"sync"
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/files"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/git"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/manifests"
 )
 
@@ -79,7 +78,7 @@ func trackedFiles(root string) (map[string]bool, error) {
 	if files.IsDir(filepath.Join(root, ".git")) && !files.Exists(filepath.Join(root, ".git", "index")) {
 		return tracked, nil
 	}
-	listed, err := git(root, "ls-files", "-z")
+	listed, err := git.Run(root, "ls-files", "-z")
 	if err != nil {
 		return nil, err
 	}
@@ -93,7 +92,7 @@ func trackedFiles(root string) (map[string]bool, error) {
 
 // RemoteURLs returns the URLs of the remotes of a checkout. There are none without git.
 func RemoteURLs(root string) (urls []string) {
-	settings, _ := git(root, "config", "--get-regexp", `^remote\..*\.url$`)
+	settings, _ := git.Run(root, "config", "--get-regexp", `^remote\..*\.url$`)
 	for line := range strings.Lines(settings) {
 		_, url, _ := strings.Cut(strings.TrimSpace(line), " ")
 		urls = append(urls, url)
@@ -104,18 +103,9 @@ func RemoteURLs(root string) (urls []string) {
 // Branches returns the current branch of a checkout and the default branch of its origin, as far as git knows them.
 func Branches(root string) (names []string) {
 	for _, ref := range []string{"HEAD", "refs/remotes/origin/HEAD"} {
-		if name, err := git(root, "symbolic-ref", "--short", ref); err == nil {
+		if name, err := git.Run(root, "symbolic-ref", "--short", ref); err == nil {
 			names = append(names, strings.TrimPrefix(strings.TrimSpace(name), "origin/"))
 		}
 	}
 	return names
-}
-
-func git(dir string, args ...string) (string, error) {
-	output, err := exec.Command("git", append([]string{"-c", "core.fsmonitor=false", "-C", dir}, args...)...).Output()
-	if exited, ok := errors.AsType[*exec.ExitError](err); ok && len(exited.Stderr) > 0 {
-		firstLine, _, _ := strings.Cut(string(exited.Stderr), "\n")
-		return "", errors.New(firstLine)
-	}
-	return string(output), err
 }

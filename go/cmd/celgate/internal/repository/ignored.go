@@ -5,6 +5,8 @@ import (
 	"slices"
 	"strings"
 	"sync"
+
+	"github.com/celgate/celgate/go/cmd/celgate/internal/git"
 )
 
 // IgnoredByGit returns the sorted relative paths of the untracked files and directories that git ignores in a canonical
@@ -15,7 +17,7 @@ func (r *Repository) IgnoredByGit(root string) []string {
 }
 
 func listIgnored(root string) (names []string) {
-	listed, _ := git(root, "ls-files", "-z", "--others", "--ignored", "--directory", "--exclude-per-directory=.gitignore")
+	listed, _ := git.Run(root, "ls-files", "-z", "--others", "--ignored", "--directory", "--exclude-per-directory=.gitignore")
 	for name := range strings.SplitSeq(listed, "\x00") {
 		if name != "" {
 			names = append(names, filepath.Clean(name))

@@ -56,6 +56,7 @@ type file struct {
 	name, scope string
 	// written has the values as they are written. Conversion to JSON changes scalars such as 1.10, 010 and yes.
 	written map[string]yamlv3.Node
+	asJSON  []byte
 
 	version     kubeversion.Minor
 	versionText string
@@ -106,6 +107,7 @@ func (f *file) parse(text []byte) error {
 	if err != nil {
 		return err
 	}
+	f.asJSON = value
 	if err := manifests.DecodeStrict(value, f); err != nil {
 		return err
 	}
@@ -128,6 +130,19 @@ func (f *file) decode(key string, into any) error {
 	}
 	node := f.written[key]
 	return node.Decode(into)
+}
+
+// comparable returns the values of all keys except charts, without comments and layout.
+func (f *file) comparable() map[string]any {
+	values := map[string]any{}
+	_ = json.Unmarshal(f.asJSON, &values) // parse has decoded it
+	if values == nil {
+		return nil
+	}
+	delete(values, "charts")
+	values["kubernetes"] = f.versionText
+	values["variables"] = f.variables
+	return values
 }
 
 func (f *file) dir() string { return filepath.Dir(f.name) }

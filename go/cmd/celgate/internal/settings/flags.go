@@ -60,6 +60,11 @@ func (s *Settings) AddPipelineFlags(flags *pflag.FlagSet) {
 	flags.StringSliceVar(&s.SkipKinds, "skip-kind", nil, "Kind to skip, as Kind, Kind.group or apiVersion/Kind. Can be repeated")
 }
 
+// AddBaseFlag adds --base. The subcommand must call OpenBase.
+func (s *Settings) AddBaseFlag(flags *pflag.FlagSet) {
+	flags.StringVar(&s.BaseRef, "base", "", "Branch or commit that the change will be merged into. The files are checked as an update of the merge base")
+}
+
 func (s *Settings) addClusterFlags(flags *pflag.FlagSet) {
 	flags.StringArrayVarP(&s.Policies, "policies", "p", nil,
 		"File or directory with policies, bindings and params, or \"cluster\" to read them from the cluster")
@@ -82,7 +87,7 @@ func (s *Settings) addRequestFlags(flags *pflag.FlagSet) {
 	flags.BoolVar(&request.ForceConflicts, "force-conflicts", false, "With --server-side, take ownership of fields from other field managers")
 	flags.BoolVar(&s.HelmClientSide, "helm-client-side", false, "Install and upgrade charts with client-side apply, as for releases that Helm 3 has installed")
 	flags.StringVar(&request.FieldManager, "field-manager", "", "Name of the manager used to track field ownership. Defaults to kubectl's")
-	flags.StringArrayVar(&s.Old, "old", nil, "File with the old version of the objects. They are then checked as updates")
+	flags.StringArrayVar(&s.Old, "old", nil, "File or directory with the old version of the objects. They are then checked as updates")
 	flags.StringVar(&request.Subresource, "subresource", "", "Subresource to send the request to, such as status or 'exec?command=sh'")
 	flags.Var((*dryRun)(&request.DryRun), "dry-run",
 		"Must be \"server\" (send dry-run requests, which policies can detect) or \"none\" (simulate a normal request)")

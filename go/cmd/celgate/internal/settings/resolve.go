@@ -32,15 +32,7 @@ func (s *Settings) Resolve(in Invocation) error {
 		return err
 	}
 	s.openFiles(in.Stdin)
-	if !s.arguments.noConfig && len(in.Keys) > 0 {
-		s.File = cmp.Or(s.arguments.config, Find(s.startDir()), Find("."))
-	}
-	if s.File != "" {
-		if err := s.applyFile(in); err != nil {
-			return err
-		}
-	}
-	if err := s.readLock(); err != nil {
+	if err := s.validateBase(in.Flags); err != nil {
 		return err
 	}
 	if in.Flags.Changed("exclude") {
@@ -52,6 +44,19 @@ func (s *Settings) Resolve(in Invocation) error {
 	}
 	s.Workers.Network = s.Kustomize.Remote || s.Kustomize.Helm || s.Kustomize.Plugins
 	s.Request.AsDeployed = !in.Flags.Changed("operation") && s.Request.Subresource == ""
+	s.invocation = in
+	s.fromFlags = new(*s)
+	if !s.arguments.noConfig && len(in.Keys) > 0 {
+		s.File = cmp.Or(s.arguments.config, Find(s.startDir()), Find("."))
+	}
+	if s.File != "" {
+		if err := s.applyFile(in); err != nil {
+			return err
+		}
+	}
+	if err := s.readLock(); err != nil {
+		return err
+	}
 	if err := s.Request.Validate(); err != nil {
 		return err
 	}
@@ -172,11 +177,16 @@ func (s *Settings) applyFile(in Invocation) error {
 	if err != nil {
 		return err
 	}
+	s.applyKeys(f, in)
+	return nil
+}
+
+func (s *Settings) applyKeys(f *file, in Invocation) {
+	s.written = f.comparable()
 	for _, key := range Keys {
 		if slices.Contains(in.Keys, key.Name) && f.has(key.Name) && !in.Flags.Changed(key.Flag) {
 			key.apply(s, f)
 			s.fromFile[key.Name] = true
 		}
 	}
-	return nil
 }

@@ -75,6 +75,12 @@ type Settings struct {
 	arguments arguments
 	// fromFile has the keys whose values come from File.
 	fromFile map[string]bool
+	// A base applies its own file to fromFlags, and compares what is written in both files.
+	invocation Invocation
+	fromFlags  *Settings
+	written    map[string]any
+	// owner is the base that has these settings, or nil.
+	owner *Base
 }
 
 // IsFromFile reports whether a key of celgate.yaml has set its setting.
@@ -101,6 +107,9 @@ func (s *Settings) NameOf(path string) string {
 		if dir := files.Canonical(named); files.Within(dir, path) {
 			return filepath.Join(named, files.Relative(dir, path))
 		}
+	}
+	if s.CurrentDir(path) != path {
+		return path // for Base.Rename
 	}
 	return files.Relative(files.Canonical("."), path)
 }

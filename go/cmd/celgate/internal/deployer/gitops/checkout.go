@@ -15,7 +15,7 @@ import (
 
 // checkout has the names by which units may refer to the repository in a directory.
 type checkout struct {
-	root string
+	root, dirName string
 	// ids are results of repositoryID.
 	ids, branches []string
 	// isListed is true if the settings have its URLs, so that there is nothing to guess.
@@ -26,8 +26,10 @@ type checkout struct {
 type location struct{ repository, path string }
 
 func newCheckout(s *settings.Settings, root string) *checkout {
-	c := &checkout{root: root, branches: slices.Concat([]string{"", "HEAD", "main", "master"}, s.Checkout.Branches, repository.Branches(root))}
-	for _, url := range slices.Concat(s.Checkout.URLs, repository.RemoteURLs(root)) {
+	current := s.CurrentDir(root) // a base goes by the names of the working tree
+	c := &checkout{root: root, dirName: strings.ToLower(filepath.Base(current))}
+	c.branches = slices.Concat([]string{"", "HEAD", "main", "master"}, s.Checkout.Branches, repository.Branches(current))
+	for _, url := range slices.Concat(s.Checkout.URLs, repository.RemoteURLs(current)) {
 		if strings.ContainsAny(url, ":@") && !strings.HasPrefix(url, "file:") {
 			c.ids = append(c.ids, repositoryID(url))
 		}
@@ -71,7 +73,7 @@ func (s *state) resembles(id string) bool {
 	}
 	hasName := func(own string) bool { return path.Base(own) == path.Base(id) }
 	if len(s.ids) == 0 {
-		return evidence > 0 || hasName(strings.ToLower(filepath.Base(s.root)))
+		return evidence > 0 || hasName(s.dirName)
 	}
 	return evidence > 1 || evidence > 0 && slices.ContainsFunc(s.ids, hasName)
 }

@@ -1,0 +1,72 @@
+package files
+
+import (
+	"os"
+	"os/signal"
+	"sync"
+	"syscall"
+	"time"
+)
+
+// scratchDirs has the function that removes each directory of ScratchDir.
+var scratchDirs sync.Map
+
+// OpenRoot opens a directory for copying many files, for which FS is too slow. No name leads out of it.
+func OpenRoot(dir string) (*os.Root, error) { return os.OpenRoot(dir) }
+
+// ScratchDir is like TempDir, but the path is canonical, and a signal removes the directory before it takes effect.
+func ScratchDir() (dir string, remove func(), err error) {
+	if dir, _, err = TempDir(); err != nil {
+		return "", nil, named(os.TempDir(), err)
+	}
+	dir = Canonical(dir)
+	removeOnce := sync.OnceFunc(func() {
+		for attempt := 0; os.RemoveAll(dir) != nil && attempt < 100; attempt++ {
+			time.Sleep(time.Millisecond) // it is still being filled
+		}
+	})
+	scratchDirs.Store(dir, removeOnce)
+	stop := beforeSignals(removeOnce)
+	return dir, sync.OnceFunc(func() {
+		removeOnce()
+		stop()
+		scratchDirs.Delete(dir)
+	}), nil
+}
+
+// RemoveScratchDirs is for a caller that is about to end the process.
+func RemoveScratchDirs() {
+	for _, remove := range scratchDirs.Range {
+		remove.(func())()
+	}
+}
+
+// beforeSignals delays the signals that end the process until cleanUp has run.
+func beforeSignals(cleanUp func()) (stop func()) {
+	brokenPipe := make(chan os.Signal, 1)
+	signal.Notify(brokenPipe, syscall.SIGPIPE) // in `celgate | head`, writes fail instead
+	received := make(chan os.Signal, 1)
+	for _, number := range []os.Signal{syscall.SIGINT, syscall.SIGTERM, syscall.SIGHUP} {
+		if !signal.Ignored(number) {
+			signal.Notify(received, number)
+		}
+	}
+	var handler sync.WaitGroup
+	handler.Go(func() {
+		number, ok := <-received
+		if !ok {
+			return
+		}
+		cleanUp()
+		signal.Stop(received)
+		if self, err := os.FindProcess(os.Getpid()); err == nil && self.Signal(number) == nil {
+			time.Sleep(100 * time.Millisecond) // delivery is asynchronous, and the exit status must be the signal's
+		}
+	})
+	return func() {
+		signal.Stop(brokenPipe)
+		signal.Stop(received)
+		close(received)
+		handler.Wait()
+	}
+}
