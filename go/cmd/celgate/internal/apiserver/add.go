@@ -16,6 +16,7 @@ import (
 	"k8s.io/client-go/tools/cache"
 	"k8s.io/kubernetes/pkg/api/legacyscheme"
 	"k8s.io/kubernetes/pkg/apis/admissionregistration"
+	"k8s.io/utils/lru"
 )
 
 // Add stores an existing object, given as a client would read it, without admission or validation. Server-populated
@@ -33,6 +34,28 @@ func (s *Server) Add(object *unstructured.Unstructured) error {
 		delete(s.assumedNamespaces, object.GetName())
 	}
 	return s.table(mapping.Resource.GroupResource()).put(cache.MetaObjectToName(object).String(), stored)
+}
+
+// decodedDefinitions caches the CRDs of AddDefinition for all servers.
+var decodedDefinitions = lru.New(8)
+
+// AddDefinition is Add for a CRD that many deployments need. It does not change the object, nor may the caller afterwards.
+func (s *Server) AddDefinition(object *unstructured.Unstructured) error {
+	decoded, ok := decodedDefinitions.Get(object)
+	if !ok {
+		mapping, err := s.Find(object.GroupVersionKind())
+		if err != nil {
+			return err
+		}
+		own := object.DeepCopy()
+		own.SetNamespace("")
+		if decoded, err = s.complete(own, mapping); err != nil {
+			return err
+		}
+		decodedDefinitions.Add(object, decoded)
+	}
+	stored := *decoded.(*apiextensions.CustomResourceDefinition) // the table sets its resourceVersion
+	return s.table(definitions.GroupResource()).put(stored.Name, &stored)
 }
 
 // complete fills in the server-populated fields and returns the object in the registry's internal form.

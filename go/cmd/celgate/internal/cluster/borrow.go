@@ -28,7 +28,8 @@ func (c *Cluster) Borrow(kind schema.GroupKind, definition *manifests.Document) 
 	if c.borrowed[kind] == definition || c.borrowed[kind] == nil && c.server.Has(definitions, key.name) {
 		return
 	}
-	if c.share(definition) == nil { // its own verdict reports the error
+	if c.server.AddDefinition(definition.Object) == nil { // its own verdict reports the error
+		c.oldVersions[key] = &oldVersion{ofPolicies: true, sharedBy: definition.File}
 		c.borrowed[kind] = definition
 		c.server.Refresh()
 	}
