@@ -35,6 +35,10 @@ type Redactor struct {
 
 // AddSecrets adds the values of the Secrets that a request's policies could read, and the texts that they have derived from these.
 func AddSecrets(values *secrets.Values, request *apiserver.Evaluated, policies *policyset.Set) error {
+	if len(request.Trace.Evaluations) == 0 { // nothing is derived
+		values.AddAll(request.Secrets())
+		return nil
+	}
 	r, err := New(request, policies)
 	if err != nil {
 		return fmt.Errorf("finding the values of Secrets: %w", err)
