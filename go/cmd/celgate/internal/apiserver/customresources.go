@@ -54,46 +54,50 @@ func (definitionsProvider) NewRESTStorage(_ serverstorage.APIResourceConfigSourc
 	return group, nil
 }
 
-// customHandler is upstream's handler of custom resources, with the resources that it has served.
+// customHandler has upstream's handlers of custom resources, with the resources that they have served.
 type customHandler struct {
-	lock    sync.Mutex
-	handler http.Handler
-	served  sets.Set[schema.GroupResource]
+	lock sync.Mutex
+	// byVersion has a handler for each name of a version, as one compiles the rules of all versions that it serves.
+	byVersion map[string]http.Handler
+	served    sets.Set[schema.GroupResource]
 }
 
-// maxServed is the number of resources after which the handler is replaced. It keeps the compiled schemas of each, and
+// maxServed is the number of resources after which the handlers are replaced. A handler keeps the compiled schemas of each, and
 // copies its whole index to add one.
 const maxServed = 256
 
-func (s *Server) customHandlerFor(resource schema.GroupResource) (http.Handler, error) {
+func (s *Server) customHandlerFor(resource schema.GroupResource, version string) (http.Handler, error) {
 	s.custom.lock.Lock()
 	defer s.custom.lock.Unlock()
-	if s.custom.handler == nil || len(s.custom.served) == maxServed && !s.custom.served.Has(resource) {
-		handler, err := s.newCustomResources()
+	if s.custom.byVersion == nil || len(s.custom.served) == maxServed && !s.custom.served.Has(resource) {
+		s.custom.byVersion = map[string]http.Handler{}
+		s.custom.served = sets.New[schema.GroupResource]()
+	}
+	if s.custom.byVersion[version] == nil {
+		handler, err := s.newCustomResources(version)
 		if err != nil {
 			return nil, fmt.Errorf("creating the handler of custom resources: %w", err)
 		}
-		s.custom.handler = handler
-		s.custom.served = sets.New[schema.GroupResource]()
+		s.custom.byVersion[version] = handler
 	}
 	s.custom.served.Insert(resource)
-	return s.custom.handler, nil
+	return s.custom.byVersion[version], nil
 }
 
 // ForgetSchemas frees the compiled schemas of custom resources.
 func (s *Server) ForgetSchemas() {
 	s.custom.lock.Lock()
 	defer s.custom.lock.Unlock()
-	s.custom.handler = nil
+	s.custom.byVersion = nil
 }
 
-// newCustomResources returns the handler of all custom resources.
-func (s *Server) newCustomResources() (http.Handler, error) {
+// newCustomResources returns the handler of all custom resources in a version.
+func (s *Server) newCustomResources(version string) (http.Handler, error) {
 	schemas, err := schemasOf(definitions.Group, openapiutil.GetCanonicalTypeName(&apiextensionsv1.CustomResourceDefinition{}))
 	if err != nil {
 		return nil, err
 	}
-	return apiserver.NewCustomResourceDefinitionHandler(nil, nil, definitionInformer{s.definitions()}, http.NotFoundHandler(), customOptions{s},
+	return apiserver.NewCustomResourceDefinitionHandler(nil, nil, definitionInformer{s.definitions(), version}, http.NotFoundHandler(), customOptions{s},
 		s.admission, nil, webhookAnswers{s}, webhookAnswers{s}.wrap, 1, authorizer.AuthorizerFunc(s.authorizeCreation), time.Minute, time.Minute, schemas, maxBody)
 }
 
@@ -181,20 +185,24 @@ func (o customOptions) GetRESTOptions(resource schema.GroupResource, _ runtime.O
 }
 
 // definitionInformer implements the informer interface of the apiextensions client.
-type definitionInformer struct{ informer *informer }
+type definitionInformer struct {
+	informer *informer
+	version  string
+}
 
 // Informer implements CustomResourceDefinitionInformer.
 func (i definitionInformer) Informer() cache.SharedIndexInformer { return withoutEvents{i.informer} }
 
 // Lister implements CustomResourceDefinitionInformer.
 func (i definitionInformer) Lister() crdlisters.CustomResourceDefinitionLister {
-	return listerBySpec{crdlisters.NewCustomResourceDefinitionLister(i.informer.indexer), &sync.Map{}}
+	return listerBySpec{crdlisters.NewCustomResourceDefinitionLister(i.informer.indexer), i.version, &sync.Map{}}
 }
 
 // listerBySpec derives the UID of a CRD from its spec. The handler keeps a storage for each UID and gets no events, so a
 // changed CRD needs a new UID, and equal CRDs of many overlays share one storage.
 type listerBySpec struct {
 	crdlisters.CustomResourceDefinitionLister
+	version string
 	// last has a definitionBySpec for each name.
 	last *sync.Map
 }
@@ -218,8 +226,22 @@ func (l listerBySpec) Get(name string) (*apiextensionsv1.CustomResourceDefinitio
 	}
 	derived := *stored
 	derived.UID = types.UID(googleuuid.NewSHA1(googleuuid.Nil, spec).String())
+	derived.Spec.Versions = servingOnly(l.version, stored.Spec.Versions)
 	l.last.Store(name, definitionBySpec{stored, &derived})
 	return &derived, nil
+}
+
+// servingOnly stops serving all versions but one. Objects are still converted to the others, and policies match them.
+func servingOnly(name string, all []apiextensionsv1.CustomResourceDefinitionVersion) []apiextensionsv1.CustomResourceDefinitionVersion {
+	versions := slices.Clone(all)
+	for i, version := range versions {
+		if version.Name != name {
+			versions[i].Served = false
+		} else if version.Deprecated { // its warning names another served version
+			return all
+		}
+	}
+	return versions
 }
 
 // withoutEvents is an informer that ignores event handlers. The custom resource handler would not be ready for events

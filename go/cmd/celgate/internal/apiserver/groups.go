@@ -11,6 +11,7 @@ import (
 	"k8s.io/apimachinery/pkg/api/meta"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apimachinery/pkg/runtime/serializer/cbor"
 	"k8s.io/apiserver/pkg/authorization/authorizer"
 	"k8s.io/apiserver/pkg/endpoints"
 	"k8s.io/apiserver/pkg/registry/generic"
@@ -170,7 +171,7 @@ func (s *Server) install(
 		OptionsExternalVersion:      group.OptionsExternalVersion,
 		MetaGroupVersion:            group.MetaGroupVersion,
 		ParameterCodec:              group.ParameterCodec,
-		Serializer:                  group.NegotiatedSerializer,
+		Serializer:                  withCBOR{group.NegotiatedSerializer, cbor.NewSerializerInfo(group.Scheme, group.Scheme)},
 		Creater:                     group.Scheme,
 		Convertor:                   group.Scheme,
 		ConvertabilityChecker:       group.Scheme,

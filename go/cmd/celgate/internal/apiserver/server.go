@@ -84,8 +84,9 @@ type Server struct {
 	// current is the in-flight request.
 	current atomic.Pointer[exchange]
 
-	groups  apiGroups
-	handler http.Handler
+	groups      apiGroups
+	handler     http.Handler
+	acceptsCBOR bool
 }
 
 // maxBody is the largest object that kube-apiserver accepts.
@@ -97,7 +98,7 @@ func New() (*Server, error) {
 	s := &Server{
 		Upstream: Engine() == "upstream", objects: newObjects(), enabled: controlplane.DefaultAPIResourceConfigSource(), assumedNamespaces: map[string]bool{},
 		groups: apiGroups{handlers: map[schema.GroupResource]http.Handler{}}, inputs: map[runtime.Object]*inputs{},
-		arbitrary: map[types.UID][]string{},
+		arbitrary: map[types.UID][]string{}, acceptsCBOR: enableCBOR(),
 	}
 	s.ctx, s.cancel = context.WithCancel(context.Background())
 	etcd := serveroptions.NewEtcdOptions(storagebackend.NewDefaultConfig("/registry", nil))
@@ -198,7 +199,7 @@ func (s *Server) serve(w http.ResponseWriter, r *http.Request) {
 		http.NotFound(w, r)
 		return
 	}
-	handler, err := s.handlerFor(schema.GroupResource{Group: info.APIGroup, Resource: info.Resource})
+	handler, err := s.handlerFor(schema.GroupResource{Group: info.APIGroup, Resource: info.Resource}, info.APIVersion)
 	if err != nil {
 		http.Error(w, err.Error(), http.StatusInternalServerError)
 		return
@@ -206,9 +207,9 @@ func (s *Server) serve(w http.ResponseWriter, r *http.Request) {
 	handler.ServeHTTP(w, r)
 }
 
-func (s *Server) handlerFor(resource schema.GroupResource) (http.Handler, error) {
+func (s *Server) handlerFor(resource schema.GroupResource, version string) (http.Handler, error) {
 	if s.definition(resource) != nil {
-		return s.customHandlerFor(resource)
+		return s.customHandlerFor(resource, version)
 	}
 	if resource == (schema.GroupResource{Resource: "services"}) {
 		if err := s.useServiceCIDRs(); err != nil {

@@ -17,6 +17,7 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apimachinery/pkg/types"
 	auditapi "k8s.io/apiserver/pkg/apis/audit"
 	"k8s.io/apiserver/pkg/audit"
 	"k8s.io/apiserver/pkg/endpoints/request"
@@ -261,6 +262,12 @@ func (s *Session) do(r *http.Request) (answer *Answer, received *response, err e
 		defer r.Body.Close()
 		if body, err = io.ReadAll(r.Body); err != nil {
 			return nil, nil, err
+		}
+	}
+	if s.server.acceptsCBOR && r.Header.Get("Content-Type") == string(types.ApplyYAMLPatchType) {
+		if encoded := asCBOR(body); encoded != nil {
+			body = encoded
+			r.Header.Set("Content-Type", string(types.ApplyCBORPatchType))
 		}
 	}
 	written := maps.Clone(s.written)
