@@ -45,6 +45,17 @@ func (s *Server) Resources(version schema.GroupVersion) []metav1.APIResource {
 	return resources
 }
 
+// Discovered returns the kinds in all discovery documents. Unlike Served, it has those of subresources.
+func (s *Server) Discovered() (kinds []schema.GroupVersionKind) {
+	haveSameVersion := func(a, b schema.GroupVersionKind) bool { return a.GroupVersion() == b.GroupVersion() }
+	for _, first := range slices.CompactFunc(s.Served(), haveSameVersion) {
+		for _, resource := range s.Resources(first.GroupVersion()) {
+			kinds = append(kinds, first.GroupVersion().WithKind(resource.Kind))
+		}
+	}
+	return kinds
+}
+
 func (s *Server) groupList() *metav1.APIGroupList {
 	list := &metav1.APIGroupList{}
 	var last schema.GroupVersion

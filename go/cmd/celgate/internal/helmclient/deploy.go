@@ -29,7 +29,7 @@ func Run(r *Release, loaded *charts.Loaded) (err error) {
 	startup.Economize(workerBudget)
 	inputs := Inputs{loaded.Used, loaded.Missing}
 	if loaded.Chart == nil {
-		begin.Call(Start{Inputs: inputs})
+		begin.Send(Start{Inputs: inputs})
 		return nil
 	}
 	defer warnAboutUnknownHooks()()
@@ -48,7 +48,7 @@ func Run(r *Release, loaded *charts.Loaded) (err error) {
 		return fmt.Errorf("the Secret of revision %d of the release is damaged", last.Version)
 	}
 	c.isUpgrade = last != nil && last.Info.Status != common.StatusUninstalled
-	begin.Call(Start{inputs, c.isUpgrade})
+	begin.Send(Start{inputs, c.isUpgrade})
 
 	now := charts.Epoch
 	if c.isUpgrade { // as in a cluster, an upgrade gets other random values

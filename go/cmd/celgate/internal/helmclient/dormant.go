@@ -14,7 +14,7 @@ func (c *client) tryDormant() {
 	method := kube.ClientCreateOptionServerSideApply(c.current.ApplyMethod == string(release.ApplyMethodServerSideApply), false)
 	if c.isUpgrade && !c.release.SkipCRDs && c.release.Flux == nil {
 		c.phase = Phase{Name: PhaseCRDs, IsDormant: true}
-		wait.Call(c.phase)
+		wait.Send(c.phase)
 		for _, crd := range c.chart.CRDObjects() {
 			objects, _ := c.build(Manifest{crd.Filename, string(crd.File.Data)}, false)
 			_, _ = c.Create(objects, method) // errors become outcomes
@@ -54,7 +54,7 @@ func (c *client) tryDormantHooks(method kube.ClientCreateOption) {
 			continue
 		}
 		c.phase = Phase{Name: hook.Events[at].String(), IsHook: true, IsDormant: true}
-		wait.Call(c.phase)
+		wait.Send(c.phase)
 		objects, _ := c.build(Manifest{hook.Path, hook.Manifest}, true)
 		if hasRun(hook) {
 			_, _ = c.helm.Create(objects, method) // it has its outcome already

@@ -94,7 +94,7 @@ func (c *client) applyCRDs(policy helmv2.CRDsPolicy, values map[string]any, isSe
 			}
 		}
 	}
-	wait.Call(c.phase)
+	wait.Send(c.phase)
 	return nil
 }
 
@@ -125,14 +125,13 @@ func (c *client) discover(config *action.Configuration) error {
 	if err != nil {
 		return err
 	}
-	served, err := action.GetVersionSet(server)
-	served = append(served, APIVersions(c.release.FurtherKinds)...)
+	served := APIVersions(slices.Concat(discovered.Call(true), c.release.FurtherKinds))
 	slices.Sort(served)
 	config.Capabilities = &common.Capabilities{
 		APIVersions: slices.Compact(served), HelmVersion: common.DefaultCapabilities.HelmVersion,
 		KubeVersion: common.KubeVersion{Version: version.GitVersion, Major: version.Major, Minor: version.Minor},
 	}
-	return err
+	return nil
 }
 
 // mayRun reports whether a hook runs if an event occurs. Tests need a command of their own, or Flux.

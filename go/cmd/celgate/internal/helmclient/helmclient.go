@@ -1,7 +1,7 @@
 // Package helmclient installs and upgrades releases with Helm's own code. A chart is untrusted, so Helm runs in a worker,
 // and its requests come back to the caller's Cluster.
 //
-// This file has what both processes share. The other files run in the worker.
+// This file has what both processes share. The other files, except response.go, run in the worker.
 package helmclient
 
 import (
@@ -59,6 +59,10 @@ type Cluster interface {
 	Begin(Start) error
 	// Find returns the resources in the group and version of a kind.
 	Find(schema.GroupVersionKind) ([]metav1.APIResource, error)
+	// Discovered returns the kinds that discovery lists.
+	Discovered() []schema.GroupVersionKind
+	// HasPolicyFor reports whether a policy may see the requests for a resource.
+	HasPolicyFor(schema.GroupResource) (bool, error)
 	// Add announces an object before the first request for it. Objects are numbered from 0.
 	Add(Object) error
 	Serve(Request) (kubeclient.RawResponse, error)
@@ -150,14 +154,17 @@ type Manifest struct{ Template, Text string }
 var (
 	deployTask = worker.Register("helm", deploy)
 
-	begin  = worker.NewCallback[Start, bool]("begin")
-	find   = worker.NewCallback[schema.GroupVersionKind, []metav1.APIResource]("find")
-	add    = worker.NewCallback[Object, bool]("add")
-	serve  = worker.NewCallback[Request, kubeclient.RawResponse]("serve")
-	done   = worker.NewCallback[Outcome, bool]("done")
-	refuse = worker.NewCallback[Refusal, bool]("refuse")
-	warn   = worker.NewCallback[string, bool]("warn")
-	wait   = worker.NewCallback[Phase, bool]("wait")
+	find         = worker.NewCallback[schema.GroupVersionKind, []metav1.APIResource]("find")
+	discovered   = worker.NewCallback[bool, []schema.GroupVersionKind]("discovered")
+	hasPolicyFor = worker.NewCallback[schema.GroupResource, bool]("has policy")
+	serve        = worker.NewCallback[Request, kubeclient.RawResponse]("serve")
+
+	begin  = worker.NewEvent[Start]("begin")
+	add    = worker.NewEvent[Object]("add")
+	done   = worker.NewEvent[Outcome]("done")
+	refuse = worker.NewEvent[Refusal]("refuse")
+	warn   = worker.NewEvent[string]("warn")
+	wait   = worker.NewEvent[Phase]("wait")
 )
 
 // The memory in which typical charts fit.
@@ -177,12 +184,8 @@ func Deploy(ctx context.Context, workers *worker.Pool, r *Release, c Cluster) er
 func Handlers(c Cluster) []worker.Handler {
 	startup.Economize(parentBudget)
 	return []worker.Handler{
-		find.Handle(c.Find), serve.Handle(c.Serve), notify(begin, c.Begin), notify(add, c.Add),
-		notify(warn, c.Warn), notify(done, c.Done), notify(refuse, c.Refuse), notify(wait, c.Wait),
+		find.Handle(c.Find), hasPolicyFor.Handle(c.HasPolicyFor), serve.Handle(briefly(c.Serve)),
+		discovered.Handle(func(bool) ([]schema.GroupVersionKind, error) { return c.Discovered(), nil }),
+		begin.Handle(c.Begin), add.Handle(c.Add), warn.Handle(c.Warn), done.Handle(c.Done), refuse.Handle(c.Refuse), wait.Handle(c.Wait),
 	}
-}
-
-// notify handles a callback that needs no reply.
-func notify[T any](callback worker.Callback[T, bool], do func(T) error) worker.Handler {
-	return callback.Handle(func(event T) (bool, error) { return true, do(event) })
 }

@@ -22,7 +22,7 @@ func (unknownHooks) Enabled(_ context.Context, level slog.Level) bool { return l
 func (unknownHooks) Handle(_ context.Context, record slog.Record) error {
 	for attribute := range record.Attrs {
 		if attribute.Key == "hookTypes" {
-			warn.Call(fmt.Sprintf("Helm never sends an object with the unknown hook %q", attribute.Value))
+			warn.Send(fmt.Sprintf("Helm never sends an object with the unknown hook %q", attribute.Value))
 		}
 	}
 	return nil

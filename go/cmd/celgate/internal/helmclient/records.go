@@ -1,11 +1,6 @@
 package helmclient
 
 import (
-	"bytes"
-	"compress/gzip"
-	"context"
-	"encoding/base64"
-	"encoding/json"
 	"errors"
 	"strings"
 
@@ -15,7 +10,6 @@ import (
 	"helm.sh/helm/v4/pkg/storage"
 	"helm.sh/helm/v4/pkg/storage/driver"
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/cli-runtime/pkg/resource"
 	corev1client "k8s.io/client-go/kubernetes/typed/core/v1"
 )
@@ -33,7 +27,7 @@ func (r *records) report(err error) {
 		r.failed = true
 		outcome.Error = err.Error()
 	}
-	done.Call(outcome)
+	done.Send(outcome)
 }
 
 // last returns the latest revision of the release, or nil.
@@ -50,7 +44,7 @@ func (r *records) last() *release.Release {
 func (r *records) Create(key string, created anyrelease.Releaser) error {
 	r.client.current = created.(*release.Release)
 	if !r.failed {
-		r.report(r.create(key, r.client.current))
+		r.report(r.write(driver.Driver.Create, key, r.client.current))
 	}
 	if !r.client.isUpgrade {
 		r.client.lookForHookAccounts()
@@ -58,35 +52,20 @@ func (r *records) Create(key string, created anyrelease.Releaser) error {
 	return nil
 }
 
-// create first tries a faster compression than Helm's, which takes longer than rendering. That Secret decodes to the same
-// release, but is larger. So Helm's own decides if the server rejects it.
-func (r *records) create(key string, created *release.Release) error {
+// write creates or updates a record. It first tries a faster encoding than Helm's, which takes longer than rendering. That
+// Secret may be larger, so Helm's own decides if the server rejects it.
+func (r *records) write(send func(driver.Driver, string, anyrelease.Releaser) error, key string, whole *release.Release) error {
 	core, err := corev1client.NewForConfig(newConnection(Record).config)
 	if err != nil {
 		return err
 	}
-	outline := &release.Release{Name: created.Name, Version: created.Version, Labels: created.Labels, Info: created.Info}
-	if driver.NewSecrets(quickSecrets{core.Secrets(r.client.release.StorageNamespace()), created}).Create(key, outline) == nil {
+	record, err := encodeRecord(whole, hasPolicyFor.Call(corev1.Resource("secrets")))
+	quick := driver.NewSecrets(filledSecrets{core.Secrets(r.client.release.StorageNamespace()), record})
+	outline := &release.Release{Name: whole.Name, Version: whole.Version, Labels: whole.Labels, Info: whole.Info}
+	if err == nil && send(quick, key, outline) == nil {
 		return nil
 	}
-	return r.Driver.Create(key, created)
-}
-
-// quickSecrets puts a release into the Secret that Helm has made for its outline.
-type quickSecrets struct {
-	corev1client.SecretInterface
-	release *release.Release
-}
-
-// Create implements corev1client.SecretInterface. It mirrors Helm's encodeRelease, except for the level.
-func (q quickSecrets) Create(ctx context.Context, secret *corev1.Secret, options metav1.CreateOptions) (*corev1.Secret, error) {
-	var packed bytes.Buffer
-	writer, _ := gzip.NewWriterLevel(&packed, gzip.BestSpeed) // the level is valid
-	if err := errors.Join(json.NewEncoder(writer).Encode(q.release), writer.Close()); err != nil {
-		return nil, err
-	}
-	secret.Data["release"] = base64.StdEncoding.AppendEncode(nil, packed.Bytes())
-	return q.SecretInterface.Create(ctx, secret, options)
+	return send(r.Driver, key, whole)
 }
 
 // Update implements driver.Driver. Helm compresses the whole chart again before each hook, and ignores the result. Only the
@@ -94,7 +73,7 @@ func (q quickSecrets) Create(ctx context.Context, secret *corev1.Secret, options
 func (r *records) Update(key string, updated anyrelease.Releaser) error {
 	isEnd := updated.(*release.Release).Info.Status == common.StatusDeployed
 	if !r.failed && isEnd && (r.client.isUpgrade || r.client.release.IsOld) {
-		r.report(r.Driver.Update(key, updated))
+		r.report(r.write(driver.Driver.Update, key, updated.(*release.Release)))
 	}
 	return nil
 }

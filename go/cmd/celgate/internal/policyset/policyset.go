@@ -4,9 +4,12 @@ package policyset
 import (
 	"cmp"
 	"slices"
+	"strings"
 
 	v1 "k8s.io/api/admissionregistration/v1"
 	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apimachinery/pkg/util/sets"
 	"k8s.io/client-go/informers"
 	"k8s.io/client-go/tools/cache"
 
@@ -138,6 +141,20 @@ func (s *Set) Of(e *trace.Evaluation) *Policy { return s.byName[key{e.Policy, e.
 // InForce returns the policies that have a binding.
 func (s *Set) InForce() []*Policy {
 	return slices.DeleteFunc(slices.Clone(s.Policies), func(p *Policy) bool { return len(p.Bindings) == 0 })
+}
+
+// MayMatch reports whether a policy in force has a rule for a resource that exists in one group only.
+func (s *Set) MayMatch(resource schema.GroupResource) bool {
+	matches := func(rule v1.NamedRuleWithOperations) bool {
+		return sets.New(rule.APIGroups...).HasAny("*", resource.Group) && slices.ContainsFunc(rule.Resources, func(pattern string) bool {
+			name, _, _ := strings.Cut(pattern, "/")
+			return name == "*" || name == resource.Resource
+		})
+	}
+	return slices.ContainsFunc(s.InForce(), func(p *Policy) bool {
+		constraints := p.Spec.MatchConstraints
+		return constraints == nil || len(constraints.ResourceRules) == 0 || slices.ContainsFunc(constraints.ResourceRules, matches)
+	})
 }
 
 // Names returns the sorted names of all policies.

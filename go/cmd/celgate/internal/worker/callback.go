@@ -37,6 +37,27 @@ func (c Callback[Request, Reply]) Call(request Request) Reply {
 	return (<-parent.replies).(Reply)
 }
 
+// Event is a callback without a reply, for which the task does not wait. The parent handles events and callbacks in order.
+type Event[Value any] struct{ name string }
+
+// NewEvent is like NewCallback.
+func NewEvent[Value any](name string) Event[Value] {
+	gob.Register(*new(Value))
+	return Event[Value]{name}
+}
+
+// Handle is like Callback.Handle.
+func (e Event[Value]) Handle(do func(Value) error) Handler {
+	return Handler{e.name, func(value any) (any, error) { return nil, do(value.(Value)) }}
+}
+
+// Send is for a running task. It is safe for concurrent use.
+func (e Event[Value]) Send(value Value) {
+	calling.Lock()
+	defer calling.Unlock()
+	parent.send(message{Name: e.name, Value: value})
+}
+
 // HandlerError is the error of a handler, as opposed to one of the task.
 type HandlerError struct{ Err error }
 

@@ -95,7 +95,10 @@ func (p *Pool) turn(ctx context.Context, worker *process, sent message, timeout 
 	defer cancel()
 	spare := context.AfterFunc(limited, worker.kill)
 	answer := &message{}
-	err := worker.calls.Encode(sent)
+	var err error
+	if sent.Value != nil { // an event has no reply
+		err = worker.calls.Encode(sent)
+	}
 	if err == nil {
 		err = worker.results.Decode(answer)
 	}

@@ -154,6 +154,16 @@ func (in *installation) Find(kind schema.GroupVersionKind) ([]metav1.APIResource
 	return server.Resources(kind.GroupVersion()), nil
 }
 
+// Discovered implements helmclient.Cluster.
+func (in *installation) Discovered() []schema.GroupVersionKind {
+	return in.target.Cluster.Server().Discovered()
+}
+
+// HasPolicyFor implements helmclient.Cluster.
+func (in *installation) HasPolicyFor(resource schema.GroupResource) (bool, error) {
+	return in.target.Cluster.Server().Policies().MayMatch(resource), nil
+}
+
 // lacksOwnDefinition reports whether the cluster lacks a CRD that only this release is to install.
 func (in *installation) lacksOwnDefinition(kind schema.GroupVersionKind) bool {
 	c := in.target.Cluster
