@@ -11,7 +11,6 @@ import (
 	"github.com/celgate/celgate/go/cmd/celgate/internal/apiserver"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/bundled"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/cause"
-	"github.com/celgate/celgate/go/cmd/celgate/internal/files"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/manifests"
 )
 
@@ -60,7 +59,7 @@ func (c *Cluster) share(document *manifests.Document) error {
 	if err := c.add(object); err != nil {
 		return err
 	}
-	c.oldVersions[keyOf(mapping, object)] = &oldVersion{ofPolicies: true, sharedBy: document.File}
+	c.oldVersions[keyOf(mapping, object)] = &oldVersion{ofPolicies: true}
 	return nil
 }
 
@@ -77,18 +76,6 @@ func (c *Cluster) addShared() error {
 		}
 	}
 	return nil
-}
-
-// Unshare removes the objects of Description.Shared that come from a directory, before that directory is deployed itself.
-func (c *Cluster) Unshare(dir string) {
-	dir = files.Canonical(dir)
-	for key, old := range c.oldVersions {
-		if old != nil && old.sharedBy != "" && files.Within(dir, files.Canonical(old.sharedBy)) && !c.isDeclared(key) {
-			c.server.Remove(schema.ParseGroupResource(key.resource), key.name)
-			delete(c.oldVersions, key)
-		}
-	}
-	c.server.Refresh()
 }
 
 // Return removes the CRD of a kind if it is borrowed.
@@ -111,7 +98,7 @@ func (c *Cluster) ReturnAll() {
 // Shrink frees what can be borrowed or compiled again. Schemas are most of the memory, and slow down each garbage collection.
 func (c *Cluster) Shrink() {
 	for kind := range c.borrowed {
-		if !slices.Contains(c.paramKinds(), kind.Kind) {
+		if !slices.Contains(c.ParamKinds(), kind.Kind) {
 			c.Return(kind)
 		}
 	}

@@ -46,8 +46,8 @@ type state struct {
 	// shared are the plain files, or nil.
 	shared *deployment.Deployment
 	params live.Params
-	// journal is nil unless Record was called.
-	journal *Journal
+	// journal and base are nil unless Record and RecordBase were called.
+	journal, base *Journal
 	// hasServices is true once the real cluster's Services are loaded.
 	hasServices bool
 	warnings    []string
@@ -60,6 +60,8 @@ func (s state) clone() state {
 	s.borrowed = maps.Clone(s.borrowed)
 	s.unmutated = maps.Clone(s.unmutated)
 	s.encrypted = maps.Clone(s.encrypted)
+	s.journal = nil
+	s.base = nil
 	s.params = s.params.Clone()
 	s.warnings = slices.Clip(s.warnings)
 	return s

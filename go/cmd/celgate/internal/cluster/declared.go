@@ -51,7 +51,7 @@ func (c *Cluster) Declare(ctx context.Context, d *deployment.Deployment, request
 		hasPolicies = hasPolicies || IsPolicyOrBinding(entry.Document.Object)
 	}
 	c.server.Refresh()
-	if kinds := c.paramKinds(); len(kinds) > 0 {
+	if kinds := c.ParamKinds(); len(kinds) > 0 {
 		params := d.OfKinds(kinds)
 		if hasPolicies && c.shared != nil {
 			params = append(params, c.shared.OfKinds(kinds)...)
@@ -85,6 +85,9 @@ func (c *Cluster) declare(ctx context.Context, document *manifests.Document, req
 	before, err := c.oldVersionOf(ctx, mapping, object, document.Place)
 	if err != nil {
 		return
+	}
+	if before.deployed && before.isOld { // the server is about to lose the inherited version
+		before = &oldVersion{object: before.object, isOld: true}
 	}
 	own[key] = true
 	c.declared[key] = declaration{mapping: mapping}
@@ -153,6 +156,17 @@ func (c *Cluster) MarkSentExcept(pending map[string]bool) {
 	for key, d := range c.declared {
 		d.reached = !pending[d.mapping.GroupVersionKind.Kind+" "+key.name]
 		c.declared[key] = d
+	}
+}
+
+// MarkSent takes a declared object as sent.
+func (c *Cluster) MarkSent(document *manifests.Document) {
+	if document == nil || !Declares(document.Object.GetKind()) {
+		return
+	}
+	object, _ := (&Request{verbatim: true}).copyOf(document)
+	if mapping, err := c.locate(object); err == nil && c.isDeclared(keyOf(mapping, object)) {
+		c.declared[keyOf(mapping, object)] = declaration{mapping: mapping, reached: true}
 	}
 }
 

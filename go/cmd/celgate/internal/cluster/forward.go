@@ -19,8 +19,6 @@ import (
 // Forwarded is a request that a tool's own code has made for an object.
 type Forwarded struct {
 	kubeclient.RawRequest
-	// IsOld is true if it sets up the state before the checked change. Policies are then skipped, as the state may predate them.
-	IsOld bool
 	// IsShared is true if the tool only makes sure that the object exists. It then sees that of another deployment, too.
 	IsShared bool
 	// Mark adds what the tool would have added to an old version that the user has given as a manifest.
@@ -36,7 +34,7 @@ func (c *Cluster) Forward(ctx context.Context, document *manifests.Document, f F
 		return nil, response, fmt.Errorf("reading the cluster's Services: %w", err)
 	}
 	r.verbatim = len(document.Unresolved) == 0 || f.Method == http.MethodGet || f.Method == http.MethodDelete
-	v, effective, err := c.sendWithExceptions(ctx, document, &r, nil, func(a *attempt) error {
+	send := func(a *attempt) error {
 		if a.isProbe {
 			return a.probe(f)
 		}
@@ -48,7 +46,11 @@ func (c *Cluster) Forward(ctx context.Context, document *manifests.Document, f F
 		}
 		key = keyOf(mapping, a.object)
 		return a.forward(mapping, f, &response)
-	})
+	}
+	v, effective, err := c.sendWithExceptions(ctx, document, &r, nil, send)
+	if err == nil && f.Method != http.MethodGet {
+		effective, err = c.keepForBase(ctx, v, effective, r, send)
+	}
 	if err != nil {
 		return nil, response, err
 	}
@@ -63,7 +65,7 @@ func (c *Cluster) Forward(ctx context.Context, document *manifests.Document, f F
 		if err := c.store(effective); err != nil {
 			return nil, response, fmt.Errorf("%s: %w", document.Place, err)
 		}
-		c.oldVersions[key] = &oldVersion{deployed: true, isOld: f.IsOld}
+		c.oldVersions[key] = &oldVersion{deployed: true}
 		if len(effective.Changes) > 0 && !effective.Secrets.IsEmpty() {
 			c.unmutated[key] = document.Object
 		}
@@ -109,9 +111,6 @@ func (a *attempt) forward(mapping *meta.RESTMapping, f Forwarded, response *kube
 	}
 	if before.object != nil && a.isRealSecret(key) {
 		f.Body = restoreValues(f.Body, before.object)
-	}
-	if f.IsOld {
-		defer a.session.WithoutPolicies()()
 	}
 	if *response, err = f.Send(a.ctx, a.session.Transport(a.User, a.Groups)); err != nil {
 		return err

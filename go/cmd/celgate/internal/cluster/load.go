@@ -223,7 +223,8 @@ func (c *Cluster) add(object *unstructured.Unstructured) error {
 	return c.server.AddDefaultAccount(object.GetName())
 }
 
-func (c *Cluster) paramKinds() (kinds []string) {
+// ParamKinds returns the kinds that the policies in force take as params.
+func (c *Cluster) ParamKinds() (kinds []string) {
 	for _, policy := range c.server.Policies().InForce() {
 		if kind := policy.Spec.ParamKind; kind != nil && !slices.Contains(kinds, kind.Kind) {
 			kinds = append(kinds, kind.Kind)

@@ -24,8 +24,6 @@ type oldVersion struct {
 	isOld bool
 	// ofPolicies is true if it comes from --policies. Such directories often contain test manifests that were never applied.
 	ofPolicies bool
-	// sharedBy is the file of an object that Cluster.share has added.
-	sharedBy string
 	// deployed is true if a deployer has stored or deleted the object, so that the server has the old version.
 	deployed bool
 }
@@ -68,15 +66,6 @@ func (c *Cluster) HasOldVersion(ctx context.Context, mapping *meta.RESTMapping, 
 	c.setNamespace(mapping, identity)
 	before, err := c.oldVersionOf(ctx, mapping, identity, document.Place)
 	return err == nil && before.object != nil // the request reports the error
-}
-
-// SetOldVersion makes the next request for an object an update, if its kind is known.
-func (c *Cluster) SetOldVersion(document *manifests.Document) {
-	object, _ := c.asStored(document)
-	if mapping, err := c.server.Find(object.GroupVersionKind()); err == nil {
-		c.setNamespace(mapping, object)
-		c.oldVersions[keyOf(mapping, object)] = &oldVersion{object: object, place: document.Place, isOld: true}
-	}
 }
 
 func samePlace(a, b manifests.Place) bool { return a.Line == b.Line && files.Same(a.File, b.File) }

@@ -13,7 +13,6 @@ import (
 	apiextensionsv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime"
-	"k8s.io/client-go/tools/cache"
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/apiserver"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/cause"
@@ -157,10 +156,18 @@ func (c *Cluster) Send(ctx context.Context, document *manifests.Document, r Requ
 	if err := c.addServices(ctx, document.Object); err != nil {
 		return nil, fmt.Errorf("reading the cluster's Services: %w", err)
 	}
+	deletion, err := c.deleteFirst(ctx, document, r)
+	if err != nil || deletion != nil && deletion.Decision != Admitted && !deletion.Excepted {
+		return deletion, err
+	}
 	v, effective, err := c.sendWithExceptions(ctx, document, &r, nil, (*attempt).send)
 	if err != nil {
 		return nil, err
 	}
+	if effective, err = c.keepForBase(ctx, v, effective, r, (*attempt).send); err != nil {
+		return nil, err
+	}
+	v.AddDeletion(deletion)
 	if r.Store && effective.Decision == Admitted && !r.DryRun {
 		if err := c.store(effective); err != nil {
 			return nil, fmt.Errorf("%s: %w", document.Place, err)
@@ -175,24 +182,24 @@ func (c *Cluster) Send(ctx context.Context, document *manifests.Document, r Requ
 
 // store makes an admitted request take effect.
 func (c *Cluster) store(v *Verdict) error {
-	mapping, err := c.server.Find(v.GroupVersionKind())
-	if err != nil {
+	key, ok := c.keyOfVerdict(v)
+	if !ok {
 		return v.session.Commit() // a Scale or an Eviction, which changes another object
 	}
-	key := objectKey{mapping.Resource.GroupResource().String(), cache.NewObjectName(v.Namespace, v.Name).String()}
-	configuresServer := mapping.Resource.Group == admissionregistrationv1.GroupName || mapping.Resource.Group == apiextensionsv1.GroupName
+	group := v.GroupVersionKind().Group
+	configuresServer := group == admissionregistrationv1.GroupName || group == apiextensionsv1.GroupName
 	if configuresServer && c.isDeclared(key) {
 		return nil // Declare has decided which version is in force
 	}
 	if err := v.session.Commit(); err != nil {
 		return err
 	}
-	c.record(key, v)
+	c.record(&write{key: key, operation: v.Operation, session: v.session})
 	c.oldVersions[key] = &oldVersion{deployed: true}
 	if configuresServer {
 		c.takeOver(key)
 	}
-	if configuresServer || slices.Contains(c.paramKinds(), v.Kind) {
+	if configuresServer || slices.Contains(c.ParamKinds(), v.Kind) {
 		c.server.Refresh()
 	}
 	return nil

@@ -88,8 +88,10 @@ type Verdict struct {
 	Effect   *Effect `json:"effect,omitempty"`
 	Existing bool    `json:"existing,omitempty"`
 
-	// Part is the ID of the deployment.Part, if there is a base.
-	Part string `json:"-"`
+	// Part is the ID of the deployment.Part, and Digest stands for the manifest. Both are set only if there is a base.
+	Part, Digest string `json:"-"`
+	// IsDormant is true if the tool does not send the object now.
+	IsDormant bool `json:"-"`
 	// Entry is what was sent.
 	Entry deployment.Entry `json:"-"`
 	// Status is the server's error, or nil. TooLarge is true if only server-side apply can send the object.
@@ -113,6 +115,8 @@ type Verdict struct {
 	session *apiserver.Session
 	// effective is the verdict on a forwarded request without the excepted policies.
 	effective *Verdict
+	// written is what the request leaves of a base, or nil.
+	written *write
 	// owners are the workloads above an object that a controller creates.
 	owners []metav1.Object
 

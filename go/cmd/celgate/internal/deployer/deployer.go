@@ -5,6 +5,7 @@
 package deployer
 
 import (
+	"cmp"
 	"context"
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/apiserver"
@@ -25,6 +26,10 @@ type Deployer interface {
 	Find(context.Context, *Workspace) []deployment.Plan
 	// Deploy sends the objects of a deployment. It must report a verdict for each entry.
 	Deploy(context.Context, *deployment.Deployment, *Target) error
+	// Parts lists what Deploy would send through Target.DeployPart. It sends nothing.
+	Parts(context.Context, *Workspace, *deployment.Deployment, *Target) []deployment.Part
+	// Remove reports what becomes of the objects that only the old version has. current may be nil.
+	Remove(ctx context.Context, old, current *deployment.Deployment, gone []*cluster.Verdict, target *Target) error
 }
 
 // Goal is what deployments are built for.
@@ -46,8 +51,9 @@ type Workspace struct {
 	Repository *repository.Repository
 	Workers    *worker.Pool
 	Goal       Goal
-	// Upgraded has the canonical directories of --old that a deployer installs by itself, before the new version.
-	Upgraded map[string]bool
+	// Base is nil unless two versions are compared. Successor is nil unless this is the base, and is then the checked version.
+	Base      *settings.Base
+	Successor *Workspace
 	// Existing is true for directories with existing objects, such as policies. Their files count even if no
 	// kustomization lists them, and what controllers would deploy for them does not.
 	Existing bool
@@ -88,8 +94,9 @@ type Target struct {
 	Report func(*cluster.Verdict) error
 	// MayCopy is true if Report does not need the cluster, so that a deployer may use OnCopy.
 	MayCopy bool
-	// IsOld is true if a release is installed only to be upgraded. Report then gets nothing but failures.
-	IsOld bool
+	// Pass is nil unless two versions are compared. PartPrefix begins the results of PartOf.
+	Pass       *Pass
+	PartPrefix string
 }
 
 // Deploys reports whether the objects are created or updated. Deletions and requests to subresources are only tried, each on its own object.
@@ -109,13 +116,18 @@ func (t *Target) Send(ctx context.Context, entry deployment.Entry, request clust
 	return t.Report(v)
 }
 
-// ForHook adapts a request to a hook of Helm or Argo CD that has a generated name. Both tools create it, as it cannot be applied.
+// ForHook adapts a request to a hook of Helm or Argo CD. Both tools delete a named hook and create it again. One with a
+// generated name cannot be applied.
 func ForHook(entry deployment.Entry, request cluster.Request) cluster.Request {
-	if !request.AsDeployed || entry.Document == nil || entry.Document.Object.GetName() != "" {
+	if !request.AsDeployed || entry.Document == nil {
 		return request
 	}
 	annotations := entry.Document.Object.GetAnnotations()
-	if annotations["argocd.argoproj.io/hook"] != "" || annotations["helm.sh/hook"] != "" {
+	switch event := cmp.Or(annotations["argocd.argoproj.io/hook"], annotations["helm.sh/hook"]); {
+	case event == "":
+	case entry.Document.Object.GetName() != "":
+		request.Recreate = event != "Skip" && event != "crd-install" && request.Subresource == ""
+	default:
 		request.Operation = settings.Create
 		request.ServerSide = false
 		request.ForceConflicts = false

@@ -11,8 +11,8 @@ import (
 type Outcome struct {
 	Policies *policyset.Set
 	Warnings []string
-	verdicts []*cluster.Verdict
-	err      error
+	Verdicts []*cluster.Verdict
+	Err      error
 }
 
 // OnCopy calls deploy with a copy of the target, and keeps the verdicts for later.
@@ -21,10 +21,10 @@ func (t Target) OnCopy(ctx context.Context, pool *cluster.Pool, deploy func(*Tar
 	t.MayCopy = true
 	t.Report = func(v *cluster.Verdict) error {
 		v.Compact()
-		o.verdicts = append(o.verdicts, v)
+		o.Verdicts = append(o.Verdicts, v)
 		return ctx.Err()
 	}
-	o.err = pool.Use(func(c *cluster.Cluster) error {
+	o.Err = pool.Use(func(c *cluster.Cluster) error {
 		t.Cluster = c
 		err := deploy(&t)
 		o.Policies = c.Server().Policies()
@@ -36,10 +36,10 @@ func (t Target) OnCopy(ctx context.Context, pool *cluster.Pool, deploy func(*Tar
 
 // Replay reports the verdicts, and then returns the error of deploying.
 func (o *Outcome) Replay(report func(*cluster.Verdict) error) error {
-	for _, v := range o.verdicts {
+	for _, v := range o.Verdicts {
 		if err := report(v); err != nil {
 			return err
 		}
 	}
-	return o.err
+	return o.Err
 }

@@ -20,8 +20,10 @@ type Deployment struct {
 	Name string
 	// ID tells apart deployments with the same name. It may be empty.
 	ID string
-	// IsUpgraded is true for a deployment of --old that its deployer installs by itself, before the new version.
-	IsUpgraded bool
+	// Keys identify it in each version of the repository, the most specific first.
+	Keys []string
+	// Emptied, which may be nil, stands for the checked version of a deployment of the base if that version has nothing in it.
+	Emptied *Deployment `json:"-"`
 	// Deployer is the name of the deployer that sends it.
 	Deployer string
 	// Files are read each time that they are needed, as they may not fit in memory.

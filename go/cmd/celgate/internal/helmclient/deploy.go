@@ -67,7 +67,7 @@ func Run(r *Release, loaded *charts.Loaded) (err error) {
 	default:
 		_, err = newInstall(config, r).Run(loaded.Chart, loaded.Values)
 	}
-	if err == nil && !r.IsOld {
+	if err == nil {
 		c.tryDormant()
 	}
 	return helmError(err)

@@ -24,9 +24,9 @@ type Release struct {
 	FieldManager    string
 
 	CreateNamespace, SkipCRDs, SkipSchemaValidation, ClientSide, ForceConflicts bool
-	// IsOld is true if another version of the release follows.
-	IsOld bool
 
+	// IsOld is true if another version of the release follows, and reads its record.
+	IsOld bool
 	// Flux, which may be nil, makes Helm act as it does in helm-controller. Its chart and values are not used.
 	Flux *helmv2.HelmRelease
 	// FurtherKinds are those that the cluster serves only on demand.

@@ -36,12 +36,16 @@ func (p *Pipeline) Find(ctx context.Context) (*Content, error) { return p.find(c
 
 func (p *Pipeline) find(ctx context.Context, goal deployer.Goal) (*Content, error) {
 	s := p.Settings
-	r, err := repository.Scan(s.Files, s.Paths, repository.Options{Exclude: s.Exclude, NoIgnore: s.NoIgnore, Markers: markers})
+	r, err := repository.Scan(s.Files, s.Paths, repository.Options{Exclude: s.Exclude, NoIgnore: s.NoIgnore, MayBeEmpty: s.Base != nil || p.successor != nil, Markers: markers})
 	if err != nil {
 		return nil, err
 	}
 	claimOwnFiles(s, r)
-	return p.plan(ctx, &deployer.Workspace{Settings: s, Repository: r, Goal: goal, Upgraded: map[string]bool{}}), nil
+	w := &deployer.Workspace{Settings: s, Repository: r, Goal: goal, Base: s.Base, Successor: p.successor}
+	if p.successor != nil {
+		w.Base = p.successor.Base
+	}
+	return p.plan(ctx, w), nil
 }
 
 // equip gives a workspace what all of a run share.

@@ -23,7 +23,8 @@ func (p *Pipeline) ownDefinitions(ctx context.Context, c *cluster.Cluster) *depl
 	return deployer.NewDefinitions(func(yield func(*deployment.Deployment) bool) {
 		workers, release := p.workers.WithReserve() // all others may be running Helm, and waiting for the result
 		defer release()
-		second := &Pipeline{Settings: p.Settings, Progress: p.Progress, workers: workers, memo: p.memo}
+		second := *p
+		second.workers = workers
 		if content, err := second.find(ctx, deployer.FindingCRDs); err == nil { // the first time has reported the error
 			content.build(ctx, c.Namespace(), kinds)(yield)
 		}

@@ -8,7 +8,6 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/cause"
-	"github.com/celgate/celgate/go/cmd/celgate/internal/charts"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/deployer"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/deployer/helm"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/deployment"
@@ -19,7 +18,6 @@ import (
 	"github.com/celgate/celgate/go/cmd/celgate/internal/remote"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/repository"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/settings"
-	"github.com/celgate/celgate/go/cmd/celgate/internal/worker"
 )
 
 // discovery has the plans of everything that may need a download.
@@ -58,9 +56,6 @@ func (p *Pipeline) discover(ctx context.Context) (*discovery, error) {
 	d := &discovery{Pipeline: p}
 	if err := d.addPaths(ctx, s, s.Paths, false); err != nil {
 		return nil, err
-	}
-	for _, release := range helm.OldRemoteReleases(s) {
-		d.addChart(s, release)
 	}
 	existing := slices.Concat(s.Policies, s.With, s.Old)
 	for _, source := range s.CRDs {
@@ -105,22 +100,11 @@ func (d *discovery) addPaths(ctx context.Context, s *settings.Settings, paths []
 	return nil
 }
 
-type chartDownloads struct{ Requests []remote.Request }
-
-var loadTask = worker.Register("loading the chart", func(_ context.Context, source *charts.Source) (*chartDownloads, error) {
-	source.Values = nil
-	loaded, err := source.Load()
-	if err != nil {
-		return nil, err
-	}
-	return &chartDownloads{loaded.Requests}, nil
-})
-
 // addChart adds a plan that loads a chart, without rendering it.
 func (d *discovery) addChart(s *settings.Settings, release settings.Chart) {
 	d.plans = append(d.plans, func(ctx context.Context, _ deployment.Server) []*deployment.Deployment {
 		failure := &deployment.Failure{Place: cmp.Or(manifests.Place{File: release.Path}, release.Place), What: "chart"}
-		switch missing, err := loadTask.Run(ctx, d.workers, new(s.ChartSource(release))); {
+		switch missing, err := helm.Load(ctx, d.workers, s.ChartSource(release)); {
 		case err != nil:
 			failure.Text = err.Error()
 		case len(missing.Requests) == 0:

@@ -11,7 +11,6 @@ import (
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/deployer"
-	"github.com/celgate/celgate/go/cmd/celgate/internal/deployer/helm"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/deployment"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/files"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/kubeversion"
@@ -34,7 +33,7 @@ type Existing struct {
 // ReadExisting reads the objects of the settings Snapshot, CRDs, Policies, With and Old, and connects to the real cluster if these
 // name it. It selects the version of the snapshot or the cluster, unless the user has chosen one.
 func (p *Pipeline) ReadExisting(ctx context.Context, s *settings.Settings) (*Existing, error) {
-	e, err := p.readExisting(ctx, s, nil)
+	e, err := p.readExisting(ctx, s)
 	if err != nil {
 		return nil, err
 	}
@@ -44,9 +43,10 @@ func (p *Pipeline) ReadExisting(ctx context.Context, s *settings.Settings) (*Exi
 	return e, nil
 }
 
-// readExisting leaves out the directories of Old that are upgraded.
-func (p *Pipeline) readExisting(ctx context.Context, s *settings.Settings, upgraded map[string]bool) (e *Existing, err error) {
-	kubeversion.Describe(s.KubernetesText)
+func (p *Pipeline) readExisting(ctx context.Context, s *settings.Settings) (e *Existing, err error) {
+	if p.successor == nil {
+		kubeversion.Describe(s.KubernetesText)
+	}
 	e = &Existing{Description: cluster.Description{
 		Cluster: s.Cluster, IsLive: s.IsLive(), LivePolicies: slices.Contains(s.Policies, live.Path), PolicyPaths: s.Policies,
 	}}
@@ -68,7 +68,6 @@ func (p *Pipeline) readExisting(ctx context.Context, s *settings.Settings, upgra
 	if e.With, err = reader.read(ctx, s.With); err != nil {
 		return nil, err
 	}
-	reader.upgraded = upgraded
 	if e.Old, err = reader.read(ctx, s.Old); err != nil {
 		return nil, err
 	}
@@ -77,9 +76,12 @@ func (p *Pipeline) readExisting(ctx context.Context, s *settings.Settings, upgra
 
 // openCluster returns a cluster with the existing objects that builds may read.
 func (p *Pipeline) openCluster(ctx context.Context) (*cluster.Cluster, error) {
+	if p.openExisting != nil {
+		return p.openExisting(ctx)
+	}
 	s := *p.Settings
 	s.Old = nil
-	e, err := p.readExisting(ctx, &s, nil)
+	e, err := p.readExisting(ctx, &s)
 	if err != nil {
 		return nil, err
 	}
@@ -163,7 +165,6 @@ type existingReader struct {
 	*Pipeline
 	*Existing
 	settings settings.Settings
-	upgraded map[string]bool
 	kinds    func() []schema.GroupVersionKind
 }
 
@@ -176,7 +177,7 @@ func (r *existingReader) read(ctx context.Context, paths []string) (documents []
 		if err != nil {
 			return nil, err
 		}
-		if len(found) == 0 && len(r.upgraded)+len(helm.OldRemoteReleases(&r.settings)) == 0 {
+		if len(found) == 0 {
 			r.warn(path + " has no Kubernetes objects")
 		}
 		documents = append(documents, found...)
@@ -197,28 +198,14 @@ func (r *existingReader) buildPath(ctx context.Context, path string, w *deployer
 	return slices.AppendSeq([]*deployment.Deployment{content.Plain}, content.build(ctx, r.DefaultNamespace(), r.kinds)), nil
 }
 
-// share lets all deployments see a CRD or a Namespace of one that is upgraded.
-func (r *existingReader) share(entry deployment.Entry) {
-	if entry.Document == nil {
-		return // its deployer reports the failure
-	}
-	if object := entry.Document.Object; object.GetAPIVersion() == "apiextensions.k8s.io/v1" || object.GetAPIVersion() == "v1" && object.GetKind() == "Namespace" {
-		r.Shared = slices.Insert(r.Shared, 0, entry.Document) // the setting CRDs takes precedence
-	}
-}
-
 func (r *existingReader) readPath(ctx context.Context, path string) (documents []*manifests.Document, err error) {
-	w := &deployer.Workspace{Upgraded: r.upgraded}
+	w := &deployer.Workspace{}
 	deployments, err := r.buildPath(ctx, path, w)
 	if err != nil {
 		return nil, err
 	}
 	for _, d := range deployments {
 		for entry := range d.All {
-			if d.IsUpgraded {
-				r.share(entry)
-				continue
-			}
 			if entry.Failure != nil {
 				return nil, entry.Failure
 			}

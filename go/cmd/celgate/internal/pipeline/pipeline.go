@@ -42,6 +42,10 @@ type Pipeline struct {
 	Progress *display.Progress
 	workers  *worker.Pool
 	memo     map[string]any
+
+	// These are for the pipeline of a base. openExisting, which may be nil, replaces openCluster.
+	successor    *deployer.Workspace
+	openExisting func(context.Context) (*cluster.Cluster, error)
 }
 
 // New returns the pipeline for resolved settings.
@@ -77,37 +81,21 @@ func (p *Pipeline) Check(ctx context.Context, observer Observer) (*findings.Summ
 	if err != nil {
 		return nil, err
 	}
-	existing, err := p.readExisting(ctx, p.Settings, content.Upgraded)
-	if err != nil {
-		return nil, err
-	}
-	c, err := cluster.New(ctx, existing.Description)
-	if err != nil {
-		return nil, err
-	}
-	defer c.Close()
 	r := &run{Pipeline: p, Observer: observer, content: content, summary: findings.NewSummary(p.Settings)}
 	r.summary.Clusters = content.Clusters
-	if content.HasBuilds() {
-		r.definitions = p.ownDefinitions(ctx, c)
+	if p.Settings.Base != nil {
+		if isDone, err := r.compare(ctx); isDone || err != nil {
+			return r.summary, err
+		}
 	}
-	content.Plain.Entries = existing.Missing
-	if err := r.deploy(ctx, c, content.Plain); err != nil {
-		return nil, err
-	}
-	c.ReturnAll()
-	if err := r.deployEach(ctx, c, content.Build(ctx, c)); err != nil {
-		return nil, err
-	}
-	p.Progress.End()
-	r.summary.Routes = content.Routes
-	r.summary.Assume(content.Assumptions)
-	r.summary.Finish(content.Repository.Account(), existing.Skipped)
-	return r.summary, nil
+	return r.summary, r.check(ctx)
 }
 
 // Deploy sends a deployment with its deployer.
 func Deploy(ctx context.Context, d *deployment.Deployment, target *deployer.Target) error {
-	at := slices.IndexFunc(deployers, func(candidate deployer.Deployer) bool { return candidate.Name() == d.Deployer })
-	return deployers[at].Deploy(ctx, d, target)
+	return deployerOf(d).Deploy(ctx, d, target)
+}
+
+func deployerOf(d *deployment.Deployment) deployer.Deployer {
+	return deployers[slices.IndexFunc(deployers, func(candidate deployer.Deployer) bool { return candidate.Name() == d.Deployer })]
 }

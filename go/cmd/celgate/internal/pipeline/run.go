@@ -11,6 +11,7 @@ import (
 	"github.com/celgate/celgate/go/cmd/celgate/internal/deployment"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/findings"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/parallel"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/repository"
 )
 
 // run is the state of Pipeline.Check.
@@ -22,13 +23,46 @@ type run struct {
 	summary     *findings.Summary
 }
 
+// check deploys the content into a cluster with the existing objects.
+func (r *run) check(ctx context.Context) error {
+	existing, err := r.readExisting(ctx, r.Settings)
+	if err != nil {
+		return err
+	}
+	c, err := cluster.New(ctx, existing.Description)
+	if err != nil {
+		return err
+	}
+	defer c.Close()
+	if r.content.HasBuilds() {
+		r.definitions = r.ownDefinitions(ctx, c)
+	}
+	r.content.Plain.Entries = existing.Missing
+	if err := r.deploy(ctx, c, r.content.Plain); err != nil {
+		return err
+	}
+	c.ReturnAll()
+	if err := r.deployEach(ctx, c, r.content.Build(ctx, c)); err != nil {
+		return err
+	}
+	r.finish(r.content.Repository.Account(), existing)
+	return nil
+}
+
+func (r *run) finish(account repository.Account, existing *Existing) {
+	r.Progress.End()
+	r.summary.Routes = r.content.Routes
+	r.summary.Assume(r.content.Assumptions)
+	r.summary.Finish(account, existing.Skipped)
+}
+
 func (r *run) target(c *cluster.Cluster, report func(*cluster.Verdict) error) *deployer.Target {
 	request := cluster.Request{Request: r.Settings.Request, Pods: !r.SkipPods, Exceptions: r.Settings.Exceptions}
 	return &deployer.Target{Cluster: c, Request: request, Definitions: r.definitions, Report: report}
 }
 
 func (r *run) report(d *deployment.Deployment, v *cluster.Verdict, server *apiserver.Server) error {
-	v.Entry.Followed = r.content.Followed.Has(v.Entry.Document)
+	v.Entry.Followed = v.Entry.Followed || r.content.Followed.Has(v.Entry.Document)
 	r.summary.Add(v)
 	if err := r.Verdict(v, d.Deployer, server); err != nil {
 		return err

@@ -231,3 +231,13 @@ func (r *Repository) Account() Account {
 	}
 	return account
 }
+
+// Excluded returns the canonical paths of the excluded files and directories.
+func (r *Repository) Excluded() (paths []string) {
+	for _, file := range r.entries {
+		if file.skipped == Excluded {
+			paths = append(paths, file.Path)
+		}
+	}
+	return paths
+}

@@ -16,6 +16,8 @@ type Options struct {
 	Exclude files.Patterns
 	// NoIgnore includes the files that git ignores.
 	NoIgnore bool
+	// MayBeEmpty accepts a directory without manifests.
+	MayBeEmpty bool
 	// Markers are the names of files that describe their directory, such as Chart.yaml. Naming one names the directory.
 	Markers []string
 }
@@ -70,7 +72,7 @@ func (s *scanner) scan(name string) error {
 	if err := s.walk(filepath.Clean(name), path, s.rulesAbove(path)); err != nil {
 		return err
 	}
-	if !slices.ContainsFunc(s.entries, func(file *File) bool { return files.Within(path, file.Path) }) {
+	if !s.MayBeEmpty && !slices.ContainsFunc(s.entries, func(file *File) bool { return files.Within(path, file.Path) }) {
 		return fmt.Errorf("%s %w", name, ErrEmpty)
 	}
 	return nil

@@ -34,9 +34,10 @@ var Applications = gitops.Controller{Kind: schema.GroupKind{Group: Group, Kind: 
 // application is the state of one build. It does not change afterwards.
 type application struct {
 	api.ApplicationSpec
-	key      gitops.Key
-	origin   manifests.Document
-	settings *settings.Settings
+	key        gitops.Key
+	origin     manifests.Document
+	finalizers []string
+	settings   *settings.Settings
 
 	installation *installation
 	cluster      registration
@@ -51,7 +52,7 @@ type application struct {
 }
 
 func build(ctx context.Context, env *gitops.Environment, document *manifests.Document) *gitops.Result {
-	a := &application{key: gitops.KeyOf(document.Object), origin: *document, settings: env.Settings}
+	a := &application{key: gitops.KeyOf(document.Object), origin: *document, finalizers: document.Object.GetFinalizers(), settings: env.Settings}
 	a.origin.Object = nil
 	err := a.decode(document)
 	if err == nil {
@@ -178,6 +179,7 @@ func (a *application) planSync() {
 		a.result.Objects = append(a.result.Objects, t.Object)
 	}
 	a.result.Deploy = a.sync
+	a.result.Remover = a
 }
 
 // removeDuplicates keeps the last of the objects with one name, as Argo CD's NormalizeTargetObjects does.

@@ -36,24 +36,26 @@ func (a *application) sync(ctx context.Context, target *deployer.Target) error {
 		target.Cluster.Warnf("%s: %s", a.key, warning)
 	}
 	for _, t := range a.tasks {
-		if t.IsImplied && isDefinedElsewhere(target.Cluster.Server(), t.Key.Name) {
-			continue
-		}
-		v, err := a.send(ctx, target, &t)
-		if err != nil {
-			return err
-		}
-		if t.isDestination && !isWorthReporting(&t, v) {
-			continue
-		}
-		if t.IsHook {
-			v.Phase = phases[t.Phase].name
-		}
-		if err := target.Report(v); err != nil {
+		if err := target.DeployPart(t.Part(target), func(target *deployer.Target) error { return a.runTask(ctx, target, &t) }); err != nil {
 			return err
 		}
 	}
 	return nil
+}
+
+func (a *application) runTask(ctx context.Context, target *deployer.Target, t *task) error {
+	if t.IsImplied && isDefinedElsewhere(target.Cluster.Server(), t.Key.Name) {
+		return nil
+	}
+	v, err := a.send(ctx, target, t)
+	if err != nil || t.isDestination && !isWorthReporting(t, v) {
+		return err
+	}
+	if t.IsHook {
+		v.Phase = phases[t.Phase].name
+		v.IsDormant = t.Phase >= syncFail
+	}
+	return target.Report(v)
 }
 
 func (a *application) send(ctx context.Context, target *deployer.Target, t *task) (*cluster.Verdict, error) {
@@ -71,14 +73,18 @@ func (a *application) send(ctx context.Context, target *deployer.Target, t *task
 		a.prepareHook(t, object)
 	}
 	v, err := target.Cluster.SendEntry(ctx, entry, request)
-	if err == nil && recreates(v, request) {
+	if err != nil {
+		return nil, err
+	}
+	if refused := v; recreates(refused, request) {
 		request.Recreate = true
-		v, err = target.Cluster.SendEntry(ctx, entry, request)
+		if v, err = target.Cluster.SendEntry(ctx, entry, request); err != nil {
+			return nil, err
+		}
+		v.SetRecreated("Argo CD", refused)
 	}
-	if err == nil {
-		a.explain(v)
-	}
-	return v, err
+	a.explain(v)
+	return v, nil
 }
 
 // permit returns why Argo CD refuses an object by itself, and removes the namespace from one that is cluster-scoped.
@@ -115,7 +121,7 @@ func hasOwnOption(object *unstructured.Unstructured, option string) bool {
 // requestFor mirrors Argo CD's applyObject.
 func (a *application) requestFor(r cluster.Request, t *task, object *unstructured.Unstructured) cluster.Request {
 	has := func(option string) bool { return a.hasOption(option) || hasOwnOption(object, option) }
-	r = gitops.AsController(r, a.installation.namespace, serviceAccount)
+	r = a.AsUser(r)
 	r.Store = !t.IsImplied && t.Phase < syncFail
 	r.Pending = a.pendingFor(t, object, r.Pending)
 	r.Recreate = t.IsHook

@@ -46,9 +46,8 @@ var phases = [never]struct {
 // task is an object with its position in a sync.
 type task struct {
 	gitops.Object
-	Phase  phase
-	Wave   int
-	IsHook bool
+	Phase phase
+	Wave  int
 	// IsDownloaded is true if the object comes from a source other than the checkout.
 	IsDownloaded bool
 	// isDestination is true for the Namespace of CreateNamespace=true.

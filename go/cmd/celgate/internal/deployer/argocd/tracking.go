@@ -61,6 +61,11 @@ func (t tracking) mark(object *unstructured.Unstructured) error {
 	return addMetadata(object, "labels", map[string]string{t.Label: label})
 }
 
+// isMarked is false for most CRDs, and for the namespace of CreateNamespace=true.
+func (t tracking) isMarked(object *unstructured.Unstructured) bool {
+	return object.GetAnnotations()[trackingAnnotation] != "" || !t.Annotates && object.GetLabels()[t.Label] == t.Instance
+}
+
 // addMetadata adds labels or annotations. Unlike kubectl, Argo CD refuses a null among their values.
 func addMetadata(object *unstructured.Unstructured, field string, added map[string]string) error {
 	found, _, _ := unstructured.NestedFieldNoCopy(object.Object, "metadata", field)

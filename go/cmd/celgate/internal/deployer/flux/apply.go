@@ -34,22 +34,27 @@ type applier struct {
 }
 
 func (a *applier) deploy(ctx context.Context, target *deployer.Target) error {
-	request := gitops.ServerSide(a.flags.asServiceAccount(target.Request, a.Namespace, a.Spec.ServiceAccountName), owner.Field)
+	request := gitops.ServerSide(a.AsUser(target.Request), owner.Field)
 	request.Store = target.Deploys()
 	for _, object := range a.objects {
 		request.Pending = a.pendingFor(object, target.Request.Pending)
-		v, err := a.apply(ctx, target, object, request)
+		err := target.DeployPart(object.Part(target), func(target *deployer.Target) error { return a.applyAndReport(ctx, target, object, request) })
 		if err != nil {
-			return err
-		}
-		if v.Decision == cluster.Admitted {
-			v.Warnings = append(v.Warnings, object.Warnings...)
-		}
-		if err := target.Report(v); err != nil {
 			return err
 		}
 	}
 	return nil
+}
+
+func (a *applier) applyAndReport(ctx context.Context, target *deployer.Target, object *preparedObject, request cluster.Request) error {
+	v, err := a.apply(ctx, target, object, request)
+	if err != nil {
+		return err
+	}
+	if v.Decision == cluster.Admitted {
+		v.Warnings = append(v.Warnings, object.Warnings...)
+	}
+	return target.Report(v)
 }
 
 func (a *applier) apply(ctx context.Context, target *deployer.Target, object *preparedObject, request cluster.Request) (*cluster.Verdict, error) {

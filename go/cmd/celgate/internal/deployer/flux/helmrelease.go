@@ -60,6 +60,7 @@ func (h *helmRelease) build(ctx context.Context) *gitops.Result {
 		return end
 	}
 	h.result.Destination = destinationOf(h.Namespace, h.Spec.KubeConfig)
+	h.result.Release = h.identity()
 	for _, other := range h.Spec.DependsOn {
 		h.result.DependsOn = append(h.result.DependsOn, gitops.Key{GroupKind: helmReleaseKind, Namespace: cmp.Or(other.Namespace, h.Namespace), Name: other.Name})
 	}
@@ -80,6 +81,7 @@ func (h *helmRelease) build(ctx context.Context) *gitops.Result {
 		return end
 	}
 	h.result.Deploy = h.deployer(rendered)
+	h.result.Remover = h
 	if rendered.HasRemoteSchema {
 		h.assume("the values of these HelmReleases match their schemas, which refer to URLs", h.Namespace+"/"+h.Name,
 			"Flux 2.10 refuses such a schema, unless disableSchemaValidation is set")

@@ -50,7 +50,7 @@ func (h *helmRelease) deployer(rendered *renderedRelease) func(context.Context, 
 	}
 	return func(ctx context.Context, target *deployer.Target) error {
 		own := *target
-		own.Request = h.flags.asServiceAccount(own.Request, h.Namespace, h.Spec.ServiceAccountName)
+		own.Request = h.AsUser(own.Request)
 		own.Request.FieldManager = cmp.Or(own.Request.FieldManager, helmController)
 		own.Request.ForceConflicts = true
 		return release.Deploy(ctx, h.env.Workspace, &own)

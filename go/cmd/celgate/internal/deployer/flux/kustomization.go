@@ -105,7 +105,9 @@ func (k *kustomization) resultOf(built *buildReply) *gitops.Result {
 			result.Objects = append(result.Objects, object.Object)
 		}
 	}
-	result.Deploy = (&applier{k.Kustomization, k.flags, k.env.Settings.Exclude, built.Objects}).deploy
+	a := &applier{k.Kustomization, k.flags, k.env.Settings.Exclude, built.Objects}
+	result.Deploy = a.deploy
+	result.Remover = a
 	return result
 }
 

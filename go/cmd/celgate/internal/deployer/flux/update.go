@@ -8,6 +8,7 @@ import (
 	"net/http"
 	"net/url"
 	"path"
+	"strings"
 
 	"github.com/fluxcd/pkg/ssa"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
@@ -31,7 +32,8 @@ type updateClient struct {
 	document *manifests.Document
 	request  cluster.Request
 
-	isDeleted bool
+	// refused is the verdict on the update for which Flux has deleted the object, and deletion that on the deletion.
+	refused, deletion *cluster.Verdict
 	// verdict is that on the last write. err is a failure of celgate, which Flux must not handle.
 	verdict *cluster.Verdict
 	err     error
@@ -48,13 +50,31 @@ func (c *updateClient) update(ctx context.Context, options ssa.ApplyOptions) (*c
 		return cluster.Unchanged(c.document), nil
 	case err != nil && c.verdict.Decision == cluster.Admitted:
 		return cluster.Refused(c.document, "Flux: "+c.verdict.Secrets.Hide(err.Error()), c.request), nil
+	case c.deletion != nil:
+		c.explainForce()
 	}
 	return c.verdict, nil
 }
 
+// explainForce says why Flux has deleted the object. Flux takes any answer Invalid for an immutable field, and that is also
+// the default reason of a policy's denial.
+func (c *updateClient) explainForce() {
+	v := c.verdict
+	v.SetRecreated("Flux's force", c.refused)
+	if v == c.deletion {
+		return
+	}
+	v.AddDeletion(c.deletion)
+	if denial, byPolicy := c.refused.Denial(); v.Decision == cluster.Denied {
+		v.Hint = strings.TrimSuffix("With force, Flux deletes the existing object first, and then cannot create it. "+v.Hint, ". ")
+	} else if byPolicy {
+		v.Warnings = append(v.Warnings, "with force, Flux deletes and recreates the object because its update is denied: "+denial.DenialText())
+	}
+}
+
 // Get implements client.Client.
 func (c *updateClient) Get(ctx context.Context, key client.ObjectKey, into client.Object, _ ...client.GetOption) error {
-	if c.isDeleted {
+	if c.deletion != nil {
 		return apierrors.NewNotFound(c.mapping.Resource.GroupResource(), key.Name)
 	}
 	return answerOf(c.forward(ctx, http.MethodGet, runtime.ContentTypeJSON, nil), into)
@@ -63,8 +83,9 @@ func (c *updateClient) Get(ctx context.Context, key client.ObjectKey, into clien
 // Delete implements client.Client.
 func (c *updateClient) Delete(ctx context.Context, _ client.Object, options ...client.DeleteOption) error {
 	body, _ := json.Marshal(new(client.DeleteOptions).ApplyOptions(options).AsDeleteOptions()) // it is plain data
-	c.isDeleted = true
+	c.refused = c.verdict
 	c.verdict = c.forward(ctx, http.MethodDelete, runtime.ContentTypeJSON, body)
+	c.deletion = c.verdict
 	return answerOf(c.verdict, nil)
 }
 

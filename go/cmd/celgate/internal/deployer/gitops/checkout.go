@@ -39,9 +39,6 @@ func newCheckout(s *settings.Settings, root string) *checkout {
 }
 
 func (f *finder) checkoutAt(root string) *checkout {
-	if f.oldCheckout != nil {
-		return f.oldCheckout
-	}
 	if f.checkouts[root] == nil {
 		f.checkouts[root] = newCheckout(f.Settings, root)
 	}

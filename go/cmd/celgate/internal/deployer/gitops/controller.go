@@ -56,6 +56,10 @@ type Result struct {
 	// Deploy, which may be nil, sends the objects. The cluster has the namespaces, policies and the like of all units, and
 	// Target.Borrow finds their CRDs. Deploy must narrow Request.Pending to what comes too late for each object.
 	Deploy func(context.Context, *deployer.Target) error
+	// Remover is nil if it is not known what the unit deletes.
+	Remover Remover
+	// Release identifies a Helm release. If it changes, the controller uninstalls the old release, and then installs the new one.
+	Release string
 }
 
 // Failed returns the result of a unit that its tool refuses.

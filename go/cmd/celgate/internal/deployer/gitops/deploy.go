@@ -24,20 +24,22 @@ func (Deployer) Deploy(ctx context.Context, d *deployment.Deployment, outer *dep
 		restore := target.AllowForUnknown() // what is not built may have the namespaces of other objects
 		defer restore()
 	}
-	if err := sendEntries(ctx, d, &target); err != nil {
-		return err
-	}
 	r, ok := d.Spec.(*rollout)
 	if !ok {
-		return nil
+		return sendEntries(ctx, d, &target)
+	}
+	if err := r.sendFailures(ctx, &target); err != nil {
+		return err
 	}
 	startup.Economize(memoryBudget)
 	target.Definitions = outer.Definitions.WithOwn(r.definitions(), r.states.byDestination[r.destination].toolKinds())
-	r.addOldVersions(&target)
+	if err := r.inherit(&target); err != nil {
+		return err
+	}
 	if err := r.declare(ctx, &target); err != nil {
 		return err
 	}
-	for _, s := range r.stages() {
+	for _, s := range r.stages(target) {
 		if err := r.deployStage(ctx, s, target); err != nil {
 			return err
 		}
@@ -45,7 +47,7 @@ func (Deployer) Deploy(ctx context.Context, d *deployment.Deployment, outer *dep
 	return nil
 }
 
-// sendEntries sends the failures, and the objects of a deployment that was built for another goal than deploying.
+// sendEntries sends the objects of a deployment that was built for another goal than deploying.
 func sendEntries(ctx context.Context, d *deployment.Deployment, target *deployer.Target) error {
 	request := ServerSide(target.Request, "")
 	if err := target.Cluster.Declare(ctx, d, request); err != nil {
@@ -54,6 +56,17 @@ func sendEntries(ctx context.Context, d *deployment.Deployment, target *deployer
 	for _, entry := range d.Entries {
 		if err := target.Send(ctx, entry, deployer.ForHook(entry, request)); err != nil {
 			return err
+		}
+	}
+	return nil
+}
+
+func (r *rollout) sendFailures(ctx context.Context, target *deployer.Target) error {
+	for _, u := range r.selected {
+		for _, entry := range r.failuresOf(u) {
+			if err := target.DeployPart(r.partOf(u), func(target *deployer.Target) error { return target.Send(ctx, entry, target.Request) }); err != nil {
+				return err
+			}
 		}
 	}
 	return nil
@@ -88,9 +101,10 @@ func updatesDefinition(crd *Object, u *unit, c *cluster.Cluster) bool {
 
 func (r *rollout) deploy(ctx context.Context, u *unit, target deployer.Target) error {
 	target.Request.Inherited = u.secrets()
-	if err := r.deployOld(ctx, u, target); err != nil {
+	if err := target.Inherit(r.partIDs(u, target)...); err != nil {
 		return fmt.Errorf("the old version of %s: %w", u.Key, err)
 	}
+	target.PartPrefix = r.prefixOf(u)
 	route := r.routeOf(u)
 	report := target.Report
 	target.Report = func(v *cluster.Verdict) error {
@@ -104,11 +118,19 @@ func (r *rollout) deploy(ctx context.Context, u *unit, target deployer.Target) e
 	target.Request.Pending = r.pendingOf(u, target.Cluster)
 	own := map[string]bool{}
 	for _, o := range u.Objects {
-		own[o.Key.String()] = true
+		own[o.Key.String()] = u.controller.IsLate || target.Pass.Sends(o.Part(&target))
 	}
 	target.Cluster.MarkSentExcept(own) // a later or unselected unit may give this one its permissions
-	if err := u.Deploy(ctx, &target); err != nil {
+	if err := r.deployParts(ctx, u, &target); err != nil {
 		return fmt.Errorf("%s: %s: %w", u.Origin.Place, u.Key, err)
 	}
 	return nil
+}
+
+// deployParts sends a release as one part. Other units make a part of each object.
+func (r *rollout) deployParts(ctx context.Context, u *unit, target *deployer.Target) error {
+	if !u.controller.IsLate {
+		return u.Deploy(ctx, target)
+	}
+	return target.DeployPart(r.partOf(u), func(target *deployer.Target) error { return u.Deploy(ctx, target) })
 }

@@ -36,8 +36,6 @@ type entry struct {
 	states *states
 	// limit says why the units are not followed to the end, or is "".
 	limit string
-	// old is its version in --old, or nil.
-	old *order
 }
 
 // taken returns the canonical paths of the files, kustomizations and charts that the units deploy.
@@ -79,7 +77,7 @@ func (f *finder) findEntries(ctx context.Context, whole *deployer.Workspace, can
 		if len(c.Variables) > 0 {
 			e.variables = manifests.Variables(labels.Merge(labels.Set(e.variables), c.Variables))
 		}
-		if !s.add(ctx, e) && len(e.points) > 0 && !f.Existing {
+		if !s.add(ctx, e) && len(e.points) > 0 {
 			f.Repository.Warn(fmt.Sprintf("the entry points of the cluster %s have no object of Flux or Argo CD that deploys anything", c.Name))
 		}
 	}
@@ -277,4 +275,11 @@ func (e *entry) setting(s *settings.Settings) settings.ManagedCluster {
 		c.Values = p.release.Values
 	}
 	return c
+}
+
+func (e *entry) settingsName() string {
+	if !e.isConfigured {
+		return ""
+	}
+	return e.name
 }

@@ -2,7 +2,6 @@ package gitops
 
 import (
 	"path/filepath"
-	"reflect"
 	"sync"
 
 	"k8s.io/apimachinery/pkg/labels"
@@ -21,17 +20,7 @@ type Environment struct {
 	Cache *sync.Map
 
 	state *state
-	// checks tell whether another state gives the same answers.
-	checks []func(*state) bool
-	// found are the directories of other repositories that the checkout has, too.
-	found []location
-}
-
-// ask answers a question, and records it.
-func ask[T any](e *Environment, question func(*state) T) T {
-	answer := question(e.state)
-	e.checks = append(e.checks, func(other *state) bool { return reflect.DeepEqual(question(other), answer) })
-	return answer
+	answers
 }
 
 // Get returns an object that the cluster has or gets, or nil. Something outside the repository may still create it. The
@@ -63,14 +52,16 @@ func (e *Environment) Variables() manifests.Variables {
 	return ask(e, func(s *state) manifests.Variables { return s.variables })
 }
 
-// Name returns the name of the cluster whose entry points lead to the unit.
+// Name returns the name of the cluster whose entry points lead to the unit, or "" if the settings do not list it.
 func (e *Environment) Name() string {
-	return ask(e, func(s *state) string { return s.name })
+	return ask(e, func(s *state) string { return s.settingsName() })
 }
 
 // Root returns the canonical root of the checkout.
 func (e *Environment) Root() string {
-	return ask(e, func(s *state) string { return s.root })
+	e.readsCheckout = true
+	e.checks = append(e.checks, func(other *state) bool { return other.root == e.root })
+	return e.root
 }
 
 // Checkout returns the files that a controller gets from the checked repository.

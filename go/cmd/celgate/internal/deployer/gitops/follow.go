@@ -54,8 +54,7 @@ func (u *unit) secrets() *secrets.Values { return secrets.Of(u.secretValues()) }
 // build is a result, with the answers that it rests on.
 type build struct {
 	*Result
-	checks []func(*state) bool
-	found  []location
+	answers
 }
 
 // holdsIn is false if the build or the state is nil.
@@ -212,9 +211,13 @@ func (w *follower) buildNext(ctx context.Context, outdated []*unit) {
 	first := slices.MinFunc(outdated, func(a, b *unit) int { return a.rank() - b.rank() }).rank()
 	due := filter(outdated, func(u *unit) bool { return u.rank() == first && w.cached(u) == nil })
 	run := func(ctx context.Context, u *unit) *unit {
-		environment := &Environment{Workspace: w.Workspace, Cache: &w.cache, state: w.states.byDestination[u.home]}
-		result := u.controller.Build(ctx, environment, u.Document())
-		u.build = &build{result, environment.checks, environment.found}
+		s := w.states.byDestination[u.home]
+		u.build = w.reuse(u, s)
+		if u.build == nil {
+			environment := &Environment{Workspace: w.Workspace, Cache: &w.cache, state: s, answers: answers{root: s.root}}
+			result := u.controller.Build(ctx, environment, u.Document())
+			u.build = &build{result, environment.answers}
+		}
 		return u
 	}
 	for u := range parallel.Map(ctx, slices.Values(due), parallel.Width(), run) {

@@ -45,8 +45,9 @@ type memo struct {
 	builds map[input][]*build
 	// texts keeps one copy of an object that several builds have.
 	texts map[string]string
-	// deployed are the entries for the goal deployer.Deploying.
+	// deployed and rollouts are for the goal deployer.Deploying.
 	deployed []*entry
+	rollouts []*rollout
 }
 
 func (m *memo) remember(key input, b *build) {
@@ -82,8 +83,8 @@ type finder struct {
 	*memo
 	base      *existing
 	checkouts map[string]*checkout
-	// oldCheckout is nil unless the workspace is a directory of --old.
-	oldCheckout *checkout
+	// next is empty unless the workspace has a base.
+	next successor
 	// checked has the canonical paths that the user has named.
 	checked []string
 	cache   sync.Map
@@ -94,7 +95,7 @@ type finder struct {
 // Find implements deployer.Deployer. It builds all units, as only that tells which files they deploy.
 func (d Deployer) Find(ctx context.Context, w *deployer.Workspace) (plans []deployment.Plan) {
 	if w.Existing {
-		return d.findOld(ctx, w)
+		return nil
 	}
 	candidates := d.candidates(w)
 	if len(candidates) == 0 && (len(w.Settings.Clusters) == 0 || !slices.ContainsFunc(w.Settings.Paths, files.IsDir)) {
@@ -126,6 +127,9 @@ func (d Deployer) newFinder(w *deployer.Workspace, base *existing) *finder {
 	}
 	f := &finder{Deployer: d, Workspace: w, memo: w.Memo[Name].(*memo), base: base, checkouts: map[string]*checkout{}}
 	f.forgetDownloaded(w.Settings.Downloads)
+	if w.IsBase() && w.Goal == deployer.Deploying {
+		f.readSuccessor()
+	}
 	for _, path := range w.Settings.Paths {
 		f.checked = append(f.checked, files.Canonical(path))
 	}
@@ -169,16 +173,12 @@ func (f *finder) claim(entries []*entry, unreached []point) {
 			f.Repository.Claim(file, repository.NotBuilt)
 		}
 	}
-	reason := repository.Undeployed
-	if f.Existing { // an old version is not meant to be checked
-		reason = repository.NotBuilt
-	}
 	for _, p := range unreached {
 		if p.isFile() {
-			f.Repository.ClaimIfManifest(f.Repository.At(p.path), reason)
+			f.Repository.ClaimIfManifest(f.Repository.At(p.path), repository.Undeployed)
 		} else {
 			set.Reserve(p.path)
-			f.Repository.Claim(set.At(p.path).File, reason)
+			f.Repository.Claim(set.At(p.path).File, repository.Undeployed)
 		}
 	}
 }

@@ -3,6 +3,7 @@ package gitops
 import (
 	"encoding/json"
 	"fmt"
+	"slices"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/labels"
@@ -33,6 +34,8 @@ type Object struct {
 	JSON   string
 	// IsImplied is true for a namespace that a tool creates only if nothing else does.
 	IsImplied bool
+	// IsHook is true if its unit creates it anew whenever any of its objects changes.
+	IsHook bool
 	// Defines has the kinds that a CRD serves.
 	Defines []schema.GroupVersionKind
 }
@@ -73,5 +76,5 @@ func (o *Object) Document() *manifests.Document {
 
 // AffectsOthers reports whether other units may depend on the objects of a kind.
 func AffectsOthers(kind schema.GroupKind) bool {
-	return !apiserver.IsBuiltIn(kind.Group) || kind.Kind == "ConfigMap" || kind.Kind == "Secret" || cluster.Declares(kind.Kind)
+	return !apiserver.IsBuiltIn(kind.Group) || slices.Contains([]string{"ConfigMap", "Secret", "Service"}, kind.Kind) || cluster.Declares(kind.Kind)
 }

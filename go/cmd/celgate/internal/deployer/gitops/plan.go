@@ -33,7 +33,7 @@ func (f *finder) plans(entries []*entry) (plans []deployment.Plan) {
 			e.units[0].build = &build{Result: Failed("the cluster %s cannot be followed: %s", e.name, e.limit)}
 		}
 		o := newOrder(e)
-		selected := f.selectUnits(o)
+		selected := f.withPredecessors(o, f.selectUnits(o))
 		total += len(selected)
 		for _, u := range e.units {
 			f.Followed.Add(u.link())
@@ -49,6 +49,9 @@ func (f *finder) plans(entries []*entry) (plans []deployment.Plan) {
 				rollouts = append(rollouts, &rollout{order: o, destination: destination, selected: units, inputs: inputs})
 			}
 		}
+	}
+	if f.Goal == deployer.Deploying {
+		f.rollouts = rollouts
 	}
 	for _, r := range rollouts {
 		f.announce(r)
@@ -79,6 +82,8 @@ func (f *finder) deploymentOf(r *rollout) *deployment.Deployment {
 	switch f.Goal {
 	case deployer.Deploying:
 		d.Spec = r
+		d.Keys = f.keys(r.entry, r.destination)
+		d.Emptied = f.emptied(r)
 		for _, u := range r.selected {
 			d.Entries = append(d.Entries, r.failuresOf(u)...)
 		}

@@ -17,7 +17,7 @@ type stage struct {
 }
 
 // stages groups the selected units. The last has the releases on which nothing depends.
-func (r *rollout) stages() (stages []stage) {
+func (r *rollout) stages(target deployer.Target) (stages []stage) {
 	number := map[*unit]int{}
 	for _, u := range r.sorted {
 		for _, earlier := range r.predecessors[u] {
@@ -29,7 +29,9 @@ func (r *rollout) stages() (stages []stage) {
 		}
 	}
 	var last stage
-	for _, u := range filter(r.selected, func(u *unit) bool { return u.Deploy != nil }) {
+	for _, u := range filter(r.selected, func(u *unit) bool {
+		return u.Deploy != nil && slices.ContainsFunc(r.partIDs(u, target), target.Pass.Needs)
+	}) {
 		for len(stages) <= number[u] {
 			stages = append(stages, stage{})
 		}

@@ -2,7 +2,6 @@
 package helm
 
 import (
-	"cmp"
 	"context"
 	"fmt"
 	"path/filepath"
@@ -30,18 +29,8 @@ func (Deployer) Name() string { return Name }
 func (Deployer) Find(_ context.Context, w *deployer.Workspace) (plans []deployment.Plan) {
 	releases := Releases(w)
 	warnAboutUnlisted(w)
-	var old []oldChart
-	var oldRemote []settings.Chart
-	if w.Goal == deployer.Deploying && len(releases) > 0 {
-		old = findOldCharts(w)
-		oldRemote = OldRemoteReleases(w.Settings)
-	}
 	for _, configured := range releases {
-		r := release{Chart: configured, workspace: w, old: cmp.Or(oldVersionOf(w, configured, old), oldRemoteVersionOf(configured, oldRemote))}
-		if r.old != nil && r.old.Path != "" {
-			w.Upgraded[files.Canonical(r.old.Path)] = true
-		}
-		plans = append(plans, r.plan)
+		plans = append(plans, Plan(w, configured))
 	}
 	return plans
 }
@@ -72,7 +61,7 @@ func warnAboutUnlisted(w *deployer.Workspace) {
 
 func findReleases(w *deployer.Workspace) (releases []settings.Chart) {
 	charts := claimCharts(w.Repository, w.Settings.Charts)
-	if !w.Existing || len(w.Upgraded) > 0 {
+	if !w.Existing {
 		claimAccessories(w.Settings.Files, w.Repository, charts)
 	}
 	for _, file := range withoutLibraries(w, charts) {
@@ -120,18 +109,12 @@ func (Deployer) Deploy(ctx context.Context, d *deployment.Deployment, target *de
 	if !ok {
 		return sendRendered(ctx, d, target)
 	}
-	current := newInstallation(ctx, r, target)
-	if r.old != nil {
-		if r.old.Path != "" {
-			target.Cluster.Unshare(r.old.Path)
-		}
-		old := newInstallation(ctx, r.oldRelease(), target)
-		old.isOld = true
-		old.ownPolicies = current.ownPolicies
-		if err := old.run(); err != nil {
-			return err
-		}
-		current.knowsPast = !old.start.IsUpgrade
+	if err := target.Inherit(wholeRelease); err != nil {
+		return err
 	}
-	return current.run()
+	return target.DeployPart(wholeRelease, func(target *deployer.Target) error { return newInstallation(ctx, r, target).run() })
+}
+
+func filter[T any](all []T, keep func(T) bool) []T {
+	return slices.DeleteFunc(slices.Clone(all), func(element T) bool { return !keep(element) })
 }

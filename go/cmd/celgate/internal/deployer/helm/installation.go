@@ -31,8 +31,8 @@ type installation struct {
 	ctx     context.Context
 	target  *deployer.Target
 	request cluster.Request
-	// isOld is true for the release of --old. knowsPast is true if the release began with that one.
-	isOld, knowsPast bool
+	// knowsPast is true if the release began with that of the base.
+	knowsPast bool
 
 	start   helmclient.Start
 	reader  *cluster.Reader
@@ -78,7 +78,7 @@ func (in *installation) run() error {
 	in.prepare(arguments.StorageNamespace())
 	arguments.FieldManager = in.request.FieldManager
 	arguments.ForceConflicts = in.request.ForceConflicts
-	arguments.IsOld = in.isOld
+	arguments.IsOld = in.target.Pass != nil && in.target.Pass.Records
 	failure := in.runHelm(&arguments)
 	for _, cleanup := range in.cleanups {
 		defer cleanup()
@@ -100,9 +100,6 @@ func (in *installation) runHelm(arguments *helmclient.Release) error {
 
 func (in *installation) prepare(storageNamespace string) {
 	in.request = in.target.Request
-	if in.isOld { // an administrator has installed it
-		in.request = cluster.Request{}
-	}
 	in.request.Operation = ""
 	in.request.ServerSide = !in.ClientSide
 	in.request.FieldManager = cmp.Or(in.target.Request.FieldManager, Name)
@@ -128,6 +125,7 @@ func (in *installation) object(subject int) *object {
 // Begin implements helmclient.Cluster.
 func (in *installation) Begin(start helmclient.Start) error {
 	in.start = start
+	in.knowsPast = in.target.Pass.IsUpdate() && in.target.Cluster.Live() == nil
 	if len(start.Missing) > 0 {
 		in.cleanups = append(in.cleanups, in.target.AllowForUnknown())
 	}
@@ -184,9 +182,7 @@ func (in *installation) lacksOwnDefinition(kind schema.GroupVersionKind) bool {
 
 // Warn implements helmclient.Cluster.
 func (in *installation) Warn(warning string) error {
-	if !in.isOld {
-		in.target.Cluster.Warnf("%s: %s", in.title(), in.reader.Secrets.Hide(warning))
-	}
+	in.target.Cluster.Warnf("%s: %s", in.title(), in.reader.Secrets.Hide(warning))
 	return nil
 }
 
@@ -199,6 +195,9 @@ func (in *installation) Serve(r helmclient.Request) (response kubeclient.RawResp
 	}
 	started := time.Now()
 	defer func() { in.serving += time.Since(started) }()
+	if r.Subject != helmclient.Record && r.Method == http.MethodGet {
+		in.target.NoteRequest(r.URI)
+	}
 	switch {
 	case r.Subject == helmclient.Lookup:
 		in.borrowForLookup(r.URI)
@@ -224,7 +223,7 @@ func (in *installation) forward(r helmclient.Request) (response kubeclient.RawRe
 		request.Operation = settings.Create
 	}
 	isNamespace := o.template == "" && o != in.record
-	forwarded := cluster.Forwarded{RawRequest: r.RawRequest, IsOld: in.isOld, IsShared: isNamespace && !in.hasBareNamespace(), Mark: in.addOwnership}
+	forwarded := cluster.Forwarded{RawRequest: r.RawRequest, IsShared: isNamespace && !in.hasBareNamespace(), Mark: in.addOwnership}
 	o.last, response, err = in.target.Cluster.Forward(in.ctx, o.Document, forwarded, request)
 	o.code = response.Code
 	return response, err
@@ -238,7 +237,7 @@ func (in *installation) storesAtOnce(d *manifests.Document, method string) bool 
 	}
 	key := d.Object.GetKind() + " " + d.Object.GetName()
 	if _, isKnown := in.ownPolicies[key]; !isKnown {
-		in.ownPolicies[key] = !in.target.Cluster.Has(d.Object)
+		in.ownPolicies[key] = !in.target.Cluster.Has(d.Object) || in.target.Cluster.IsInherited(d.Object)
 	}
-	return in.ownPolicies[key] && (in.isOld || isHook(d) || method == http.MethodDelete)
+	return in.ownPolicies[key] && (isHook(d) || method == http.MethodDelete)
 }

@@ -43,9 +43,7 @@ func (m *Managed) Deploy(ctx context.Context, w *deployer.Workspace, target *dep
 		target.Cluster.Return(kind)
 	}
 	chart := settings.Chart{Path: m.Dir, Place: m.Place, Release: m.Arguments.Name, Namespace: m.Arguments.Namespace, ClientSide: m.Arguments.ClientSide}
-	in := newInstallation(ctx, &release{Chart: chart, workspace: w, managed: m}, target)
-	in.isOld = target.IsOld
-	return in.run()
+	return newInstallation(ctx, &release{Chart: chart, workspace: w, managed: m}, target).run()
 }
 
 // PlaceOf returns the file of a template if the repository has it, and otherwise the place of the controller's object.

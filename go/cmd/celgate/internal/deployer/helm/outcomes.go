@@ -33,7 +33,7 @@ func (in *installation) Done(outcome helmclient.Outcome) error {
 	}
 	v.Entry = o.Entry
 	switch {
-	case outcome.IsRemoval, outcome.IsConflict, in.isOld:
+	case outcome.IsRemoval, outcome.IsConflict:
 	case cluster.IsPolicyOrBinding(o.Document.Object):
 		in.policies = append(in.policies, o.Entry)
 	case !v.TookEffect():
@@ -158,9 +158,6 @@ func (in *installation) finish(failure error) error {
 		phase.Name = helmclient.PhaseUpgrade
 	}
 	if whole := in.failure(in.start.Missing, message); whole != nil {
-		if in.isOld && whole.Needs != "" {
-			whole.Needs = "`celgate pull` with the same --old"
-		}
 		return in.reportEntry(deployment.Entry{Failure: whole}, "", phase)
 	}
 	return nil
@@ -219,13 +216,6 @@ func (in *installation) report(r result) (err error) {
 	c := in.target.Cluster
 	v := r.Verdict
 	v.Secrets.AddAll(&in.reader.Secrets)
-	if in.isOld && (v.Entry.Failure == nil || v.Cause == cause.Unreadable) {
-		if v.Decision == cluster.Denied || v.Cause != "" && v.Cause != cause.NoCRD && v.Decision != cluster.Skipped {
-			reason, _, _ := strings.Cut(v.Secrets.Hide(v.Message), "\n")
-			c.Warnf("%s: %s of the old release cannot be installed, so it is taken not to exist: %s", v.Place, v.Object(), reason)
-		}
-		return nil
-	}
 	if c.Skips(v.Entry) && r.phase.Name != helmclient.PhaseRecord {
 		v, err = c.SendEntry(in.ctx, v.Entry, in.request)
 	} else {
@@ -244,6 +234,7 @@ func (in *installation) describe(v *cluster.Verdict, r result) {
 	v.Release = in.Release
 	v.Phase = r.phase.Name
 	v.Template = r.template
+	v.IsDormant = r.phase.IsDormant
 	v.AwaitsPod = r.phase.IsHook && v.Kind == "Job"
 	v.Assumptions = append(v.Assumptions, in.reader.Assumptions...)
 	in.reader.Assumptions = nil
@@ -253,7 +244,7 @@ func (in *installation) describe(v *cluster.Verdict, r result) {
 			Advice: "To check an upgrade, pass the old chart with --old, or the release's Secret with --with",
 		})
 	}
-	if len(in.workspace.Settings.Old) > 0 && in.old == nil && !in.isOld && !in.start.IsUpgrade {
+	if len(in.workspace.Settings.Old) > 0 && in.target.Pass == nil && !in.start.IsUpgrade {
 		v.Assumptions = append(v.Assumptions, apiserver.Assumption{
 			Fact: "these charts are installed for the first time", Subject: in.title(), Advice: "--old has no matching release",
 		})

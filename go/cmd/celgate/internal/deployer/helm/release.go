@@ -22,19 +22,22 @@ import (
 type release struct {
 	settings.Chart
 	workspace *deployer.Workspace
-	// old is the version that --old has, or nil.
-	old *settings.Chart
 	// managed is nil unless a controller installs the release.
 	managed *Managed
 }
 
+// defaultName is that of `helm template`.
+const defaultName = "release-name"
+
 // plan is a deployment.Plan. A release that is deployed has no entries, as Helm renders it against the cluster.
 func (r release) plan(ctx context.Context, server deployment.Server) []*deployment.Deployment {
-	r.Release = cmp.Or(r.Release, "release-name")
+	r.Release = cmp.Or(r.Release, defaultName)
 	r.Namespace = cmp.Or(r.Namespace, server.Namespace)
 	r.ClientSide = r.ClientSide || r.workspace.Settings.HelmClientSide
 	d := &deployment.Deployment{Name: r.title(), ID: r.id(), Deployer: Name}
-	d.IsUpgraded = r.workspace.Existing && r.workspace.Upgraded[files.Canonical(r.Path)]
+	if r.workspace.Base != nil {
+		d.Keys = r.keys()
+	}
 	if r.workspace.Goal == deployer.Deploying {
 		d.Spec = &r
 	} else {

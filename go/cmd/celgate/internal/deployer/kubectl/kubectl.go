@@ -5,6 +5,7 @@ import (
 	"context"
 	"path/filepath"
 
+	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/deployer"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/deployment"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/manifests"
@@ -27,7 +28,7 @@ func (Deployer) Find(_ context.Context, w *deployer.Workspace) (plans []deployme
 	for _, overlay := range set.TakeOverlays() {
 		plans = append(plans, func(ctx context.Context, _ deployment.Server) []*deployment.Deployment {
 			entries := set.Build(ctx, overlay.Path, false).Entries(w.Settings.Variables)
-			return []*deployment.Deployment{{Name: filepath.Dir(overlay.File.Name), Deployer: Name, Entries: entries}}
+			return []*deployment.Deployment{{Name: filepath.Dir(overlay.File.Name), Keys: []string{w.Locate(overlay.Path)}, Deployer: Name, Entries: entries}}
 		})
 	}
 	if !w.Existing {
@@ -49,13 +50,28 @@ func (Deployer) Deploy(ctx context.Context, d *deployment.Deployment, target *de
 	request.InFileOrder = true
 	// Plain files may be alternatives, such as examples or one file for each environment, so none updates another.
 	request.Store = target.Deploys() && !d.IsShared()
+	if err := inherit(d, target); err != nil {
+		return err
+	}
 	if err := target.Cluster.Declare(ctx, d, request); err != nil {
 		return err
 	}
 	for entry := range d.All {
-		if err := target.Send(ctx, entry, deployer.ForHook(entry, request)); err != nil {
+		if err := send(ctx, entry, target, deployer.ForHook(entry, request)); err != nil {
 			return err
 		}
 	}
 	return nil
+}
+
+func send(ctx context.Context, entry deployment.Entry, target *deployer.Target, request cluster.Request) error {
+	id := partOf(entry, target)
+	if !target.Pass.Sends(id) {
+		target.Cluster.MarkSent(entry.Document)
+		return nil
+	}
+	if target.Pass != nil && entry.Document != nil {
+		defer target.Cluster.InheritObject(target.Pass.Old[deployer.Position{Part: id, Place: entry.Document.Place}])()
+	}
+	return target.DeployPart(id, func(target *deployer.Target) error { return target.Send(ctx, entry, request) })
 }

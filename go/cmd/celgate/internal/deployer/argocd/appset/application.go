@@ -10,10 +10,9 @@ import (
 	"k8s.io/apimachinery/pkg/util/strategicpatch"
 	"sigs.k8s.io/yaml"
 
+	"github.com/celgate/celgate/go/cmd/celgate/internal/deployer/argocd"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/deployer/argocd/api"
 )
-
-const resourcesFinalizer = "resources-finalizer.argocd.argoproj.io"
 
 // application mirrors RenderTemplateParams and renderTemplatePatch.
 func (g *generation) application(t *applicationTemplate, row parameters) (*api.Application, error) {
@@ -27,7 +26,7 @@ func (g *generation) application(t *applicationTemplate, row parameters) (*api.A
 	app.Annotations = rendered.Metadata.Annotations
 	app.Finalizers = rendered.Metadata.Finalizers
 	if len(row) > 0 && len(app.Finalizers) == 0 && !g.spec.SyncPolicy.PreserveResourcesOnDeletion {
-		app.Finalizers = []string{resourcesFinalizer}
+		app.Finalizers = []string{argocd.ResourcesFinalizer}
 	}
 	if g.spec.TemplatePatch == nil {
 		return app, nil

@@ -83,6 +83,7 @@ func build(ctx context.Context, env *gitops.Environment, set *manifests.Document
 		document.Rendered = true
 		result.Objects = append(result.Objects, gitops.NewObject(&document))
 	}
+	result.Remover = newRemover(set.Object, r.Installation)
 	result.Deploy = func(ctx context.Context, target *deployer.Target) error {
 		for _, i := range generated.EmptyGenerators {
 			target.Cluster.Warnf("%s: spec.generators[%d] generates no Application. Check its paths and selectors", gitops.KeyOf(set.Object), i)
@@ -124,5 +125,5 @@ func create(ctx context.Context, target *deployer.Target, apps []gitops.Object, 
 
 // isAboutOwnFinalizer recognizes the server's warning about a name that Argo CD has chosen, and not the user.
 func isAboutOwnFinalizer(warning string) bool {
-	return strings.HasPrefix(warning, `metadata.finalizers: "`+resourcesFinalizer+`"`)
+	return strings.HasPrefix(warning, `metadata.finalizers: "`+argocd.ResourcesFinalizer+`"`)
 }

@@ -17,27 +17,34 @@ import (
 	"github.com/celgate/celgate/go/cmd/celgate/internal/settings"
 )
 
-// installation has the settings of Argo CD that affect generators.
+// installation has the settings of Argo CD that affect ApplicationSets.
 type installation struct {
 	Namespace string
 	// IsKnown is true if the cluster has argocd-cmd-params-cm.
 	IsKnown                        bool
 	NewGlobbing, HiddenDirectories bool
+	// Policy is the default of applicationsSync, or "".
+	Policy          string
+	AllowsOwnPolicy bool
 }
 
 func findInstallation(env *gitops.Environment, namespace string) installation {
-	in := installation{Namespace: argocd.Namespace(env, namespace)}
+	in := installation{Namespace: argocd.Namespace(env, namespace), AllowsOwnPolicy: true}
 	found := env.Get(gitops.Key{GroupKind: schema.GroupKind{Kind: "ConfigMap"}, Namespace: in.Namespace, Name: "argocd-cmd-params-cm"})
 	if found == nil {
 		return in
 	}
-	isEnabled := func(key string) bool {
+	get := func(key string) string {
 		value, _, _ := unstructured.NestedString(found.Object.Object, "data", key)
-		return strings.EqualFold(value, "true")
+		return value
 	}
+	isEnabled := func(key string) bool { return strings.EqualFold(get(key), "true") }
 	in.IsKnown = true
 	in.NewGlobbing = isEnabled("applicationsetcontroller.enable.new.git.file.globbing")
 	in.HiddenDirectories = isEnabled("reposerver.include.hidden.directories")
+	in.Policy = get("applicationsetcontroller.policy")
+	override := strings.ToLower(get("applicationsetcontroller.enable.policy.override"))
+	in.AllowsOwnPolicy = override == "true" || override != "false" && in.Policy == ""
 	return in
 }
 

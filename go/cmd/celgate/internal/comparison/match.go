@@ -1,0 +1,215 @@
+package comparison
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"slices"
+
+	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apimachinery/pkg/util/sets"
+
+	"github.com/celgate/celgate/go/cmd/celgate/internal/cause"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/deployer"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/deployer/gitops"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/deployer/kubectl"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/deployment"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/files"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/helmclient"
+)
+
+// identity identifies an object in a cluster. All failures have the zero value.
+type identity struct {
+	kind            schema.GroupKind
+	namespace, name string
+}
+
+func identityOf(v *cluster.Verdict) identity {
+	if v.Entry.Document == nil {
+		return identity{}
+	}
+	object := v.Entry.Document.Object
+	id := identity{v.GroupVersionKind().GroupKind(), v.Namespace, cmp.Or(object.GetName(), object.GetGenerateName())} // v.Name may be hidden
+	if v.Phase == helmclient.PhaseRecord {
+		id.name = "" // it has the revision
+	}
+	return id
+}
+
+// partIdentity identifies an object within a part.
+type partIdentity struct {
+	part string
+	identity
+}
+
+func partIdentityOf(v *cluster.Verdict) partIdentity { return partIdentity{v.Part, identityOf(v)} }
+
+// matches relates the verdicts of the pass fresh to those of the pass base.
+type matches struct {
+	predecessors  map[*cluster.Verdict]*cluster.Verdict
+	oldByIdentity map[identity][]*cluster.Verdict
+	// moved are the predecessors from other parts or deployments. gone are the objects that have no successor.
+	moved, gone []*cluster.Verdict
+}
+
+// origin tells apart several versions of one object in a deployment.
+func (c *Comparison) origin(v *cluster.Verdict) string {
+	return fmt.Sprint(v.Chain, c.locate(v.File), isHook(v))
+}
+
+// counterparts returns for verdicts those of another pass that have the same key, preferring the same origin. Each is used once.
+func counterparts[Key comparable](c *Comparison, own, others []*cluster.Verdict, keyOf func(*cluster.Verdict) Key) map[*cluster.Verdict]*cluster.Verdict {
+	found := map[*cluster.Verdict]*cluster.Verdict{}
+	free := groupBy(others, keyOf)
+	for _, fits := range []func(a, b *cluster.Verdict) bool{
+		func(a, b *cluster.Verdict) bool {
+			return a.Digest == b.Digest && c.locate(a.File) == c.locate(b.File) && c.origin(a) == c.origin(b)
+		},
+		func(a, b *cluster.Verdict) bool { return c.origin(a) == c.origin(b) },
+		func(a, b *cluster.Verdict) bool { return a.Digest == b.Digest },
+		func(_, _ *cluster.Verdict) bool { return true },
+	} {
+		for _, v := range filter(own, func(v *cluster.Verdict) bool { return found[v] == nil }) {
+			key := keyOf(v)
+			if at := slices.IndexFunc(free[key], func(other *cluster.Verdict) bool { return fits(v, other) }); at >= 0 {
+				found[v] = free[key][at]
+				free[key] = slices.Delete(free[key], at, at+1)
+			}
+		}
+	}
+	return found
+}
+
+// match sets the matches of a pair.
+func (c *Comparison) match(p *pair) {
+	// An applied object may move anywhere. One that leaves a release is Helm's to delete.
+	applied := filter(p.base, func(v *cluster.Verdict) bool { return v.Entry.Document != nil && !p.isRelease(v.Part) })
+	inCluster := groupBy(applied, identityOf)
+	p.matches = matches{predecessors: counterparts(c, p.fresh, p.base, partIdentityOf), oldByIdentity: groupBy(p.base, identityOf)}
+	c.matchUnknownScopes(p)
+	taken := sets.New(slices.Collect(maps.Values(p.predecessors))...)
+	isPlain := p.deployment().IsShared()
+	for _, v := range filter(p.fresh, func(v *cluster.Verdict) bool { return p.predecessors[v] == nil }) {
+		candidates := inCluster[identityOf(v)]
+		if len(candidates) == 0 || isPlain {
+			candidates = c.adopt(p, v)
+		}
+		if len(candidates) > 0 {
+			p.predecessors[v] = candidates[len(candidates)-1]
+			p.moved = append(p.moved, p.predecessors[v])
+		}
+	}
+
+	present := groupBy(p.fresh, identityOf)
+	listed := sets.New[partIdentity]()
+	broken := c.ownFailures(p.fresh, p.base)
+	for _, old := range p.base {
+		hasSuccessor := taken.Has(old) || !isPlain && !p.isRelease(old.Part) && present[identityOf(old)] != nil
+		if !hasSuccessor && !listed.Has(partIdentityOf(old)) && c.isLeftBehind(p, old) && c.hiddenBy(p, old, broken) == nil {
+			listed.Insert(partIdentityOf(old))
+			p.gone = append(p.gone, old)
+		}
+	}
+}
+
+// matchUnknownScopes matches the objects that one version does not send, as it lacks the CRD or refuses them. Their
+// namespaces are then as written, and neither defaulted nor removed.
+func (c *Comparison) matchUnknownScopes(p *pair) {
+	taken := sets.New(slices.Collect(maps.Values(p.predecessors))...)
+	withoutNamespace := func(v *cluster.Verdict) partIdentity {
+		id := partIdentityOf(v)
+		id.namespace = ""
+		return id
+	}
+	own := filter(p.fresh, func(v *cluster.Verdict) bool { return p.predecessors[v] == nil })
+	for v, old := range counterparts(c, own, filter(p.base, func(v *cluster.Verdict) bool { return !taken.Has(v) }), withoutNamespace) {
+		if v.Namespace == "" || old.Namespace == "" {
+			p.predecessors[v] = old
+		}
+	}
+}
+
+// isLeftBehind reports whether an object of the base is in the cluster, and is the user's concern.
+func (c *Comparison) isLeftBehind(p *pair, old *cluster.Verdict) bool {
+	switch {
+	case old.Entry.Document == nil, old.Entry.Excluded, isHook(old), old.Phase == helmclient.PhaseRecord:
+		return false
+	case old.Cause == cause.UnknownKind, old.Decision == cluster.Denied && !p.journals[old.Part].Has(old):
+		return false
+	}
+	return !c.New.Workspace.Settings.Exclude.Match(c.locate(old.File))
+}
+
+// isHook reports whether a tool creates an object anew whenever it deploys, instead of keeping it up to date.
+func isHook(v *cluster.Verdict) bool {
+	return v.Entry.Document != nil && v.Phase != "" && v.Phase != helmclient.PhaseCRDs && deployer.IsHook(v.Entry.Document)
+}
+
+// collectOrphans follows the passes base and fresh over the changed deployments of kubectl.
+func (c *Comparison) collectOrphans() {
+	var all []*cluster.Verdict
+	for _, p := range c.pairs {
+		if p.deployment().Deployer == kubectl.Name {
+			c.match(p)
+			all = append(all, p.gone...)
+		}
+		if p.deployment().Deployer != gitops.Name {
+			c.mended = append(c.mended, c.ownFailures(p.base, p.fresh)...)
+			c.broken = append(c.broken, c.ownFailures(p.fresh, p.base)...)
+		}
+	}
+	c.orphans = groupBy(all, identityOf)
+}
+
+// adopt returns the orphans that an object replaces. Of several, those from the same file count.
+func (c *Comparison) adopt(p *pair, v *cluster.Verdict) []*cluster.Verdict {
+	candidates := c.orphans[identityOf(v)]
+	if len(candidates) == 0 {
+		return nil
+	}
+	c.adopted.Store(identityOf(v), true)
+	for _, fits := range []func(*cluster.Verdict) bool{
+		func(old *cluster.Verdict) bool { return old.Digest == v.Digest },
+		func(old *cluster.Verdict) bool { return c.locate(old.File) == c.locate(v.File) },
+	} {
+		if found := filter(candidates, fits); len(found) > 0 {
+			candidates = found
+		}
+	}
+	if old := candidates[len(candidates)-1]; old.Digest != v.Digest {
+		from := c.base.Rename(cmp.Or(old.BuiltFrom, "plain files"))
+		p.warnings = append(p.warnings, fmt.Sprintf("objects that move from %s to %s are taken to stay in one cluster", from, cmp.Or(p.current.Name, "plain files")))
+	}
+	return candidates
+}
+
+// ownFailures returns the failures of a pass that another lacks.
+func (c *Comparison) ownFailures(own, others []*cluster.Verdict) []*cluster.Verdict {
+	isFailure := func(v *cluster.Verdict) bool { return v.Entry.Failure != nil }
+	describe := func(v *cluster.Verdict) string { return fmt.Sprint(c.origin(v), c.findingsOf(v)) }
+	shared := groupBy(filter(others, isFailure), describe)
+	return filter(own, func(v *cluster.Verdict) bool { return isFailure(v) && shared[describe(v)] == nil })
+}
+
+// hiddenBy returns a failure of the other version because of which that may lack an object, or nil.
+func (c *Comparison) hiddenBy(p *pair, v *cluster.Verdict, failures []*cluster.Verdict) *cluster.Verdict {
+	if len(v.Chain) > 0 { // an entry point that cannot be read hides its units
+		for _, failure := range slices.Concat(c.mended, c.broken) {
+			lacksCluster := p.old.Deployment == nil || p.current.Deployment == nil
+			if lacksCluster || c.locate(failure.File) == c.locate(v.Chain[0].File) {
+				return failure
+			}
+		}
+	}
+	for _, failure := range failures {
+		isItsUnit := func(u deployment.Unit) bool { return u.String() == failure.Chain[len(failure.Chain)-1].String() }
+		switch {
+		case len(failure.Chain) > 0 && !slices.ContainsFunc(v.Chain, isItsUnit):
+		case p.deployment().IsShared() && c.locate(failure.File) != c.locate(v.File) && files.Exists(c.locate(failure.File)):
+		default:
+			return failure
+		}
+	}
+	return nil
+}

@@ -1,0 +1,211 @@
+package comparison
+
+import (
+	"context"
+	"fmt"
+	"maps"
+	"sync"
+
+	"k8s.io/apimachinery/pkg/util/sets"
+
+	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/deployer"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/deployer/helm"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/deployment"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/helmclient"
+)
+
+// verdicts has the results of the passes over a pair.
+type verdicts struct {
+	base, fresh, update, repeat []*cluster.Verdict
+	// journals has the state that the pass base leaves, by part.
+	journals map[string]*cluster.Journal
+	// differing has the parts whose manifests differ between base and fresh. updated has those of the pass update.
+	differing, updated sets.Set[string]
+	matches
+	// results are to be reported.
+	results []*cluster.Verdict
+}
+
+// try runs the passes base and fresh, unless they have sent all that is selected.
+func (c *Comparison) try(ctx context.Context, p *pair) error {
+	for wanted := c.selection(p); !p.selected.IsSuperset(wanted); {
+		p.selected = wanted.Union(p.selected).Insert(deployment.Unsent)
+		p.journals = map[string]*cluster.Journal{}
+		for id := range p.selected {
+			p.journals[id] = &cluster.Journal{}
+		}
+		base := &deployer.Pass{Selected: p.selected, Records: true, Journals: p.journals}
+		fresh := &deployer.Pass{Selected: p.selected}
+
+		var old *deployer.Outcome
+		var running sync.WaitGroup
+		running.Go(func() {
+			old = c.run(ctx, c.Old, base, func(t *deployer.Target) error { return c.deploy(ctx, p.old, t) })
+		})
+		if c.isSequential() {
+			running.Wait()
+		}
+		current := c.run(ctx, c.New, fresh, func(t *deployer.Target) error { return c.deploy(ctx, p.current, t) })
+		running.Wait()
+		if old.Err != nil && current.Err == nil {
+			return fmt.Errorf("deploying %s: %w", c.base.Name, old.Err)
+		}
+		if current.Err != nil {
+			return current.Err
+		}
+		p.base = old.Verdicts
+		p.fresh = current.Verdicts
+		p.policies = current.Policies
+		p.warnings = append(p.warnings, current.Warnings...)
+		wanted.Insert(p.requestedBy(base)...).Insert(p.requestedBy(fresh)...)
+	}
+	return nil
+}
+
+// run calls do with a copy of a side's cluster.
+func (c *Comparison) run(ctx context.Context, side *Side, pass *deployer.Pass, do func(*deployer.Target) error) *deployer.Outcome {
+	return side.Target.OnCopy(ctx, side.pool, func(target *deployer.Target) error {
+		target.Pass = pass
+		target.MayCopy = !c.isSequential()
+		return do(target)
+	})
+}
+
+func (c *Comparison) deploy(ctx context.Context, v version, target *deployer.Target) error {
+	if len(v.parts) == 0 || len(target.Pass.Selected) == 0 {
+		return nil
+	}
+	return c.DeployerOf(v.Deployment).Deploy(ctx, v.Deployment, target)
+}
+
+// update runs the passes update and repeat.
+func (c *Comparison) update(ctx context.Context, p *pair) error {
+	p.differing = differingParts(p.base, p.fresh)
+	p.updated = sets.New(filter(sets.List(p.selected), func(id string) bool { return c.needsUpdate(p, id) })...)
+	if len(p.updated) == 0 {
+		return nil
+	}
+	pass := &deployer.Pass{Selected: p.updated, Journals: p.journals, Gone: p.gone, Old: p.oldPlainObjects(p.predecessors)}
+	outcome := c.run(ctx, c.New, pass, func(target *deployer.Target) error { return c.deployAndRemove(ctx, p, target) })
+	p.update = outcome.Verdicts
+	p.warnings = append(p.warnings, outcome.Warnings...)
+	repeated := filter(sets.List(p.updated), func(id string) bool {
+		old := p.old.parts[id]
+		return old != nil && p.current.parts[id] != nil && (old.IsRelease || len(old.Objects) > 0 && id != deployment.Unsent && !p.differing.Has(id))
+	})
+	if outcome.Err != nil || c.NeedsServer || len(repeated) == 0 {
+		return outcome.Err
+	}
+
+	themselves := map[*cluster.Verdict]*cluster.Verdict{}
+	for _, v := range p.base {
+		themselves[v] = v
+	}
+	pass = &deployer.Pass{Selected: sets.New(repeated...), Journals: p.journals, Old: p.oldPlainObjects(themselves)}
+	outcome = c.run(ctx, c.Old, pass, func(target *deployer.Target) error { return c.deploy(ctx, p.old, target) })
+	p.repeat = outcome.Verdicts
+	return outcome.Err
+}
+
+// needsUpdate reports whether the pass update can tell more about a selected part than the pass fresh.
+func (c *Comparison) needsUpdate(p *pair, id string) bool {
+	switch part := p.current.parts[id]; {
+	case c.NeedsServer:
+		return true
+	case p.old.Deployment == nil && len(p.moved) == 0:
+		return false
+	case part != nil && part.RunsWith != "":
+		return p.changed.Has(part.RunsWith)
+	case p.changed.Has(id) || p.differing.Has(id):
+		return true
+	case part == nil:
+		return false
+	case part.IsRelease:
+		return c.upgradesAlways(p)
+	}
+	// Server-side apply sends unchanged objects, too, and a policy may then mutate or deny them.
+	return (c.HasNewContext || p.hasNewContext) && len(p.policies.Policies) > 0
+}
+
+// upgradesAlways is true for the charts of --old, with which users also try an upgrade to the same version.
+func (c *Comparison) upgradesAlways(p *pair) bool {
+	return c.base.IsDirectory && p.deployment().Deployer == helm.Name
+}
+
+func (c *Comparison) deployAndRemove(ctx context.Context, p *pair, target *deployer.Target) error {
+	sent := sets.New[partIdentity]()
+	failed := sets.New[string]()
+	keep := target.Report
+	target.Report = func(v *cluster.Verdict) error {
+		sent.Insert(partIdentityOf(v))
+		if v.Entry.Failure != nil && !v.Entry.Failure.IsUnchecked {
+			failed.Insert(v.Part)
+		}
+		if !c.NeedsServer {
+			return keep(v)
+		}
+		c.addOldSecrets(p, v)
+		if v.Effect != nil && v.Effect.Type == cluster.Orphaned {
+			return nil // there is no request to explain
+		}
+		return c.Report(p.deployment(), v, target.Cluster.Server())
+	}
+	for _, old := range p.moved {
+		target.Cluster.InheritObject(old)
+	}
+	if err := c.deploy(ctx, p.current, target); err != nil {
+		return err
+	}
+	gone := filter(p.gone, func(old *cluster.Verdict) bool {
+		return !p.isRelease(old.Part) || !sent.Has(partIdentityOf(old)) && !failed.Has(old.Part)
+	})
+	if len(gone) == 0 {
+		return nil
+	}
+	return c.DeployerOf(p.old.Deployment).Remove(ctx, p.old.Deployment, p.current.Deployment, gone, target)
+}
+
+// oldPlainObjects returns the value for Pass.Old.
+func (p *pair) oldPlainObjects(predecessors map[*cluster.Verdict]*cluster.Verdict) map[deployer.Position]*cluster.Verdict {
+	if !p.deployment().IsShared() {
+		return nil
+	}
+	byPosition := map[deployer.Position]*cluster.Verdict{}
+	for v, old := range predecessors {
+		byPosition[deployer.Position{Part: v.Part, Place: v.Place}] = old
+	}
+	return byPosition
+}
+
+// differingParts returns the parts for which two passes have sent different manifests.
+func differingParts(a, b []*cluster.Verdict) sets.Set[string] {
+	partOf := func(v *cluster.Verdict) string { return v.Part }
+	first := groupBy(a, partOf)
+	second := groupBy(b, partOf)
+	ids := sets.KeySet(first).Union(sets.KeySet(second))
+	maps.DeleteFunc(ids, func(id string, _ sets.Empty) bool { return haveSameManifests(first[id], second[id]) })
+	return ids
+}
+
+// haveSameManifests ignores Helm's record, which has the time.
+func haveSameManifests(a, b []*cluster.Verdict) bool {
+	digests := func(all []*cluster.Verdict) sets.Set[string] {
+		found := sets.New[string]()
+		for _, v := range all {
+			if v.Phase != helmclient.PhaseRecord {
+				found.Insert(v.Digest)
+			}
+		}
+		return found
+	}
+	return digests(a).Equal(digests(b))
+}
+
+func groupBy[Key comparable](all []*cluster.Verdict, keyOf func(*cluster.Verdict) Key) map[Key][]*cluster.Verdict {
+	groups := map[Key][]*cluster.Verdict{}
+	for _, v := range all {
+		groups[keyOf(v)] = append(groups[keyOf(v)], v)
+	}
+	return groups
+}

@@ -1,0 +1,254 @@
+package comparison
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"k8s.io/apimachinery/pkg/util/sets"
+
+	"github.com/celgate/celgate/go/cmd/celgate/internal/cause"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/helmclient"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/settings"
+)
+
+// settlement turns the verdicts of all passes over a pair into its results.
+type settlement struct {
+	*Comparison
+	*pair
+	// failures are those that only the base has.
+	failures []*cluster.Verdict
+}
+
+// settle sets the results of a pair, in the order of the parts.
+func (c *Comparison) settle(p *pair) {
+	s := &settlement{c, p, c.ownFailures(p.base, p.fresh)}
+	// Nothing makes a tool upgrade a release whose inputs differ only in what no template reads.
+	rendersDifferently := differingParts(p.repeat, p.update).Union(p.differing)
+	maps.DeleteFunc(p.updated, func(id string, _ sets.Empty) bool {
+		return p.isRelease(id) && !rendersDifferently.Has(id) && !c.upgradesAlways(p)
+	})
+
+	updates := filter(p.update, func(v *cluster.Verdict) bool { return p.updated.Has(v.Part) && !isRemoval(v) })
+	fresh := counterparts(c, updates, p.fresh, partIdentityOf)
+	repeat := counterparts(c, updates, p.repeat, partIdentityOf)
+	waiting := groupBy(updates, func(v *cluster.Verdict) string { return v.Part })
+	for _, v := range slices.Concat(p.fresh, updates) {
+		if !p.updated.Has(v.Part) {
+			p.results = append(p.results, s.withoutUpdate(v))
+		}
+		for _, update := range waiting[v.Part] {
+			p.results = append(p.results, s.afterUpdate(versions{base: p.predecessors[fresh[update]], repeat: repeat[update], fresh: fresh[update], update: update}))
+		}
+		delete(waiting, v.Part)
+	}
+	for _, v := range filter(p.update, func(v *cluster.Verdict) bool { return p.updated.Has(v.Part) && isRemoval(v) }) {
+		p.results = append(p.results, s.removal(v))
+	}
+	for _, v := range p.results {
+		c.addOldSecrets(p, v)
+		warnAboutLoss(v)
+	}
+	s.reportUnbuiltBase()
+}
+
+// isRemoval is false for the deletion with which a tool begins to recreate an object.
+func isRemoval(v *cluster.Verdict) bool {
+	if v.Effect != nil {
+		return v.Effect.Type == cluster.Deleted || v.Effect.Type == cluster.Orphaned
+	}
+	return v.Operation == settings.Delete && v.Release != "" && !isHook(v)
+}
+
+// withoutUpdate completes a verdict of the pass fresh, for a part that is unchanged or in a new deployment.
+func (s *settlement) withoutUpdate(v *cluster.Verdict) *cluster.Verdict {
+	old := s.predecessors[v]
+	s.markExisting(v, old)
+	switch {
+	case v.Entry.Failure != nil:
+		s.describeFailure(v)
+	case old == nil && s.old.parts[v.Part] == nil:
+		v.Effect = s.creation(v)
+	default:
+		asUnchanged(v)
+	}
+	return v
+}
+
+// asUnchanged lets a verdict of the pass fresh stand for an object that stays as it is.
+func asUnchanged(v *cluster.Verdict) {
+	v.Effect = &cluster.Effect{Type: cluster.NoEffect}
+	switch {
+	case v.Decision == cluster.Denied && isNewlyRejected(v):
+		v.Effect.Reason = "it could not be created again after this change"
+	case v.Pod != nil && v.Pod.Decision == cluster.Denied && isNewlyRejected(v.Pod):
+		v.Effect.Reason = "its Pods could not be replaced after this change"
+	}
+	if v.Decision == cluster.Admitted {
+		v.Operation = settings.Update
+		v.Unchanged = true
+	}
+}
+
+// afterUpdate returns the verdict on an object that the pass update has sent.
+func (s *settlement) afterUpdate(o versions) *cluster.Verdict {
+	v := o.update
+	if s.differing.Has(v.Part) || s.isRelease(v.Part) {
+		s.markExisting(v, o.base)
+	} else {
+		s.markExisting(v, o.base, o.repeat)
+	}
+	if v.Entry.Failure != nil {
+		s.describeFailure(v)
+		return v
+	}
+	v.Effect = s.effectOf(o)
+	if o.fresh == nil || v.Decision != cluster.Admitted || v.Operation == settings.Create {
+		return v
+	}
+	// An update can pass where a creation fails: no request may be sent, and validation tolerates old values.
+	s.markExisting(o.fresh, o.base)
+	switch isSame := v.Effect.Type == cluster.NoEffect || o.base != nil && o.base.Digest == o.fresh.Digest; {
+	case isSame && isNewlyRejected(o.fresh), v.Effect.Type == cluster.NoEffect && len(s.findingsOf(v)) == 0 && (v.Unchanged || o.fresh.Existing):
+		if len(s.findingsOf(o.fresh)) == 0 {
+			v.Pod = cmp.Or(v.Pod, o.fresh.Pod)
+			break
+		}
+		asUnchanged(o.fresh)
+		return o.fresh
+	case o.fresh.Decision == cluster.Denied && isNewlyRejected(o.fresh):
+		v.Secrets.AddAll(o.fresh.Secrets)
+		v.Warnings = append(v.Warnings, "the update passes, but the object could not be created again: "+o.fresh.Message)
+		v.Existing = false
+	}
+	return v
+}
+
+func (s *settlement) effectOf(o versions) *cluster.Effect {
+	v := o.update
+	isCreation := v.Operation == settings.Create || v.Operation == settings.Delete
+	exists := o.base != nil && (s.journals[o.base.Part].Has(o.base) || slices.Contains(s.moved, o.base))
+	switch {
+	case v.IsDormant && v.Phase == helmclient.PhaseCRDs && (o.base == nil || o.base.Digest != v.Digest):
+		return &cluster.Effect{Type: cluster.NoEffect, Reason: "Helm does not apply changes in crds/ when it upgrades"}
+	case v.IsDormant, v.Entry.Excluded, v.Phase == helmclient.PhaseRecord:
+		return &cluster.Effect{Type: cluster.NoEffect}
+	case o.base == nil && (v.Unchanged || o.repeat != nil && o.repeat.Digest == v.Digest && !isHook(v)):
+		return &cluster.Effect{Type: cluster.NoEffect}
+	case o.base == nil:
+		return s.creation(v)
+	case isCreation && !exists && v.Decision == cluster.Admitted:
+		return &cluster.Effect{Type: cluster.Created, Reason: hookReason(v)}
+	}
+	effect := o.describe()
+	if isCreation && exists {
+		effect.Type = cluster.Recreated
+		effect.Reason = hookReason(v)
+	}
+	if v.Effect != nil {
+		effect.Reason = cmp.Or(v.Effect.Reason, effect.Reason)
+	}
+	return effect
+}
+
+func hookReason(v *cluster.Verdict) string {
+	if !isHook(v) {
+		return ""
+	}
+	return "it is a " + v.Phase + " hook"
+}
+
+// creation returns the effect on an object that the base is not known to have.
+func (s *settlement) creation(v *cluster.Verdict) *cluster.Effect {
+	failure := s.hiddenBy(s.pair, v, s.failures)
+	switch {
+	case v.IsDormant || v.Entry.Excluded:
+		return &cluster.Effect{Type: cluster.NoEffect}
+	case failure != nil:
+		return &cluster.Effect{Type: cluster.UnknownEffect, Reason: "the base cannot be built: " + s.firstLine(failure)}
+	case s.WasExcluded(s.locate(v.File)):
+		return &cluster.Effect{Type: cluster.UnknownEffect, Reason: "the settings of the base exclude its file"}
+	case v.Operation == settings.Update:
+		return &cluster.Effect{Type: cluster.Updated, Reason: "it exists, although this deployment of the base lacks it"}
+	}
+	return &cluster.Effect{Type: cluster.Created, Reason: hookReason(v)}
+}
+
+func (c *Comparison) firstLine(failure *cluster.Verdict) string {
+	line, _, _ := strings.Cut(c.base.Rename(failure.Secrets.Hide(failure.Message)), "\n")
+	return line
+}
+
+// describeFailure lets a failure count if it keeps a change from being checked, and is no mistake of the base.
+func (s *settlement) describeFailure(v *cluster.Verdict) {
+	v.Effect = &cluster.Effect{Type: cluster.NoEffect}
+	if failure := v.Entry.Failure; s.changed.Has(v.Part) && (failure.Needs != "" || failure.IsUnchecked) {
+		v.Existing = false
+	}
+}
+
+// reportUnbuiltBase warns about the failures of the base. One that the user can mend, as by a download, is a finding.
+func (s *settlement) reportUnbuiltBase() {
+	for _, v := range s.failures {
+		if failure := v.Entry.Failure; failure.Cause == cause.NeedsDownload && !failure.IsUnchecked {
+			v.Hint = "This is in the base. Run `celgate pull` with the same --old or --base"
+			v.Effect = &cluster.Effect{Type: cluster.NoEffect}
+			s.rename(v)
+			s.results = append(s.results, v)
+			continue
+		}
+		owner := s.Comparison.base.Rename(v.File)
+		if len(v.Chain) > 0 {
+			owner = v.Chain[len(v.Chain)-1].String()
+		}
+		s.warnings = append(s.warnings, fmt.Sprintf("objects of %s may be checked as new, and deletions missed, as its base is not fully known: %s", owner, s.firstLine(v)))
+	}
+}
+
+// removal completes the verdict on an object that only the base has.
+func (s *settlement) removal(v *cluster.Verdict) *cluster.Verdict {
+	v.Effect = cmp.Or(v.Effect, &cluster.Effect{Type: cluster.Deleted, Reason: "the release no longer has it"})
+	s.rename(v)
+	return v
+}
+
+// rename replaces the names of the base's files, which may be temporary.
+func (c *Comparison) rename(v *cluster.Verdict) {
+	v.Chain = slices.Clone(v.Chain)
+	texts := []*string{&v.File, &v.BuiltFrom, &v.Cluster, &v.Message, &v.Hint, &v.Effect.Reason}
+	for i := range v.Chain {
+		texts = append(texts, &v.Chain[i].File)
+	}
+	for _, text := range texts {
+		*text = c.base.Rename(*text)
+	}
+}
+
+// addOldSecrets keeps a verdict from quoting the secret values of the old object.
+func (c *Comparison) addOldSecrets(p *pair, v *cluster.Verdict) {
+	for _, old := range slices.Concat(p.oldByIdentity[identityOf(v)], c.orphans[identityOf(v)]) {
+		v.Secrets.AddAll(old.Secrets)
+		if v.Evaluated.Inherited != nil {
+			v.Evaluated.Inherited.AddAll(old.Evaluated.Inherited)
+		}
+	}
+}
+
+// losses says what goes with the objects of some kinds.
+var losses = map[string]string{
+	"PersistentVolumeClaim": "the data of its volume is lost, unless the reclaim policy is Retain",
+	"Namespace":             "all objects in it are lost",
+	"CustomResourceDefinition.apiextensions.k8s.io": "all objects of its kind are lost",
+}
+
+func warnAboutLoss(v *cluster.Verdict) {
+	loss := losses[v.GroupVersionKind().GroupKind().String()]
+	isDeleted := v.Effect.Type == cluster.Deleted && v.Decision != cluster.Denied || v.Effect.Type == cluster.Recreated && v.Operation != settings.Delete
+	if loss != "" && isDeleted {
+		v.Warnings = append(v.Warnings, fmt.Sprintf("the %s is deleted, so %s", v.Kind, loss))
+		v.Existing = false
+	}
+}

@@ -1,0 +1,131 @@
+package gitops
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/deployment"
+)
+
+// transition finds out which unit's rules decide on an object of the old version.
+type transition struct {
+	old *rollout
+	// current is nil if the entry point is gone.
+	current *rollout
+	// byChain has the old units that deploy to the cluster.
+	byChain map[string]*unit
+	// fates has those of the old units' own objects.
+	fates map[*unit]Fate
+	// outcome, which may be nil, corrects the fate of an object in the cluster by the server's answer.
+	outcome func(Key, Fate) Fate
+}
+
+func newTransition(old, current *rollout) *transition {
+	t := &transition{old: old, current: current, byChain: map[string]*unit{}, fates: map[*unit]Fate{}}
+	for _, u := range old.units {
+		if u.destination() == old.destination {
+			t.byChain[fmt.Sprint(u.chain())] = u
+		}
+	}
+	return t
+}
+
+func rolloutOf(d *deployment.Deployment) *rollout {
+	if d == nil {
+		return nil
+	}
+	r, _ := d.Spec.(*rollout)
+	return r
+}
+
+// unitOf returns the unit of a verdict of the old version, or nil.
+func (t *transition) unitOf(v *cluster.Verdict) *unit { return t.byChain[fmt.Sprint(v.Chain)] }
+
+// successor returns the new version of a unit, or nil. Several units with one name are for different clusters.
+func (t *transition) successor(u *unit) *unit {
+	if t.current == nil {
+		return nil
+	}
+	namesakes := t.current.byKey[homeKey{u.home, u.Key}]
+	here := filter(namesakes, func(next *unit) bool { return next.destination() == u.destination() })
+	inSameFile := filter(here, func(next *unit) bool { return next.Origin.File == u.Origin.File })
+	return cmp.Or(slices.Concat(inSameFile, here, namesakes)...)
+}
+
+// fateOf returns what happens to an object that an old unit no longer deploys, and the version of the unit that acts.
+func (t *transition) fateOf(object Leftover, u *unit) (Fate, *unit) {
+	switch next := t.successor(u); {
+	case u.Remover == nil, t.current != nil && t.current.limit != "":
+		return Fate{}, u
+	case next == nil:
+		return t.cascade(object, u), u
+	case next.Remover == nil:
+		return Fate{}, u
+	case next.destination() != u.destination():
+		return Kept("%s now deploys to another cluster", u.Key), u
+	case next.Release != u.Release:
+		object.IsReinstalled = true
+		return u.Remover.Finalize(object), next
+	case len(next.Failures)+len(next.Unchecked) > 0, next.controller.IsLate && !slices.Contains(t.current.selected, next):
+		return Fate{}, u // it may still have the object
+	default:
+		return next.Remover.Prune(object), next
+	}
+}
+
+// cascade is for an object of a unit that the new version lacks.
+func (t *transition) cascade(object Leftover, u *unit) Fate {
+	own := t.fateOfUnit(u)
+	fate := u.Remover.Finalize(object)
+	switch {
+	case own == Fate{}, fate == Fate{}:
+		return Fate{}
+	case own.IsDeleted:
+		return fate
+	case fate.IsDeleted:
+		return Kept("%s stays in the cluster. Deleting it would delete this object, too", u.Key)
+	}
+	return Kept("%s stays in the cluster", u.Key)
+}
+
+func (t *transition) fateOfUnit(u *unit) Fate {
+	if fate, isKnown := t.fates[u]; isKnown {
+		return fate
+	}
+	fate := Kept("no unit deletes it")
+	t.fates[u] = fate // units may deploy each other
+	if t.isUnfollowed(u) {
+		fate = Fate{}
+	} else if owner := t.ownerOf(u); owner != nil {
+		fate, _ = t.fateOf(Leftover{Unstructured: u.Document().Object}, owner)
+	}
+	if t.outcome != nil && u.home == t.old.destination {
+		fate = t.outcome(u.Key, fate)
+	}
+	t.fates[u] = fate
+	return fate
+}
+
+// isUnfollowed reports whether the new version has the object of a unit without a successor, as when its file is excluded.
+func (t *transition) isUnfollowed(u *unit) bool {
+	if t.current == nil {
+		return false
+	}
+	s := t.current.states.byDestination[u.home]
+	return s != nil && s.objects[u.Key] != nil
+}
+
+// ownerOf returns the old unit that deploys another, or nil. The objects of an entry point have no parent, but may have an owner.
+func (t *transition) ownerOf(u *unit) *unit {
+	if u.parent != nil {
+		return u.parent
+	}
+	for _, other := range t.old.units {
+		if other != u && other.destination() == u.home && slices.ContainsFunc(other.Objects, func(o Object) bool { return o.Key == u.Key }) {
+			return other
+		}
+	}
+	return nil
+}

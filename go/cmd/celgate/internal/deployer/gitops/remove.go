@@ -1,0 +1,129 @@
+package gitops
+
+import (
+	"cmp"
+	"context"
+
+	"k8s.io/apimachinery/pkg/runtime/schema"
+
+	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/deployer"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/deployment"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/settings"
+)
+
+// removal is the state of Deployer.Remove.
+type removal struct {
+	*transition
+	ctx    context.Context
+	target deployer.Target
+	gone   map[Key]*cluster.Verdict
+	// remaining has the objects of the new version, also under their keys without a namespace.
+	remaining map[Key]bool
+	// definitions has the old CRDs by their kinds.
+	definitions map[schema.GroupKind]Key
+	settled     map[Key]Fate
+	err         error
+}
+
+// Remove deletes the objects that have left the repository as their tools do, or reports them as orphans. current is nil if
+// the entry point is gone.
+func (Deployer) Remove(ctx context.Context, old, current *deployment.Deployment, gone []*cluster.Verdict, target *deployer.Target) error {
+	r := &removal{
+		transition: newTransition(rolloutOf(old), rolloutOf(current)), ctx: ctx, target: *target,
+		gone: map[Key]*cluster.Verdict{}, remaining: map[Key]bool{}, definitions: map[schema.GroupKind]Key{}, settled: map[Key]Fate{},
+	}
+	r.outcome = r.settle
+	r.index(gone)
+	for _, v := range gone {
+		r.settle(sentKey(v), Fate{})
+	}
+	return r.err
+}
+
+func leftoverOf(v *cluster.Verdict) Leftover {
+	return Leftover{Unstructured: v.Entry.Document.Object, Phase: v.Phase}
+}
+
+// sentKey has no namespace for a cluster-scoped object. The names of the verdict itself may be redacted.
+func sentKey(v *cluster.Verdict) Key {
+	key := KeyOf(v.Entry.Document.Object)
+	if key.Namespace == "" || v.Namespace == "" {
+		key.Namespace = v.Namespace
+	}
+	return key
+}
+
+func (r *removal) index(gone []*cluster.Verdict) {
+	for _, v := range gone {
+		r.gone[sentKey(v)] = v
+	}
+	for o := range r.old.all {
+		if len(o.Defines) > 0 {
+			r.definitions[o.Defines[0].GroupKind()] = Key{GroupKind: o.Key.GroupKind, Name: o.Key.Name}
+		}
+	}
+	r.target.Definitions = r.target.Definitions.WithOwn(r.old.definitions(), nil)
+	if r.current == nil {
+		return
+	}
+	for o, u := range r.current.all {
+		if u != nil && !o.IsImplied {
+			r.remaining[o.Key] = true
+			r.remaining[Key{GroupKind: o.Key.GroupKind, Name: o.Key.Name}] = true
+		}
+	}
+}
+
+// settle reports an object once, after those whose deletion causes its own. It returns the fallback if the object is not gone.
+func (r *removal) settle(key Key, fallback Fate) Fate {
+	v := r.gone[key]
+	if v == nil || r.unitOf(v) == nil || r.err != nil {
+		return fallback
+	}
+	if _, isSettled := r.settled[key]; !isSettled {
+		r.settled[key] = fallback // a unit may deploy itself, or its own namespace
+		fate, err := r.report(v)
+		r.settled[key] = fate
+		r.err = cmp.Or(r.err, err)
+	}
+	return r.settled[key]
+}
+
+func (r *removal) report(old *cluster.Verdict) (Fate, error) {
+	u := r.unitOf(old)
+	fate, actor := r.fateOf(leftoverOf(old), u)
+	fate.Reason = u.parent.secrets().Hide(fate.Reason)
+	isReinstalled := actor.Release != u.Release
+	switch {
+	case fate == Fate{}, r.remaining[sentKey(old)] && (!isReinstalled || fate.isKept()):
+		return Fate{}, nil
+	case fate.isKept():
+		return r.reportKept(old, fate)
+	}
+	request := actor.Remover.AsUser(r.target.Request)
+	target := r.target
+	target.Report = func(v *cluster.Verdict) error {
+		if v.Decision == cluster.Denied && !v.Excepted {
+			fate = Kept("its deletion is denied")
+		}
+		return r.target.Report(v)
+	}
+	err := target.Delete(r.ctx, old, request, fate.Reason)
+	return fate, err
+}
+
+// reportKept is for an object that its tool leaves alone. Kubernetes still deletes it with its Namespace or CRD.
+func (r *removal) reportKept(old *cluster.Verdict, fate Fate) (Fate, error) {
+	key := sentKey(old)
+	v := cluster.Orphan(old, fate.Reason)
+	for _, container := range []Key{{GroupKind: schema.GroupKind{Kind: "Namespace"}, Name: key.Namespace}, r.definitions[key.GroupKind]} {
+		if r.settle(container, Fate{}).IsDeleted {
+			fate = Deleted("its %s is deleted", container.Kind)
+			v.SetRemoved(old, cluster.Deleted, fate.Reason)
+			v.Operation = settings.Delete
+			v.Unchanged = false
+		}
+	}
+	return fate, r.target.Report(v)
+}

@@ -1,0 +1,48 @@
+package deployment
+
+import (
+	"crypto/sha256"
+	"encoding/json"
+	"fmt"
+
+	"k8s.io/apimachinery/pkg/runtime/schema"
+
+	"github.com/celgate/celgate/go/cmd/celgate/internal/manifests"
+)
+
+// Part is the smallest thing that a tool deploys by itself: an applied object, or a release. A failure is a part, too.
+// A part is deployed in the same way in two versions of a repository if all its fields are equal.
+type Part struct {
+	// ID is the same in each version. Parts with one ID count as one.
+	ID string
+	// Inputs stands for all that the part depends on, beside Objects and the cluster.
+	Inputs string
+	// Objects may be incomplete for a release.
+	Objects   []Manifest
+	IsRelease bool
+	// RunsWith is for a hook. It is the ID of the part whose change makes it run.
+	RunsWith string
+	// MayHaveParams, which may be nil, reports whether Objects may lack a policy with params.
+	MayHaveParams func() bool
+}
+
+// Unsent is the ID of a part with objects that are not checked, but that the others depend on.
+const Unsent = "unsent"
+
+// Manifest is an encoded object.
+type Manifest struct {
+	Kind             schema.GroupKind
+	Name, File, JSON string
+}
+
+// ManifestOf encodes a document.
+func ManifestOf(d *manifests.Document) Manifest {
+	encoded, _ := json.Marshal(d.Object.Object) // it was decoded from JSON
+	return Manifest{d.Object.GroupVersionKind().GroupKind(), d.Object.GetName(), d.File, string(encoded)}
+}
+
+// Digest returns a short text that differs if the JSON of the values does.
+func Digest(values ...any) string {
+	encoded, _ := json.Marshal(values) // they are plain data
+	return fmt.Sprintf("%x", sha256.Sum256(encoded))
+}
