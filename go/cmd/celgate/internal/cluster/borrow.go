@@ -28,7 +28,7 @@ func (c *Cluster) Borrow(kind schema.GroupKind, definition *manifests.Document) 
 		return
 	}
 	if c.server.AddDefinition(definition.Object) == nil { // its own verdict reports the error
-		c.oldVersions[key] = &oldVersion{ofPolicies: true, sharedBy: definition.File}
+		c.oldVersions[key] = &oldVersion{ofPolicies: true}
 		c.borrowed[kind] = definition
 		c.server.Refresh()
 	}
