@@ -14,6 +14,8 @@ import (
 
 // TestSignalsEndTheCommand sends signals while the command waits for a pipe, also if a shell has started it in the background.
 func TestSignalsEndTheCommand(t *testing.T) {
+	const withBase = `git init -q; git add .; git -c user.name=test -c user.email=test@example.com commit -qm test
+		exec celgate check --base HEAD --with - .`
 	for _, test := range []struct {
 		name, script string
 		signal       syscall.Signal
@@ -21,9 +23,14 @@ func TestSignalsEndTheCommand(t *testing.T) {
 		{"SIGINT", "exec celgate check -", syscall.SIGINT},
 		{"SIGTERM", "exec celgate check -", syscall.SIGTERM},
 		{"ignored SIGINT", "trap '' INT; exec celgate check -", syscall.SIGINT},
+		{"SIGTERM with a base", withBase, syscall.SIGTERM},
+		{"ignored SIGINT with a base", "trap '' INT; " + withBase, syscall.SIGINT},
 	} {
 		t.Run(test.name, func(t *testing.T) {
 			command := exec.CommandContext(t.Context(), "sh", "-c", test.script)
+			temporary := t.TempDir()
+			command.Dir = writeFiles(t, t.TempDir(), map[string]string{"map.yaml": manifestsToCommit["bad/map.yaml"]})
+			command.Env = append(os.Environ(), "TMPDIR="+temporary, "GIT_CONFIG_GLOBAL=/dev/null")
 			stdin, err := command.StdinPipe()
 			if err == nil {
 				err = command.Start()
@@ -40,6 +47,9 @@ func TestSignalsEndTheCommand(t *testing.T) {
 			_ = command.Wait()
 			if status := command.ProcessState.Sys().(syscall.WaitStatus); status.Signal() != test.signal && status.ExitStatus() != 128+int(test.signal) {
 				t.Errorf("the command has ended with %s", command.ProcessState)
+			}
+			if err := os.Remove(temporary); err != nil {
+				t.Error(err)
 			}
 		})
 	}

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"os/signal"
@@ -37,6 +38,7 @@ $CELGATE_MIRRORS can list values for --mirror, separated by commas.
 The exit status is 2 if any download fails, and otherwise 0.`,
 		Example: `  celgate pull
   celgate pull --update
+  celgate pull --base main
   celgate pull --frozen --allow-host ghcr.io,'*.githubusercontent.com'
   celgate pull --mirror oci://ghcr.io=oci://mirror.example.com/ghcr`,
 		RunE: func(command *cobra.Command, args []string) error {
@@ -84,22 +86,11 @@ func pull(command *cobra.Command, s *settings.Settings, options *download.Option
 	if err != nil {
 		return err
 	}
-	p := newPipeline(command, s)
-	defer p.Close()
-	var requests []remote.Request
-	var failures []*deployment.Failure
-	log := &pullLog{command: command, progress: p.Progress}
-	for count := 1; count > 0; {
-		p.Progress.Say("looking for remote charts and bases")
-		if requests, failures, err = p.Downloads(ctx, puller.Store()); err != nil {
-			return err
-		}
-		p.Progress.Say("downloading")
-		if count, err = puller.Pull(ctx, requests, log.add); err != nil {
-			return err
-		}
+	log := &pullLog{command: command}
+	failures, err := pullAll(ctx, s, puller, log)
+	if err != nil {
+		return err
 	}
-	p.Progress.End()
 	for _, failure := range failures {
 		warn(command, fmt.Sprintf("%s cannot be built, so it may need more downloads: %s", failure.File, strings.ReplaceAll(failure.Message(), "\n", ". ")))
 	}
@@ -108,16 +99,52 @@ func pull(command *cobra.Command, s *settings.Settings, options *download.Option
 			return err
 		}
 	}
-	if puller.HasChangedLock() {
+	hasChangedLock := puller.HasChangedLock()
+	if s.Base != nil && len(s.Base.Paths) > 0 {
+		puller = puller.ForBase(s.Base.OwnLock)
+		if err := pullBase(ctx, s.Base, puller, log); err != nil {
+			return err
+		}
+	}
+	if hasChangedLock || puller.HasChangedLock() {
 		fmt.Fprintf(command.OutOrStdout(), "Wrote %s.\n", display.Printable(s.LockFile))
 	}
 	return log.finish()
 }
 
+// pullAll downloads until the builds ask for nothing new. It returns the failures that no download mends.
+func pullAll(ctx context.Context, s *settings.Settings, puller *download.Puller, log *pullLog) ([]*deployment.Failure, error) {
+	p := newPipeline(log.command, s)
+	defer p.Close()
+	log.progress = p.Progress
+	for {
+		p.Progress.Say("looking for remote charts and bases")
+		requests, failures, err := p.Downloads(ctx, puller.Store())
+		if err != nil {
+			return nil, err
+		}
+		p.Progress.Say("downloading")
+		if count, err := puller.Pull(ctx, requests, log.add); err != nil || count == 0 {
+			return failures, err
+		}
+	}
+}
+
+// pullBase only warns about the problems of a commit, as no change can mend them. check reports what is then unknown.
+func pullBase(ctx context.Context, base *settings.Base, puller *download.Puller, log *pullLog) error {
+	log.onlyWarns = !base.IsDirectory
+	_, err := pullAll(ctx, base.Settings, puller, log)
+	if err == nil || !log.onlyWarns || ctx.Err() != nil {
+		return err
+	}
+	warn(log.command, "the base may need more downloads: "+base.Rename(err.Error()))
+	return nil
+}
+
 // coversLock reports whether a pull sees everything that the lock file is for.
 func coversLock(command *cobra.Command, s *settings.Settings) bool {
 	isWhole := func(path string) bool { return files.Same(path, filepath.Dir(s.LockFile)) }
-	narrowing := []string{"config", "no-config", "exclude", "policies", "with", "old", "enable-remote", "enable-helm"}
+	narrowing := []string{"config", "no-config", "exclude", "policies", "with", "old", "base", "enable-remote", "enable-helm"}
 	return slices.ContainsFunc(s.Paths, isWhole) && !slices.ContainsFunc(narrowing, command.Flags().Changed)
 }
 
@@ -126,12 +153,15 @@ type pullLog struct {
 	command                    *cobra.Command
 	progress                   *display.Progress
 	downloaded, cached, failed int
+	onlyWarns                  bool
 }
 
 func (l *pullLog) add(result download.Result) {
 	l.progress.End()
 	line := result.Reference.String()
 	switch {
+	case result.Err != nil && l.onlyWarns:
+		warn(l.command, "cannot pull "+line+" for the base: "+remote.Redact(result.Err.Error()))
 	case result.Err != nil:
 		l.failed++
 		fmt.Fprintln(l.command.ErrOrStderr(), "Cannot pull", display.Printable(line+": "+remote.Redact(result.Err.Error())))

@@ -59,6 +59,23 @@ func New(options *Options, store remote.Store, lockFile string, parser *worker.P
 	}, nil
 }
 
+// ForBase returns the Puller that continues with an older version of the repository. The pins of that version's lock file take
+// precedence, and are never updated or written. What neither file has is added to the current one, where check looks for it.
+func (p *Puller) ForBase(own remote.Lock) *Puller {
+	options := *p.options
+	options.Update = false
+	store := remote.Store{Cache: p.cache, Lock: slices.Concat(own, p.used, p.locked)}
+	next, _ := New(&options, store, p.lockFile, p.parser) // p has the same cache
+	for reference := range p.reported {
+		result := p.results.get(reference, nil)
+		if pin, found := own.Find(reference); !found || pin == result.Pin {
+			next.reported[reference] = true
+			next.results.get(reference, func() Result { return result })
+		}
+	}
+	return next
+}
+
 // Store has only what was pulled so far. Builds therefore ask for everything that they need, even if it is cached.
 func (p *Puller) Store() remote.Store { return remote.Store{Cache: p.cache, Lock: p.used} }
 

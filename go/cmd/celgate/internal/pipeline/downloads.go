@@ -11,6 +11,7 @@ import (
 	"github.com/celgate/celgate/go/cmd/celgate/internal/deployer"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/deployer/helm"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/deployment"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/files"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/kubeversion"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/live"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/manifests"
@@ -57,7 +58,12 @@ func (p *Pipeline) discover(ctx context.Context) (*discovery, error) {
 	if err := d.addPaths(ctx, s, s.Paths, false); err != nil {
 		return nil, err
 	}
-	existing := slices.Concat(s.Policies, s.With, s.Old)
+	existing := slices.Concat(s.Policies, s.With)
+	for _, old := range s.Old {
+		if s.Base == nil || !files.IsDir(old) { // the caller asks for the downloads of the base
+			existing = append(existing, old)
+		}
+	}
 	for _, source := range s.CRDs {
 		switch {
 		case source.Chart != nil:

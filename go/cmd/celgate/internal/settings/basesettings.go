@@ -67,7 +67,11 @@ func (b *Base) readFile(fsys *files.FS) *file {
 		}
 		return nil
 	}
-	f, err := readFile(fsys, name, files.Canonical(filepath.Dir(name)))
+	own := &file{name: name, scope: files.Canonical(filepath.Dir(name))}
+	if !b.IsDirectory {
+		own.locate = func(path string) string { return cmp.Or(b.counterpart(b.toCurrent(path)), b.toCurrent(path)) }
+	}
+	f, err := own.read(fsys)
 	if err != nil && b.IsDirectory {
 		b.warnf("the old version gets the current settings: %s", err)
 	} else if err != nil {

@@ -54,6 +54,8 @@ type file struct {
 
 	// name is the file's name, and scope the canonical directory that it describes.
 	name, scope string
+	// locate is nil unless the file is that of a commit, whose copy lacks what is not in git.
+	locate func(path string) string
 	// written has the values as they are written. Conversion to JSON changes scalars such as 1.10, 010 and yes.
 	written map[string]yamlv3.Node
 	asJSON  []byte
@@ -91,13 +93,16 @@ func findAbove(dir string, fileIn func(dir string) string) string {
 
 // readFile reads and validates a file.
 func readFile(fsys *files.FS, name, scope string) (*file, error) {
-	text, err := manifests.ReadText(fsys, name)
+	return (&file{name: name, scope: scope}).read(fsys)
+}
+
+func (f *file) read(fsys *files.FS) (*file, error) {
+	text, err := manifests.ReadText(fsys, f.name)
 	if err != nil {
 		return nil, err
 	}
-	f := &file{name: name, scope: scope}
 	if err := f.parse(text); err != nil {
-		return nil, fmt.Errorf("%s: %w", name, err)
+		return nil, fmt.Errorf("%s: %w", f.name, err)
 	}
 	return f, nil
 }
@@ -149,10 +154,13 @@ func (f *file) dir() string { return filepath.Dir(f.name) }
 
 // path returns a path of the file relative to the working directory.
 func (f *file) path(path string) string {
-	if filepath.IsAbs(path) {
-		return path
+	if !filepath.IsAbs(path) {
+		path = filepath.Join(f.dir(), path)
 	}
-	return filepath.Join(f.dir(), path)
+	if f.locate != nil {
+		return f.locate(path)
+	}
+	return path
 }
 
 // existing resolves the paths of existing objects. They are beside the file, also if that is in a protected checkout.
