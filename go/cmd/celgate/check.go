@@ -1,8 +1,11 @@
 package main
 
 import (
+	"bytes"
+	"cmp"
 	"errors"
 	"fmt"
+	"io"
 	"slices"
 
 	"github.com/spf13/cobra"
@@ -10,6 +13,7 @@ import (
 	"github.com/celgate/celgate/go/cmd/celgate/internal/apiserver"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/display"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/files"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/findings"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/pipeline"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/report"
@@ -27,11 +31,15 @@ Policies, namespaces and CRDs may be in the same files. In directories, kustomiz
 the objects of Flux and Argo CD are followed, and other files are skipped.
 For each workload, the Pod that its controller would create is checked, too.
 
+With --base, the files are deployed over those of a git revision. The report then lists what changes, and the findings that the
+base has, too, do not count.
+
 Settings come from the closest celgate.yaml, which celgate init writes. Flags override them.
 
 The summary begins with what was not checked. The exit status is 2 if any object cannot be decided, otherwise 1 if any is
 denied, and otherwise 0.`,
 		Example: `  celgate check --skip-unknown .
+  celgate check --base main .
   celgate check -p policies/ --pods overlays/production
   helm template chart | celgate check -p policies/ -
   celgate check -p policies/ --as alice --as-group developers web.yaml
@@ -39,40 +47,50 @@ denied, and otherwise 0.`,
   celgate check -p cluster --server-side --force-conflicts --all manifests/
   celgate check -p policies/ -o sarif manifests/ >celgate.sarif`,
 		RunE: func(command *cobra.Command, args []string) error {
-			if err := resolveWithPaths(command, s, args); err != nil {
-				return err
-			}
-			closeBase, err := s.OpenBase()
+			var markdown bytes.Buffer
+			status, err := check(command, s, args, &markdown)
 			if err != nil {
+				markdown.Reset()
+				markdown.WriteString(report.MarkdownError(err))
+			}
+			if err := errors.Join(err, writeMarkdown(command, s, markdown.Bytes())); err != nil {
 				return err
 			}
-			defer closeBase()
-			return check(command, s)
+			return exit(status)
 		},
 	}
 	flags := command.Flags()
 	s.AddPipelineFlags(flags)
 	s.AddBaseFlag(flags)
 	flags.BoolVar(&s.Full, "full", false, "With --base, also check what the change cannot affect")
-	s.AddOutputFlag(flags, append(slices.Clip(report.Formats), "yaml")...)
+	s.AddOutputFlag(flags, append(slices.Clip(report.Formats), "markdown", "yaml")...)
 	flags.Lookup("output").Usage += " (the objects as they would be stored)"
+	flags.StringVar(&s.Report, "report", "", "File to which the report is also appended as Markdown, such as $GITHUB_STEP_SUMMARY")
 	flags.BoolVar(&s.All, "all", false, "List every violation of an object. The API server reports only the first denial")
 	flags.BoolVar(&s.Pods, "pods", false, "Let the Pods of workloads change the exit status. Otherwise they are only reported")
 	flags.BoolVar(&s.Strict, "strict", false, "Exit with status 2 if anything is not checked, unless it is excluded or has an exception")
-	flags.BoolVarP(&s.Verbose, "verbose", "v", false, "List every finding, and everything that is skipped")
+	flags.BoolVarP(&s.Verbose, "verbose", "v", false, "List every finding and change, and everything that is skipped")
 	flags.StringVar(&s.FailOn, "fail-on", s.FailOn, "When to exit with status 1: \"deny\" if an object is denied, \"warn\" also if there are warnings")
 	return command
 }
 
-func check(command *cobra.Command, s *settings.Settings) error {
-	out, err := newCheckReport(command, s)
+func check(command *cobra.Command, s *settings.Settings, paths []string, markdown io.Writer) (findings.Status, error) {
+	if err := resolveWithPaths(command, s, paths); err != nil {
+		return findings.Incomplete, err
+	}
+	closeBase, err := s.OpenBase()
 	if err != nil {
-		return err
+		return findings.Incomplete, err
+	}
+	defer closeBase()
+	out, err := newCheckReport(command, s, markdown)
+	if err != nil {
+		return findings.Incomplete, err
 	}
 	p := newPipeline(command, s)
 	defer p.Close()
 	write := func(v *cluster.Verdict, _ string, _ *apiserver.Server) error {
-		if v.Decision == cluster.Skipped {
+		if !findings.IsReported(v) {
 			return nil
 		}
 		result := findings.Result(v, s)
@@ -86,31 +104,53 @@ func check(command *cobra.Command, s *settings.Settings) error {
 	}
 	summary, err := p.Check(command.Context(), pipeline.Observer{Verdict: write})
 	if err != nil {
-		return errors.Join(err, out.Flush())
+		return findings.Incomplete, errors.Join(err, out.Flush())
 	}
 	if err := summary.NeedObjects(); err != nil {
-		return err
+		return findings.Incomplete, err
 	}
 	if err := writeSummary(command, s, out, summary); err != nil {
-		return fmt.Errorf("writing the summary: %w", err)
+		return findings.Incomplete, fmt.Errorf("writing the summary: %w", err)
 	}
-	return exit(summary.Status())
+	return summary.Status(), nil
 }
 
 // newCheckReport returns the writer for findings. With -o yaml, stdout has only objects.
-func newCheckReport(command *cobra.Command, s *settings.Settings) (report.Writer, error) {
-	if s.Output == "yaml" {
-		return report.New("text", command.ErrOrStderr(), false)
+func newCheckReport(command *cobra.Command, s *settings.Settings, markdown io.Writer) (out report.Writer, err error) {
+	switch s.Output {
+	case "markdown":
+		return report.NewMarkdown(markdown), nil
+	case "yaml":
+		out, err = report.New("text", command.ErrOrStderr(), false)
+	default:
+		out, err = newReport(command, s)
 	}
-	return newReport(command, s)
+	if err != nil || s.Report == "" {
+		return out, err
+	}
+	return report.Both{First: out, Second: report.NewMarkdown(markdown)}, nil
+}
+
+// writeMarkdown serves -o markdown and --report, also if the settings could not be resolved.
+func writeMarkdown(command *cobra.Command, s *settings.Settings, markdown []byte) error {
+	if s.Output == "markdown" {
+		if _, err := command.OutOrStdout().Write(markdown); err != nil {
+			return err
+		}
+	}
+	if s.Report == "" {
+		return nil
+	}
+	if err := files.New(cmp.Or(s.Root, "."), cmp.Or(files.GitRoot("."), ".")).Append(s.Report, markdown); err != nil {
+		return fmt.Errorf("writing the report: %w", err)
+	}
+	return nil
 }
 
 func writeSummary(command *cobra.Command, s *settings.Settings, out report.Writer, summary *findings.Summary) (err error) {
-	if s.Output != "json" {
-		for _, result := range summary.StrictResults() {
-			if err := out.Add(result); err != nil {
-				return err
-			}
+	for _, result := range summary.StrictResults() {
+		if err := out.Add(result); err != nil {
+			return err
 		}
 	}
 	if err := out.Close(summary); err != nil {

@@ -63,7 +63,7 @@ func outputSchema(closed bool, subcommands ...string) jsonObject {
 func (b *schemaBuilder) of(t reflect.Type) jsonObject {
 	switch {
 	case t == reflect.TypeFor[cluster.Decision]():
-		return jsonObject{"enum": []any{cluster.Admitted, cluster.Denied, cluster.Undecided}}
+		return jsonObject{"enum": []any{cluster.Admitted, cluster.Denied, cluster.Undecided, cluster.Skipped}}
 	case t == reflect.TypeFor[changes.Change]():
 		return jsonObject{"type": "object", "description": "An operation of a JSON patch.", "required": []string{"op", "path"}}
 	case t.Implements(reflect.TypeFor[encoding.TextMarshaler]()):

@@ -32,6 +32,8 @@ type FieldChange struct {
 	Path string `json:"path"`
 	Old  any    `json:"old,omitempty"`
 	New  any    `json:"new,omitempty"`
+	// Refused is true if the server's denial names the field, or one that contains it.
+	Refused bool `json:"refused,omitempty"`
 }
 
 // Orphan returns the verdict on an object of the base that no tool deletes.

@@ -274,6 +274,10 @@ func (v *Verdict) Redacted() *Verdict {
 	hide := v.Secrets.Hide
 	shown.Message = hide(v.Message)
 	shown.Hint = hide(v.Hint)
+	if v.Effect != nil {
+		shown.Effect = new(*v.Effect)
+		shown.Effect.Reason = hide(v.Effect.Reason)
+	}
 	shown.Warnings = slices.Clone(v.Warnings)
 	for i, warning := range v.Warnings {
 		shown.Warnings[i] = hide(warning)

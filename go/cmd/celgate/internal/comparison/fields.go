@@ -32,10 +32,12 @@ func (o versions) describe() *cluster.Effect {
 	hidden := o.newHider()
 	var others []cluster.FieldChange
 	for _, f := range differing {
-		if f.isRefused(o.update.Status) {
-			effect.Fields = append(effect.Fields, hidden.change(f))
+		change := hidden.change(f)
+		change.Refused = f.isRefused(o.update.Status)
+		if change.Refused {
+			effect.Fields = append(effect.Fields, change)
 		} else {
-			others = append(others, hidden.change(f))
+			others = append(others, change)
 		}
 	}
 	effect.Fields = append(effect.Fields, others...)

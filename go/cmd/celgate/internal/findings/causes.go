@@ -52,7 +52,7 @@ func groupOf(v *cluster.Verdict, all bool) string {
 	if v == nil {
 		return ""
 	}
-	parts := []any{v.Decision, v.Excepted, v.Cause, v.Phase, v.Exceptions, reasonOf(v), v.ServerWarnings(), groupOf(v.Remaining, all)}
+	parts := []any{v.Decision, v.Excepted, v.Existing, v.Cause, v.Phase, v.Exceptions, reasonOf(v), v.ServerWarnings(), groupOf(v.Remaining, all)}
 	for violation := range v.Evaluated.Trace.Violations() {
 		if all || !violation.Causes(v1.Deny) {
 			parts = append(parts, violation.Policy, violation.Index, withoutObject(v, violation.Message))

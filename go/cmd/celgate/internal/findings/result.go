@@ -40,6 +40,9 @@ func Result(v *cluster.Verdict, s *settings.Settings) report.Result {
 	if r.Level != report.OK && len(v.Chain) > 0 {
 		r.Text += "\n" + chainLine(v)
 	}
+	if v.Effect != nil {
+		addEffect(&r, v, s.Verbose)
+	}
 	if r.Level != report.OK && !s.Verbose {
 		r.Group = groupOf(v, s.All)
 	}
@@ -132,6 +135,9 @@ func ownResult(v *cluster.Verdict, all bool) report.Result {
 	case v.IsWarned():
 		r.Level = report.Warning
 		r.Outcome = "admitted with warnings"
+		if hasEffect(v, cluster.Deleted, cluster.Recreated, cluster.Orphaned) {
+			r.Outcome = string(v.Effect.Type) + " with warnings"
+		}
 		r.RuleDescription = "The API server warns about the object"
 		reasons = v.Causing(v1.Warn)
 	case v.IsAudited():
@@ -141,12 +147,17 @@ func ownResult(v *cluster.Verdict, all bool) report.Result {
 	case v.Unchanged:
 		r.Outcome = "unchanged"
 	}
-	if v.Excepted {
+	if v.Excepted && v.Decision != cluster.Skipped {
 		r.Level = report.Notice
 		r.Outcome = r.Outcome + " (excepted)"
 	}
 	if v.StillWarned {
 		r.Level = report.Warning
+	}
+	if v.Existing && r.Level != report.OK {
+		r.Level = report.Notice
+		r.Rule = r.Outcome // as for a new finding, so that SARIF's readers can match the two
+		r.Outcome += " (existing)"
 	}
 	if len(reasons) > 0 {
 		r.Rule = reasons[0].Policy

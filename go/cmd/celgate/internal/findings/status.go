@@ -13,7 +13,7 @@ const (
 	Incomplete Status = 2
 )
 
-// Status returns the exit status of `celgate check`. Findings with an exception do not count.
+// Status returns the exit status of `celgate check`. Existing findings and those with an exception do not count.
 func (s *Summary) Status() Status {
 	var pods PodCounts
 	if s.settings.Pods {
@@ -33,7 +33,7 @@ func (s *Summary) Status() Status {
 // failingStrictly returns what is not checked and fails only because of --strict.
 func (s *Summary) failingStrictly() (failing []*Unchecked) {
 	for _, u := range s.Unchecked {
-		if s.settings.Strict && !u.Excepted && !u.failsAnyway {
+		if s.settings.Strict && !u.isWaived() && !u.failsAnyway {
 			failing = append(failing, u)
 		}
 	}

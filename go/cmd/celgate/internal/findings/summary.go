@@ -27,8 +27,7 @@ import (
 type Summary struct {
 	Unchecked []*Unchecked `json:"unchecked,omitempty"`
 
-	// Comparison is nil unless there is a base.
-	Comparison *Comparison `json:"comparison,omitempty"`
+	Comparison Comparison `json:"comparison,omitzero"`
 
 	Admitted  int `json:"admitted"`
 	Warned    int `json:"warned"`
@@ -39,6 +38,8 @@ type Summary struct {
 	Unchanged int `json:"unchanged,omitempty"`
 	// Excepted objects would be denied or undecided without an exception. They are in no other count.
 	Excepted int `json:"excepted,omitempty"`
+	// Existing objects are denied or undecided in the base, too. They are in no other count.
+	Existing int `json:"existing,omitempty"`
 	// Changed objects are admitted after MutatingAdmissionPolicies have changed them.
 	Changed int       `json:"-"`
 	Pods    PodCounts `json:"pods,omitzero"`
@@ -96,7 +97,8 @@ type FileCounts struct {
 func NewSummary(s *settings.Settings) *Summary {
 	return &Summary{
 		settings: s, used: map[*settings.Exception]bool{}, subjects: map[string]map[string]bool{}, places: map[string]manifests.Place{},
-		policies: policyUse{inForce: map[policyName]bool{}, matched: map[policyName]bool{}, outside: map[schema.GroupResource]string{}},
+		Comparison: Comparison{Effects: map[cluster.EffectType]int{}},
+		policies:   policyUse{inForce: map[policyName]bool{}, matched: map[policyName]bool{}, outside: map[schema.GroupResource]string{}},
 	}
 }
 
@@ -117,6 +119,10 @@ func appendNew(list []string, elements ...string) []string {
 
 // Add counts a verdict.
 func (s *Summary) Add(v *cluster.Verdict) {
+	s.Comparison.add(v)
+	if hasEffect(v, cluster.Orphaned) && !hasFinding(v) { // there is no request
+		return
+	}
 	s.addUnchecked(v)
 	s.policies.addVerdict(v)
 	if v.Decision == cluster.Skipped {
@@ -127,29 +133,30 @@ func (s *Summary) Add(v *cluster.Verdict) {
 	}
 	admitted := v.Decision == cluster.Admitted
 	count(&s.Admitted, admitted)
-	count(&s.Warned, admitted && v.IsWarned() && !v.Excepted)
-	count(&s.Audited, admitted && v.IsAudited() && !v.Excepted)
+	count(&s.Warned, admitted && v.IsWarned() && !isWaived(v))
+	count(&s.Audited, admitted && v.IsAudited() && !isWaived(v))
 	count(&s.Changed, admitted && len(v.Changes) > 0)
 	count(&s.Unchanged, v.Unchanged)
 	count(&s.Excepted, !admitted && v.Excepted)
-	count(&s.Denied, v.Decision == cluster.Denied && !v.Excepted)
-	count(&s.Undecided, v.Decision == cluster.Undecided && !v.Excepted)
-	count(&s.stillWarned, v.StillWarned)
+	count(&s.Existing, !admitted && !v.Excepted && v.Existing)
+	count(&s.Denied, v.Decision == cluster.Denied && !isWaived(v))
+	count(&s.Undecided, v.Decision == cluster.Undecided && !isWaived(v))
+	count(&s.stillWarned, v.StillWarned && !v.Existing)
 	s.addDetails(v, "")
 	s.addPlace(v)
 	if pod := v.Pod; pod != nil {
 		s.Pods.Checked++
-		count(&s.awaitedPods, failsByPod(v))
-		count(&s.stillWarned, v.AwaitsPod && pod.StillWarned)
-		count(&s.Pods.Warned, len(pod.Causing(v1.Warn)) > 0 && (pod.Decision == cluster.Admitted && !pod.Excepted || pod.StillWarned))
-		count(&s.Pods.Denied, pod.Decision == cluster.Denied && !pod.Excepted)
-		count(&s.Pods.Undecided, pod.Decision == cluster.Undecided && !pod.Excepted)
+		count(&s.awaitedPods, failsByPod(v) && !pod.Existing)
+		count(&s.stillWarned, v.AwaitsPod && pod.StillWarned && !pod.Existing)
+		count(&s.Pods.Warned, len(pod.Causing(v1.Warn)) > 0 && !pod.Existing && (pod.Decision == cluster.Admitted && !pod.Excepted || pod.StillWarned))
+		count(&s.Pods.Denied, pod.Decision == cluster.Denied && !isWaived(pod))
+		count(&s.Pods.Undecided, pod.Decision == cluster.Undecided && !isWaived(pod))
 		s.addDetails(pod, "Pods of workloads ")
 	}
 }
 
 func (s *Summary) addDetails(v *cluster.Verdict, prefix string) {
-	if v.Decision != cluster.Admitted && !v.Excepted {
+	if v.Decision != cluster.Admitted && !isWaived(v) {
 		s.Causes.add(prefix + causeText(v))
 	}
 	s.markUsed(v.Applied)
@@ -176,7 +183,7 @@ func (s *Summary) markUsed(exceptions settings.Exceptions) {
 
 // addPlace records the position of a named object, to warn about objects that are deployed twice.
 func (s *Summary) addPlace(v *cluster.Verdict) {
-	if v.Entry.Document == nil || v.Entry.Document.Object.GetName() == "" {
+	if v.Entry.Document == nil || v.Entry.Document.Object.GetName() == "" || hasEffect(v, cluster.Deleted) {
 		return
 	}
 	if v.Phase == "crds" && len(v.Chain) > 0 { // several releases may have the same file in crds/
@@ -224,7 +231,7 @@ func (s *Summary) Finish(account repository.Account, otherSkipped []repository.S
 		s.Assumptions = append(s.Assumptions, s.assumptionText(fact))
 	}
 	hasUnseenObjects := slices.ContainsFunc(s.Unchecked, func(u *Unchecked) bool { return u.What == deployment.Contents })
-	s.Warnings = appendNew(s.Warnings, s.policies.warnings(hasUnseenObjects)...)
+	s.Warnings = appendNew(s.Warnings, s.policies.warnings(hasUnseenObjects && !s.Comparison.hasBase)...)
 	s.Warnings = appendNew(s.Warnings, account.Warnings...)
 	s.warnAboutObjects(account)
 	s.warnAboutExceptions()
@@ -234,7 +241,7 @@ func (s *Summary) Finish(account repository.Account, otherSkipped []repository.S
 const maxRepeated = 2
 
 func (s *Summary) warnAboutObjects(account repository.Account) {
-	if s.Total() == 0 && len(account.Skipped)+len(s.SkippedKinds) > 0 {
+	if s.Total() == 0 && !s.Comparison.hasObjects() && len(account.Skipped)+len(s.SkippedKinds) > 0 {
 		s.Warnings = append(s.Warnings, "nothing is checked, as everything is skipped")
 	}
 	if len(s.repeated) > 0 {
@@ -252,7 +259,7 @@ func (s *Summary) warnAboutExceptions() {
 		}
 		if e.IsVoid() {
 			s.Warnings = append(s.Warnings, fmt.Sprintf("the exception at %s matches nothing, as it has no value for %s", e.Place, display.Names(e.Empty)))
-		} else if !s.used[e] && slices.ContainsFunc(s.settings.Paths, coversAll) {
+		} else if !s.used[e] && !s.Comparison.hasBase && slices.ContainsFunc(s.settings.Paths, coversAll) {
 			unused = append(unused, fmt.Sprintf("%s (%q)", e.Place, display.Shorten(e.Reason, 40)))
 		}
 	}
@@ -262,12 +269,12 @@ func (s *Summary) warnAboutExceptions() {
 }
 
 // Total is the number of verdicts.
-func (s *Summary) Total() int { return s.Admitted + s.Denied + s.Undecided + s.Excepted }
+func (s *Summary) Total() int { return s.Admitted + s.Denied + s.Undecided + s.Excepted + s.Existing }
 
 // NeedObjects fails if nothing was checked, and the user has not asked for that.
 func (s *Summary) NeedObjects() error {
 	isDeliberate := func(skipped repository.SkippedFile) bool { return skipped.Reason == repository.Excluded }
-	if s.Total() > 0 || len(s.SkippedKinds) > 0 || slices.ContainsFunc(s.Skipped, isDeliberate) {
+	if s.Total() > 0 || s.Comparison.hasObjects() || len(s.SkippedKinds) > 0 || slices.ContainsFunc(s.Skipped, isDeliberate) {
 		return nil
 	}
 	text := "no objects in " + strings.Join(s.settings.Paths, ", ")

@@ -16,7 +16,7 @@ const notChecked = "Not checked: "
 
 // Annotations returns what a CI system should show even if the job passes.
 func (s *Summary) Annotations() (annotations []string) {
-	if slices.ContainsFunc(s.Unchecked, func(u *Unchecked) bool { return !u.failsAnyway && !u.Excepted }) {
+	if slices.ContainsFunc(s.Unchecked, func(u *Unchecked) bool { return !u.failsAnyway && !u.isWaived() }) {
 		for _, line := range s.UncheckedLines() {
 			annotations = append(annotations, notChecked+line)
 		}
@@ -78,16 +78,27 @@ const (
 
 func (s *Summary) String() string {
 	var text strings.Builder
-	optional := func(format string, n int) {
-		if n > 0 {
-			fmt.Fprintf(&text, format, n)
-		}
-	}
 	text.WriteString(s.Notes())
 	if s.Causes.total() > fewFindings {
 		text.WriteString("Findings by cause:\n" + s.Causes.table(maxCauses))
 	}
 	text.WriteString(s.podsLine())
+	text.WriteString(s.Comparison.line())
+	text.WriteString(s.objectCounts())
+	fmt.Fprintf(&text, ". %s in force%s", display.Count(s.Policies, "policy", "policies"), s.skippedText())
+	if len(s.Webhooks) > 0 {
+		return text.String() + ". Not simulated: the answers of the webhooks " + display.Printable(display.FirstNames(s.Webhooks, 3)) + "."
+	}
+	return text.String() + ". Not simulated: webhooks that are not in the files, and resource quotas."
+}
+
+func (s *Summary) objectCounts() string {
+	var text strings.Builder
+	optional := func(format string, n int) {
+		if n > 0 {
+			fmt.Fprintf(&text, format, n)
+		}
+	}
 	fmt.Fprintf(&text, "%s: %d admitted", display.Count(s.Total(), "object", "objects"), s.Admitted)
 	optional(" (%d with warnings)", s.Warned)
 	optional(" (%d audited)", s.Audited)
@@ -95,11 +106,8 @@ func (s *Summary) String() string {
 	optional(", %d denied", s.Denied)
 	optional(", %d cannot be decided", s.Undecided)
 	optional(", %d excepted", s.Excepted)
-	fmt.Fprintf(&text, ". %s in force%s", display.Count(s.Policies, "policy", "policies"), s.skippedText())
-	if len(s.Webhooks) > 0 {
-		return text.String() + ". Not simulated: the answers of the webhooks " + display.Printable(display.FirstNames(s.Webhooks, 3)) + "."
-	}
-	return text.String() + ". Not simulated: webhooks that are not in the files, and resource quotas."
+	optional(", %d with existing findings", s.Existing)
+	return text.String()
 }
 
 // podsLine is empty if there is nothing to say about Pods that do not count.

@@ -23,7 +23,7 @@ import (
 type Unchecked struct {
 	manifests.Place
 	Cause cause.Cause `json:"cause"`
-	// What is "object", "pod", "document", "path", "kustomization" or "chart", or "contents" for what an object deploys.
+	// What is "object", "pod", "change", "document", "path", "kustomization" or "chart", or "contents" for what an object deploys.
 	What       string `json:"what"`
 	BuiltFrom  string `json:"builtFrom,omitempty"`
 	APIVersion string `json:"apiVersion,omitempty"`
@@ -35,9 +35,18 @@ type Unchecked struct {
 	Message    string   `json:"message,omitempty"`
 	Exceptions []string `json:"exceptions,omitempty"`
 	Excepted   bool     `json:"excepted,omitempty"`
+	// Existing is true if it is not checked in the base either, and has not changed.
+	Existing bool `json:"existing,omitempty"`
 
 	// failsAnyway is true if it is also a finding that changes the exit status.
 	failsAnyway bool
+}
+
+func (u *Unchecked) isWaived() bool { return u.Excepted || u.Existing }
+
+// isUntouched reports whether an object is as in the base, and so are the findings on part, which is the object or its Pod.
+func isUntouched(v, part *cluster.Verdict) bool {
+	return part.Existing && hasEffect(v, cluster.NoEffect)
 }
 
 // addUnchecked records what a verdict leaves open.
@@ -45,7 +54,7 @@ func (s *Summary) addUnchecked(v *cluster.Verdict) {
 	about := func(what string, why cause.Cause) *Unchecked {
 		return &Unchecked{
 			Place: v.Place, Cause: why, What: what, BuiltFrom: v.BuiltFrom, APIVersion: v.APIVersion, Kind: v.Kind, Namespace: v.Namespace, Name: v.Name,
-			Route: v.Route,
+			Route: v.Route, Existing: isUntouched(v, v),
 		}
 	}
 	if v.Cause != "" {
@@ -56,16 +65,24 @@ func (s *Summary) addUnchecked(v *cluster.Verdict) {
 			u.Message = v.Secrets.Hide(v.Entry.Failure.Text)
 			exceptions = v.Applied
 		}
-		u.failsAnyway = v.Decision == cluster.Undecided && !v.Excepted
+		u.failsAnyway = v.Decision == cluster.Undecided && !isWaived(v)
 		s.record(u, exceptions)
 	}
 	if v.Pod != nil && v.Pod.Cause != "" {
 		u := about("pod", v.Pod.Cause)
-		u.failsAnyway = s.settings.Pods
+		u.failsAnyway = s.settings.Pods && !v.Pod.Existing
+		u.Existing = isUntouched(v, v.Pod)
 		s.record(u, v.Pod.Applied.OfCause(u.Cause))
 	}
+	if hasEffect(v, cluster.UnknownEffect) && v.Entry.Failure == nil && !v.Entry.Excluded {
+		u := about("change", cause.UnknownBase)
+		u.Message = v.Secrets.Hide(v.Effect.Reason)
+		s.record(u, s.settings.Exceptions.About(v.Subject()).OfCause(u.Cause))
+	}
 	if isUnfollowed(v) {
-		s.record(about(deployment.Contents, cause.NotRendered), s.settings.Exceptions.About(v.Subject()).OfCause(cause.NotRendered))
+		u := about(deployment.Contents, cause.NotRendered)
+		u.Existing = hasEffect(v, cluster.NoEffect)
+		s.record(u, s.settings.Exceptions.About(v.Subject()).OfCause(cause.NotRendered))
 	}
 }
 
@@ -78,6 +95,7 @@ func isUnfollowed(v *cluster.Verdict) bool {
 // addSkipped records a skipped file if it may have objects.
 func (s *Summary) addSkipped(skipped repository.SkippedFile) {
 	u := &Unchecked{Place: manifests.Place{File: skipped.File}, Cause: skipped.Reason.Cause(), What: "path"}
+	u.Existing = s.Comparison.skippedInBase[skipped.File]
 	if u.Cause != "" {
 		s.record(u, s.settings.Exceptions.About(settings.Subject{File: u.File}).OfCause(u.Cause))
 	}
@@ -100,6 +118,8 @@ func (u *Unchecked) title() string {
 	switch u.What {
 	case "object":
 		return object
+	case "change":
+		return "the change to " + object
 	case "pod":
 		return "the Pod of " + object
 	case deployment.Contents:
@@ -154,7 +174,7 @@ func (s *Summary) uncheckedLine(group []*Unchecked, d cause.Description) string 
 	})
 	var kinds counts
 	var names []string
-	excepted := 0
+	var excepted, existing int
 	for _, u := range group {
 		if u.Kind == "" {
 			names = appendNew(names, u.File)
@@ -162,6 +182,7 @@ func (s *Summary) uncheckedLine(group []*Unchecked, d cause.Description) string 
 			kinds.add(u.Kind)
 		}
 		count(&excepted, u.Excepted)
+		count(&existing, u.Existing && !u.Excepted)
 	}
 	limit := maxFiles
 	for _, kind := range kinds.sorted() {
@@ -173,6 +194,8 @@ func (s *Summary) uncheckedLine(group []*Unchecked, d cause.Description) string 
 	}
 	what := display.Count(len(group), group[0].What, group[0].What+"s")
 	switch group[0].What {
+	case "change":
+		what = "the changes to " + display.Count(len(group), "object", "objects")
 	case "pod":
 		what = "the Pods of " + display.Count(len(group), "workload", "workloads")
 	case deployment.Contents:
@@ -181,6 +204,9 @@ func (s *Summary) uncheckedLine(group []*Unchecked, d cause.Description) string 
 	line := fmt.Sprintf("%s, as %s: %s", what, d.Text, display.FirstNames(names, limit))
 	if excepted > 0 {
 		line += fmt.Sprintf(" (%d excepted)", excepted)
+	}
+	if existing > 0 {
+		line += fmt.Sprintf(" (%d existing)", existing)
 	}
 	if group[0].What == deployment.Contents && d.Cause == cause.NeedsDownload {
 		line += ". " + d.Advice
@@ -196,7 +222,8 @@ func (s *Summary) reasonLines() (lines []string) {
 	var reasons []string
 	units := map[string][]string{}
 	for _, u := range s.Unchecked {
-		if u.Message != "" && !u.failsAnyway && u.What == deployment.Contents && (s.settings.Verbose || !u.Excepted && u.Cause != cause.NeedsDownload) {
+		hasReason := u.Message != "" && (u.What == deployment.Contents || u.Cause == cause.UnknownBase)
+		if hasReason && !u.failsAnyway && (s.settings.Verbose || !u.isWaived() && u.Cause != cause.NeedsDownload) {
 			reasons = appendNew(reasons, u.Message)
 			units[u.Message] = appendNew(units[u.Message], fmt.Sprintf("%s %s (%s)", u.Kind, cache.NewObjectName(u.Namespace, u.Name), u.Place))
 		}

@@ -30,6 +30,9 @@ type jsonWriter struct {
 
 // Add implements Writer.
 func (w *jsonWriter) Add(r Result) error {
+	if r.Details == nil {
+		return nil
+	}
 	before := ",\n"
 	if !w.started {
 		before = "{\"results\": [\n"
@@ -79,12 +82,22 @@ func (w *junitWriter) Close(fmt.Stringer) error {
 		suite := junit.Testsuite{Name: display.Printable(results[0].File), File: display.Printable(results[0].File), Time: "0"}
 		for _, r := range results {
 			testcase := junit.Testcase{Name: uniqueName(&r, names), Classname: suite.Name}
+			var output []string
 			switch r.Level {
 			case Error:
 				testcase.Failure = &junit.Result{Message: r.Outcome, Type: display.Printable(r.Rule), Data: display.Lines(r.Text)}
 			case Warning, Notice:
-				testcase.SystemOut = &junit.Output{Data: display.Lines(r.Text)}
+				output = append(output, display.Lines(r.Text))
 			case OK:
+			}
+			if r.Level != OK && r.Baseline == ExistingFinding {
+				output = append(output, r.Outcome)
+			}
+			if r.Change != nil {
+				output = append(output, r.Change.String())
+			}
+			if len(output) > 0 {
+				testcase.SystemOut = &junit.Output{Data: strings.Join(output, "\n")}
 			}
 			suite.AddTestcase(testcase)
 		}
@@ -123,15 +136,20 @@ func uri(file string) string {
 // sarifLevels maps levels to their SARIF names.
 var sarifLevels = map[Level]string{Notice: "note", Warning: "warning", Error: "error"}
 
-// sarifWriter writes the results that are not OK, with a rule for each policy.
+// sarifWriter writes the results that are not OK, with a rule for each policy. Changes are a property of the run, as
+// each result would become an alert.
 type sarifWriter struct {
 	unflushed
 	out     io.Writer
 	results []Result
+	changes []Change
 }
 
 // Add implements Writer.
 func (w *sarifWriter) Add(r Result) error {
+	if c := r.Change; c != nil {
+		w.changes = append(w.changes, Change{Type: c.Type, Object: display.Printable(c.Object), Where: display.Printable(c.Where), Note: c.Note, Lines: printable(c.Lines)})
+	}
 	if r.Level != OK {
 		r.Details = nil
 		w.results = append(w.results, r)
@@ -149,10 +167,16 @@ func (w *sarifWriter) Close(fmt.Stringer) error {
 		if r.Line > 0 {
 			location.WithRegion(sarif.NewSimpleRegion(r.Line, r.Line))
 		}
-		run.CreateResultForRule(rule).
+		result := run.CreateResultForRule(rule).
 			WithLevel(sarifLevels[r.Level]).
 			WithMessage(sarif.NewTextMessage(display.Printable(r.Title) + " " + r.Outcome + ": " + display.Lines(r.Text))).
 			AddLocation(sarif.NewLocationWithPhysicalLocation(location))
+		if r.Baseline != "" {
+			result.WithBaselineState(string(r.Baseline))
+		}
+	}
+	if len(w.changes) > 0 {
+		run.WithProperties(sarif.NewPropertyBag().Add("changes", w.changes))
 	}
 	report := sarif.NewReport()
 	report.AddRun(run)

@@ -2,6 +2,7 @@
 package report
 
 import (
+	"errors"
 	"fmt"
 	"io"
 	"slices"
@@ -37,9 +38,21 @@ type Result struct {
 	Text string
 	// Group is the same for results with one cause, which text output prints once. It may be empty.
 	Group string
-	// Details is the value that JSON output contains.
+	// Details is the value that JSON output contains. Without one, it omits the result.
 	Details any
+	// Baseline is empty, and Change is nil, unless there is a base.
+	Baseline Baseline
+	Change   *Change
 }
+
+// Baseline says whether the base has a finding, too. The values are SARIF's.
+type Baseline string
+
+// The states of a finding.
+const (
+	NewFinding      Baseline = "new"
+	ExistingFinding Baseline = "unchanged"
+)
 
 // Writer writes a report. Close ends it with a summary, which text formats print as a string and JSON marshals.
 type Writer interface {
@@ -49,6 +62,20 @@ type Writer interface {
 	Close(summary fmt.Stringer) error
 }
 
+// Both writes two reports.
+type Both struct{ First, Second Writer }
+
+// Add implements Writer.
+func (b Both) Add(r Result) error { return errors.Join(b.First.Add(r), b.Second.Add(r)) }
+
+// Flush implements Writer.
+func (b Both) Flush() error { return errors.Join(b.First.Flush(), b.Second.Flush()) }
+
+// Close implements Writer.
+func (b Both) Close(summary fmt.Stringer) error {
+	return errors.Join(b.First.Close(summary), b.Second.Close(summary))
+}
+
 // Formats are the values of --output.
 var Formats = []string{"text", "json", "junit", "sarif", "github"}
 
@@ -56,7 +83,7 @@ var Formats = []string{"text", "json", "junit", "sarif", "github"}
 func New(format string, out io.Writer, colour bool) (Writer, error) {
 	switch format {
 	case "text":
-		return &text{out: out, colour: colour, groups: map[string]*group{}}, nil
+		return &text{out: out, colour: colour}, nil
 	case "json":
 		return &jsonWriter{out: out}, nil
 	case "junit":
@@ -70,13 +97,14 @@ func New(format string, out io.Writer, colour bool) (Writer, error) {
 	}
 }
 
-// github writes workflow commands, which GitHub shows beside the lines of a pull request, and then the summary.
+// github writes workflow commands, which GitHub shows beside the lines of a pull request, and then the changes and the summary.
 type github struct{ text }
 
 var commands = map[Level]string{Notice: "notice", Warning: "warning", Error: "error"}
 
 // Add implements Writer.
 func (g *github) Add(r Result) error {
+	g.plan.add(r.Change)
 	if r.Level == OK {
 		return nil
 	}

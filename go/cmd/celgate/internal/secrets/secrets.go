@@ -41,8 +41,12 @@ func (v *Values) IsEmpty() bool { return len(v.forms) == 0 }
 // IsSecret reports whether a manifest is a Secret, even one with a wrong apiVersion.
 func IsSecret(manifest map[string]any) bool { return manifest["kind"] == "Secret" }
 
-// HoldsValues reports whether a map is a Secret, and one of its fields may hold values. A reference to a Secret has no metadata.
+// HoldsValues reports whether a map is a Secret or a patch of Secrets, and a field of it may hold values.
+// A reference to a Secret has no metadata.
 func HoldsValues(manifest map[string]any, field string) bool {
+	if target, ok := manifest["target"].(map[string]any); ok && field == "patch" {
+		return IsSecret(target)
+	}
 	return IsSecret(manifest) && manifest["metadata"] != nil && !slices.Contains(publicFields, field)
 }
 

@@ -71,6 +71,8 @@ type Settings struct {
 	// What is printed: findings/result.go and report.
 	Output       string
 	All, Verbose bool
+	// Report is a file to which check appends Markdown.
+	Report string
 
 	arguments arguments
 	// fromFile has the keys whose values come from File.
