@@ -23,6 +23,8 @@ type testCase struct {
 	digest string
 	// known has the reasons of known differences, by unit.
 	known map[string]string
+	// hasBase is true if the repository has two commits.
+	hasBase bool
 }
 
 // bootstrap is added to each archive. Variables in the other units are not substituted, as it has no postBuild.
@@ -34,6 +36,12 @@ flux-system: {path: ./cluster, targetNamespace: null, serviceAccountName: kustom
 -- celgate.yaml --
 clusters: [{name: test, entryPoints: [cluster]}]
 `
+
+// The tags of the repository's commits.
+const (
+	firstTag  = "repository"
+	secondTag = "next"
+)
 
 const rootUnit = "Kustomization flux-system/flux-system"
 
@@ -52,6 +60,8 @@ func unpack(archive, dir string) *testCase {
 		case name == "/differences.yaml":
 			check(yaml.Unmarshal(file.Data, &tc.known))
 			continue
+		case name == "/next":
+			tc.beginSecondVersion(strings.Fields(string(file.Data)))
 		case defaults[name] != nil:
 			tc.writeObjects(name, defaults[name], file.Data)
 		case isLink:
@@ -63,8 +73,22 @@ func unpack(archive, dir string) *testCase {
 		fmt.Fprintf(hash, "%q %q %q", file.Name, file.Data, defaults[name])
 	}
 	tc.digest = fmt.Sprintf("%x", hash.Sum(nil))
-	tc.commit()
+	if tc.hasBase {
+		commitTree(tc.repository, tc.repository, secondTag)
+	} else {
+		tc.commit()
+	}
 	return tc
+}
+
+func (tc *testCase) beginSecondVersion(removed []string) {
+	tc.commit()
+	tc.hasBase = true
+	for _, pattern := range removed {
+		for _, path := range glob(tc.repository, pattern) {
+			check(os.RemoveAll(path))
+		}
+	}
 }
 
 func (tc *testCase) writeObjects(kind string, defaults, text []byte) {
@@ -107,12 +131,16 @@ func (tc *testCase) commit() {
 		git(dir, "init", "--initial-branch=main", "--object-format=sha1")
 		git(dir, "remote", "add", "origin", "http://"+originHost+"/git/"+filepath.Base(dir))
 		for _, tree := range trees {
-			git(dir, "read-tree", "--empty")
-			git(dir, "--work-tree="+tree, "add", "--all", "--force")
-			git(dir, "-c", "user.name=test", "-c", "user.email=test@example.com", "commit", "--message=test")
-			git(dir, "tag", filepath.Base(tree))
+			commitTree(dir, tree, filepath.Base(tree))
 		}
 	}
+}
+
+func commitTree(dir, tree, tag string) {
+	git(dir, "read-tree", "--empty")
+	git(dir, "--work-tree="+tree, "add", "--all", "--force")
+	git(dir, "-c", "user.name=test", "-c", "user.email=test@example.com", "commit", "--message=test")
+	git(dir, "tag", tag)
 }
 
 func git(dir string, args ...string) {

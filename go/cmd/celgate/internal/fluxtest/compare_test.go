@@ -21,6 +21,7 @@ import (
 type finding struct {
 	Kind, Namespace, Name, Decision, Cause, Message, What string
 	Chain                                                 []struct{ Kind, Namespace, Name string }
+	Effect                                                struct{ Type string }
 }
 
 func (f finding) unit() string {
@@ -31,10 +32,11 @@ func (f finding) unit() string {
 	return last.Kind + " " + last.Namespace + "/" + last.Name
 }
 
-// comparison has celgate's answers. Its maps are by unit, except for counts and stored.
+// comparison has celgate's answers. Its maps are by unit, except for counts, stored and effects.
 type comparison struct {
 	failures, unchecked, differences map[string][]string
 	stored                           map[string]*object
+	effects                          map[string]string
 	// counts says what was compared, normalized and skipped.
 	counts map[string]int
 }
@@ -45,6 +47,9 @@ func compare(t *testing.T, tc *testCase, entries []entry) {
 	replacement := originHost + "=%[1]s://" + mirror.Listener.Addr().String()
 	tc.celgate(t, "pull", fmt.Sprintf("--mirror=%[1]s://"+replacement, "http"), fmt.Sprintf("--mirror=%[1]s://"+replacement, "oci"))
 	args := []string{"check", "--complete"}
+	if tc.hasBase {
+		args = append(args, "--base="+firstTag, "--full")
+	}
 	var existing []*object
 	for _, e := range entries {
 		if e.Existing != nil {
@@ -63,7 +68,7 @@ func compare(t *testing.T, tc *testCase, entries []entry) {
 		delete(alone.failures, rootUnit) // the files are also checked without their namespace
 		maps.Copy(c.failures, alone.failures)
 	}
-	c.compareObjects(entries, c.compareUnits(t, entries))
+	c.compareObjects(c.compareEffects(entries), c.compareUnits(t, entries))
 	c.report(t, tc.known)
 }
 
@@ -82,7 +87,7 @@ func (tc *testCase) celgate(t *testing.T, args ...string) []byte {
 }
 
 func newComparison(t *testing.T, report, objects []byte) *comparison {
-	c := &comparison{map[string][]string{}, map[string][]string{}, map[string][]string{}, map[string]*object{}, map[string]int{}}
+	c := &comparison{map[string][]string{}, map[string][]string{}, map[string][]string{}, map[string]*object{}, map[string]string{}, map[string]int{}}
 	var output struct {
 		Results []finding
 		Summary struct{ Unchecked []finding }
@@ -91,6 +96,9 @@ func newComparison(t *testing.T, report, objects []byte) *comparison {
 		t.Fatalf("celgate's JSON output: %s", err)
 	}
 	for _, f := range output.Results {
+		if f.Effect.Type != "" {
+			c.effects[f.Kind+" "+f.Namespace+"/"+f.Name] = f.Effect.Type
+		}
 		if f.Decision != "admitted" {
 			c.failures[f.unit()] = append(c.failures[f.unit()], cmp.Or(f.Cause, f.Decision)+": "+f.Message)
 		}

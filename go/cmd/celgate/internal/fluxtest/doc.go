@@ -10,6 +10,7 @@
 //	/charts.yaml              directories to publish as charts, with the chart's version for each tag
 //	/git/NAME/TAG/...         a commit of another repository
 //	/artifacts/NAME/TAG/...   an OCI artifact
+//	/next                     patterns of files to remove. The files after it make a second commit, checked with --base
 //	/differences.yaml         the units for which celgate is known to differ, with the reasons
 //
 // The .jsonl file beside an archive has the controllers' results. `make test-flux ARGS=-update` writes it.

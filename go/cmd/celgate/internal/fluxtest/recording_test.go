@@ -19,13 +19,17 @@ import (
 
 const fluxGroups = ".toolkit.fluxcd.io"
 
-// entry is a line of a recording: the digest of the case, a unit with its error, or an object before or after the run.
+// entry is a line of a recording: the digest of the case, a unit with its error, an object before or after the run, or
+// the effect of a second version on an object.
 type entry struct {
 	Digest   string  `json:"digest,omitempty"`
 	Unit     string  `json:"unit,omitempty"`
 	Error    string  `json:"error,omitempty"`
 	Existing *object `json:"existing,omitempty"`
 	Stored   *object `json:"stored,omitempty"`
+	Object   string  `json:"object,omitempty"`
+	Owner    string  `json:"owner,omitempty"`
+	Effect   string  `json:"effect,omitempty"`
 }
 
 // record lets the controllers deploy a case to a new cluster.
@@ -40,8 +44,12 @@ func record(t *testing.T, tc *testCase) []entry {
 			entries = append(entries, entry{Existing: o})
 		}
 	}
-	c.createFile(tc.fileOf("GitRepository", "flux-system"))
+	git(tc.repository, "update-ref", "HEAD", firstTag)
+	source := c.createFile(tc.fileOf("GitRepository", "flux-system"))[0]
 	c.createFile(tc.fileOf("Kustomization", "flux-system"))
+	if tc.hasBase {
+		return append(entries, c.recordChange(tc, source)...)
+	}
 	return append(entries, c.results()...)
 }
 
@@ -68,6 +76,9 @@ func (c *cluster) results() (entries []entry) {
 
 // isDeployed is false for what helm-controller creates for itself: the sources of charts, and Helm's records of releases.
 func isDeployed(o *object) bool {
+	if o.GetDeletionTimestamp() != nil { // no controller removes the finalizers of built-in kinds
+		return false
+	}
 	if strings.Contains(o.GetAPIVersion(), fluxGroups) {
 		return o.GetLabels()["kustomize"+fluxGroups+"/name"] != "" || o.GetAnnotations()["meta.helm.sh/release-name"] != ""
 	}
