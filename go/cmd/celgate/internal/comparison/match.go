@@ -101,7 +101,7 @@ func (c *Comparison) match(p *pair) {
 		}
 	}
 
-	present := groupBy(p.fresh, identityOf)
+	present := groupBy(filter(p.fresh, isManaged), identityOf)
 	listed := sets.New[partIdentity]()
 	broken := c.ownFailures(p.fresh, p.base)
 	for _, old := range p.base {
@@ -111,6 +111,7 @@ func (c *Comparison) match(p *pair) {
 			p.gone = append(p.gone, old)
 		}
 	}
+	p.matchReleased()
 }
 
 // matchUnknownScopes matches the objects that one version does not send, as it lacks the CRD or refuses them. Their

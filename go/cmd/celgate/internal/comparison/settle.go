@@ -48,6 +48,7 @@ func (c *Comparison) settle(p *pair) {
 	for _, v := range filter(p.update, func(v *cluster.Verdict) bool { return p.updated.Has(v.Part) && isRemoval(v) }) {
 		p.results = append(p.results, s.removal(v))
 	}
+	p.settleMoves()
 	for _, v := range p.results {
 		c.addOldSecrets(p, v)
 		warnAboutLoss(v)

@@ -18,7 +18,7 @@ import (
 )
 
 // Reinstall is the message for a release that Flux would uninstall first.
-const Reinstall = "the chart's name or the target namespace has changed, so Flux uninstalls the release first, which celgate does not simulate"
+const Reinstall = "the chart's name or the target namespace has changed, so Flux uninstalls the release first, which celgate simulates only with --base"
 
 // installAsFlux mirrors helm-controller's internal action.Install.
 func (c *client) installAsFlux(config *action.Configuration, values map[string]any) error {

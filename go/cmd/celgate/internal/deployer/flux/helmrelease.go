@@ -82,6 +82,8 @@ func (h *helmRelease) build(ctx context.Context) *gitops.Result {
 	}
 	h.result.Deploy = h.deployer(rendered)
 	h.result.Remover = h
+	h.result.Chart = rendered.ChartName
+	h.result.ReinstallsOtherChart = h.GetUpgrade().GetChartNameChangeStrategy() == helmv2.ChartNameChangeStrategyReinstall
 	if rendered.HasRemoteSchema {
 		h.assume("the values of these HelmReleases match their schemas, which refer to URLs", h.Namespace+"/"+h.Name,
 			"Flux 2.10 refuses such a schema, unless disableSchemaValidation is set")

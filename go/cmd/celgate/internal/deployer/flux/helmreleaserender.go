@@ -45,6 +45,7 @@ type renderedRelease struct {
 	Used      []string
 	Downloads []remote.Request
 	Values    *releaseValues
+	ChartName string
 
 	// Fatal is an error that no cluster changes. Error is one that the cluster's objects and APIs may avoid.
 	Fatal, Error string
@@ -80,6 +81,7 @@ func renderRelease(ctx context.Context, r *releaseRendering) (*renderedRelease, 
 	if err != nil || len(built.Requests) > 0 {
 		return reply, nil
 	}
+	reply.ChartName = built.Chart.Name()
 	built.Values = runtime.DeepCopyJSON(reply.Values.Tree)
 	r.IsValidated = true
 	r.SkipTemplates = !r.needsTemplates(built, reply.Values)

@@ -86,7 +86,7 @@ func (h *helmRelease) Finalize(object gitops.Leftover) gitops.Fate {
 	case hasPolicy:
 		return gitops.Kept("it has the annotation %s", kube.ResourcePolicyAnno)
 	case object.IsReinstalled:
-		return gitops.Deleted("%s has a new release name or namespace, so Flux uninstalls the old release", key)
+		return gitops.Deleted("%s has a new release name, chart name or namespace, so Flux uninstalls the old release", key)
 	case h.Spec.Suspend:
 		return gitops.Kept("the deleted %s is suspended", key)
 	}
@@ -98,7 +98,7 @@ func (h *helmRelease) AsUser(r cluster.Request) cluster.Request {
 	return h.flags.asServiceAccount(r, h.Namespace, h.Spec.ServiceAccountName)
 }
 
-// identity is the gitops.Result.Release. It mirrors action.ReleaseTargetChanged. Package helmclient compares the chart's name.
+// identity is the gitops.Result.Release. It mirrors action.ReleaseTargetChanged, except for the chart's name.
 func (h *helmRelease) identity() string {
 	return strings.Join([]string{h.GetStorageNamespace(), h.GetReleaseNamespace(), shortenReleaseName(h.GetReleaseName())}, "/")
 }

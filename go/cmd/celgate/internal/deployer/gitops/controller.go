@@ -60,6 +60,9 @@ type Result struct {
 	Remover Remover
 	// Release identifies a Helm release. If it changes, the controller uninstalls the old release, and then installs the new one.
 	Release string
+	// Chart is the name of its chart. If ReinstallsOtherChart is true, a new name counts like a new Release.
+	Chart                string
+	ReinstallsOtherChart bool
 }
 
 // Failed returns the result of a unit that its tool refuses.

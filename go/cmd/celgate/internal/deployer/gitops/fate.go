@@ -9,8 +9,8 @@ import (
 	"github.com/celgate/celgate/go/cmd/celgate/internal/deployment"
 )
 
-// transition finds out which unit's rules decide on an object of the old version.
-type transition struct {
+// Transition finds out which unit's rules decide on an object of the old version.
+type Transition struct {
 	old *rollout
 	// current is nil if the entry point is gone.
 	current *rollout
@@ -22,8 +22,13 @@ type transition struct {
 	outcome func(Key, Fate) Fate
 }
 
-func newTransition(old, current *rollout) *transition {
-	t := &transition{old: old, current: current, byChain: map[string]*unit{}, fates: map[*unit]Fate{}}
+// NewTransition returns nil unless the old deployment is one of this deployer. Both may be nil.
+func NewTransition(before, after *deployment.Deployment) *Transition {
+	old := rolloutOf(before)
+	if old == nil {
+		return nil
+	}
+	t := &Transition{old: old, current: rolloutOf(after), byChain: map[string]*unit{}, fates: map[*unit]Fate{}}
 	for _, u := range old.units {
 		if u.destination() == old.destination {
 			t.byChain[fmt.Sprint(u.chain())] = u
@@ -41,10 +46,10 @@ func rolloutOf(d *deployment.Deployment) *rollout {
 }
 
 // unitOf returns the unit of a verdict of the old version, or nil.
-func (t *transition) unitOf(v *cluster.Verdict) *unit { return t.byChain[fmt.Sprint(v.Chain)] }
+func (t *Transition) unitOf(v *cluster.Verdict) *unit { return t.byChain[fmt.Sprint(v.Chain)] }
 
 // successor returns the new version of a unit, or nil. Several units with one name are for different clusters.
-func (t *transition) successor(u *unit) *unit {
+func (t *Transition) successor(u *unit) *unit {
 	if t.current == nil {
 		return nil
 	}
@@ -54,8 +59,16 @@ func (t *transition) successor(u *unit) *unit {
 	return cmp.Or(slices.Concat(inSameFile, here, namesakes)...)
 }
 
+// FateOf returns what happens to an object of the base if its unit no longer deploys it.
+func (t *Transition) FateOf(old *cluster.Verdict) (fate Fate) {
+	if u := t.unitOf(old); u != nil {
+		fate, _ = t.fateOf(leftoverOf(old), u)
+	}
+	return fate
+}
+
 // fateOf returns what happens to an object that an old unit no longer deploys, and the version of the unit that acts.
-func (t *transition) fateOf(object Leftover, u *unit) (Fate, *unit) {
+func (t *Transition) fateOf(object Leftover, u *unit) (Fate, *unit) {
 	switch next := t.successor(u); {
 	case u.Remover == nil, t.current != nil && t.current.limit != "":
 		return Fate{}, u
@@ -65,7 +78,7 @@ func (t *transition) fateOf(object Leftover, u *unit) (Fate, *unit) {
 		return Fate{}, u
 	case next.destination() != u.destination():
 		return Kept("%s now deploys to another cluster", u.Key), u
-	case next.Release != u.Release:
+	case next.Release != u.Release, u.hasOldChart:
 		object.IsReinstalled = true
 		return u.Remover.Finalize(object), next
 	case len(next.Failures)+len(next.Unchecked) > 0, next.controller.IsLate && !slices.Contains(t.current.selected, next):
@@ -76,7 +89,7 @@ func (t *transition) fateOf(object Leftover, u *unit) (Fate, *unit) {
 }
 
 // cascade is for an object of a unit that the new version lacks.
-func (t *transition) cascade(object Leftover, u *unit) Fate {
+func (t *Transition) cascade(object Leftover, u *unit) Fate {
 	own := t.fateOfUnit(u)
 	fate := u.Remover.Finalize(object)
 	switch {
@@ -90,7 +103,7 @@ func (t *transition) cascade(object Leftover, u *unit) Fate {
 	return Kept("%s stays in the cluster", u.Key)
 }
 
-func (t *transition) fateOfUnit(u *unit) Fate {
+func (t *Transition) fateOfUnit(u *unit) Fate {
 	if fate, isKnown := t.fates[u]; isKnown {
 		return fate
 	}
@@ -109,7 +122,7 @@ func (t *transition) fateOfUnit(u *unit) Fate {
 }
 
 // isUnfollowed reports whether the new version has the object of a unit without a successor, as when its file is excluded.
-func (t *transition) isUnfollowed(u *unit) bool {
+func (t *Transition) isUnfollowed(u *unit) bool {
 	if t.current == nil {
 		return false
 	}
@@ -117,13 +130,17 @@ func (t *transition) isUnfollowed(u *unit) bool {
 	return s != nil && s.objects[u.Key] != nil
 }
 
+func (u *unit) has(key Key) bool {
+	return slices.ContainsFunc(u.Objects, func(o Object) bool { return o.Key == key && !o.IsImplied })
+}
+
 // ownerOf returns the old unit that deploys another, or nil. The objects of an entry point have no parent, but may have an owner.
-func (t *transition) ownerOf(u *unit) *unit {
+func (t *Transition) ownerOf(u *unit) *unit {
 	if u.parent != nil {
 		return u.parent
 	}
 	for _, other := range t.old.units {
-		if other != u && other.destination() == u.home && slices.ContainsFunc(other.Objects, func(o Object) bool { return o.Key == u.Key }) {
+		if other != u && other.destination() == u.home && other.has(u.Key) {
 			return other
 		}
 	}

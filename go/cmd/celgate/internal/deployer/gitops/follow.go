@@ -19,6 +19,8 @@ type unit struct {
 	// parent is nil for an object of an entry point. home is the destination that has the object.
 	parent *unit
 	home   string
+	// hasOldChart is true for a release of the base that is uninstalled, as its chart gets another name.
+	hasOldChart bool
 	// build is nil until the unit is built.
 	*build
 }

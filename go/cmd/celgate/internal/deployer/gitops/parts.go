@@ -66,7 +66,7 @@ func (o *Object) Part(target *deployer.Target) string {
 
 // partOf returns the ID of a unit's own part.
 func (r *rollout) partOf(u *unit) string {
-	return fmt.Sprintf("%scontents of %s in %q as %q", r.prefixOf(u), u.Key, u.home, u.Release)
+	return fmt.Sprintf("%scontents of %s in %q as %q, replaced: %t", r.prefixOf(u), u.Key, u.home, u.Release, u.hasOldChart)
 }
 
 // prefixOf tells apart units with one name, which are for different clusters.

@@ -84,6 +84,7 @@ func (f *finder) deploymentOf(r *rollout) *deployment.Deployment {
 		d.Spec = r
 		d.Keys = f.keys(r.entry, r.destination)
 		d.Emptied = f.emptied(r)
+		r.markNewCharts(d.Emptied)
 		for _, u := range r.selected {
 			d.Entries = append(d.Entries, r.failuresOf(u)...)
 		}

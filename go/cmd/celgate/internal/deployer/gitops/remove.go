@@ -14,11 +14,11 @@ import (
 
 // removal is the state of Deployer.Remove.
 type removal struct {
-	*transition
+	*Transition
 	ctx    context.Context
 	target deployer.Target
 	gone   map[Key]*cluster.Verdict
-	// remaining has the objects of the new version, also under their keys without a namespace.
+	// remaining has the objects of the new version, also under their keys without a namespace. Implied ones are false.
 	remaining map[Key]bool
 	// definitions has the old CRDs by their kinds.
 	definitions map[schema.GroupKind]Key
@@ -30,7 +30,7 @@ type removal struct {
 // the entry point is gone.
 func (Deployer) Remove(ctx context.Context, old, current *deployment.Deployment, gone []*cluster.Verdict, target *deployer.Target) error {
 	r := &removal{
-		transition: newTransition(rolloutOf(old), rolloutOf(current)), ctx: ctx, target: *target,
+		Transition: NewTransition(old, current), ctx: ctx, target: *target,
 		gone: map[Key]*cluster.Verdict{}, remaining: map[Key]bool{}, definitions: map[schema.GroupKind]Key{}, settled: map[Key]Fate{},
 	}
 	r.outcome = r.settle
@@ -68,9 +68,11 @@ func (r *removal) index(gone []*cluster.Verdict) {
 		return
 	}
 	for o, u := range r.current.all {
-		if u != nil && !o.IsImplied {
-			r.remaining[o.Key] = true
-			r.remaining[Key{GroupKind: o.Key.GroupKind, Name: o.Key.Name}] = true
+		if u == nil {
+			continue
+		}
+		for _, key := range []Key{o.Key, {GroupKind: o.Key.GroupKind, Name: o.Key.Name}} {
+			r.remaining[key] = r.remaining[key] || !o.IsImplied
 		}
 	}
 }
@@ -94,11 +96,11 @@ func (r *removal) report(old *cluster.Verdict) (Fate, error) {
 	u := r.unitOf(old)
 	fate, actor := r.fateOf(leftoverOf(old), u)
 	fate.Reason = u.parent.secrets().Hide(fate.Reason)
-	isReinstalled := actor.Release != u.Release
+	isWritten, remains := r.remaining[sentKey(old)]
 	switch {
-	case fate == Fate{}, r.remaining[sentKey(old)] && (!isReinstalled || fate.isKept()):
+	case fate == Fate{}, remains && fate.IsKept(), isWritten && !u.controller.IsLate: // Helm uninstalls it anyway
 		return Fate{}, nil
-	case fate.isKept():
+	case fate.IsKept():
 		return r.reportKept(old, fate)
 	}
 	request := actor.Remover.AsUser(r.target.Request)

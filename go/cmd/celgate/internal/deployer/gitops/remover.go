@@ -12,7 +12,7 @@ import (
 type Remover interface {
 	// Prune is for an object that an earlier version of the unit has, and this one lacks.
 	Prune(Leftover) Fate
-	// Finalize is for an object of this version, when the unit is deleted or its Result.Release changes.
+	// Finalize is for an object of this version, when the unit is deleted or its release is installed anew.
 	Finalize(Leftover) Fate
 	// AsUser adapts a request to the account that deletes.
 	AsUser(cluster.Request) cluster.Request
@@ -22,7 +22,7 @@ type Remover interface {
 type Leftover struct {
 	*unstructured.Unstructured
 	Phase string
-	// IsReinstalled is true if the unit stays, with another Result.Release.
+	// IsReinstalled is true if the unit stays, with another release.
 	IsReinstalled bool
 }
 
@@ -40,4 +40,5 @@ func Deleted(format string, args ...any) Fate {
 // Kept returns the fate of an object that stays in the cluster.
 func Kept(format string, args ...any) Fate { return Fate{Reason: fmt.Sprintf(format, args...)} }
 
-func (f Fate) isKept() bool { return !f.IsDeleted && f.Reason != "" }
+// IsKept reports whether the object is known to stay.
+func (f Fate) IsKept() bool { return !f.IsDeleted && f.Reason != "" }

@@ -1,0 +1,74 @@
+package comparison
+
+import (
+	"slices"
+
+	"k8s.io/apimachinery/pkg/util/sets"
+
+	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/deployer/gitops"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/helmclient"
+)
+
+// This file is for the objects that Flux or Argo CD deploy in both versions, but with another unit or release.
+
+// matchReleased matches the objects that leave a HelmRelease for another part. One that Helm keeps is updated. One that it
+// uninstalls is gone, and is created again.
+func (p *pair) matchReleased() {
+	transition := gitops.NewTransition(p.old.Deployment, p.current.Deployment)
+	if transition == nil {
+		return
+	}
+	unmatched := groupBy(filter(p.fresh, func(v *cluster.Verdict) bool { return p.predecessors[v] == nil }), identityOf)
+	kept := sets.New[*cluster.Verdict]()
+	for _, old := range p.gone {
+		for _, v := range unmatched[identityOf(old)] {
+			fate := transition.FateOf(old)
+			if fate.IsKept() {
+				p.moved = append(p.moved, old)
+				kept.Insert(old)
+			}
+			if fate.IsKept() || fate.IsDeleted {
+				p.predecessors[v] = old
+			}
+		}
+	}
+	p.gone = slices.DeleteFunc(p.gone, kept.Has)
+}
+
+// settleMoves warns about races between units, and joins the deletion of a recreated object with its creation.
+func (p *pair) settleMoves() {
+	transition := gitops.NewTransition(p.old.Deployment, p.current.Deployment)
+	if transition == nil {
+		return
+	}
+	deletions := groupBy(filter(p.results, func(v *cluster.Verdict) bool { return v.Effect.Type == cluster.Deleted }), identityOf)
+	joined := sets.New[*cluster.Verdict]()
+	for _, v := range filter(p.results, func(v *cluster.Verdict) bool { return !isRemoval(v) }) {
+		own := deletions[identityOf(v)]
+		if len(own) == 0 {
+			p.warnAboutRace(v, transition)
+		} else if deletion := own[0]; v.Effect.Type == cluster.Recreated && deletion.Decision == cluster.Admitted {
+			v.Effect.Reason = deletion.Effect.Reason
+			v.AddDeletion(deletion)
+			v.Existing = v.Existing && !deletion.IsWarned()
+			joined.Insert(deletion)
+		}
+	}
+	p.results = slices.DeleteFunc(p.results, joined.Has)
+}
+
+// warnAboutRace leaves out the objects that several units had, as it is not known which of them is the owner.
+func (p *pair) warnAboutRace(v *cluster.Verdict, transition *gitops.Transition) {
+	old := filter(p.oldByIdentity[identityOf(v)], isManaged)
+	if len(old) != 1 || !isManaged(v) {
+		return
+	}
+	if risk := transition.RiskOf(old[0], v); risk != "" {
+		v.Warnings = append(v.Warnings, risk)
+		v.Existing = false
+	}
+}
+
+// isManaged is false for the namespace that Helm creates for a release. That does not keep another unit from pruning it.
+func isManaged(v *cluster.Verdict) bool { return v.Phase != helmclient.PhaseNamespace }

@@ -1,0 +1,46 @@
+package gitops
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/deployment"
+)
+
+// RiskOf returns a warning if an object moves to another unit, and data is lost if the old unit is faster. Otherwise it returns "".
+func (t *Transition) RiskOf(before, after *cluster.Verdict) string {
+	u := t.unitOf(before)
+	if u == nil || before.Entry.Document == nil || len(after.Chain) == 0 {
+		return ""
+	}
+	from := before.Chain[len(before.Chain)-1].String()
+	to := after.Chain[len(after.Chain)-1].String()
+	key := KeyOf(before.Entry.Document.Object)
+	if next := t.successor(u); from == to || next != nil && next.has(key) || !t.FateOf(before).IsDeleted || !t.holdsData(key, u) {
+		return ""
+	}
+	return fmt.Sprintf("it moves from %s, which may delete it and its data before %s takes it over. Turn that deletion off in an earlier change", from, to)
+}
+
+// holdsData reports whether deleting an object of a unit can lose data. The objects of a release are not all known here.
+func (t *Transition) holdsData(key Key, owner *unit) bool {
+	if slices.Contains([]string{"PersistentVolumeClaim", "Namespace", deployment.DefinitionKind}, key.Kind) {
+		return true
+	}
+	return slices.ContainsFunc(t.old.children[owner], func(child *unit) bool {
+		isLost := func(o Object) bool {
+			return t.holdsData(o.Key, child) && child.Remover.Finalize(Leftover{Unstructured: o.Document().Object}).IsDeleted
+		}
+		return child.Key == key && (child.controller.IsLate || child.Remover != nil && slices.ContainsFunc(child.Objects, isLost))
+	})
+}
+
+// markNewCharts sets hasOldChart for the units of a rollout of the base.
+func (r *rollout) markNewCharts(current *deployment.Deployment) {
+	t := &Transition{old: r, current: rolloutOf(current)}
+	for _, u := range r.selected {
+		next := t.successor(u)
+		u.hasOldChart = next != nil && next.ReinstallsOtherChart && u.Chart != "" && u.Chart != next.Chart
+	}
+}
