@@ -11,6 +11,7 @@ import (
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/cause"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/deployer/gitops"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/helmclient"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/settings"
 )
@@ -26,10 +27,11 @@ type settlement struct {
 // settle sets the results of a pair, in the order of the parts.
 func (c *Comparison) settle(p *pair) {
 	s := &settlement{c, p, c.ownFailures(p.base, p.fresh)}
-	// Nothing makes a tool upgrade a release whose inputs differ only in what no template reads.
-	rendersDifferently := differingParts(p.repeat, p.update).Union(p.differing)
+	// A release whose inputs differ only in what no template reads is not upgraded, unless a controller compares these.
+	upgraded := differingParts(p.repeat, p.update).Union(p.differing)
+	upgraded.Insert(gitops.NewTransition(p.old.Deployment, p.current.Deployment).Upgraded()...)
 	maps.DeleteFunc(p.updated, func(id string, _ sets.Empty) bool {
-		return p.isRelease(id) && !rendersDifferently.Has(id) && !c.upgradesAlways(p)
+		return p.isRelease(id) && !upgraded.Has(id) && !c.upgradesAlways(p)
 	})
 
 	updates := filter(p.update, func(v *cluster.Verdict) bool { return p.updated.Has(v.Part) && !isRemoval(v) })

@@ -82,6 +82,8 @@ func (a *application) send(ctx context.Context, target *deployer.Target, t *task
 			return nil, err
 		}
 		v.SetRecreated("Argo CD", refused)
+	} else if request.Recreate && !t.IsHook && target.Pass != nil {
+		v.Effect = &cluster.Effect{Type: cluster.Recreated, Reason: "it has the sync options Replace=true and Force=true"}
 	}
 	a.explain(v)
 	return v, nil

@@ -45,7 +45,8 @@ type renderedRelease struct {
 	Used      []string
 	Downloads []remote.Request
 	Values    *releaseValues
-	ChartName string
+	// ChartName and Trigger are for the gitops.Result.
+	ChartName, Trigger string
 
 	// Fatal is an error that no cluster changes. Error is one that the cluster's objects and APIs may avoid.
 	Fatal, Error string
@@ -82,6 +83,8 @@ func renderRelease(ctx context.Context, r *releaseRendering) (*renderedRelease, 
 		return reply, nil
 	}
 	reply.ChartName = built.Chart.Name()
+	// These are what helm-controller's DetermineReleaseState compares.
+	reply.Trigger = deployment.Digest(reply.ChartName, built.Chart.Metadata.Version, reply.Values.Tree, r.Flux.Spec.PostRenderers, r.Flux.Spec.CommonMetadata)
 	built.Values = runtime.DeepCopyJSON(reply.Values.Tree)
 	r.IsValidated = true
 	r.SkipTemplates = !r.needsTemplates(built, reply.Values)

@@ -68,7 +68,10 @@ func buildInstance(ctx context.Context, env *gitops.Environment, d *manifests.Do
 		request := gitops.ServerSide(gitops.AsController(target.Request, systemNamespace, operatorName), operatorName)
 		request.Store = target.Deploys()
 		for _, object := range result.Objects {
-			if err := target.Send(ctx, deployment.Entry{Document: object.Document()}, request); err != nil {
+			send := func(target *deployer.Target) error {
+				return target.Send(ctx, deployment.Entry{Document: object.Document()}, request)
+			}
+			if err := target.DeployPart(object.Part(target), send); err != nil {
 				return err
 			}
 		}

@@ -63,6 +63,8 @@ type Result struct {
 	// Chart is the name of its chart. If ReinstallsOtherChart is true, a new name counts like a new Release.
 	Chart                string
 	ReinstallsOtherChart bool
+	// Trigger is a digest of all that makes the controller upgrade the release, even if no template reads it.
+	Trigger string
 }
 
 // Failed returns the result of a unit that its tool refuses.

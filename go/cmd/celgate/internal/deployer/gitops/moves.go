@@ -35,12 +35,3 @@ func (t *Transition) holdsData(key Key, owner *unit) bool {
 		return child.Key == key && (child.controller.IsLate || child.Remover != nil && slices.ContainsFunc(child.Objects, isLost))
 	})
 }
-
-// markNewCharts sets hasOldChart for the units of a rollout of the base.
-func (r *rollout) markNewCharts(current *deployment.Deployment) {
-	t := &Transition{old: r, current: rolloutOf(current)}
-	for _, u := range r.selected {
-		next := t.successor(u)
-		u.hasOldChart = next != nil && next.ReinstallsOtherChart && u.Chart != "" && u.Chart != next.Chart
-	}
-}

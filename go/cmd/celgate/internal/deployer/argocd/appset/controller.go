@@ -17,6 +17,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/cause"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/deployer"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/deployer/argocd"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/deployer/argocd/api"
@@ -109,18 +110,21 @@ func create(ctx context.Context, target *deployer.Target, apps []gitops.Object, 
 		request.Options = kubeclient.Options{FieldManager: controllerName, DryRun: request.DryRun}
 	}
 	for _, app := range apps {
-		document := app.Document()
-		target.Borrow(document.Object.GroupVersionKind(), document.File)
-		v, err := target.Cluster.SendEntry(ctx, deployment.Entry{Document: document}, request)
-		if err != nil {
-			return err
-		}
-		v.Warnings = slices.DeleteFunc(v.Warnings, isAboutOwnFinalizer)
-		if err := target.Report(v); err != nil {
+		if err := target.DeployPart(app.Part(target), func(target *deployer.Target) error { return send(ctx, target, app.Document(), request) }); err != nil {
 			return err
 		}
 	}
 	return nil
+}
+
+func send(ctx context.Context, target *deployer.Target, document *manifests.Document, request cluster.Request) error {
+	target.Borrow(document.Object.GroupVersionKind(), document.File)
+	v, err := target.Cluster.SendEntry(ctx, deployment.Entry{Document: document}, request)
+	if err != nil {
+		return err
+	}
+	v.Warnings = slices.DeleteFunc(v.Warnings, isAboutOwnFinalizer)
+	return target.Report(v)
 }
 
 // isAboutOwnFinalizer recognizes the server's warning about a name that Argo CD has chosen, and not the user.
