@@ -130,9 +130,11 @@ func claimsAddress(m deployment.Manifest) bool {
 // requestedBy returns the IDs of the parts whose objects Helm has looked up or taken over.
 func (p *pair) requestedBy(pass *deployer.Pass) []string {
 	return p.having(func(m deployment.Manifest) bool {
-		_, isNamed := pass.Requested.Load(m.Kind.Kind + "/" + m.Name)
-		_, isListed := pass.Requested.Load(m.Kind.Kind + "/")
-		return isNamed || isListed
+		asks := func(namespace, name string) bool {
+			_, ok := pass.Requested.Load(cluster.ObjectID{GroupKind: m.Kind, Namespace: namespace, Name: name})
+			return ok
+		}
+		return asks(m.Namespace, m.Name) || asks(m.Namespace, "") || asks("", m.Name) || asks("", "")
 	})
 }
 

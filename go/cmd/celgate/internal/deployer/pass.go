@@ -29,7 +29,7 @@ type Pass struct {
 	Old map[Position]*cluster.Verdict
 	// Gone are the objects of the base that this version lacks.
 	Gone []*cluster.Verdict
-	// Requested collects the objects that Helm asks for, as "Kind/name", or as "Kind/" for a list.
+	// Requested collects a cluster.ObjectID for each object that Helm asks for. A list has no name.
 	Requested sync.Map
 
 	inherited sync.Map
@@ -111,8 +111,11 @@ func (t *Target) NoteRequest(uri string) {
 	if err != nil || !info.IsResourceRequest {
 		return
 	}
+	if info.Resource == "namespaces" {
+		info.Namespace = ""
+	}
 	if kind, err := t.Cluster.Server().KindFor(schema.GroupVersionResource{Group: info.APIGroup, Version: info.APIVersion, Resource: info.Resource}); err == nil {
-		t.Pass.Requested.Store(kind.Kind+"/"+info.Name, true)
+		t.Pass.Requested.Store(cluster.ObjectID{GroupKind: kind.GroupKind(), Namespace: info.Namespace, Name: info.Name}, true)
 	}
 }
 

@@ -31,14 +31,14 @@ const Unsent = "unsent"
 
 // Manifest is an encoded object.
 type Manifest struct {
-	Kind             schema.GroupKind
-	Name, File, JSON string
+	Kind                        schema.GroupKind
+	Namespace, Name, File, JSON string
 }
 
 // ManifestOf encodes a document.
 func ManifestOf(d *manifests.Document) Manifest {
 	encoded, _ := json.Marshal(d.Object.Object) // it was decoded from JSON
-	return Manifest{d.Object.GroupVersionKind().GroupKind(), d.Object.GetName(), d.File, string(encoded)}
+	return Manifest{d.Object.GroupVersionKind().GroupKind(), d.Object.GetNamespace(), d.Object.GetName(), d.File, string(encoded)}
 }
 
 // Digest returns a short text that differs if the JSON of the values does.

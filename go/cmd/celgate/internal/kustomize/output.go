@@ -76,3 +76,8 @@ func (o *Output) Entries(variables manifests.Variables) (entries []deployment.En
 	}
 	return entries
 }
+
+// Read returns the canonical paths of the files that the build has read. One that fails may have needed more.
+func (o *Output) Read() (paths []string, isComplete bool) {
+	return o.result.Read, o.result.Failure == nil
+}

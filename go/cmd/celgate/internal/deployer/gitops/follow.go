@@ -224,7 +224,7 @@ func (w *follower) buildNext(ctx context.Context, outdated []*unit) {
 	}
 	for u := range parallel.Map(ctx, slices.Values(due), parallel.Width(), run) {
 		w.built += int64(len(u.Objects))
-		w.Progress.Objects("building "+w.name, w.built, 0)
+		w.Progress.Objects("building "+w.Neutral(w.name), w.built, 0)
 		w.remember(u.input(), u.build)
 	}
 }

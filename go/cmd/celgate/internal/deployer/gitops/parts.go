@@ -56,7 +56,7 @@ func (r *rollout) partsOf(w *deployer.Workspace, u *unit, target deployer.Target
 }
 
 func (o *Object) manifest() deployment.Manifest {
-	return deployment.Manifest{Kind: o.Key.GroupKind, Name: o.Key.Name, File: o.Origin.File, JSON: o.JSON}
+	return deployment.Manifest{Kind: o.Key.GroupKind, Namespace: o.Key.Namespace, Name: o.Key.Name, File: o.Origin.File, JSON: o.JSON}
 }
 
 // Part returns the ID of the part for an applied object. It does not depend on the unit, as objects move between units.

@@ -23,11 +23,15 @@ const Name = "kubectl"
 func (Deployer) Name() string { return Name }
 
 // Find implements deployer.Deployer. Each overlay is a deployment.
-func (Deployer) Find(_ context.Context, w *deployer.Workspace) (plans []deployment.Plan) {
+func (Deployer) Find(ctx context.Context, w *deployer.Workspace) (plans []deployment.Plan) {
 	set := w.Kustomizations()
+	if w.Memo[Name] == nil {
+		w.Memo[Name] = &builds{}
+	}
 	for _, overlay := range set.TakeOverlays() {
+		build := builder(ctx, w, overlay.Path)
 		plans = append(plans, func(ctx context.Context, _ deployment.Server) []*deployment.Deployment {
-			entries := set.Build(ctx, overlay.Path, false).Entries(w.Settings.Variables)
+			entries := build(ctx).entries
 			return []*deployment.Deployment{{Name: filepath.Dir(overlay.File.Name), Keys: []string{w.Locate(overlay.Path)}, Deployer: Name, Entries: entries}}
 		})
 	}
