@@ -79,7 +79,7 @@ func (c *Cluster) Inherit(journals ...*Journal) error {
 			if err := c.replay(w); err != nil {
 				return err
 			}
-			c.oldVersions[w.key].isOld = true
+			c.oldVersions[w.key] = &oldVersion{deployed: true, isOld: true, inherited: w}
 			c.noteEncrypted(w)
 		}
 	}
@@ -100,7 +100,7 @@ func (c *Cluster) IsInherited(object *unstructured.Unstructured) bool {
 		return false
 	}
 	old := c.oldVersions[keyOf(mapping, object)]
-	return old != nil && old.deployed && old.isOld
+	return old != nil && old.inherited != nil
 }
 
 // InheritObject is like Inherit for one verdict, which may be nil. Only requests for the object itself see it.

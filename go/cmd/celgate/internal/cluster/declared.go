@@ -82,12 +82,12 @@ func (c *Cluster) declare(ctx context.Context, document *manifests.Document, req
 	if own[key] {
 		return
 	}
+	if old := c.oldVersions[key]; old != nil && old.inherited != nil { // the server is about to lose that version
+		c.setOldVersion(old.inherited)
+	}
 	before, err := c.oldVersionOf(ctx, mapping, object, document.Place)
 	if err != nil {
 		return
-	}
-	if before.deployed && before.isOld { // the server is about to lose the inherited version
-		before = &oldVersion{object: before.object, isOld: true}
 	}
 	own[key] = true
 	c.declared[key] = declaration{mapping: mapping}

@@ -26,6 +26,8 @@ type oldVersion struct {
 	ofPolicies bool
 	// deployed is true if a deployer has stored or deleted the object, so that the server has the old version.
 	deployed bool
+	// inherited is nil unless Cluster.Inherit has deployed it.
+	inherited *write
 }
 
 // isStored reports whether the object was read from a server. Otherwise it is a manifest that somebody has applied.

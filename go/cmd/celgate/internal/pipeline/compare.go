@@ -110,9 +110,9 @@ func (r *run) openBaseCluster(ctx context.Context, old *Pipeline, current *Exist
 	return c, false, err
 }
 
-// digest differs if the objects do.
+// digest differs if the objects or the settings of the cluster do.
 func (e *Existing) digest() string {
-	objects := []any{e.Complete, len(e.Missing)}
+	objects := []any{e.Cluster, len(e.Missing)}
 	for _, documents := range [][]*manifests.Document{e.Snapshot, e.Shared, e.Policies, e.With} {
 		objects = append(objects, len(documents))
 		for _, d := range documents {

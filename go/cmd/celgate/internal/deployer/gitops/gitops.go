@@ -144,7 +144,9 @@ func (f *finder) isChecked(path string) bool {
 // wholeRepository returns where to look for entry points. A unit depends on its parents, even if only its directory is checked.
 func (f *finder) wholeRepository() *deployer.Workspace {
 	s := f.Settings
-	isOutside := func(path string) bool { return !files.Within(s.Scope, path) || s.RootOf(path) != s.Root }
+	isOutside := func(path string) bool {
+		return !files.Within(s.Scope, path) || s.RootOf(s.CurrentDir(path)) != s.CurrentDir(s.Root)
+	}
 	if f.isChecked(s.Scope) || slices.ContainsFunc(f.checked, isOutside) {
 		return f.Workspace
 	}

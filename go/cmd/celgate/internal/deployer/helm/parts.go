@@ -20,10 +20,11 @@ import (
 // wholeRelease is the ID of the only part of a deployment.
 const wholeRelease = "release"
 
-// keys returns the values for Deployment.Keys. A release with a name of its own may get any other chart.
+// keys returns the values for Deployment.Keys. A release with a name of its own may get any other chart. If it is
+// renamed, the old one stays, and the objects of both may conflict.
 func (r *release) keys() []string {
 	w := r.workspace
-	id := r.Namespace + "/" + r.Release + " "
+	id := r.fullName() + " "
 	location := r.Repository + "/" + r.Name
 	name := r.Name
 	if r.Path != "" {
@@ -36,11 +37,16 @@ func (r *release) keys() []string {
 		variant += " " + w.Locate(values)
 	}
 	keys := []string{id + variant, id + location, id + name}
-	if r.Release != defaultName {
-		keys = append(keys, id)
+	if r.Release == defaultName {
+		return keys
 	}
-	return keys
+	if w.Base.IsDirectory { // it may have the same chart for another cluster
+		return append(keys, id)
+	}
+	return append(keys, id, variant)
 }
+
+func (r *release) fullName() string { return r.Namespace + "/" + r.Release }
 
 // Parts implements deployer.Deployer.
 func (Deployer) Parts(ctx context.Context, w *deployer.Workspace, d *deployment.Deployment, _ *deployer.Target) []deployment.Part {
@@ -105,12 +111,12 @@ func Load(ctx context.Context, workers *worker.Pool, source charts.Source) (*Inp
 }
 
 // Remove implements deployer.Deployer. The upgrade has deleted all that Helm deletes.
-func (Deployer) Remove(_ context.Context, _, current *deployment.Deployment, gone []*cluster.Verdict, target *deployer.Target) error {
+func (Deployer) Remove(_ context.Context, before, current *deployment.Deployment, gone []*cluster.Verdict, target *deployer.Target) error {
 	return target.Orphan(gone, func(old *cluster.Verdict) string {
 		switch {
 		case old.Phase == helmclient.PhaseCRDs:
 			return "Helm never deletes what it has installed from crds/"
-		case current == nil:
+		case current == nil || current.Spec.(*release).fullName() != before.Spec.(*release).fullName():
 			return "the release " + old.Release + " stays until someone runs helm uninstall"
 		}
 		return "Helm keeps it"
