@@ -128,6 +128,9 @@ func (f *FS) open(name string) (*os.File, error) {
 	if dir == path {
 		return os.OpenFile(path, flags, 0)
 	}
+	if file := openDirect(path, flags); file != nil {
+		return file, nil
+	}
 	root, err := os.OpenRoot(dir)
 	if err != nil {
 		return nil, err

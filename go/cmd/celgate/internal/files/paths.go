@@ -20,6 +20,9 @@ func Canonical(name string) string {
 		}
 		name = workingDir + separator + name
 	}
+	if isDirect(name) {
+		return filepath.Clean(name)
+	}
 	if resolved, err := filepath.EvalSymlinks(name); err == nil {
 		return resolved
 	}
