@@ -31,6 +31,9 @@ func RepeatableFunctions(seed string, now time.Time) (functions template.FuncMap
 		"shuffle": func(text string) string { return shuffle(random, text) },
 		"keys":    sortedKeys,
 		"values":  sortedValues,
+
+		// These are only faster.
+		"toYaml": toYAML, "fromYaml": fromYAML, "deepCopy": deepCopy,
 	}
 	maps.Copy(functions, certificates{source, now}.functions())
 	secure := cryptorand.Reader

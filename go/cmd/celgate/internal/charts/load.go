@@ -16,6 +16,7 @@ import (
 	"k8s.io/utils/lru"
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/files"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/recent"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/remote"
 )
 
@@ -131,22 +132,33 @@ func (l *Loader) loadArchive(r remote.Reference) (*chart.Chart, error) {
 	return Unpack(r.String(), packed)
 }
 
+// unpacked caches the files of archives, as many releases share a chart.
+var unpacked = recent.New[[]*archive.BufferedFile](4 << 20)
+
 // Unpack loads a chart's archive. The name is for errors.
 func Unpack(name string, packed []byte) (*chart.Chart, error) {
+	if content, ok := unpacked.Get(packed); ok {
+		return loadFiles(content)
+	}
 	content, err := archive.LoadArchiveFiles(bytes.NewReader(packed))
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", name, err)
 	}
+	size := 0
+	for _, file := range content {
+		size += cap(file.Data)
+	}
+	unpacked.Add(packed, content, size)
 	return loadFiles(content)
 }
 
-// unpacked caches the files of archives, as many releases share a chart.
-var unpacked = lru.New(2)
+// trees is like unpacked, for archives that were downloaded as trees.
+var trees = lru.New(2)
 
 // LoadUnpacked loads the files of an archive, to which .helmignore no longer applies. Like Helm, it accepts any directory on top.
 func (l *Loader) LoadUnpacked(root string) (*chart.Chart, error) {
 	key := [2]any{l.Files, root}
-	if content, ok := unpacked.Get(key); ok {
+	if content, ok := trees.Get(key); ok {
 		return loadFiles(content.([]*archive.BufferedFile))
 	}
 	names, err := l.Files.List(root)
@@ -163,7 +175,7 @@ func (l *Loader) LoadUnpacked(root string) (*chart.Chart, error) {
 			return nil, err
 		}
 	}
-	unpacked.Add(key, d.read)
+	trees.Add(key, d.read)
 	return loadFiles(d.read)
 }
 

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 	"text/template"
@@ -77,10 +78,11 @@ func (t Template) releaseName(functions template.FuncMap) (string, error) {
 		return "", errors.New("a release cannot have both a name and a name template")
 	}
 	allowed := sprig.TxtFuncMap()
-	for _, name := range []string{"env", "expandenv", "getHostByName"} {
+	maps.Copy(allowed, functions)
+	for _, name := range []string{"env", "expandenv", "getHostByName", "toYaml", "fromYaml"} {
 		delete(allowed, name)
 	}
-	parsed, err := template.New("name-template").Funcs(allowed).Funcs(functions).Parse(t.NameTemplate)
+	parsed, err := template.New("name-template").Funcs(allowed).Parse(t.NameTemplate)
 	if err != nil {
 		return "", err
 	}
