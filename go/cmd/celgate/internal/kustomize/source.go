@@ -1,6 +1,8 @@
 package kustomize
 
 import (
+	"encoding/json"
+	"fmt"
 	"path/filepath"
 	"slices"
 
@@ -8,6 +10,7 @@ import (
 	"github.com/celgate/celgate/go/cmd/celgate/internal/charts"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/deployment"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/kubeversion"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/recent"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/remote"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/settings"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/source"
@@ -42,9 +45,35 @@ func FileIn(fsys charts.Files, dir string) string {
 	return ""
 }
 
+// sourceBuilds caches successful builds. Clusters often deploy the same directory, with other variables.
+var sourceBuilds = recent.New[sourceBuild](16 << 20)
+
+type sourceBuild struct {
+	// tree keeps the address in the key from being reused.
+	tree *source.FS
+	Result
+}
+
 // BuildSource builds a directory of a source. It must run in a worker. Unless top is nil, it is the text of the directory's
-// kustomization, which need not exist. All paths in the result are canonical paths in the checkout.
+// kustomization, which need not exist. All paths in the result are canonical paths in the checkout. The caller must
+// not change its slices.
 func BuildSource(tree *source.FS, dir string, top []byte, options Options) *Result {
+	key, _ := json.Marshal([]any{fmt.Sprintf("%p", tree), []byte(dir), top, options}) // it is plain data
+	if cached, ok := sourceBuilds.Get(key); ok {
+		return &cached.Result
+	}
+	result := buildSource(tree, dir, top, options)
+	if result.Failure == nil && !options.Plugins && !options.Helm && !options.Remote { // other programs have other inputs
+		size := 0
+		for _, object := range result.Objects {
+			size += len(object.JSON)
+		}
+		sourceBuilds.Add(key, sourceBuild{tree, *result}, size)
+	}
+	return result
+}
+
+func buildSource(tree *source.FS, dir string, top []byte, options Options) *Result {
 	resolved, err := tree.Resolve(dir)
 	if err != nil {
 		return &Result{Failure: &deployment.Failure{Cause: cause.BuildFailed, Text: err.Error()}}
