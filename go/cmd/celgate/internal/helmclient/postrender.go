@@ -12,7 +12,6 @@ import (
 	//lint:ignore SA1019 helm-controller uses these transformers, too
 	"sigs.k8s.io/kustomize/api/builtins"
 	"sigs.k8s.io/kustomize/api/krusty"
-	"sigs.k8s.io/kustomize/api/provider"
 	"sigs.k8s.io/kustomize/api/resmap"
 	"sigs.k8s.io/kustomize/api/types"
 	"sigs.k8s.io/kustomize/kyaml/filesys"
@@ -57,7 +56,7 @@ func patch(text []byte, step *helmv2.Kustomize) ([]byte, error) {
 }
 
 func (p postRenderer) addMetadata(text []byte) ([]byte, error) {
-	objects, err := resmap.NewFactory(provider.NewDefaultDepProvider().GetResourceFactory()).NewResMapFromBytes(text)
+	objects, err := readResources(text)
 	if err != nil {
 		return nil, err
 	}
