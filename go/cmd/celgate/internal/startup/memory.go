@@ -1,6 +1,7 @@
 package startup
 
 import (
+	"os"
 	"runtime"
 	"runtime/debug"
 	"runtime/metrics"
@@ -9,10 +10,16 @@ import (
 
 var economizing sync.Once
 
-// Economize makes garbage collections more frequent while the process needs more than budget bytes. It is for work with short
-// peaks, such as a chart with large CRDs: by default, Go doubles each peak. Only the first call counts.
+// Economize makes garbage collections rarer while the process needs less than budget bytes, and more frequent beyond that. It is
+// for work with much garbage and short peaks, such as a chart with large CRDs: by default, Go doubles each peak. Only the first
+// call counts.
 func Economize(budget int64) {
-	economizing.Do(func() { followHeap(budget, debug.SetMemoryLimit(-1)) })
+	economizing.Do(func() {
+		followHeap(budget, debug.SetMemoryLimit(-1))
+		if os.Getenv("GOGC") == "" {
+			debug.SetGCPercent(200)
+		}
+	})
 }
 
 // followHeap sets a soft limit after each collection. A fixed one would make a large heap collect without a pause.

@@ -15,3 +15,5 @@ func killGroup(pid int) {
 		_ = worker.Kill() // it fails if the worker has ended
 	}
 }
+
+func input() *os.File { return os.Stdin }

@@ -21,7 +21,7 @@ func ServeIfRequested() {
 	if len(os.Args) != 2 || os.Args[1] != argument {
 		return
 	}
-	calls := gob.NewDecoder(os.Stdin)
+	calls := gob.NewDecoder(input())
 	parent = link{gob.NewEncoder(os.Stdout), make(chan any)}
 	os.Stdout = os.Stderr // what libraries print must not mix with results
 	var limits Limits
