@@ -60,7 +60,7 @@ func preparesCondition(statement ast.Stmt) bool {
 
 // stages are in the order in which data passes them. A deployer calls the cluster, and findings become the results of a
 // report, so these two pairs import in the opposite order.
-var stages = []string{"settings", "repository", "deployment", "kustomize", "cluster", "deployer", "comparison", "report", "findings", "pipeline"}
+var stages = []string{"settings", "repository", "deployment", "kustomize", "cluster", "deployer", "provenance", "comparison", "report", "findings", "pipeline"}
 
 // subcommands may import all stages. Any other package is a library, and may import none.
 var subcommands = []string{"audit", "draft", "explain", "lint", "suite", "upgrade"}

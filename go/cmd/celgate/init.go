@@ -116,5 +116,6 @@ func newDraft(command *cobra.Command, s *settings.Settings) (*draft.Draft, error
 		return nil, err
 	}
 	d.Clusters = summary.Clusters
+	d.Installed = summary.Releases
 	return d, nil
 }

@@ -66,7 +66,7 @@ func plainFiles(content *pipeline.Content, used map[string]bool) (plain *deploym
 		for document, err := range source.Documents(nil) {
 			entry := deployment.NewEntry(document, err)
 			entry.Excluded = isUsed
-			entry.Followed = content.Followed.Has(document)
+			entry.Followed = content.Followed.Has("", document)
 			plain.Entries = append(plain.Entries, entry)
 			hasOwnObjects = hasOwnObjects || !isUsed
 		}
@@ -79,7 +79,7 @@ func (u *upgradeRun) compareBuilds(ctx context.Context, content *pipeline.Conten
 	outside := u.current
 	for d := range content.Build(ctx, u.pair.Cluster()) {
 		for i, entry := range d.Entries {
-			d.Entries[i].Followed = content.Followed.Has(entry.Document)
+			d.Entries[i].Followed = content.Followed.Has(entry.Route.Cluster, entry.Document)
 		}
 		scope := newUpgradeScope(d.Name, outside.live)
 		scope.add(outside.documents...)

@@ -9,6 +9,7 @@ import (
 	"os"
 	"path"
 	"path/filepath"
+	"slices"
 
 	"helm.sh/helm/v4/pkg/chart/loader/archive"
 	"helm.sh/helm/v4/pkg/ignore"
@@ -93,4 +94,9 @@ func (d *directory) add(name string) error {
 	}
 	d.read = append(d.read, &archive.BufferedFile{Name: name, ModTime: info.ModTime(), Data: bytes.TrimPrefix(content, []byte("\ufeff"))})
 	return nil
+}
+
+// IsAlwaysUsed reports whether each rendering uses an entry of a chart's directory. Helm loads the others, too, but only a template can read them.
+func IsAlwaysUsed(entry string) bool {
+	return slices.Contains([]string{"Chart.yaml", "values.yaml", "values.schema.json", "templates", "charts", "crds"}, entry)
 }

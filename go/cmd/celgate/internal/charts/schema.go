@@ -2,6 +2,7 @@ package charts
 
 import (
 	"bytes"
+	"strings"
 
 	"github.com/santhosh-tekuri/jsonschema/v6"
 	"helm.sh/helm/v4/pkg/chart/common/util"
@@ -19,6 +20,11 @@ func Validate(c *chart.Chart, values map[string]any) error {
 		return err
 	}
 	return util.ValidateAgainstSchema(c, merged)
+}
+
+// IsRemoteSchemaError reports whether Helm has refused a schema that refers to a URL. Helm has this error only as text.
+func IsRemoteSchemaError(message string) bool {
+	return strings.Contains(message, "external schema $ref")
 }
 
 // isValid mirrors Helm's ValidateAgainstSchema.

@@ -50,6 +50,9 @@ func (a *attempt) decide() (err error) {
 			v.Status = refusal.Status
 		}
 		v.Hint = a.hint(refusal)
+		if denial, byPolicy := v.Denial(); byPolicy {
+			v.DeniedBy = a.server.Policies().Of(denial.Evaluation)
+		}
 	default:
 		v.Decision = Admitted
 		v.Unchanged = decisive == nil

@@ -13,13 +13,13 @@ import (
 	"github.com/celgate/celgate/go/cmd/celgate/internal/secrets"
 )
 
-// Existing returns an object that the cluster has before anything is deployed, or nil if none can be read. The values of a
-// real cluster's Secret look encrypted, so that they count as unknown.
-func (c *Cluster) Existing(ctx context.Context, kind schema.GroupKind, namespace, name string) *manifests.Document {
+// Existing returns an object that the cluster has before anything is deployed, or nil. It fails if a real cluster does not tell.
+// The values of a real cluster's Secret look encrypted, so that they count as unknown.
+func (c *Cluster) Existing(ctx context.Context, kind schema.GroupKind, namespace, name string) (*manifests.Document, error) {
 	served := c.server.Served()
 	at := slices.IndexFunc(served, func(other schema.GroupVersionKind) bool { return other.GroupKind() == kind })
 	if at < 0 {
-		return nil
+		return nil, nil
 	}
 	wanted := &unstructured.Unstructured{}
 	wanted.SetGroupVersionKind(served[at])
@@ -27,11 +27,11 @@ func (c *Cluster) Existing(ctx context.Context, kind schema.GroupKind, namespace
 	wanted.SetName(name)
 	mapping, err := c.locate(wanted)
 	if err != nil {
-		return nil
+		return nil, err
 	}
 	found, err := c.oldVersionOf(ctx, mapping, wanted, manifests.Place{})
 	if err != nil || found.object == nil {
-		return nil
+		return nil, err
 	}
 	object := found.object.DeepCopy()
 	isEncrypted := len(c.encrypted[encryptedKey{kind.Kind, wanted.GetNamespace(), name}]) > 0
@@ -47,5 +47,5 @@ func (c *Cluster) Existing(ctx context.Context, kind schema.GroupKind, namespace
 			}
 		}
 	}
-	return &manifests.Document{Place: cmp.Or(found.place, manifests.Place{File: live.Path}), Object: object}
+	return &manifests.Document{Place: cmp.Or(found.place, manifests.Place{File: live.Path}), Object: object}, nil
 }

@@ -17,6 +17,7 @@ import (
 	"github.com/celgate/celgate/go/cmd/celgate/internal/changes"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/deployment"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/manifests"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/policyset"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/secrets"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/settings"
 	"github.com/celgate/celgate/go/internal/trace"
@@ -49,8 +50,11 @@ type Verdict struct {
 	Phase    string `json:"phase,omitempty"`
 	Template string `json:"template,omitempty"`
 	deployment.Route
-	// Mentions are lines of patches and values that have the result of Rejected.
-	Mentions []manifests.Place `json:"mentions,omitempty"`
+	// Mentions are lines of patches and values that have what is rejected. If none is found, Inputs has the files that reach the object.
+	Mentions []Mention `json:"mentions,omitempty"`
+	Inputs   []string  `json:"inputs,omitempty"`
+	// Unset are the variables that Flux has replaced with an empty text, in a rejected object or in its values.
+	Unset []string `json:"unsetVariables,omitempty"`
 
 	Decision Decision `json:"decision"`
 	// Message is the server's text, or why there is no decision.
@@ -97,6 +101,8 @@ type Verdict struct {
 	// Status is the server's error, or nil. TooLarge is true if only server-side apply can send the object.
 	Status   *metav1.Status `json:"-"`
 	TooLarge bool           `json:"-"`
+	// DeniedBy is the policy of Denial, or nil.
+	DeniedBy *policyset.Policy `json:"-"`
 	// Applied are the exceptions whose reasons are in Exceptions. Remaining, which may be nil, is the denial that they leave.
 	Applied   settings.Exceptions `json:"-"`
 	Remaining *Verdict            `json:"-"`
@@ -123,6 +129,12 @@ type Verdict struct {
 	Assumptions []apiserver.Assumption `json:"-"`
 	// Evaluated is the result of policy evaluation.
 	Evaluated apiserver.Evaluated `json:"-"`
+}
+
+// Mention is a line with a rejected value or field.
+type Mention struct {
+	manifests.Place
+	Text string `json:"text"`
 }
 
 // Violation is a failure of a policy that its failurePolicy does not ignore.

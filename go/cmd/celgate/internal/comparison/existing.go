@@ -22,7 +22,7 @@ func (c *Comparison) findingsOf(v *cluster.Verdict) (found []string) {
 	case v.Decision != cluster.Denied:
 		found = append(found, fmt.Sprintln(v.Decision, v.Cause, lineNumber.ReplaceAllString(c.base.Rename(v.Message), "")))
 	case v.Status == nil:
-		found = append(found, v.Message)
+		found = append(found, c.base.Rename(v.Message))
 	case v.Status.Details == nil || len(v.Status.Details.Causes) == 0:
 		_, reason, _ := strings.Cut(v.Status.Message, ": ") // the start may have a generated name
 		found = append(found, cmp.Or(reason, v.Status.Message))

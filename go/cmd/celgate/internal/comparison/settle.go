@@ -221,6 +221,7 @@ func (s *settlement) removal(v *cluster.Verdict) *cluster.Verdict {
 // rename replaces the names of the base's files, which may be temporary.
 func (c *Comparison) rename(v *cluster.Verdict) {
 	v.Chain = slices.Clone(v.Chain)
+	v.Builds = nil // nobody can edit the base
 	texts := []*string{&v.File, &v.BuiltFrom, &v.Cluster, &v.Message, &v.Hint, &v.Effect.Reason}
 	for i := range v.Chain {
 		texts = append(texts, &v.Chain[i].File)

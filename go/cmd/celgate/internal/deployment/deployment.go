@@ -32,6 +32,8 @@ type Deployment struct {
 	Entries []Entry
 	// Texts may have CRDs. A build that is asked only for those can leave them unparsed.
 	Texts []Text `json:"-"`
+	// Builds stand in for those of a Route.
+	Builds []Build `json:"-"`
 	// Spec belongs to a deployer that makes the objects only while it deploys them.
 	Spec any `json:"-"`
 }
@@ -61,6 +63,8 @@ type Failure struct {
 	Needs string
 	// Downloads are what `celgate pull` has to get for it.
 	Downloads []remote.Request
+	// Unset is as in manifests.Document.
+	Unset []string
 	// IsUnchecked is true if it is no finding, and fails only with --strict.
 	IsUnchecked bool
 }

@@ -1,6 +1,7 @@
 package deployment
 
 import (
+	"cmp"
 	"slices"
 
 	"k8s.io/apimachinery/pkg/runtime/schema"
@@ -30,25 +31,40 @@ type Route struct {
 	Destination string `json:"destination,omitempty"`
 	// Chain leads from the entry point to the unit that deploys the object.
 	Chain []Unit `json:"chain,omitempty"`
+	// Builds are those of the chain from its end, and then that of the entry point.
+	Builds []Build `json:"-"`
 }
 
 // Contents is the Failure.What for what a unit deploys.
 const Contents = "contents"
 
 // Followed has the units whose contents are checked, or reported as unchecked.
-type Followed map[followedKey]bool
+type Followed map[followedKey][]followedUnit
 
 type followedKey struct{ path, kind, name string }
 
-// Add adds a unit.
-func (f Followed) Add(u Unit) { f[followedKey{files.Canonical(u.File), u.Kind, u.Name}] = true }
+type followedUnit struct {
+	Unit
+	cluster string
+}
 
-// Has reports whether a document, which may be nil, is one of the units.
-func (f Followed) Has(d *manifests.Document) bool {
+// Add adds a unit of a cluster.
+func (f Followed) Add(cluster string, u Unit) {
+	key := followedKey{files.Canonical(u.File), u.Kind, u.Name}
+	f[key] = append(f[key], followedUnit{u, cluster})
+}
+
+// Has reports whether a document, which may be nil, is one of the units. The cluster is "" unless a unit deploys the document.
+func (f Followed) Has(cluster string, d *manifests.Document) bool {
 	if d == nil || !IsUnit(d.Object.GroupVersionKind().GroupKind()) { // resolving the path takes system calls
 		return false
 	}
-	return f[followedKey{files.Canonical(d.File), d.Object.GetKind(), d.Object.GetName()}]
+	return slices.ContainsFunc(f[followedKey{files.Canonical(d.File), d.Object.GetKind(), d.Object.GetName()}], func(u followedUnit) bool {
+		if cluster == "" && d.BuiltFrom == "" { // a plain file, which a build may have moved to another namespace
+			return d.Line == u.Line || d.Object.GetNamespace() == u.Namespace
+		}
+		return cmp.Or(cluster, u.cluster) == u.cluster && cmp.Or(d.Object.GetNamespace(), u.Namespace) == u.Namespace
+	})
 }
 
 // deploying are the kinds of units, including those of tools without a deployer.

@@ -45,12 +45,13 @@ func (w *writer) writeCharts() {
 	var lines strings.Builder
 	variants := 0
 	for _, release := range w.releases {
+		isDefault := func(other settings.Chart) bool { return other.IsDefault() && files.Same(other.Path, release.Path) }
 		switch {
 		case w.isExcluded(release.Path):
 		case len(release.Values) > 0:
 			variants++
 			fmt.Fprintf(&lines, "\n- {path: %s, values: [%s]}", quote(release.Path), quote(release.Values[0]))
-		case !slices.Contains(installed, release.Path): // Flux or Argo CD deploy it with other values
+		case !slices.ContainsFunc(w.Installed, isDefault): // Flux or Argo CD deploy it with other values
 		case slices.Contains(unbuilt, release.Path):
 			fmt.Fprintf(&lines, "\n# - {path: %s} # it cannot be rendered with its own values alone", quote(release.Path))
 			w.decisions = append(w.decisions, fmt.Sprintf("charts: %s is checked only with the values in ci/, as it cannot be rendered without them.", release.Path))

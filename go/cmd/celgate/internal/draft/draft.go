@@ -23,6 +23,8 @@ import (
 type Draft struct {
 	Snapshot string
 	Clusters []settings.ManagedCluster
+	// Installed are the releases that were checked, even if they have no objects.
+	Installed []settings.Chart
 	// NeedsPull is true if something is not downloaded.
 	NeedsPull bool
 

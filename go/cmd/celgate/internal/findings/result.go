@@ -1,7 +1,6 @@
 package findings
 
 import (
-	"cmp"
 	"fmt"
 	"path/filepath"
 	"slices"
@@ -33,10 +32,7 @@ func Result(v *cluster.Verdict, s *settings.Settings) report.Result {
 	if r.Level != report.OK && v.Release != "" {
 		r.Text += "\n" + releaseLine(v)
 	}
-	for _, place := range v.Mentions {
-		rejected := v.Rejected()
-		r.Text += fmt.Sprintf("\nSee: %s, which has %q", place, cmp.Or(rejected.Value, rejected.Field))
-	}
+	r.Text += inputLines(v)
 	if r.Level != report.OK && len(v.Chain) > 0 {
 		r.Text += "\n" + chainLine(v)
 	}
@@ -47,6 +43,23 @@ func Result(v *cluster.Verdict, s *settings.Settings) report.Result {
 		r.Group = groupOf(v, s.All)
 	}
 	return r
+}
+
+// maxInputs is the number of files that a finding names. JSON has all.
+const maxInputs = 5
+
+// inputLines says where else the user may have to edit. Each line begins with a newline.
+func inputLines(v *cluster.Verdict) (text string) {
+	if len(v.Unset) > 0 {
+		text += "\nNot set, so Flux substitutes an empty text: ${" + strings.Join(v.Unset, "}, ${") + "}"
+	}
+	for _, mention := range v.Mentions {
+		text += fmt.Sprintf("\nSee: %s, which has %q", mention.Place, mention.Text)
+	}
+	if len(v.Inputs) > 0 {
+		text += "\nValues and patches: " + display.FirstNames(v.Inputs, maxInputs)
+	}
+	return text
 }
 
 // chainLine ends with the file of the last unit, whose values or patches may be the cause.

@@ -60,6 +60,8 @@ type Summary struct {
 	apiserver.VersionInfo
 	// Clusters has the entry points of Flux and Argo CD.
 	Clusters []settings.ManagedCluster `json:"-"`
+	// Releases are those that Helm installs by itself.
+	Releases []settings.Chart `json:"-"`
 	// Routes lead to all their units, including those without objects.
 	Routes []deployment.Route `json:"-"`
 

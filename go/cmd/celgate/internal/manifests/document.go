@@ -47,6 +47,8 @@ type Document struct {
 	Substituted bool
 	Unresolved  []string
 	Derived     *Derived
+	// Unset are the variables that Flux has replaced with an empty text.
+	Unset []string
 	// Secrets are values of Secrets that a template may have copied into the object.
 	Secrets []string
 }

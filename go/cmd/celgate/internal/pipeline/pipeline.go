@@ -23,6 +23,7 @@ import (
 	"github.com/celgate/celgate/go/cmd/celgate/internal/findings"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/kustomize"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/parallel"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/provenance"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/settings"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/worker"
 )
@@ -42,6 +43,7 @@ type Pipeline struct {
 	Progress *display.Progress
 	workers  *worker.Pool
 	memo     map[string]any
+	inputs   *provenance.Inputs
 
 	// These are for the pipeline of a base. openExisting, which may be nil, replaces openCluster.
 	successor    *deployer.Workspace
@@ -50,7 +52,7 @@ type Pipeline struct {
 
 // New returns the pipeline for resolved settings.
 func New(s *settings.Settings, progress *display.Progress) *Pipeline {
-	return &Pipeline{Settings: s, Progress: progress, workers: worker.NewPool(parallel.Width(), s.Workers), memo: map[string]any{}}
+	return &Pipeline{Settings: s, Progress: progress, workers: worker.NewPool(parallel.Width(), s.Workers), memo: map[string]any{}, inputs: provenance.New(s)}
 }
 
 // Close ends the workers, and clears the line of progress.
@@ -83,6 +85,7 @@ func (p *Pipeline) Check(ctx context.Context, observer Observer) (*findings.Summ
 	}
 	r := &run{Pipeline: p, Observer: observer, content: content, summary: findings.NewSummary(p.Settings)}
 	r.summary.Clusters = content.Clusters
+	r.summary.Releases = content.Releases
 	if p.Settings.Base != nil {
 		if isDone, err := r.compare(ctx); isDone || err != nil {
 			return r.summary, err

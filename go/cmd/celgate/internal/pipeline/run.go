@@ -62,7 +62,8 @@ func (r *run) target(c *cluster.Cluster, report func(*cluster.Verdict) error) *d
 }
 
 func (r *run) report(d *deployment.Deployment, v *cluster.Verdict, server *apiserver.Server) error {
-	v.Entry.Followed = v.Entry.Followed || r.content.Followed.Has(v.Entry.Document)
+	v.Entry.Followed = v.Entry.Followed || r.content.Followed.Has(v.Cluster, v.Entry.Document)
+	r.inputs.Trace(v, d)
 	r.summary.Add(v)
 	if err := r.Verdict(v, d.Deployer, server); err != nil {
 		return err

@@ -14,7 +14,8 @@ import (
 
 // Repository is the content of some paths. Its methods are safe for concurrent use.
 type Repository struct {
-	files *files.FS
+	markers []string
+	files   *files.FS
 	// entries has all files that may have manifests, in the order of the walk, and what the walk has skipped.
 	entries []*File
 	byPath  map[string][]*File

@@ -27,7 +27,7 @@ var ErrEmpty = errors.New("has no files that end in .yaml, .yml or .json")
 
 // Scan lists files, directories and pipes. Like kubectl, it follows no symlink to a directory that it finds.
 func Scan(fsys *files.FS, paths []string, options Options) (*Repository, error) {
-	r := &Repository{files: fsys, byPath: map[string][]*File{}, directories: map[string]string{}, named: map[string]bool{}}
+	r := &Repository{files: fsys, markers: options.Markers, byPath: map[string][]*File{}, directories: map[string]string{}, named: map[string]bool{}}
 	s := &scanner{Repository: r, Options: options}
 	for _, path := range paths {
 		if err := s.scan(path); err != nil {
@@ -39,6 +39,9 @@ func Scan(fsys *files.FS, paths []string, options Options) (*Repository, error) 
 	})
 	return r, nil
 }
+
+// ScannedMarkers returns Options.Markers.
+func (r *Repository) ScannedMarkers() []string { return r.markers }
 
 type scanner struct {
 	*Repository

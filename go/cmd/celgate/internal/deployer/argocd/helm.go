@@ -74,7 +74,8 @@ func (r *renderer) loadChart() (*chart.Chart, error) {
 	c, err := l.LoadDir(filepath.Join(r.tree.Root, r.dir))
 	for _, name := range l.Read {
 		// Helm loads all files, but a manifest beside Chart.yaml, such as the Application's own, is no part of the output.
-		if first, _, _ := strings.Cut(files.Relative(filepath.Join(r.tree.Root, r.dir), name), "/"); slices.Contains(chartParts, first) {
+		// Local dependencies are reached through "..".
+		if first, _, _ := strings.Cut(files.Relative(filepath.Join(r.tree.Root, r.dir), name), "/"); charts.IsAlwaysUsed(first) || first == ".." {
 			r.markUsed(r.tree, name)
 		}
 	}
@@ -86,9 +87,6 @@ func (r *renderer) loadChart() (*chart.Chart, error) {
 	}
 	return c, nil
 }
-
-// chartParts are the entries of a chart's directory that each rendering uses. Local dependencies are reached through "..".
-var chartParts = []string{chartFile, "values.yaml", "values.schema.json", "templates", "charts", "crds", ".."}
 
 // setCapabilities lets a source override what charts learn about the cluster. Argo CD drops a version's suffix.
 func (r *renderer) setCapabilities(kubeVersion string, apiVersions []string) error {

@@ -18,7 +18,7 @@ import (
 
 // project has the restrictions of an AppProject. A nil project permits everything.
 type project struct {
-	name string
+	name, file string
 
 	SourceRepos, SourceNamespaces                          []string
 	Destinations                                           []api.Destination
@@ -41,6 +41,7 @@ func (a *application) findProject(env *gitops.Environment) *project {
 	if found == nil || len(found.Unresolved) > 0 || json.Unmarshal(encode(found.Object.Object["spec"]), p) != nil {
 		return nil
 	}
+	p.file = found.File
 	if a.installation.config["globalProjects"] != "" {
 		a.assume("AppProjects permit these Applications", "celgate does not implement globalProjects")
 		return nil
@@ -64,14 +65,19 @@ func (p *project) checkApplication(a *application) error {
 		return nil
 	}
 	if a.isInOtherNamespace() && !p.servesNamespace(a.key.Namespace) {
-		return fmt.Errorf("AppProject %s does not permit Applications in namespace %q. Add it to sourceNamespaces", p.name, a.key.Namespace)
+		return p.forbid("Applications in namespace %q. Add it to sourceNamespaces", a.key.Namespace)
 	}
 	for _, s := range a.allSources() {
 		if !p.permitsRepository(s.RepoURL) {
-			return fmt.Errorf("AppProject %s does not permit the repository %q. Add it to sourceRepos", p.name, remote.Redact(s.RepoURL))
+			return p.forbid("the repository %q. Add it to sourceRepos", remote.Redact(s.RepoURL))
 		}
 	}
 	return p.checkDestination(a.cluster, a.Destination.Namespace)
+}
+
+// forbid returns the error for what a project does not permit. The text must end with the field to edit.
+func (p *project) forbid(format string, args ...any) error {
+	return fmt.Errorf("AppProject %s does not permit %s in %s", p.name, fmt.Sprintf(format, args...), p.file)
 }
 
 // servesNamespace takes each regular expression for a match, as Argo CD's dialect is not Go's.
@@ -123,7 +129,7 @@ func (p *project) checkDestination(c registration, namespace string) error {
 	if isPermitted && !isForbidden {
 		return nil
 	}
-	return fmt.Errorf("AppProject %s does not permit namespace %q of cluster %q. Add it to destinations", p.name, namespace, cmp.Or(c.name, c.server))
+	return p.forbid("namespace %q of cluster %q. Add it to destinations", namespace, cmp.Or(c.name, c.server))
 }
 
 // checkObject mirrors Argo CD's validateSyncPermissions. The key has a namespace if its kind has one.
@@ -135,7 +141,7 @@ func (p *project) checkObject(c registration, key gitops.Key) error {
 		return slices.ContainsFunc(list, func(pattern kindPattern) bool { return pattern.matches(key) })
 	}
 	refuse := func(field string) error {
-		return fmt.Errorf("AppProject %s does not permit %s. See its %s", p.name, key.GroupKind, field)
+		return p.forbid("%s. See its %s", key.GroupKind, field)
 	}
 	switch {
 	case key.Namespace == "" && !isIn(p.ClusterResourceWhitelist):

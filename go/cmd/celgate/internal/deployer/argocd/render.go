@@ -16,6 +16,7 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/cause"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/charts"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/deployer/argocd/api"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/deployment"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/kustomize"
@@ -36,6 +37,7 @@ type renderRequest struct {
 	Tracking  tracking
 	Variables variables
 	Plugins   map[string]string
+	Discovery []discoveryRule
 	Options   kustomize.Options
 }
 
@@ -48,6 +50,8 @@ type rendered struct {
 	ReadsKinds    bool
 	ReadsRevision bool
 	SkipsSchema   bool
+	// UntriedPlugins are those that a command may choose for the source.
+	UntriedPlugins []string
 	// BuildOptions are the flags without which kustomize fails. KustomizeVersion is the one that the source chooses, or "".
 	BuildOptions     []string
 	KustomizeVersion string
@@ -55,8 +59,8 @@ type rendered struct {
 
 var renderTask = worker.Register("rendering the Application", func(_ context.Context, request *renderRequest) (*rendered, error) {
 	output := request.run()
-	// Helm has this error only as text. Argo CD would download the schema.
-	if slices.ContainsFunc(output.Problems, func(f deployment.Failure) bool { return strings.Contains(f.Text, "external schema $ref") }) {
+	// Argo CD would download the schema.
+	if slices.ContainsFunc(output.Problems, func(f deployment.Failure) bool { return charts.IsRemoteSchemaError(f.Text) }) {
 		request.Options.SkipSchemaValidation = true
 		output = request.run()
 		output.SkipsSchema = true
@@ -90,6 +94,11 @@ func (r *renderer) render() error {
 		}
 	}
 	r.ReadsRevision = bytes.Contains(encode(r.Source), []byte("ARGOCD_APP_REVISION"))
+	if s := r.Source; len(toolsOf(&s)) == 0 || s.Plugin != nil && s.Plugin.Name == "" {
+		if plugin := r.discover(); plugin != "" {
+			return r.renderPlugin(plugin)
+		}
+	}
 	switch s := r.Source; {
 	case s.Plugin != nil:
 		return r.renderPlugin(s.Plugin.Name)

@@ -45,6 +45,9 @@ func (a *application) addSource(ctx context.Context, env *gitops.Environment, s 
 	if output.SkipsSchema {
 		a.assume("the values of these Applications match the schemas of their charts", "celgate does not download what values.schema.json refers to")
 	}
+	if len(output.UntriedPlugins) > 0 && s.Plugin == nil {
+		a.assume("Argo CD does not choose the plugin "+strings.Join(output.UntriedPlugins, " or ")+" for these Applications", "celgate does not run discover.find.command")
+	}
 	// Excluding one file must not hide that nothing of the source is checked.
 	mayExclude := len(output.Tasks) > 0 || a.settings.Exclude.Match(filepath.Join(request.Files.Root, s.Path, chartFile))
 	for _, problem := range output.Problems {
@@ -58,7 +61,7 @@ func (a *application) addSource(ctx context.Context, env *gitops.Environment, s 
 
 func (a *application) newRequest(env *gitops.Environment, s *api.Source) *renderRequest {
 	request := &renderRequest{
-		Source: *s, Files: a.claim(env, s), Name: a.key.Name, Tracking: a.tracking, Plugins: a.settings.ArgoCD.Plugins,
+		Source: *s, Files: a.claim(env, s), Name: a.key.Name, Tracking: a.tracking, Plugins: a.settings.ArgoCD.Plugins, Discovery: a.discoveryRules(env),
 	}
 	if len(a.Sources) > 0 {
 		request.Refs = map[string]source.Source{}

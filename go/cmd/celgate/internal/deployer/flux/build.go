@@ -88,9 +88,13 @@ func (b *buildRequest) run(ctx context.Context, reply *buildReply) error {
 	}
 	for _, object := range built {
 		place := manifests.Place{File: object.File, Line: object.Line}
+		unset := b.Variables.unsetIn(object.JSON)
 		prepared, err := b.postBuild(ctx, place, object.JSON)
 		if err != nil {
-			reply.fail(place, err)
+			reply.Failures = append(reply.Failures, &deployment.Failure{Place: place, Cause: cause.BuildFailed, Text: err.Error(), Unset: unset})
+		}
+		for _, p := range prepared {
+			p.Origin.Unset = unset
 		}
 		reply.Objects = append(reply.Objects, prepared...)
 	}

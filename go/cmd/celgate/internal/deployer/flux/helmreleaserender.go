@@ -107,7 +107,7 @@ func (reply *renderedRelease) judgeSchema(err error) {
 		return
 	}
 	message := err.Error()
-	reply.HasRemoteSchema = strings.Contains(message, "external schema $ref")
+	reply.HasRemoteSchema = charts.IsRemoteSchemaError(message)
 	if certain := reply.Values.certainViolations(message); len(certain) > 0 {
 		reply.Fatal = schemaFailure + ":\n" + strings.Join(certain, "\n")
 	} else if !reply.HasRemoteSchema && !violationLine.MatchString(message) {

@@ -13,6 +13,7 @@ import (
 	kustomizev1 "github.com/fluxcd/kustomize-controller/api/v1"
 	fluxkustomize "github.com/fluxcd/pkg/kustomize"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/util/sets"
 	"sigs.k8s.io/kustomize/api/resource"
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/kustomize"
@@ -81,6 +82,21 @@ func (v *variables) valuesFor(object []byte) (values map[string]string, unknown 
 		}
 	}
 	return values, unknown
+}
+
+// unsetIn returns the sorted variables of an object that Flux replaces with an empty text, if substitution is not strict.
+func (v *variables) unsetIn(object []byte) []string {
+	if !v.IsActive || v.IsStrict || !bytes.Contains(object, []byte("${")) || bytes.Contains(object, []byte(`/substitute":"disabled"`)) {
+		return nil
+	}
+	values, _ := v.valuesFor(object)
+	unset := sets.New[string]()
+	for _, use := range variableUse.FindAllSubmatch(object, -1) {
+		if _, isSet := values[string(use[1])]; !isSet && len(use[1]) > 0 && len(use[2]) == 0 {
+			unset.Insert(string(use[1]))
+		}
+	}
+	return sets.List(unset)
 }
 
 // namesAmong returns the sorted names that a text uses as variables.

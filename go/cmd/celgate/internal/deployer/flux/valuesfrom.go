@@ -21,11 +21,11 @@ func (h *helmRelease) findValues() *gitops.Result {
 	for _, ref := range h.Spec.ValuesFrom {
 		key := gitops.Key{GroupKind: schema.GroupKind{Kind: ref.Kind}, Namespace: h.Namespace, Name: ref.Name}
 		texts := map[string]*string{ref.GetValuesKey(): nil}
-		switch found := h.env.Get(key); {
+		switch found := h.env.GetValues(key); {
 		case found != nil:
 			texts = wantedText(found, ref.GetValuesKey())
 			h.sources.Unresolved = slices.Concat(h.sources.Unresolved, unknownIn(found, asJSON(texts)))
-		case h.isMadeByOperator(key):
+		case h.env.IsHidden(key), h.isMadeByOperator(key):
 		case ref.Optional:
 			h.assume("the cluster lacks these optional values of HelmReleases", key.String(), "Add them with --with FILE")
 			continue

@@ -1,10 +1,13 @@
 package flux
 
 import (
-	"bytes"
+	"fmt"
 	"regexp"
 	"slices"
+	"strconv"
 	"strings"
+	"sync"
+	"unicode"
 
 	"k8s.io/apimachinery/pkg/util/sets"
 
@@ -18,28 +21,52 @@ func (r *releaseRendering) traceSecrets(built *builtChart, rendered *helmclient.
 	if len(v.Secrets) == 0 {
 		return
 	}
-	other := r.renderWith(mapLeaves(v.Tree, nil, func(_ []string, leaf any) any {
-		if text, ok := leaf.(string); ok && slices.Contains(v.Secrets, text) {
-			return strings.Map(nextCharacter, text)
-		}
-		return leaf
-	}).(map[string]any))
+	other := r.renderWith(mapLeaves(v.Tree, nil, v.disturb).(map[string]any))
 	known := secrets.Of(v.Secrets)
+	public := sync.OnceValue(func() sets.Set[string] { return r.publicWords(built, known.Hide(asJSON(v.Tree))) })
+	// If the other rendering has failed or lacks a template, each word that is not public counts as changed.
 	addChanged := func(text, otherText string) {
-		if otherText == "" || otherText == text { // a value that switches a template on is not in its words
-			return
-		}
-		for _, word := range sets.List(wordsOf(known.Hide(text)).Difference(wordsOf(otherText + secrets.Hidden))) {
-			if !anyFile(built.Chart, func(file []byte) bool { return bytes.Contains(file, []byte(word)) }) {
-				v.Secrets = append(v.Secrets, word)
-			}
+		if text != otherText {
+			changed := wordsOf(known.Hide(text)).Difference(wordsOf(otherText))
+			v.Secrets = append(v.Secrets, sets.List(changed.Difference(public()))...)
 		}
 	}
-	addChanged(rendered.Error, other.Error)
+	addChanged(errorPosition.ReplaceAllString(rendered.Error, ""), other.Error)
 	others := textsByTemplate(other)
 	for template, text := range textsByTemplate(rendered) {
-		addChanged(text, others[template])
+		addChanged(strings.ReplaceAll(text, template, ""), strings.ReplaceAll(others[template], template, ""))
 	}
+}
+
+// errorPosition matches Helm's own words before the message of a template.
+var errorPosition = regexp.MustCompile(`^helm: (execution error at \(\S+\): )?`)
+
+// disturb returns another value of the same type for a leaf that is secret.
+func (v *releaseValues) disturb(_ []string, leaf any) any {
+	if !slices.Contains(v.Secrets, fmt.Sprint(leaf)) {
+		return leaf
+	}
+	switch leaf := leaf.(type) {
+	case string:
+		return strings.Map(nextCharacter, leaf)
+	case int64:
+		other, _ := strconv.ParseInt(strings.Map(nextCharacter, fmt.Sprint(leaf)), 10, 64) // the limit serves as well
+		return other
+	case float64:
+		other, _ := strconv.ParseFloat(strings.Map(nextCharacter, strconv.FormatFloat(leaf, 'f', -1, 64)), 64)
+		return other
+	}
+	return leaf
+}
+
+// publicWords returns those of the chart, of the HelmRelease, and of values without their secrets.
+func (r *releaseRendering) publicWords(built *builtChart, values string) sets.Set[string] {
+	words := wordsOf(secrets.Hidden + values + asJSON([]any{r.Flux, helmclient.OriginLabels(r.Flux), built.Chart.Metadata, built.Chart.Values}))
+	anyFile(built.Chart, func(text []byte) bool {
+		words.Insert(word.FindAllString(string(text), -1)...)
+		return false
+	})
+	return words
 }
 
 // nextCharacter keeps the class of a character, so that most values stay valid.
@@ -49,9 +76,12 @@ func nextCharacter(r rune) rune {
 			return first + (r-first+1)%(last-first+1)
 		}
 	}
+	if unicode.IsLetter(r) {
+		return 'x'
+	}
 	return r
 }
 
-var longWord = regexp.MustCompile(`[\pL\d+/]{4,}`)
+var word = regexp.MustCompile(`[\pL\d+/]+`)
 
-func wordsOf(text string) sets.Set[string] { return sets.New(longWord.FindAllString(text, -1)...) }
+func wordsOf(text string) sets.Set[string] { return sets.New(word.FindAllString(text, -1)...) }

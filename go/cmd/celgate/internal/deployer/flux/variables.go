@@ -45,9 +45,10 @@ func (k *kustomization) loadVariables(ctx context.Context) (*variables, error) {
 		return nil, err
 	}
 	for _, from := range k.Spec.PostBuild.SubstituteFrom {
-		if k.env.Get(k.keyOf(from)) == nil {
-			v.LacksOptional = v.LacksOptional || from.Optional
-			v.LacksRequired = v.LacksRequired || !from.Optional
+		if key := k.keyOf(from); k.env.GetValues(key) == nil {
+			countsAsAbsent := from.Optional && !k.env.IsHidden(key)
+			v.LacksOptional = v.LacksOptional || countsAsAbsent
+			v.LacksRequired = v.LacksRequired || !countsAsAbsent
 		}
 	}
 	v.Values = map[string]string{}
@@ -80,6 +81,8 @@ func (k *kustomization) checkVariableSources(result *gitops.Result) {
 		case !from.Optional && slices.ContainsFunc(result.Objects, func(o gitops.Object) bool { return o.Key == key }):
 			assume("these sources of variables exist before the Kustomization that needs and deploys them", "In a new cluster, apply them by hand")
 		case k.env.Get(key) != nil:
+		case k.env.IsHidden(key):
+			assume("these sources of variables, which the cluster does not show, override no value in the repository", "Add them with --with FILE")
 		case from.Optional:
 			assume("these optional sources of variables override no value or default in the repository", "Add them with --with FILE")
 		// Snapshots lack most ConfigMaps, and operators make Secrets.

@@ -5,6 +5,7 @@ import (
 	"reflect"
 	"slices"
 
+	"github.com/celgate/celgate/go/cmd/celgate/internal/deployment"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/manifests"
 )
 
@@ -16,6 +17,9 @@ type answers struct {
 	contents []any
 	// found are the directories of other repositories that the checkout has, too.
 	found []location
+	// configMaps are as in deployment.Build. refusals are the errors of a real cluster.
+	configMaps []deployment.Unit
+	refusals   []string
 	// root is that of the checkout.
 	root          string
 	readsCheckout bool

@@ -104,7 +104,7 @@ func (f *finder) emptied(old *rollout) *deployment.Deployment {
 	for level := range keys {
 		for _, e := range f.next.entries {
 			if current.keys(e, "")[level] == keys[level] {
-				return current.deploymentOf(&rollout{order: newOrder(e), destination: old.destination, inputs: old.inputs})
+				return current.deploymentOf(&rollout{order: newOrder(e), destination: old.destination})
 			}
 		}
 	}

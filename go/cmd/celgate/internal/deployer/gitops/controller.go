@@ -24,6 +24,8 @@ type Controller struct {
 	Kind schema.GroupKind
 	// IsLate is true if its builds are slow, and other units seldom need their objects.
 	IsLate bool
+	// IsSetting, which may be nil, selects the objects for Environment.InstalledSettings.
+	IsSetting func(*Object) bool
 	// Build says what a unit deploys. The object has no defaults, and may be invalid.
 	//
 	// Builds run concurrently. They learn about the cluster only from the Environment, and are repeated when one of its

@@ -110,8 +110,6 @@ func (r *rollout) deploy(ctx context.Context, u *unit, target deployer.Target) e
 	target.Report = func(v *cluster.Verdict) error {
 		v.Route = route
 		v.Secrets.AddAll(target.Request.Inherited)
-		v.Assumptions = append(v.Assumptions, u.Assumptions...)
-		v.Mentions = r.mentionsOf(v, u)
 		v.HideInNames(u.secretValues())
 		return report(v)
 	}

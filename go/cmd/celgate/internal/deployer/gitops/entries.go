@@ -13,6 +13,7 @@ import (
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/deployer"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/deployer/helm"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/display"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/files"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/kustomize"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/manifests"
@@ -31,6 +32,8 @@ type entry struct {
 	objects  []Object
 	nearby   map[Key]*Object
 	existing *existing
+	// files has the canonical paths of the values and patches of the points.
+	files []string
 
 	units  []*unit
 	states *states
@@ -88,7 +91,20 @@ func (f *finder) findEntries(ctx context.Context, whole *deployer.Workspace, can
 	}
 	s.dropTaken(ctx)
 	s.addNearby(ctx)
+	s.warnAboutUnlisted()
 	return s.entries, s.unreached()
+}
+
+// warnAboutUnlisted is for the settings of a protected checkout, in which an entry point may have another path.
+func (s *search) warnAboutUnlisted() {
+	var unlisted []string
+	for _, e := range filter(s.entries, func(e *entry) bool { return !e.isConfigured }) {
+		unlisted = append(unlisted, e.name)
+	}
+	hasInputs := func(c settings.ManagedCluster) bool { return len(c.Variables)+len(c.Values) > 0 }
+	if len(unlisted) > 0 && slices.ContainsFunc(s.Settings.Clusters, hasInputs) && s.Settings.HasNamedConfig() && !s.Existing {
+		s.Repository.Warn(fmt.Sprintf("%s does not list these entry points, so they get no cluster's variables or values: %s", s.Settings.File, display.Names(unlisted)))
+	}
 }
 
 // entryAt returns the entry for a point. The plain files of a directory are for one cluster.
@@ -153,7 +169,9 @@ func (s *search) tryWorkingDirectory(ctx context.Context, e *entry) {
 
 func (s *search) readPoints(ctx context.Context, e *entry) {
 	e.objects = nil
+	e.files = nil
 	for _, p := range e.points {
+		e.files = append(e.files, p.inputs(s.whole)...)
 		e.objects = append(e.objects, s.read(ctx, s.whole, p, e.variables)...)
 	}
 }

@@ -1,7 +1,9 @@
 package gitops
 
 import (
+	"maps"
 	"path/filepath"
+	"slices"
 	"sync"
 
 	"k8s.io/apimachinery/pkg/labels"
@@ -29,7 +31,32 @@ func (e *Environment) Get(key Key) *manifests.Document {
 	if found := ask(e, func(s *state) *Object { return s.get(key) }); found != nil {
 		return found.Document()
 	}
+	if err := e.state.existing.refusal(key); err != nil {
+		e.refusals = append(e.refusals, err.Error())
+	}
 	return nil
+}
+
+// GetValues is like Get for an object with the unit's values or variables. Findings lead to its file.
+func (e *Environment) GetValues(key Key) *manifests.Document {
+	if found := e.state.get(key); found != nil && key.Kind == "ConfigMap" {
+		e.configMaps = append(e.configMaps, found.link())
+	}
+	return e.Get(key)
+}
+
+// IsHidden reports whether Get returns nil only because a real cluster has not shown the object.
+func (e *Environment) IsHidden(key Key) bool {
+	return e.Get(key) == nil && e.state.existing.refusal(key) != nil
+}
+
+// InstalledSettings returns the objects that a Controller.IsSetting selects. Each stays once it is seen, as it may make the
+// unit that deploys it unchecked.
+func (e *Environment) InstalledSettings() (documents []*manifests.Document) {
+	for _, o := range ask(e, func(s *state) []*Object { return slices.SortedFunc(maps.Values(s.settings), byKey) }) {
+		documents = append(documents, o.Document())
+	}
+	return documents
 }
 
 // List returns the objects of a kind that the repository deploys to the cluster, if they have some labels.

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"maps"
 	"slices"
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/deployment"
@@ -28,8 +29,8 @@ type unit struct {
 // destination returns the cluster that the unit deploys to.
 func (u *unit) destination() string { return cmp.Or(u.Destination, u.home) }
 
-func (u *unit) link() deployment.Unit {
-	return deployment.Unit{Place: u.Origin.Place, APIVersion: u.APIVersion, Kind: u.Key.Kind, Namespace: u.Key.Namespace, Name: u.Key.Name}
+func (o *Object) link() deployment.Unit {
+	return deployment.Unit{Place: o.Origin.Place, APIVersion: o.APIVersion, Kind: o.Key.Kind, Namespace: o.Key.Namespace, Name: o.Key.Name}
 }
 
 func (u *unit) chain() []deployment.Unit {
@@ -41,6 +42,14 @@ func (u *unit) chain() []deployment.Unit {
 	link.Name = hidden.Hide(link.Name)
 	link.Namespace = hidden.Hide(link.Namespace)
 	return append(u.parent.chain(), link)
+}
+
+// buildsOf returns a Route.Builds.
+func (e *entry) buildsOf(u *unit) (builds []deployment.Build) {
+	for ; u != nil; u = u.parent {
+		builds = append(builds, deployment.Build{Unit: u.link(), JSON: u.JSON, Unset: u.Origin.Unset, Files: u.Used, ConfigMaps: u.configMaps})
+	}
+	return append(builds, deployment.Build{Files: e.files})
 }
 
 // secretValues includes those of the parents, which may have passed them on. The unit may be nil.
@@ -153,8 +162,26 @@ func (w *follower) walk() (size int) {
 	for _, u := range filter(w.units, func(u *unit) bool { return u.build != nil }) {
 		w.replaced[homeKey{u.home, u.Key}] = u.outdated()
 	}
+	w.keepSettings(next)
 	w.states = next
 	return size
+}
+
+// keepSettings collects the objects for Environment.InstalledSettings.
+func (w *follower) keepSettings(next *states) {
+	for destination, s := range next.byDestination {
+		s.settings = map[Key]*Object{}
+		if earlier := w.states.byDestination[destination]; earlier != nil {
+			maps.Copy(s.settings, earlier.settings)
+		}
+		for _, objects := range []map[Key]*Object{s.nearby, s.objects} {
+			for key, o := range objects {
+				if slices.ContainsFunc(w.Controllers, func(c Controller) bool { return c.IsSetting != nil && c.IsSetting(o) }) {
+					s.settings[key] = o
+				}
+			}
+		}
+	}
 }
 
 // cached returns a build that holds for a unit now, or nil.
@@ -226,6 +253,9 @@ func (w *follower) buildNext(ctx context.Context, outdated []*unit) {
 		w.built += int64(len(u.Objects))
 		w.Progress.Objects("building "+w.Neutral(w.name), w.built, 0)
 		w.remember(u.input(), u.build)
+		for _, refusal := range u.refusals {
+			w.Repository.Warn("not all that Flux or Argo CD read is known: " + u.parent.secrets().Hide(refusal))
+		}
 	}
 }
 

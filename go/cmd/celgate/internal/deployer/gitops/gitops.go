@@ -14,7 +14,6 @@ import (
 	"github.com/celgate/celgate/go/cmd/celgate/internal/deployer/helm"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/deployment"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/files"
-	"github.com/celgate/celgate/go/cmd/celgate/internal/kustomize"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/remote"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/repository"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/settings"
@@ -150,7 +149,7 @@ func (f *finder) wholeRepository() *deployer.Workspace {
 	if f.isChecked(s.Scope) || slices.ContainsFunc(f.checked, isOutside) {
 		return f.Workspace
 	}
-	options := repository.Options{Exclude: s.Exclude, NoIgnore: s.NoIgnore, Markers: append([]string{helm.ChartFile}, kustomize.FileNames...)}
+	options := repository.Options{Exclude: s.Exclude, NoIgnore: s.NoIgnore, Markers: f.Repository.ScannedMarkers()}
 	scanned, err := repository.Scan(s.Files, []string{s.NameOf(s.Scope)}, options)
 	if err != nil {
 		f.Repository.Warn("entry points are looked for only in the checked paths: " + err.Error())

@@ -103,6 +103,10 @@ func (o *order) fail(u *unit, text string) {
 	o.failures[u] = append(o.failures[u], &deployment.Failure{Cause: cause.BuildFailed, Text: text})
 }
 
+func (o *order) leaveOpen(u *unit, text string) {
+	o.failures[u] = append(o.failures[u], &deployment.Failure{Cause: cause.UnknownObject, Text: text, IsUnchecked: true})
+}
+
 // checkReferences reports the missing objects of a unit. doubt names a unit that may deploy them, or is "".
 func (o *order) checkReferences(u *unit, doubt string) {
 	s := o.states.byDestination[u.home]
@@ -112,11 +116,12 @@ func (o *order) checkReferences(u *unit, doubt string) {
 	for _, key := range slices.Concat(u.DependsOn, needs) {
 		switch {
 		case s.get(key) != nil || len(manifests.VariablesIn(key.String())) > 0:
+		case s.existing.refusal(key) != nil:
+			o.leaveOpen(u, fmt.Sprintf("it waits for %s, which is unknown: %s", key, s.existing.refusal(key)))
 		case doubt == "":
 			o.fail(u, fmt.Sprintf("it waits for %s, which nothing deploys. If the cluster has it, add it with --with FILE", key))
 		default:
-			text := fmt.Sprintf("it waits for %s, which is missing unless %s deploys it", key, doubt)
-			o.failures[u] = append(o.failures[u], &deployment.Failure{Cause: cause.UnknownObject, Text: text, IsUnchecked: true})
+			o.leaveOpen(u, fmt.Sprintf("it waits for %s, which is missing unless %s deploys it", key, doubt))
 		}
 	}
 }

@@ -17,14 +17,12 @@ type rollout struct {
 	// selected are the units to check, in order. Those of other directories only provide namespaces, CRDs and the like.
 	selected []*unit
 	// share is its part of the selected units of all rollouts.
-	share  float64
-	inputs *inputTexts
+	share float64
 }
 
 // plans returns a plan for each cluster.
 func (f *finder) plans(entries []*entry) (plans []deployment.Plan) {
 	var rollouts []*rollout
-	inputs := &inputTexts{settings: f.Settings}
 	total := 0
 	for _, e := range entries {
 		f.Clusters = append(f.Clusters, e.setting(f.Settings))
@@ -36,9 +34,9 @@ func (f *finder) plans(entries []*entry) (plans []deployment.Plan) {
 		selected := f.withPredecessors(o, f.selectUnits(o))
 		total += len(selected)
 		for _, u := range e.units {
-			f.Followed.Add(u.link())
+			f.Followed.Add(e.name, u.link())
 			if first := e.firstVersionOf(u); first != nil {
-				f.Followed.Add((&unit{Object: first}).link())
+				f.Followed.Add(e.name, first.link())
 			}
 		}
 		for _, u := range filter(selected, func(u *unit) bool { return len(u.Objects) > 0 || len(u.Failures)+len(u.Unchecked) == 0 }) {
@@ -46,7 +44,7 @@ func (f *finder) plans(entries []*entry) (plans []deployment.Plan) {
 		}
 		for _, destination := range slices.Sorted(maps.Keys(e.states.byDestination)) {
 			if units := filter(selected, func(u *unit) bool { return u.destination() == destination }); len(units) > 0 {
-				rollouts = append(rollouts, &rollout{order: o, destination: destination, selected: units, inputs: inputs})
+				rollouts = append(rollouts, &rollout{order: o, destination: destination, selected: units})
 			}
 		}
 	}
@@ -104,7 +102,7 @@ func (f *finder) deploymentOf(r *rollout) *deployment.Deployment {
 }
 
 func (r *rollout) routeOf(u *unit) deployment.Route {
-	return deployment.Route{Cluster: r.name, Destination: r.destination, Chain: u.chain()}
+	return deployment.Route{Cluster: r.name, Destination: r.destination, Chain: u.chain(), Builds: r.buildsOf(u)}
 }
 
 func (r *rollout) failuresOf(u *unit) (entries []deployment.Entry) {

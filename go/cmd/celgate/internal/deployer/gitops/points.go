@@ -35,6 +35,18 @@ type point struct {
 func (p point) isFile() bool { return p.path == p.file }
 func (p point) dir() string  { return filepath.Dir(p.file) }
 
+// inputs returns the canonical paths of the files that may have values or patches.
+func (p point) inputs(w *deployer.Workspace) []string {
+	switch {
+	case p.isFile():
+		return nil
+	case p.release != nil:
+		return helm.ValuesFiles(*p.release)
+	}
+	set := w.Kustomizations()
+	return append([]string{p.file}, set.FilesOf(set.At(p.path))...)
+}
+
 // rank orders the points that are more likely to deploy others first.
 func (p point) rank() int {
 	rank := strings.Count(p.file, string(filepath.Separator))

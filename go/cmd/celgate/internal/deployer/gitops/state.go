@@ -19,6 +19,8 @@ import (
 type state struct {
 	*entry
 	objects map[Key]*Object
+	// settings are for Environment.InstalledSettings.
+	settings map[Key]*Object
 	// served returns the sorted kinds.
 	served func() []schema.GroupVersionKind
 	all    *states
@@ -65,9 +67,11 @@ func (s *state) list(kind schema.GroupKind, required labels.Set) (found []*Objec
 			}
 		}
 	}
-	slices.SortFunc(found, func(a, b *Object) int { return cmp.Compare(a.Key.String(), b.Key.String()) })
+	slices.SortFunc(found, byKey)
 	return slices.Compact(found)
 }
+
+func byKey(a, b *Object) int { return cmp.Compare(a.Key.String(), b.Key.String()) }
 
 func (s *state) kinds(destination string) []schema.GroupVersionKind {
 	if destination == "" {
@@ -116,15 +120,18 @@ func (s *state) toolKinds() (kinds []schema.GroupVersionKind) {
 // existing has what each cluster has before anything is deployed. It is safe for concurrent use.
 type existing struct {
 	kinds func() []schema.GroupVersionKind
-	read  func(Key) *manifests.Document
+	read  func(Key) (*manifests.Document, error)
 
-	lock  sync.Mutex
-	cache map[Key]*Object
+	lock     sync.Mutex
+	cache    map[Key]*Object
+	refusals map[Key]error
 }
 
 func newExisting(ctx context.Context, c *cluster.Cluster) *existing {
-	read := func(key Key) *manifests.Document { return c.Existing(ctx, key.GroupKind, key.Namespace, key.Name) }
-	return &existing{kinds: sync.OnceValue(c.Server().ServedNow()), read: read, cache: map[Key]*Object{}}
+	read := func(key Key) (*manifests.Document, error) {
+		return c.Existing(ctx, key.GroupKind, key.Namespace, key.Name)
+	}
+	return &existing{kinds: sync.OnceValue(c.Server().ServedNow()), read: read, cache: map[Key]*Object{}, refusals: map[Key]error{}}
 }
 
 func (e *existing) get(key Key) *Object {
@@ -134,9 +141,18 @@ func (e *existing) get(key Key) *Object {
 	if isKnown {
 		return found
 	}
-	if document := e.read(key); document != nil {
+	document, err := e.read(key)
+	e.refusals[key] = err
+	if document != nil {
 		found = new(NewObject(document))
 	}
 	e.cache[key] = found
 	return found
+}
+
+// refusal returns why a real cluster has not shown an object that get has asked for, or nil.
+func (e *existing) refusal(key Key) error {
+	e.lock.Lock()
+	defer e.lock.Unlock()
+	return e.refusals[key]
 }

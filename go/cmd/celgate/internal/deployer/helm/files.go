@@ -7,6 +7,7 @@ import (
 
 	"sigs.k8s.io/yaml"
 
+	"github.com/celgate/celgate/go/cmd/celgate/internal/charts"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/deployer"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/files"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/manifests"
@@ -40,15 +41,11 @@ func withoutLibraries(w *deployer.Workspace, charts []*repository.File) (install
 	return installable
 }
 
-var (
-	// readByHelm matches the entries of a chart's directory that each release uses.
-	readByHelm = regexp.MustCompile(`^(Chart\.yaml|values\.yaml|values\.schema\.json|templates|charts|crds)$`)
-	// data matches those that are for values and templates by convention. ci has values for chart-testing.
-	data = regexp.MustCompile(`^(ci|files|.*values.*\.(ya?ml|json))$`)
-)
+// data matches the entries of a chart's directory that are for values and templates by convention. ci has values for chart-testing.
+var data = regexp.MustCompile(`^(ci|files|.*values.*\.(ya?ml|json))$`)
 
 // claimCharts returns the ChartFile of the charts that are not part of another, and the subcharts that the user has named or configured.
-func claimCharts(r *repository.Repository, configured []settings.Chart) (charts []*repository.File) {
+func claimCharts(r *repository.Repository, configured []settings.Chart) (found []*repository.File) {
 	unclaimed := r.Unclaimed()
 	byDir := map[string]*repository.File{}
 	for _, file := range unclaimed {
@@ -60,23 +57,23 @@ func claimCharts(r *repository.Repository, configured []settings.Chart) (charts 
 		owner, entry := ownerOf(file.Path, byDir)
 		switch {
 		case owner == nil:
-		case readByHelm.MatchString(entry):
+		case charts.IsAlwaysUsed(entry):
 			r.Claim(file, repository.NotBuilt)
 		default:
 			r.ClaimData(file, repository.NotATemplate)
 		}
 		dir := filepath.Dir(file.Path)
 		if own := byDir[dir]; own == file && (own == owner || r.IsNamed(dir) || len(releasesOf(dir, configured)) > 0) {
-			charts = append(charts, own)
+			found = append(found, own)
 		}
 	}
-	return charts
+	return found
 }
 
 // ownerOf returns the outermost chart that a file belongs to, or nil, and the entry of its directory that has the file.
 func ownerOf(path string, byDir map[string]*repository.File) (owner *repository.File, entry string) {
 	for dir := range files.Ancestors(path) {
-		if name := filepath.Base(path); byDir[dir] != nil && (readByHelm.MatchString(name) || data.MatchString(name)) {
+		if name := filepath.Base(path); byDir[dir] != nil && (charts.IsAlwaysUsed(name) || data.MatchString(name)) {
 			owner = byDir[dir]
 			entry = name
 		}

@@ -6,9 +6,11 @@ import (
 	"fmt"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/cause"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/charts"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/deployer"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/deployment"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/files"
@@ -34,7 +36,7 @@ func (r release) plan(ctx context.Context, server deployment.Server) []*deployme
 	r.Release = cmp.Or(r.Release, defaultName)
 	r.Namespace = cmp.Or(r.Namespace, server.Namespace)
 	r.ClientSide = r.ClientSide || r.workspace.Settings.HelmClientSide
-	d := &deployment.Deployment{Name: r.title(), ID: r.id(), Deployer: Name}
+	d := &deployment.Deployment{Name: r.title(), ID: r.id(), Deployer: Name, Builds: []deployment.Build{{Files: ValuesFiles(r.Chart)}}}
 	if r.workspace.Base != nil {
 		d.Keys = r.keys()
 	}
@@ -44,6 +46,17 @@ func (r release) plan(ctx context.Context, server deployment.Server) []*deployme
 		r.render(ctx, server, d)
 	}
 	return []*deployment.Deployment{d}
+}
+
+// ValuesFiles returns the canonical paths of the values of a release, from the highest precedence.
+func ValuesFiles(configured settings.Chart) (paths []string) {
+	for _, name := range slices.Backward(configured.Values) {
+		paths = append(paths, files.Canonical(name))
+	}
+	if configured.Path != "" {
+		paths = append(paths, filepath.Join(files.Canonical(configured.Path), "values.yaml"))
+	}
+	return paths
 }
 
 func (r *release) id() string { return fmt.Sprint(r.Chart) }
@@ -96,14 +109,14 @@ func (r *release) excludes(file string) bool {
 
 // markUsed leaves out the other files of a chart. Helm loads them all, but nothing tells whether a template reads one.
 func (r *release) markUsed(inputs helmclient.Inputs) {
-	charts := map[string]*repository.File{}
+	byDir := map[string]*repository.File{}
 	for _, path := range inputs.Used {
 		if filepath.Base(path) == ChartFile {
-			charts[filepath.Dir(path)] = &repository.File{Path: path}
+			byDir[filepath.Dir(path)] = &repository.File{Path: path}
 		}
 	}
 	for _, path := range inputs.Used {
-		if _, entry := ownerOf(path, charts); readByHelm.MatchString(entry) {
+		if _, entry := ownerOf(path, byDir); charts.IsAlwaysUsed(entry) {
 			r.workspace.Repository.MarkUsed(path)
 		}
 	}
@@ -145,7 +158,7 @@ func (r *release) failure(missing []string, message string) *deployment.Failure 
 	case r.managed != nil:
 		failure = r.managed.Explain(message)
 		failure.Place = r.Place
-	case strings.Contains(message, "external schema $ref"):
+	case charts.IsRemoteSchemaError(message):
 		failure.Text += "\nInline the schema, or set `skipSchemaValidation` under `charts` in celgate.yaml"
 	case strings.Contains(message, "requires kubeVersion"):
 		failure.Text += "\n--kubernetes takes the cluster's full version, such as v1.36.2"
