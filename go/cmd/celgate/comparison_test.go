@@ -45,7 +45,7 @@ func tryChange(ts *testscript.TestScript, _ bool, args []string) {
 		}
 	}
 	output := ts.ReadFile("stdout")
-	ts.Check(ts.Exec("sh", "-ec", "git reset -q --hard; git clean -qfd"))
+	ts.Check(ts.Exec("sh", "-ec", "git reset -q --hard; git clean -qfd -e .tmp"))
 	fmt.Fprint(ts.Stdout(), output)
 }
 

@@ -95,7 +95,7 @@ func (t *Target) DeployPart(id string, deploy func(*Target) error) error {
 	own.Report = func(v *cluster.Verdict) error {
 		v.Part = id
 		if d := v.Entry.Document; d != nil {
-			v.Digest = deployment.Digest(d.Object.Object)
+			v.Digest = deployment.Digest(d.Object.Object, v.Release)
 		}
 		return t.Report(v)
 	}

@@ -1,8 +1,10 @@
 package files
 
 import (
+	"errors"
 	"os"
 	"os/signal"
+	"slices"
 	"sync"
 	"syscall"
 	"time"
@@ -15,9 +17,14 @@ var scratchDirs sync.Map
 func OpenRoot(dir string) (*os.Root, error) { return os.OpenRoot(dir) }
 
 // ScratchDir is like TempDir, but the path is canonical, and a signal removes the directory before it takes effect.
-func ScratchDir() (dir string, remove func(), err error) {
-	if dir, _, err = TempDir(); err != nil {
-		return "", nil, named(os.TempDir(), err)
+// It is not below the canonical directory outside, even if $TMPDIR is.
+func ScratchDir(outside string) (dir string, remove func(), err error) {
+	parents := slices.DeleteFunc([]string{os.TempDir(), "/tmp", "/var/tmp"}, func(parent string) bool { return Within(outside, Canonical(parent)) })
+	if len(parents) == 0 {
+		return "", nil, errors.New("TMPDIR must be outside the repository")
+	}
+	if dir, err = os.MkdirTemp(parents[0], "celgate-"); err != nil {
+		return "", nil, named(parents[0], err)
 	}
 	dir = Canonical(dir)
 	removeOnce := sync.OnceFunc(func() {

@@ -41,7 +41,7 @@ func (s *Settings) OpenBase() (close func(), err error) {
 		s.Base = s.openOld()
 		return func() {}, nil
 	}
-	dir, remove, err := files.ScratchDir()
+	dir, remove, err := files.ScratchDir(s.Root)
 	if err != nil {
 		return nil, fmt.Errorf("creating a directory for --base: %w", err)
 	}
