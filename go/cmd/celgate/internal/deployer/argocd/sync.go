@@ -82,8 +82,11 @@ func (a *application) send(ctx context.Context, target *deployer.Target, t *task
 			return nil, err
 		}
 		v.SetRecreated("Argo CD", refused)
-	} else if request.Recreate && !t.IsHook && target.Pass != nil {
+	} else if request.Recreate && !t.IsHook {
 		v.Effect = &cluster.Effect{Type: cluster.Recreated, Reason: "it has the sync options Replace=true and Force=true"}
+	}
+	if target.Pass == nil {
+		v.Effect = nil // there is no base
 	}
 	a.explain(v)
 	return v, nil

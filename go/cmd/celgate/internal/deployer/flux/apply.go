@@ -51,6 +51,9 @@ func (a *applier) applyAndReport(ctx context.Context, target *deployer.Target, o
 	if err != nil {
 		return err
 	}
+	if target.Pass == nil {
+		v.Effect = nil // there is no base
+	}
 	if v.Decision == cluster.Admitted {
 		v.Warnings = append(v.Warnings, object.Warnings...)
 	}

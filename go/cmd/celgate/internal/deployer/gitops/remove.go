@@ -22,8 +22,9 @@ type removal struct {
 	remaining map[Key]bool
 	// definitions has the old CRDs by their kinds.
 	definitions map[schema.GroupKind]Key
-	settled     map[Key]Fate
-	err         error
+	// settled has nil for the objects that are being reported.
+	settled map[Key]*Fate
+	err     error
 }
 
 // Remove deletes the objects that have left the repository as their tools do, or reports them as orphans. current is nil if
@@ -31,7 +32,7 @@ type removal struct {
 func (Deployer) Remove(ctx context.Context, old, current *deployment.Deployment, gone []*cluster.Verdict, target *deployer.Target) error {
 	r := &removal{
 		Transition: NewTransition(old, current), ctx: ctx, target: *target,
-		gone: map[Key]*cluster.Verdict{}, remaining: map[Key]bool{}, definitions: map[schema.GroupKind]Key{}, settled: map[Key]Fate{},
+		gone: map[Key]*cluster.Verdict{}, remaining: map[Key]bool{}, definitions: map[schema.GroupKind]Key{}, settled: map[Key]*Fate{},
 	}
 	r.outcome = r.settle
 	r.index(gone)
@@ -56,7 +57,9 @@ func sentKey(v *cluster.Verdict) Key {
 
 func (r *removal) index(gone []*cluster.Verdict) {
 	for _, v := range gone {
-		r.gone[sentKey(v)] = v
+		if r.gone[sentKey(v)] == nil || r.FateOf(v).IsDeleted { // of several units, one is enough to delete it
+			r.gone[sentKey(v)] = v
+		}
 	}
 	for o := range r.old.all {
 		if len(o.Defines) > 0 {
@@ -84,12 +87,12 @@ func (r *removal) settle(key Key, fallback Fate) Fate {
 		return fallback
 	}
 	if _, isSettled := r.settled[key]; !isSettled {
-		r.settled[key] = fallback // a unit may deploy itself, or its own namespace
+		r.settled[key] = nil // a unit may deploy itself, or its own namespace
 		fate, err := r.report(v)
-		r.settled[key] = fate
+		r.settled[key] = &fate
 		r.err = cmp.Or(r.err, err)
 	}
-	return r.settled[key]
+	return *cmp.Or(r.settled[key], &fallback)
 }
 
 func (r *removal) report(old *cluster.Verdict) (Fate, error) {
