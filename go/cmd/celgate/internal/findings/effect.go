@@ -12,6 +12,7 @@ import (
 	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/display"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/report"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/settings"
 )
 
 // Limits without --verbose.
@@ -41,9 +42,9 @@ func hasFinding(v *cluster.Verdict) bool {
 }
 
 // addEffect adds what the comparison with a base says about the verdict.
-func addEffect(r *report.Result, v *cluster.Verdict, verbose bool) {
+func addEffect(r *report.Result, v *cluster.Verdict, s *settings.Settings) {
 	if isChanged(v) {
-		r.Change = changeOf(v, verbose)
+		r.Change = changeOf(v, s.Verbose)
 	}
 	isNew := hasFinding(v) && !v.Existing || showsPod(v) && !v.Pod.Existing
 	switch {
@@ -54,11 +55,11 @@ func addEffect(r *report.Result, v *cluster.Verdict, verbose bool) {
 		return
 	case !isNew:
 		r.Baseline = report.ExistingFinding
-		if hasEffect(v, cluster.NoEffect) && !verbose {
+		if hasEffect(v, cluster.NoEffect) && !s.Verbose {
 			r.Level = report.OK
 		}
 		return
-	case !hasEffect(v, cluster.UnknownEffect):
+	case s.Base != nil && !hasEffect(v, cluster.UnknownEffect): // a tool can recreate an object without a base
 		r.Baseline = report.NewFinding
 	}
 	if v.Effect.Reason != "" && !hasEffect(v, cluster.Updated) {
@@ -67,7 +68,7 @@ func addEffect(r *report.Result, v *cluster.Verdict, verbose bool) {
 		r.Text = strings.TrimPrefix(r.Text+"\n"+line, "\n")
 	}
 	refused := slices.DeleteFunc(slices.Clone(v.Effect.Fields), func(f cluster.FieldChange) bool { return !f.Refused })
-	for _, line := range fieldLines(refused, maxRefusedLines, verbose) {
+	for _, line := range fieldLines(refused, maxRefusedLines, s.Verbose) {
 		r.Text += "\n" + display.Printable(line)
 	}
 }

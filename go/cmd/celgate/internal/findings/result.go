@@ -37,7 +37,7 @@ func Result(v *cluster.Verdict, s *settings.Settings) report.Result {
 		r.Text += "\n" + chainLine(v)
 	}
 	if v.Effect != nil {
-		addEffect(&r, v, s.Verbose)
+		addEffect(&r, v, s)
 	}
 	if r.Level != report.OK && !s.Verbose {
 		r.Group = groupOf(v, s.All)

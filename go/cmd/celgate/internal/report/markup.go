@@ -49,6 +49,9 @@ func wrapped(text string, limit int) (lines []string) {
 	for line := range strings.SplitSeq(text, "\n") {
 		current := ""
 		for word := range strings.SplitAfterSeq(line, " ") {
+			if strings.HasPrefix(strings.TrimPrefix(word, "["), `{"`) { // the server quotes whole structs, and gives its reason after them
+				word = display.Shorten(word, columns/2)
+			}
 			if len(current)+len(word) > columns && strings.TrimSpace(current) != "" {
 				lines = append(lines, strings.TrimRight(current, " "))
 				current = "  "
