@@ -22,6 +22,8 @@ type Comparison struct {
 	Unaffected int `json:"unaffected"`
 
 	hasBase bool
+	// blocked counts the changes that an existing finding keeps from being deployed.
+	blocked int
 	// hasUnknown is true if the effect on something is unknown.
 	hasUnknown    bool
 	skippedInBase map[string]bool
@@ -42,6 +44,7 @@ func (c *Comparison) add(v *cluster.Verdict) {
 	if isChanged(v) {
 		c.Effects[v.Effect.Type]++
 		count(&c.Restarts, v.Effect.Restarts)
+		count(&c.blocked, v.Decision == cluster.Denied && v.Existing && !v.Excepted)
 	}
 	c.hasUnknown = c.hasUnknown || hasEffect(v, cluster.UnknownEffect) || v.Entry.Failure != nil && !isUntouched(v, v)
 	count(&c.ExistingFindings, hasFinding(v) && v.Existing && !v.Excepted)

@@ -59,7 +59,7 @@ func addEffect(r *report.Result, v *cluster.Verdict, s *settings.Settings) {
 			r.Level = report.OK
 		}
 		return
-	case s.Base != nil && !hasEffect(v, cluster.UnknownEffect): // a tool can recreate an object without a base
+	case !hasEffect(v, cluster.UnknownEffect):
 		r.Baseline = report.NewFinding
 	}
 	if v.Effect.Reason != "" && !hasEffect(v, cluster.Updated) {
@@ -80,7 +80,7 @@ func changeOf(v *cluster.Verdict, verbose bool) *report.Change {
 	}
 	c.Lines = append(c.Lines, fieldLines(v.Effect.Fields, maxChangeLines, verbose)...)
 	if !verbose {
-		c.Group = fmt.Sprintf("%x", sha256.Sum256(fmt.Appendf(nil, "%q %q %q %#v", v.APIVersion, c.Object, c.Note, *v.Effect)))
+		c.Group = fmt.Sprintf("%x", sha256.Sum256(fmt.Appendf(nil, "%q %#v", c.Note, *v.Effect)))
 	}
 	return c
 }

@@ -20,6 +20,7 @@ func (s *Summary) Overview() report.Overview {
 	add(s.Denied, "object denied", "objects denied")
 	add(s.Pods.Denied, "Pod denied", "Pods denied")
 	add(s.Warned+s.stillWarned+s.Pods.Warned, "warning", "warnings")
+	add(s.Comparison.blocked, "changed object still denied", "changed objects still denied")
 	unchecked := 0
 	for _, u := range s.Unchecked {
 		count(&unchecked, u.failsAnyway || !u.isWaived())

@@ -63,6 +63,7 @@ func (m *markdown) Add(r Result) error {
 
 // Close implements Writer. Findings get the room that changes leave, but at least half of it.
 func (m *markdown) Close(summary fmt.Stringer) error {
+	m.plan.combineUpdates()
 	start := ""
 	if s, ok := summary.(interface{ Overview() Overview }); ok {
 		start = s.Overview().markdown()
@@ -134,7 +135,7 @@ func (p *plan) markdown(room int) string {
 		var lines []string
 		for _, s := range steps {
 			if !named[s] {
-				cutObjects += len(s.places)
+				cutObjects += s.count()
 				continue
 			}
 			lines = append(lines, s.diffHeading())
@@ -143,7 +144,7 @@ func (p *plan) markdown(room int) string {
 				room -= size
 				lines = append(lines, fields...)
 			} else if len(fields) > 0 {
-				cutFields += len(s.places)
+				cutFields += s.count()
 			}
 		}
 		if len(lines) > 0 {
@@ -185,7 +186,7 @@ func (s *step) diffHeading() string { return "@@ " + s.heading() + " @@" }
 
 // diffLines marks a changed line with "!", which GitHub highlights.
 func (s *step) diffLines() (lines []string) {
-	for _, line := range s.Lines {
+	for _, line := range s.lines() {
 		if rest, ok := strings.CutPrefix(line, "~"); ok {
 			line = "!" + rest
 		}

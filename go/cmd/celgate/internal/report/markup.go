@@ -21,7 +21,7 @@ func code(text string) string {
 func fenced(language string, lines []string) string {
 	safe := printable(lines)
 	for i, line := range safe {
-		if strings.HasPrefix(strings.TrimSpace(line), "```") { // a fence is indented by at most three spaces
+		if strings.HasPrefix(strings.TrimSpace(line), "```") && !strings.HasPrefix(line, "    ") { // a fence is indented by at most three spaces
 			safe[i] = "    " + line
 		}
 	}

@@ -19,7 +19,7 @@ type Change struct {
 	Note string `json:"note,omitempty"`
 	// Lines have the reason and the fields. Each begins with "+", "-", "~" or a space.
 	Lines []string `json:"lines,omitempty"`
-	// Group is the same for equal changes in several places. A change without one is never combined or left out of text output.
+	// Group is the same for equal changes, whatever their objects. A change without one is never combined or left out of text output.
 	Group string `json:"-"`
 }
 
@@ -49,6 +49,8 @@ type plan struct {
 type step struct {
 	*Change
 	places []string
+	// others are further objects with the same change in the same places.
+	others []string
 }
 
 // add ignores nil.
@@ -59,13 +61,42 @@ func (p *plan) add(c *Change) {
 	if p.byType == nil {
 		*p = plan{map[cluster.EffectType][]*step{}, map[string]*step{}}
 	}
-	s := p.byGroup[c.Group]
+	s := p.byGroup[c.Group+c.Object]
 	if s == nil || c.Group == "" {
 		s = &step{Change: c}
-		p.byGroup[c.Group] = s
+		p.byGroup[c.Group+c.Object] = s
 		p.byType[c.Type] = append(p.byType[c.Type], s)
 	}
 	s.places = append(s.places, c.Where)
+}
+
+// combineUpdates makes one step of many equal updates. A new version of a chart changes a label of each of its objects.
+func (p *plan) combineUpdates() {
+	key := func(s *step) string { return fmt.Sprint(s.Group, s.places) }
+	equal := map[string][]*step{}
+	for _, s := range p.byType[cluster.Updated] {
+		equal[key(s)] = append(equal[key(s)], s)
+	}
+	var kept []*step
+	for _, s := range p.byType[cluster.Updated] {
+		if all := equal[key(s)]; s.Group == "" || s.Note != "" || len(all) <= examples || s == all[0] {
+			kept = append(kept, s)
+		} else {
+			all[0].others = append(all[0].others, s.Object)
+		}
+	}
+	if len(kept) > 0 {
+		p.byType[cluster.Updated] = kept
+	}
+}
+
+func (s *step) count() int { return len(s.places) * (1 + len(s.others)) }
+
+func (s *step) lines() []string {
+	if len(s.others) == 0 {
+		return s.Lines
+	}
+	return append(slices.Clip(s.Lines), "  the same for "+display.FirstNames(s.others, examples))
 }
 
 // maxHeading keeps an invalid name from filling a report.
@@ -81,7 +112,7 @@ func (s *step) heading() string {
 
 func countObjects(steps []*step) (n int) {
 	for _, s := range steps {
-		n += len(s.places)
+		n += s.count()
 	}
 	return n
 }
@@ -105,7 +136,7 @@ func (p *plan) text(colour bool) string {
 				break
 			}
 			fmt.Fprintf(&text, "  %-9s  %s\n", effect, s.heading())
-			for _, line := range printable(s.Lines) {
+			for _, line := range printable(s.lines()) {
 				if start := lineColours[line[0]]; colour && start != "" {
 					line = start + line + "\x1b[0m"
 				}

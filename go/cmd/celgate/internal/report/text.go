@@ -57,6 +57,7 @@ func (t *text) Close(summary fmt.Stringer) error {
 	if err := t.Flush(); err != nil {
 		return err
 	}
+	t.plan.combineUpdates()
 	changes := t.plan.text(t.colour)
 	if changes != "" && t.hasFindings {
 		changes = "\n" + changes
