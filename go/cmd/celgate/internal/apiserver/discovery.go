@@ -36,7 +36,7 @@ func (s *Server) Discover(path string) any {
 	return &metav1.APIResourceList{GroupVersion: name, APIResources: resources}
 }
 
-// Resources returns the resources and subresources of a version, with their name, kind and scope.
+// Resources returns the resources and subresources of a version, with their name, kind and scope. They must not be changed.
 func (s *Server) Resources(version schema.GroupVersion) []metav1.APIResource {
 	resources := s.builtInResources(version)
 	for _, definition := range s.definitionsBy(byGroup, version.Group) {
@@ -78,6 +78,9 @@ func (s *Server) builtInResources(version schema.GroupVersion) (resources []meta
 	if err != nil || group == nil {
 		return nil
 	}
+	if cached, ok := s.groups.resources.Load(version); ok {
+		return slices.Clip(cached.([]metav1.APIResource))
+	}
 	storages := group.VersionedResourcesStorageMap[version.Version]
 	for _, name := range slices.Sorted(maps.Keys(storages)) {
 		parent, _, _ := strings.Cut(name, "/")
@@ -86,7 +89,8 @@ func (s *Server) builtInResources(version schema.GroupVersion) (resources []meta
 			resources = append(resources, metav1.APIResource{Name: name, Kind: kind.Kind, Namespaced: isScoped && scoper.NamespaceScoped()})
 		}
 	}
-	return resources
+	s.groups.resources.Store(version, resources)
+	return slices.Clip(resources)
 }
 
 func customResources(definition *apiextensionsv1.CustomResourceDefinition, version string) (resources []metav1.APIResource) {

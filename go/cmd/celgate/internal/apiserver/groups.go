@@ -92,6 +92,8 @@ func (apiServicesProvider) NewRESTStorage(_ serverstorage.APIResourceConfigSourc
 type apiGroups struct {
 	groupsLock sync.Mutex
 	byName     map[string]*genericapiserver.APIGroupInfo
+	// resources caches builtInResources.
+	resources sync.Map
 
 	handlersLock sync.Mutex
 	// handlers caches the handler of each resource.

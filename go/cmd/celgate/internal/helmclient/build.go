@@ -78,6 +78,8 @@ func (c *client) buildFile(m Manifest, validate bool) kube.ResourceList {
 
 func (c *client) buildManifest(text string, validate bool) (all kube.ResourceList, isPartial bool) {
 	c.phase = Phase{Name: c.action()}
+	*c.mapper = mapper{isSteady: true}
+	defer func() { c.mapper.isSteady = false }()
 	for _, m := range split(text) {
 		objects, lacksSome := c.build(m, validate)
 		all = append(all, objects...)

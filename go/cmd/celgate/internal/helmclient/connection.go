@@ -1,8 +1,10 @@
 package helmclient
 
 import (
+	"net/http"
 	"strconv"
 	"strings"
+	"sync"
 
 	"helm.sh/helm/v4/pkg/chart/common"
 	"helm.sh/helm/v4/pkg/kube"
@@ -36,10 +38,12 @@ const objectHeader = "Celgate-Object"
 
 // newConnection returns a connection whose requests have a subject, unless they are for an object.
 func newConnection(subject int) connection {
+	var known absences
 	transport := kubeclient.RawTransport(func(raw kubeclient.RawRequest) kubeclient.RawResponse {
 		request := Request{raw, subject}
 		if number, err := strconv.Atoi(raw.Header.Get(objectHeader)); err == nil {
 			request.Subject = number
+			return known.serve(request)
 		}
 		return serve.Call(request)
 	})
@@ -47,6 +51,25 @@ func newConnection(subject int) connection {
 		Host: "http://in-process", Transport: transport, QPS: -1, ContentConfig: rest.ContentConfig{ContentType: runtime.ContentTypeJSON},
 		UserAgent: "Helm/" + strings.TrimPrefix(common.DefaultCapabilities.HelmVersion.Version, "v"),
 	}, &mapper{}}
+}
+
+// absences has the responses for the objects that were not found since the last write. Both checkOwnership and Helm ask for each.
+type absences struct{ sync.Map }
+
+func (a *absences) serve(r Request) kubeclient.RawResponse {
+	if r.Method != http.MethodGet {
+		a.Clear()
+		return serve.Call(r)
+	}
+	key := [2]any{r.Subject, r.URI}
+	if response, ok := a.LoadAndDelete(key); ok {
+		return response.(kubeclient.RawResponse)
+	}
+	response := serve.Call(r)
+	if response.Code == http.StatusNotFound {
+		a.Store(key, response)
+	}
+	return response
 }
 
 // ToRESTConfig implements genericclioptions.RESTClientGetter.
@@ -71,11 +94,17 @@ type mapper struct {
 	meta.RESTMapper // nil: methods that are not overridden must not be called
 
 	missed []schema.GroupVersionKind
+	// last is used again while isSteady, which is while nothing changes the cluster. A manifest is sorted by kind.
+	last     *meta.RESTMapping
+	isSteady bool
 }
 
 // RESTMapping implements meta.RESTMapper. A resource.Builder passes one version.
 func (m *mapper) RESTMapping(kind schema.GroupKind, versions ...string) (*meta.RESTMapping, error) {
 	versioned := kind.WithVersion(versions[0])
+	if m.isSteady && m.last != nil && m.last.GroupVersionKind == versioned {
+		return m.last, nil
+	}
 	mapping, err := restmapper.NewDiscoveryRESTMapper([]*restmapper.APIGroupResources{{
 		Group:              metav1.APIGroup{Name: kind.Group, Versions: []metav1.GroupVersionForDiscovery{{Version: versioned.Version}}},
 		VersionedResources: map[string][]metav1.APIResource{versioned.Version: find.Call(versioned)},
@@ -83,6 +112,7 @@ func (m *mapper) RESTMapping(kind schema.GroupKind, versions ...string) (*meta.R
 	if err != nil {
 		m.missed = append(m.missed, versioned)
 	}
+	m.last = mapping
 	return mapping, err
 }
 

@@ -18,14 +18,17 @@ import (
 const alwaysFits = corev1.MaxSecretSize * 7 / 10
 
 // encodeRecord mirrors Helm's encodeRelease with a faster compression. If no policy sees the Secret and it is not too large,
-// the chart's files are left out. They are most of a record, and an upgrade that resets the values does not read them.
+// the chart's files may be left out. They are often most of a record, and an upgrade that resets the values does not read them.
 func encodeRecord(whole *release.Release, isSeen bool) ([]byte, error) {
 	encoded, err := json.Marshal(whole)
 	if err != nil {
 		return nil, err
 	}
-	if isSeen || len(encoded) > alwaysFits {
-		if packed := pack(encoded); isSeen || len(packed) > corev1.MaxSecretSize {
+	if isSeen || len(whole.Manifest) > len(encoded)/3 { // a large manifest is not worth compressing twice
+		return pack(encoded), nil
+	}
+	if len(encoded) > alwaysFits {
+		if packed := pack(encoded); len(packed) > corev1.MaxSecretSize {
 			return packed, nil
 		}
 	}
