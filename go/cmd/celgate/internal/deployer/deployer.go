@@ -62,6 +62,8 @@ type Workspace struct {
 	// Clusters has the entry points of Flux and Argo CD, and Followed the objects for which Entry.Followed holds.
 	Clusters []settings.ManagedCluster
 	Followed deployment.Followed
+	// Managed has the files and directories that they deploy, as results of Locate.
+	Managed map[string]bool
 	// Routes and Assumptions are those of all checked units, as a unit may have no verdict to carry them.
 	Routes      []deployment.Route
 	Assumptions []apiserver.Assumption

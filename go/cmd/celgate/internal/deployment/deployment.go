@@ -20,6 +20,8 @@ type Deployment struct {
 	Name string
 	// ID tells apart deployments with the same name. It may be empty.
 	ID string
+	// FoundAt is the file or directory that has led to it. It is empty if the settings list it.
+	FoundAt string
 	// Keys identify it in each version of the repository, the most specific first.
 	Keys []string
 	// Emptied, which may be nil, stands for the checked version of a deployment of the base if that version has nothing in it.

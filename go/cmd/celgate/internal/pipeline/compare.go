@@ -7,6 +7,7 @@ import (
 	"path/filepath"
 	"slices"
 
+	"github.com/celgate/celgate/go/cmd/celgate/internal/apiserver"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/comparison"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/deployer"
@@ -45,6 +46,7 @@ func (r *run) compare(ctx context.Context) (isDone bool, err error) {
 		return false, fmt.Errorf("reading %s: %w", base.Name, err)
 	}
 	if base.IsDirectory && hasOnlyObjects(oldContent, r.content) {
+		r.content.Repository.Warn(base.Name + " is taken for exported or rendered objects, and not for an old version of the repository. So no changes are listed")
 		return false, nil
 	}
 
@@ -66,8 +68,17 @@ func (r *run) compare(ctx context.Context) (isDone bool, err error) {
 
 func (r *run) newComparison(old, current *comparison.Side) *comparison.Comparison {
 	s := r.Settings
+	if len(old.Workspace.Managed) > 0 {
+		withoutLeftovers(current, old.Workspace)
+	}
+	report := func(d *deployment.Deployment, v *cluster.Verdict, server *apiserver.Server) error {
+		if wasNeverDeployed(v, old.Workspace, current.Workspace) {
+			return nil
+		}
+		return r.report(d, v, server)
+	}
 	c := &comparison.Comparison{
-		Old: old, New: current, DeployerOf: deployerOf, Report: r.report, EndDeployment: r.summary.EndDeployment, NeedsServer: r.NeedsServer,
+		Old: old, New: current, DeployerOf: deployerOf, Report: report, EndDeployment: r.summary.EndDeployment, NeedsServer: r.NeedsServer,
 		IsFull: s.Full || s.Output == "yaml" || s.Base.IsDirectory,
 	}
 	c.HasNewServer = s.Base.Kubernetes != 0 && s.Base.Kubernetes != kubeversion.Current()

@@ -165,8 +165,10 @@ func (f *finder) claim(entries []*entry, unreached []point) {
 	for _, e := range entries {
 		maps.Copy(taken, e.taken())
 	}
+	f.Managed = map[string]bool{}
 	for path := range taken {
 		set.Reserve(path)
+		f.Managed[f.Settings.CurrentDir(path)] = true
 	}
 	f.claimReleases(entries, taken)
 	for _, file := range f.Repository.Unclaimed() {

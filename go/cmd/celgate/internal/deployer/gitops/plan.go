@@ -77,6 +77,9 @@ func (f *finder) deploymentOf(r *rollout) *deployment.Deployment {
 	if r.destination != "" {
 		d.Name += " to " + r.destination
 	}
+	if !r.isConfigured {
+		d.FoundAt = r.points[0].path
+	}
 	switch f.Goal {
 	case deployer.Deploying:
 		d.Spec = r

@@ -37,6 +37,9 @@ func (r release) plan(ctx context.Context, server deployment.Server) []*deployme
 	r.Namespace = cmp.Or(r.Namespace, server.Namespace)
 	r.ClientSide = r.ClientSide || r.workspace.Settings.HelmClientSide
 	d := &deployment.Deployment{Name: r.title(), ID: r.id(), Deployer: Name, Builds: []deployment.Build{{Files: ValuesFiles(r.Chart)}}}
+	if r.IsDefault() {
+		d.FoundAt = r.Path
+	}
 	if r.workspace.Base != nil {
 		d.Keys = r.keys()
 	}

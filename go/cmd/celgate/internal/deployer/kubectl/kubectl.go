@@ -32,7 +32,9 @@ func (Deployer) Find(ctx context.Context, w *deployer.Workspace) (plans []deploy
 		build := builder(ctx, w, overlay.Path)
 		plans = append(plans, func(ctx context.Context, _ deployment.Server) []*deployment.Deployment {
 			entries := build(ctx).entries
-			return []*deployment.Deployment{{Name: filepath.Dir(overlay.File.Name), Keys: []string{w.Locate(overlay.Path)}, Deployer: Name, Entries: entries}}
+			return []*deployment.Deployment{{
+				Name: filepath.Dir(overlay.File.Name), FoundAt: overlay.Path, Keys: []string{w.Locate(overlay.Path)}, Deployer: Name, Entries: entries,
+			}}
 		})
 	}
 	if !w.Existing {

@@ -1,0 +1,53 @@
+package pipeline
+
+import (
+	"iter"
+	"slices"
+
+	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/comparison"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/deployer"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/deployment"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/display"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/files"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/manifests"
+)
+
+// Files often stay in a repository when Flux or Argo CD stop deploying them, and come before these start. Nobody applies
+// such files with kubectl or Helm, so they neither create objects nor leave any behind.
+
+// withoutLeftovers removes from the checked side what only the controllers of the base deploy.
+func withoutLeftovers(side *comparison.Side, old *deployer.Workspace) {
+	w := side.Workspace
+	var names []string
+	isLeftover := func(name string) bool {
+		path := files.Canonical(name)
+		if name == "" || !old.Managed[path] || w.Managed[path] || w.Repository.IsNamed(path) && path != w.Settings.Scope {
+			return false
+		}
+		names = append(names, w.Settings.NameOf(path))
+		return true
+	}
+	side.Plain.Files = slices.DeleteFunc(side.Plain.Files, func(file manifests.Source) bool { return !file.Named && isLeftover(file.Name) })
+	build := side.Build
+	side.Build = func() iter.Seq[*deployment.Deployment] {
+		rest := slices.DeleteFunc(slices.Collect(build()), func(d *deployment.Deployment) bool { return isLeftover(d.FoundAt) })
+		if len(names) > 0 {
+			slices.Sort(names)
+			w.Repository.Warn("these are not checked, as Flux or Argo CD no longer deploy them: " + display.Names(slices.Compact(names)))
+		}
+		return slices.Values(rest)
+	}
+}
+
+// wasNeverDeployed reports whether an orphan is from files that only the controllers of the checked version deploy.
+func wasNeverDeployed(v *cluster.Verdict, old, current *deployer.Workspace) bool {
+	if v.Effect == nil || v.Effect.Type != cluster.Orphaned {
+		return false
+	}
+	path := files.Canonical(v.File)
+	if len(v.Chain) > 0 {
+		path = files.Canonical(v.Chain[0].File)
+	}
+	return current.Managed[path] && !old.Managed[path]
+}
