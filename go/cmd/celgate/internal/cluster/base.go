@@ -45,6 +45,9 @@ func (c *Cluster) keepForBase(ctx context.Context, v, effective *Verdict, r Requ
 	return effective, err
 }
 
+// StandFor gives a verdict what another request for its object has left of a base.
+func (v *Verdict) StandFor(other *Verdict) { v.written = other.written }
+
 func (c *Cluster) keyOfVerdict(v *Verdict) (key objectKey, ok bool) {
 	mapping, err := c.server.Find(v.GroupVersionKind())
 	if err != nil {

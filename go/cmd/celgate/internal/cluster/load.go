@@ -35,6 +35,8 @@ type Description struct {
 	IsSnapshot bool
 	// IsLive is true if the cluster of Connection is read, and LivePolicies if its policies are, too.
 	IsLive, LivePolicies bool
+	// Locate, which may be nil, returns the same path for a file and for its version in a base.
+	Locate func(name string) string `json:"-"`
 	// Connected, which may be nil, is used instead of a new connection.
 	Connected *live.Cluster `json:"-"`
 	// PoliciesOnly is true if only policies are evaluated, so that nothing else is read from a real cluster.

@@ -42,7 +42,7 @@ func (c *Cluster) oldVersionOf(ctx context.Context, mapping *meta.RESTMapping, o
 		return &oldVersion{object: existing, deployed: true, isOld: known.isOld}, err
 	}
 	// The same directory may be passed for its namespaces and for its manifests. Reapplying these unchanged would check nothing.
-	if known != nil && (known.isOld || !known.ofPolicies && !samePlace(known.place, place)) {
+	if known != nil && (known.isOld || !known.ofPolicies && !c.isSamePlace(known.place, place)) {
 		return known, nil
 	}
 	if c.live != nil {
@@ -70,7 +70,10 @@ func (c *Cluster) HasOldVersion(ctx context.Context, mapping *meta.RESTMapping, 
 	return err == nil && before.object != nil // the request reports the error
 }
 
-func samePlace(a, b manifests.Place) bool { return a.Line == b.Line && files.Same(a.File, b.File) }
+func (c *Cluster) isSamePlace(a, b manifests.Place) bool {
+	locate := c.description.Locate
+	return a.Line == b.Line && (files.Same(a.File, b.File) || locate != nil && locate(a.File) == locate(b.File))
+}
 
 // original returns the manifest that an update uses to find the fields to remove, or nil to use the object's annotation.
 func (old *oldVersion) original(object *unstructured.Unstructured) *unstructured.Unstructured {
@@ -92,6 +95,11 @@ func (c *Cluster) establish(session *apiserver.Session, old *oldVersion, mapping
 		return nil
 	}
 	own, err := c.server.Find(old.object.GroupVersionKind())
+	if meta.IsNoMatchError(err) && old.isStored() { // the new CRD does not serve its version
+		converted := old.object.DeepCopy()
+		converted.SetGroupVersionKind(mapping.GroupVersionKind)
+		return session.Put(mapping, converted)
+	}
 	if err != nil {
 		return err
 	}

@@ -20,7 +20,6 @@ import (
 	"github.com/celgate/celgate/go/cmd/celgate/internal/apiserver"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/deployer"
-	"github.com/celgate/celgate/go/cmd/celgate/internal/deployer/kubectl"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/deployment"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/parallel"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/policyset"
@@ -61,7 +60,7 @@ type Comparison struct {
 
 	base  *settings.Base
 	pairs []*pair
-	// orphans are the objects that kubectl leaves in the cluster. Another deployment may adopt one.
+	// orphans are the objects that kubectl or Helm leave in the cluster. Another deployment may adopt one.
 	orphans map[identity][]*cluster.Verdict
 	adopted sync.Map
 	// mended and broken are the failures outside clusters that only the base, or only the checked version, has.
@@ -114,7 +113,7 @@ func (c *Comparison) report(p *pair) error {
 	}
 	d := p.deployment()
 	for _, v := range p.results {
-		if d.Deployer == kubectl.Name && v.Effect.Type == cluster.Orphaned {
+		if p.offersOrphans() && v.Effect.Type == cluster.Orphaned {
 			p.orphaned = append(p.orphaned, v)
 		} else if err := c.Report(d, v, nil); err != nil {
 			return err

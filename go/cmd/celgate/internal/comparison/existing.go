@@ -41,7 +41,9 @@ var lineNumber = regexp.MustCompile(`line \d+|\.ya?ml(:\d+)+`)
 
 // markExisting sets Existing on a verdict and its Pod. The old verdicts may be nil.
 func (c *Comparison) markExisting(v *cluster.Verdict, old ...*cluster.Verdict) {
-	old = filter(old, func(before *cluster.Verdict) bool { return before != nil })
+	old = filter(old, func(before *cluster.Verdict) bool {
+		return before != nil && !(isFailure(before) && len(before.Chain) == 0 && c.isInOtherFile(before, v))
+	})
 	known := sets.New[string]()
 	var pods []*cluster.Verdict
 	for _, before := range old {

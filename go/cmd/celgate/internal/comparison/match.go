@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/util/sets"
@@ -13,10 +14,12 @@ import (
 	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/deployer"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/deployer/gitops"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/deployer/helm"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/deployer/kubectl"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/deployment"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/files"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/helmclient"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/secrets"
 )
 
 // identity identifies an object in a cluster. All failures have the zero value.
@@ -31,6 +34,9 @@ func identityOf(v *cluster.Verdict) identity {
 	}
 	object := v.Entry.Document.Object
 	id := identity{v.GroupVersionKind().GroupKind(), v.Namespace, cmp.Or(object.GetName(), object.GetGenerateName())} // v.Name may be hidden
+	if strings.Contains(id.namespace, secrets.Hidden) {
+		id.namespace = cmp.Or(object.GetNamespace(), id.namespace)
+	}
 	if v.Phase == helmclient.PhaseRecord {
 		id.name = "" // it has the revision
 	}
@@ -85,13 +91,13 @@ func counterparts[Key comparable](c *Comparison, own, others []*cluster.Verdict,
 func (c *Comparison) match(p *pair) {
 	// An applied object may move anywhere. One that leaves a release is Helm's to delete.
 	applied := filter(p.base, func(v *cluster.Verdict) bool { return v.Entry.Document != nil && !p.isRelease(v.Part) })
-	inCluster := groupBy(applied, identityOf)
+	existing := groupBy(applied, identityOf)
 	p.matches = matches{predecessors: counterparts(c, p.fresh, p.base, partIdentityOf), oldByIdentity: groupBy(p.base, identityOf)}
 	c.matchUnknownScopes(p)
 	taken := sets.New(slices.Collect(maps.Values(p.predecessors))...)
 	isPlain := p.deployment().IsShared()
 	for _, v := range filter(p.fresh, func(v *cluster.Verdict) bool { return p.predecessors[v] == nil }) {
-		candidates := inCluster[identityOf(v)]
+		candidates := inClusterOf(v, existing)
 		if len(candidates) == 0 || isPlain {
 			candidates = c.adopt(p, v)
 		}
@@ -105,13 +111,28 @@ func (c *Comparison) match(p *pair) {
 	listed := sets.New[partIdentity]()
 	broken := c.ownFailures(p.fresh, p.base)
 	for _, old := range p.base {
-		hasSuccessor := taken.Has(old) || !isPlain && !p.isRelease(old.Part) && present[identityOf(old)] != nil
+		hasSuccessor := taken.Has(old) || !isPlain && !p.isRelease(old.Part) && len(inClusterOf(old, present)) > 0
 		if !hasSuccessor && !listed.Has(partIdentityOf(old)) && c.isLeftBehind(p, old) && c.hiddenBy(p, old, broken) == nil {
 			listed.Insert(partIdentityOf(old))
 			p.gone = append(p.gone, old)
 		}
 	}
 	p.matchReleased()
+}
+
+// inClusterOf returns the verdicts on the same object. Several units with one name are for different clusters.
+func inClusterOf(v *cluster.Verdict, all map[identity][]*cluster.Verdict) []*cluster.Verdict {
+	return filter(all[identityOf(v)], func(other *cluster.Verdict) bool {
+		return other.Part == v.Part || unitOf(v) == "" || unitOf(other) != unitOf(v)
+	})
+}
+
+// unitOf returns "" unless Flux or Argo CD deploy the object.
+func unitOf(v *cluster.Verdict) string {
+	if len(v.Chain) == 0 {
+		return ""
+	}
+	return v.Chain[len(v.Chain)-1].String()
 }
 
 // matchUnknownScopes matches the objects that one version does not send, as it lacks the CRD or refuses them. Their
@@ -147,11 +168,11 @@ func isHook(v *cluster.Verdict) bool {
 	return v.Entry.Document != nil && v.Phase != "" && v.Phase != helmclient.PhaseCRDs && deployer.IsHook(v.Entry.Document)
 }
 
-// collectOrphans follows the passes base and fresh over the changed deployments of kubectl.
+// collectOrphans follows the passes base and fresh over the changed deployments of kubectl and Helm.
 func (c *Comparison) collectOrphans() {
 	var all []*cluster.Verdict
 	for _, p := range c.pairs {
-		if p.deployment().Deployer == kubectl.Name {
+		if p.offersOrphans() {
 			c.match(p)
 			all = append(all, p.gone...)
 		}
@@ -163,9 +184,18 @@ func (c *Comparison) collectOrphans() {
 	c.orphans = groupBy(all, identityOf)
 }
 
+// offersOrphans reports whether another deployment may take over what this one leaves behind. A release that the settings
+// do not name may never have been installed.
+func (p *pair) offersOrphans() bool {
+	return p.deployment().Deployer == kubectl.Name || p.current.Deployment == nil && helm.IsNamed(p.old.Deployment)
+}
+
 // adopt returns the orphans that an object replaces. Of several, those from the same file count.
 func (c *Comparison) adopt(p *pair, v *cluster.Verdict) []*cluster.Verdict {
 	candidates := c.orphans[identityOf(v)]
+	if p.deployment().Deployer == helm.Name { // a release that is not paired may be for another cluster
+		candidates = filter(candidates, func(old *cluster.Verdict) bool { return old.Release == "" })
+	}
 	if len(candidates) == 0 {
 		return nil
 	}
@@ -185,10 +215,16 @@ func (c *Comparison) adopt(p *pair, v *cluster.Verdict) []*cluster.Verdict {
 	return candidates
 }
 
+func isFailure(v *cluster.Verdict) bool { return v.Entry.Failure != nil }
+
+// isInOtherFile reports whether a failure is in another file than a verdict, and that file is not renamed.
+func (c *Comparison) isInOtherFile(failure, v *cluster.Verdict) bool {
+	return c.locate(failure.File) != c.locate(v.File) && files.Exists(c.locate(failure.File))
+}
+
 // ownFailures returns the failures of a pass that another lacks.
 func (c *Comparison) ownFailures(own, others []*cluster.Verdict) []*cluster.Verdict {
-	isFailure := func(v *cluster.Verdict) bool { return v.Entry.Failure != nil }
-	describe := func(v *cluster.Verdict) string { return fmt.Sprint(c.origin(v), c.findingsOf(v)) }
+	describe := func(v *cluster.Verdict) string { return c.origin(v) + v.Digest }
 	shared := groupBy(filter(others, isFailure), describe)
 	return filter(own, func(v *cluster.Verdict) bool { return isFailure(v) && shared[describe(v)] == nil })
 }
@@ -204,10 +240,10 @@ func (c *Comparison) hiddenBy(p *pair, v *cluster.Verdict, failures []*cluster.V
 		}
 	}
 	for _, failure := range failures {
-		isItsUnit := func(u deployment.Unit) bool { return u.String() == failure.Chain[len(failure.Chain)-1].String() }
+		isItsUnit := func(u deployment.Unit) bool { return u.String() == unitOf(failure) }
 		switch {
 		case len(failure.Chain) > 0 && !slices.ContainsFunc(v.Chain, isItsUnit):
-		case p.deployment().IsShared() && c.locate(failure.File) != c.locate(v.File) && files.Exists(c.locate(failure.File)):
+		case p.deployment().IsShared() && c.isInOtherFile(failure, v):
 		default:
 			return failure
 		}

@@ -10,7 +10,7 @@ import (
 	"github.com/celgate/celgate/go/cmd/celgate/internal/helmclient"
 )
 
-// This file is for the objects that Flux or Argo CD deploy in both versions, but with another unit or release.
+// This file is for the objects that Flux or Argo CD deploy in both versions, but with another unit or release, or leave behind.
 
 // matchReleased matches the objects that leave a HelmRelease for another part. One that Helm keeps is updated. One that it
 // uninstalls is gone, and is created again.
@@ -34,6 +34,18 @@ func (p *pair) matchReleased() {
 		}
 	}
 	p.gone = slices.DeleteFunc(p.gone, kept.Has)
+}
+
+// keptParts returns the applied objects that leave the repository, but are not pruned. A policy among them stays in force.
+func (p *pair) keptParts() (ids []string) {
+	transition := gitops.NewTransition(p.old.Deployment, p.current.Deployment)
+	for _, old := range p.gone {
+		hasOneOwner := len(p.oldByIdentity[identityOf(old)]) == 1
+		if transition != nil && hasOneOwner && !p.isRelease(old.Part) && transition.FateOf(old).IsKept() {
+			ids = append(ids, old.Part)
+		}
+	}
+	return ids
 }
 
 // settleMoves warns about races between units, and joins the deletion of a recreated object with its creation.

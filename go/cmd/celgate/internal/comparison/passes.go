@@ -2,6 +2,7 @@ package comparison
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"maps"
 	"sync"
@@ -65,11 +66,18 @@ func (c *Comparison) try(ctx context.Context, p *pair) error {
 
 // run calls do with a copy of a side's cluster.
 func (c *Comparison) run(ctx context.Context, side *Side, pass *deployer.Pass, do func(*deployer.Target) error) *deployer.Outcome {
-	return side.Target.OnCopy(ctx, side.pool, func(target *deployer.Target) error {
+	outcome := side.Target.OnCopy(ctx, side.pool, func(target *deployer.Target) error {
 		target.Pass = pass
 		target.MayCopy = !c.isSequential()
 		return do(target)
 	})
+	for _, v := range filter(outcome.Verdicts, isFailure) {
+		v.Digest = deployment.Digest(c.findingsOf(v))
+	}
+	if outcome.Err != nil && !c.base.IsDirectory {
+		outcome.Err = errors.New(c.base.Rename(outcome.Err.Error()))
+	}
+	return outcome
 }
 
 func (c *Comparison) deploy(ctx context.Context, v version, target *deployer.Target) error {
@@ -117,8 +125,10 @@ func (c *Comparison) needsUpdate(p *pair, id string) bool {
 		return false
 	case part != nil && part.RunsWith != "":
 		return p.changed.Has(part.RunsWith)
-	case p.changed.Has(id) || p.differing.Has(id):
+	case p.changed.Has(id):
 		return true
+	case p.differing.Has(id): // helm-controller does not upgrade for what a chart looks up
+		return !p.isRelease(id) || p.deployment().Deployer == helm.Name || c.HasNewContext
 	case part == nil:
 		return false
 	case part.IsRelease:
@@ -149,7 +159,13 @@ func (c *Comparison) deployAndRemove(ctx context.Context, p *pair, target *deplo
 		if v.Effect != nil && v.Effect.Type == cluster.Orphaned {
 			return nil // there is no request to explain
 		}
+		if v.Effect != nil && v.Effect.Type == cluster.Deleted {
+			c.rename(v)
+		}
 		return c.Report(p.deployment(), v, target.Cluster.Server())
+	}
+	if err := target.Inherit(p.keptParts()...); err != nil {
+		return err
 	}
 	for _, old := range p.moved {
 		target.Cluster.InheritObject(old)

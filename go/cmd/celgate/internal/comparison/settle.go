@@ -13,6 +13,7 @@ import (
 	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/deployer/gitops"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/helmclient"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/secrets"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/settings"
 )
 
@@ -99,11 +100,7 @@ func asUnchanged(v *cluster.Verdict) {
 // afterUpdate returns the verdict on an object that the pass update has sent.
 func (s *settlement) afterUpdate(o versions) *cluster.Verdict {
 	v := o.update
-	if s.differing.Has(v.Part) || s.isRelease(v.Part) {
-		s.markExisting(v, o.base)
-	} else {
-		s.markExisting(v, o.base, o.repeat)
-	}
+	s.markExisting(v, s.precedents(o)...)
 	if v.Entry.Failure != nil {
 		s.describeFailure(v)
 		return v
@@ -130,10 +127,26 @@ func (s *settlement) afterUpdate(o versions) *cluster.Verdict {
 	return v
 }
 
+// precedents returns the verdicts whose findings are not new in an update.
+func (s *settlement) precedents(o versions) []*cluster.Verdict {
+	switch v := o.update; {
+	case o.fresh == nil && o.repeat != nil: // its name is random, or has the revision
+		return filter(s.pair.base, func(old *cluster.Verdict) bool {
+			return old.Part == v.Part && old.Template == v.Template && old.Kind == v.Kind
+		})
+	case o.base != nil && len(o.base.Chain) == 0 && len(v.Chain) > 0 && s.old.Deployment != nil:
+		return nil // a cluster begins to deploy files, which may have been unused
+	case s.differing.Has(v.Part) || s.isRelease(v.Part):
+		return []*cluster.Verdict{o.base}
+	}
+	return []*cluster.Verdict{o.base, o.repeat}
+}
+
 func (s *settlement) effectOf(o versions) *cluster.Effect {
 	v := o.update
 	isCreation := v.Operation == settings.Create || v.Operation == settings.Delete
 	exists := o.base != nil && (s.journals[o.base.Part].Has(o.base) || slices.Contains(s.moved, o.base))
+	isUnknown := o.base != nil && !exists && (o.base.Cause == cause.NoCRD || o.base.Decision == cluster.Skipped)
 	switch {
 	case v.IsDormant && v.Phase == helmclient.PhaseCRDs && (o.base == nil || o.base.Digest != v.Digest):
 		return &cluster.Effect{Type: cluster.NoEffect, Reason: "Helm does not apply changes in crds/ when it upgrades"}
@@ -143,6 +156,10 @@ func (s *settlement) effectOf(o versions) *cluster.Effect {
 		return &cluster.Effect{Type: cluster.NoEffect}
 	case o.base == nil:
 		return s.creation(v)
+	case isCreation && isUnknown && o.base.Digest == v.Digest:
+		return &cluster.Effect{Type: cluster.NoEffect}
+	case isCreation && isUnknown:
+		return &cluster.Effect{Type: cluster.UnknownEffect, Reason: "the base skips it, or lacks its CRD"}
 	case isCreation && !exists && v.Decision == cluster.Admitted:
 		return &cluster.Effect{Type: cluster.Created, Reason: hookReason(v)}
 	}
@@ -188,8 +205,12 @@ func (c *Comparison) firstLine(failure *cluster.Verdict) string {
 // describeFailure lets a failure count if it keeps a change from being checked, and is no mistake of the base.
 func (s *settlement) describeFailure(v *cluster.Verdict) {
 	v.Effect = &cluster.Effect{Type: cluster.NoEffect}
-	if failure := v.Entry.Failure; s.changed.Has(v.Part) && (failure.Needs != "" || failure.IsUnchecked) {
+	switch failure := v.Entry.Failure; {
+	case !s.changed.Has(v.Part):
+	case failure.Needs != "" || failure.IsUnchecked:
 		v.Existing = false
+	case v.Existing && (!s.deployment().IsShared() || s.Comparison.base.Differs(s.locate(v.File))):
+		v.Effect = &cluster.Effect{Type: cluster.UnknownEffect, Reason: "the change is not checked, as the base fails in the same way"}
 	}
 }
 
@@ -197,16 +218,14 @@ func (s *settlement) describeFailure(v *cluster.Verdict) {
 func (s *settlement) reportUnbuiltBase() {
 	for _, v := range s.failures {
 		if failure := v.Entry.Failure; failure.Cause == cause.NeedsDownload && !failure.IsUnchecked {
+			v = new(*v) // other pairs read the original
 			v.Hint = "This is in the base. Run `celgate pull` with the same --old or --base"
 			v.Effect = &cluster.Effect{Type: cluster.NoEffect}
 			s.rename(v)
 			s.results = append(s.results, v)
 			continue
 		}
-		owner := s.Comparison.base.Rename(v.File)
-		if len(v.Chain) > 0 {
-			owner = v.Chain[len(v.Chain)-1].String()
-		}
+		owner := cmp.Or(unitOf(v), s.Comparison.base.Rename(v.File))
 		s.warnings = append(s.warnings, fmt.Sprintf("objects of %s may be checked as new, and deletions missed, as its base is not fully known: %s", owner, s.firstLine(v)))
 	}
 }
@@ -214,6 +233,9 @@ func (s *settlement) reportUnbuiltBase() {
 // removal completes the verdict on an object that only the base has.
 func (s *settlement) removal(v *cluster.Verdict) *cluster.Verdict {
 	v.Effect = cmp.Or(v.Effect, &cluster.Effect{Type: cluster.Deleted, Reason: "the release no longer has it"})
+	if v.Decision == cluster.Undecided { // a denied deletion is always new
+		s.markExisting(v, s.oldByIdentity[identityOf(v)]...)
+	}
 	s.rename(v)
 	return v
 }
@@ -235,6 +257,10 @@ func (c *Comparison) rename(v *cluster.Verdict) {
 func (c *Comparison) addOldSecrets(p *pair, v *cluster.Verdict) {
 	for _, old := range slices.Concat(p.oldByIdentity[identityOf(v)], c.orphans[identityOf(v)]) {
 		v.Secrets.AddAll(old.Secrets)
+		if strings.Contains(old.Object(), secrets.Hidden) {
+			v.Namespace = old.Namespace
+			v.Name = old.Name
+		}
 		if v.Evaluated.Inherited != nil {
 			v.Evaluated.Inherited.AddAll(old.Evaluated.Inherited)
 		}

@@ -29,6 +29,7 @@ func (r *run) compare(ctx context.Context) (isDone bool, err error) {
 	if err != nil {
 		return false, err
 	}
+	existing.Locate = base.Current
 	c, err := cluster.New(ctx, existing.Description)
 	if err != nil {
 		return false, err
@@ -43,11 +44,18 @@ func (r *run) compare(ctx context.Context) (isDone bool, err error) {
 	defer oldCluster.Close()
 	oldContent, err := old.find(ctx, deployer.Deploying)
 	if err != nil {
-		return false, fmt.Errorf("reading %s: %w", base.Name, err)
+		return false, fmt.Errorf("reading %s: %s", base.Name, base.Rename(err.Error()))
 	}
 	if base.IsDirectory && hasOnlyObjects(oldContent, r.content) {
 		r.content.Repository.Warn(base.Name + " is taken for exported or rendered objects, and not for an old version of the repository. So no changes are listed")
 		return false, nil
+	}
+	if kept := keptDefinitions(oldContent, r.content); len(kept) > 0 {
+		existing.Shared = append(existing.Shared, kept...)
+		if c, err = cluster.New(ctx, existing.Description); err != nil {
+			return false, err
+		}
+		defer c.Close()
 	}
 
 	r.content.Plain.Entries = existing.Missing
@@ -106,6 +114,7 @@ func (r *run) openBaseCluster(ctx context.Context, old *Pipeline, current *Exist
 	existing, err := old.readExisting(ctx, old.Settings)
 	if err == nil {
 		existing.Old = current.Old
+		existing.Locate = current.Locate
 		if existing.digest() == current.digest() {
 			c, err = c.Clone()
 			return c, true, err
@@ -145,6 +154,24 @@ func hasOnlyObjects(old, current *Content) bool {
 		}
 	}
 	return current.HasBuilds() && !isCheckout
+}
+
+// keptDefinitions returns the CRDs and Namespaces that only the plain files of --old have. These may describe a whole cluster.
+func keptDefinitions(old, current *Content) (kept []*manifests.Document) {
+	if !current.Base.IsDirectory {
+		return nil
+	}
+	kinds := []string{deployment.DefinitionKind, "Namespace"}
+	present := map[string]bool{}
+	for _, entry := range current.Plain.OfKinds(kinds) {
+		present[entry.Document.Object.GetName()] = true
+	}
+	for _, entry := range old.Plain.OfKinds(kinds) {
+		if !present[entry.Document.Object.GetName()] {
+			kept = append(kept, entry.Document)
+		}
+	}
+	return kept
 }
 
 // skippedIn returns the checked version's names for the files that the base skips.

@@ -76,6 +76,17 @@ func (a *application) send(ctx context.Context, target *deployer.Target, t *task
 	if err != nil {
 		return nil, err
 	}
+	if target.Pass != nil && hasUnknownField(v) { // Argo CD applies it anyway, so an existing finding must not hide what follows
+		request.FieldValidation = metav1.FieldValidationWarn
+		applied, err := target.Cluster.SendEntry(ctx, entry, request)
+		if err != nil {
+			return nil, err
+		}
+		v.StandFor(applied)
+		if applied.Decision == cluster.Denied && !applied.Excepted {
+			v = applied
+		}
+	}
 	if refused := v; recreates(refused, request) {
 		request.Recreate = true
 		if v, err = target.Cluster.SendEntry(ctx, entry, request); err != nil {
@@ -159,6 +170,10 @@ func (a *application) validationOf(t *task) string {
 	return metav1.FieldValidationStrict
 }
 
+func hasUnknownField(v *cluster.Verdict) bool {
+	return strings.Contains(v.Message, "strict decoding error")
+}
+
 // recreates reports whether client-side apply deletes and creates an object that it cannot update. `kubectl apply --force`
 // does, and so does `kubectl auth reconcile` for a binding with another role.
 func recreates(v *cluster.Verdict, r cluster.Request) bool {
@@ -186,7 +201,7 @@ func (a *application) explain(v *cluster.Verdict) {
 		v.Hint = "Argo CD keeps a copy of the object in an annotation. Add the sync option ServerSideApply=true"
 	case v.Status == nil && object.GetName() == "":
 		v.Hint = "Argo CD supports generateName only for hooks"
-	case strings.Contains(v.Message, "strict decoding error"):
+	case hasUnknownField(v):
 		v.Hint = strings.TrimSuffix("Argo CD would drop the field. `argoCD: {unknownFields: warn}` in celgate.yaml allows that. "+v.Hint, ". ")
 	}
 }

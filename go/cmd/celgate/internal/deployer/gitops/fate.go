@@ -1,7 +1,6 @@
 package gitops
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 
@@ -53,10 +52,30 @@ func (t *Transition) successor(u *unit) *unit {
 	if t.current == nil {
 		return nil
 	}
-	namesakes := t.current.byKey[homeKey{u.home, u.Key}]
-	here := filter(namesakes, func(next *unit) bool { return next.destination() == u.destination() })
-	inSameFile := filter(here, func(next *unit) bool { return next.Origin.File == u.Origin.File })
-	return cmp.Or(slices.Concat(inSameFile, here, namesakes)...)
+	old := t.old.byKey[homeKey{u.home, u.Key}]
+	free := slices.Clone(t.current.byKey[homeKey{u.home, u.Key}])
+	for _, fits := range []func(a, b *unit) bool{
+		func(a, b *unit) bool { return a.JSON == b.JSON },
+		func(a, b *unit) bool {
+			return a.destination() == b.destination() && t.old.fileOf(a) == t.current.fileOf(b)
+		},
+		func(a, b *unit) bool { return a.destination() == b.destination() },
+		func(_, _ *unit) bool { return true },
+	} {
+		var unpaired []*unit
+		for _, before := range old {
+			switch at := slices.IndexFunc(free, func(next *unit) bool { return fits(before, next) }); {
+			case at < 0:
+				unpaired = append(unpaired, before)
+			case before == u:
+				return free[at]
+			default:
+				free = slices.Delete(free, at, at+1)
+			}
+		}
+		old = unpaired
+	}
+	return nil
 }
 
 // FateOf returns what happens to an object of the base if its unit no longer deploys it.
@@ -127,7 +146,7 @@ func (t *Transition) isUnfollowed(u *unit) bool {
 		return false
 	}
 	s := t.current.states.byDestination[u.home]
-	return s != nil && s.objects[u.Key] != nil
+	return s != nil && s.objects[u.Key] != nil && t.current.byKey[homeKey{u.home, u.Key}] == nil
 }
 
 func (u *unit) has(key Key) bool {

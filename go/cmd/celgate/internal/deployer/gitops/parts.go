@@ -30,7 +30,7 @@ func (Deployer) Parts(_ context.Context, w *deployer.Workspace, d *deployment.De
 }
 
 func (r *rollout) partsOf(w *deployer.Workspace, u *unit, target deployer.Target) (parts []deployment.Part) {
-	inputs := deployment.Digest(u.JSON, u.contents)
+	inputs := deployment.Digest(u.JSON, u.contents, u.Trigger)
 	own := deployment.Part{ID: r.partOf(u), IsRelease: u.controller.IsLate, Inputs: inputs + w.VersionOf(u.Used...)}
 	for _, entry := range r.failuresOf(u) {
 		own.Inputs += w.Neutral(entry.Failure.Text) + w.VersionOf(u.Claimed...)
@@ -71,13 +71,18 @@ func (r *rollout) partOf(u *unit) string {
 
 // prefixOf tells apart units with one name, which are for different clusters.
 func (r *rollout) prefixOf(u *unit) string {
+	if prefix, ok := r.prefixes[u]; ok {
+		return prefix
+	}
 	namesakes := r.byKey[homeKey{u.home, u.Key}]
 	if len(namesakes) == 1 {
 		return ""
 	}
 	inFile := filter(namesakes, func(other *unit) bool { return other.Origin.File == u.Origin.File })
-	return fmt.Sprintf("%s#%d: ", files.Relative(r.root, u.path()), slices.Index(inFile, u))
+	return fmt.Sprintf("%s#%d: ", r.fileOf(u), slices.Index(inFile, u))
 }
+
+func (r *rollout) fileOf(u *unit) string { return files.Relative(r.root, u.path()) }
 
 // partIDs returns the IDs of the parts that a unit's Deploy sends.
 func (r *rollout) partIDs(u *unit, target deployer.Target) (ids []string) {

@@ -18,6 +18,8 @@ type rollout struct {
 	selected []*unit
 	// share is its part of the selected units of all rollouts.
 	share float64
+	// prefixes gives the units of a base the part IDs of their successors.
+	prefixes map[*unit]string
 }
 
 // plans returns a plan for each cluster.
@@ -85,7 +87,7 @@ func (f *finder) deploymentOf(r *rollout) *deployment.Deployment {
 		d.Spec = r
 		d.Keys = f.keys(r.entry, r.destination)
 		d.Emptied = f.emptied(r)
-		r.markNewCharts(d.Emptied)
+		r.relateTo(d.Emptied)
 		for _, u := range r.selected {
 			d.Entries = append(d.Entries, r.failuresOf(u)...)
 		}

@@ -100,6 +100,9 @@ func (r *removal) report(old *cluster.Verdict) (Fate, error) {
 	fate, actor := r.fateOf(leftoverOf(old), u)
 	fate.Reason = u.parent.secrets().Hide(fate.Reason)
 	isWritten, remains := r.remaining[sentKey(old)]
+	if r.old.prefixOf(u) != "" { // its namesake has the object in another cluster
+		isWritten, remains = false, false
+	}
 	switch {
 	case fate == Fate{}, remains && fate.IsKept(), isWritten && !u.controller.IsLate: // Helm uninstalls it anyway
 		return Fate{}, nil

@@ -17,11 +17,17 @@ func (t *Transition) Upgraded() (ids []string) {
 	return ids
 }
 
-// markNewCharts sets hasOldChart for the units of a rollout of the base.
-func (r *rollout) markNewCharts(current *deployment.Deployment) {
+// relateTo sets hasOldChart and the prefixes for the units of a rollout of the base.
+func (r *rollout) relateTo(current *deployment.Deployment) {
 	t := &Transition{old: r, current: rolloutOf(current)}
+	r.prefixes = map[*unit]string{}
 	for _, u := range r.selected {
 		next := t.successor(u)
 		u.hasOldChart = next != nil && next.ReinstallsOtherChart && u.Chart != "" && u.Chart != next.Chart
+		if next != nil {
+			r.prefixes[u] = t.current.prefixOf(next)
+		} else if own := r.prefixOf(u); own != "" && t.current != nil {
+			r.prefixes[u] = "former " + own
+		}
 	}
 }

@@ -46,6 +46,12 @@ func (r *release) keys() []string {
 	return append(keys, id, variant)
 }
 
+// IsNamed reports whether a deployment is a release whose name the user has chosen.
+func IsNamed(d *deployment.Deployment) bool {
+	r, ok := d.Spec.(*release)
+	return ok && r.Release != defaultName
+}
+
 func (r *release) fullName() string { return r.Namespace + "/" + r.Release }
 
 // Parts implements deployer.Deployer.
