@@ -27,6 +27,7 @@ Test
   make tools                    install helm, pre-commit, skopeo and bubblewrap, for the tests that need them
   make lint                     formatting and linters
   make test-all                 make test, long comparisons, sanitizers, installation, and the other Kubernetes versions
+  make test-ci                  test-all, but no plugins under AddressSanitizer, and no installation for other versions
 
 Search for differences from upstream (SEED=1)
   make differential             generated expressions: CASES=100000

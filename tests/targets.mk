@@ -3,11 +3,11 @@
 staticcheck := honnef.co/go/tools/cmd/staticcheck@v0.8.2
 
 # These compile Kubernetes' libraries with the server's flags, and so share its build cache.
-lint-go test-quick test-go test-plugins check-races check-addresses conformance differential differential-cases differential-frontend differential-admission \
+lint-go test-quick test-go test-plugins check-races check-boundary check-addresses conformance differential differential-cases differential-frontend differential-admission \
 differential-webhooks differential-mutants differential-admission-mutants soak soak-race soak-asan soak-mutants: \
 	export GOFLAGS := $(or $(GOFLAGS),$(shell $(GO) env GOFLAGS)) $(shared_build_flags)
 # Go's compiler and the tests need a quarter less CPU time with a larger heap.
-test test-all: export GOGC ?= 400
+test test-ci test-all: export GOGC ?= 400
 
 # Go caches the results of tests, but does not notice a changed C library, program, or file of another module. The flag
 # -skip is part of the cache's key, so it carries a checksum of those, and of the files $(1). It matches no test.
@@ -21,9 +21,11 @@ test: server demo-program celgate-module
 	@$(MAKE) --no-print-directory -j2 -o lib -o server -o demo-program -o celgate-module test-rust-quick test-quick
 	@echo "make test: all tests passed"
 
-.PHONY: test-all
-test-all: test test-go test-server test-celgate test-rust test-c conformance test-differential test-examples test-restarts test-two-servers \
-	test-verify-mode test-server-nocgo test-image test-install check-memory test-versions
+# CI has an hour on two cores, so it leaves two checks that compile much to test-all.
+.PHONY: test-ci test-all
+test-ci: test test-go test-server test-celgate test-rust test-c conformance test-differential test-examples test-restarts test-two-servers \
+	test-verify-mode test-server-nocgo test-image test-install check-races check-boundary test-versions-plugins
+test-all: test-ci check-addresses test-versions
 
 # Whole packages with the flags of their full targets, which then find the results in Go's cache.
 .PHONY: test-quick
@@ -110,16 +112,22 @@ go-test: lib $(if $(filter $(celgate_dir)%,$(DIR)),celgate-module,patched-apiser
 	@cd $(DIR) && cd "$$(dirname "$$($(GO) env GOMOD)")" && $(GO) test -vet=off -count=1 $(go_test_flags) "$(abspath $(DIR))" $(ARGS)
 
 # Tests the plugins with each other minor version of Kubernetes, and compares them and the core with upstream's. It compares
-# few cases and builds no kube-apiserver, so that CI has time for it. test-next is an older name.
-.PHONY: test-versions test-version test-next
+# few cases and builds no kube-apiserver, so that CI has time for it. The targets without -plugins also build the programs
+# of docs/install.md. test-next is an older name.
+.PHONY: test-versions test-versions-plugins test-version test-version-plugins test-next
 test-next: test-versions
-test-versions:
-	for minor in $(other_kubernetes); do $(MAKE) KUBERNETES=$$minor test-version || exit; done
+test-versions: test-versions-plugins
+	for minor in $(other_kubernetes); do $(MAKE) KUBERNETES=$$minor test-outside-module || exit; done
 
-test-version:
+test-versions-plugins:
+	for minor in $(other_kubernetes); do $(MAKE) KUBERNETES=$$minor test-version-plugins || exit; done
+
+test-version: test-version-plugins test-outside-module
+
+test-version-plugins:
 	$(MAKE) CASES=20000 CLUSTERS=200 SAMPLE=11 differential-cases differential differential-admission differential-webhooks
 	$(MAKE) TEST_FLAGS=-short TESTING_PACKAGES='./harness ./plugins/... ./differential/...' test-plugins
-	$(MAKE) differential-mutating test-outside-module
+	$(MAKE) differential-mutating
 
 # Builds the core with the bugs of tests/mutants, which programs can plant one at a time, from a changed copy of the
 # sources. Warnings are off, as the changes leave needless parentheses.
@@ -262,7 +270,7 @@ test-examples: server demo-program
 # AddressSanitizer skips the Go code of other projects, which never sees the core's memory.
 race = -race $(foreach generated,applyconfigurations informers kubernetes listers,'-gcflags=k8s.io/client-go/$(generated)/...=-dwarf=false -race=false -l')
 asan = -asan '-gcflags=all=-dwarf=false -asan=false -l' -gcflags=std=-dwarf=false -gcflags=github.com/celgate/...=-dwarf=false
-.PHONY: check-memory check-races check-addresses
+.PHONY: check-memory check-races check-boundary check-addresses
 check-memory: check-races check-addresses
 
 # These repeat the same calls for thousands of inputs. The other Kubernetes versions run them, although with -short.
@@ -272,10 +280,14 @@ check-races: lib
 	cd go && $(go_test) $(race) -short ./internal/... ./admission/...
 	cd go/testing && $(go_test) $(race) -short ./clustergen ./harness ./plugins/... ./soak
 
-check-addresses: lib
+# The part of check-addresses that calls the core directly, and so needs no instrumented plugins.
+check-boundary: lib
 	cd go && GOEXPERIMENT=cgocheck2 $(go_test) ./internal/cabi
-	cd go && $(go_test) $(asan) -short ./internal/cabi ./internal/policies ./admission/...
-	cd go/testing && $(go_test) $(asan) -short ./plugins/...
+	cd go && $(go_test) $(asan) -short ./internal/cabi
 	cd go && $(go_test) $(asan) $(gcstress) ./internal/cabi/...
-	cd go/testing && $(go_test) $(asan) $(gcstress) -run='^TestSoak$$' ./soak
 	SANITIZE=1 tests/c/run
+
+check-addresses: check-boundary
+	cd go && $(go_test) $(asan) -short ./internal/policies ./admission/...
+	cd go/testing && $(go_test) $(asan) -short ./plugins/...
+	cd go/testing && $(go_test) $(asan) $(gcstress) -run='^TestSoak$$' ./soak

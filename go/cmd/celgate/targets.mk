@@ -54,7 +54,7 @@ CELGATE_PAIRS ?= 2000
 celgate_docs := $(addprefix docs/,lint-rules.md upstream-behaviour.md clusters.md reference.md output.md output.schema.json celgate.schema.json)
 celgate_test = cd $(celgate_dir) && PATH="$$PATH:$(conda)/bin" CELGATE_KUBE_APISERVER="$(CURDIR)/bin/kube-apiserver" CELGATE_REQUESTS=$(CELGATE_REQUESTS) CELGATE_SEED=$(SEED) \
 	CELGATE_ETCD="$(CURDIR)/bin/etcd" CELGATE_KUBECTL="$(CURDIR)/bin/kubectl" CELGATE_PAIRS=$(CELGATE_PAIRS) \
-	$(call go_test,bin/kube-apiserver $(wildcard bin/kubectl) $(celgate_docs) action.yml .pre-commit-hooks.yaml packaging) $(celgate_build_flags)
+	$(call go_test,bin/kube-apiserver $(celgate_docs) action.yml .pre-commit-hooks.yaml packaging) $(celgate_build_flags)
 # Deployments are checked concurrently. This compiles all of Kubernetes again, so it is not part of test-all.
 .PHONY: check-celgate-races
 check-celgate-races: lib celgate-module
@@ -67,8 +67,10 @@ helm_test = cd $(celgate_dir) && CELGATE_COMMAND="$(CURDIR)/bin/celgate" CELGATE
 	CELGATE_KUBE_APISERVER="$(CURDIR)/bin/kube-apiserver" CELGATE_CHARTS="$(abspath $(CELGATE_CHARTS))" CELGATE_RELEASES=$(CELGATE_RELEASES) CELGATE_SEED=$(SEED) \
 	$(1) $(GO) test -vet=off -count=1 -timeout=3h $(celgate_build_flags) ./internal/helmtest
 
+# The cached result of TestPull may come from `make test`, which lacks bin/kubectl.
 test-celgate: server etcd kubectl helm celgate-program
 	$(celgate_test) ./...
+	$(celgate_test) -count=1 -run='^TestPull$$' .
 	$(call helm_test) -run=TestSameResultsAsHelm
 	cd $(celgate_dir) && CELGATE_COMMAND="$(CURDIR)/bin/celgate" $(GO) test -vet=off -count=1 $(celgate_build_flags) ./internal/fluxtest
 
