@@ -20,6 +20,14 @@ const zeroUID = "00000000-0000-0000-0000-000000000000"
 
 var tokenVolume = regexp.MustCompile(`"kube-api-access-[a-z0-9]{5}"`)
 
+// bookkeeping matches the values that the server chooses, in JSON that may be quoted.
+var bookkeeping = regexp.MustCompile(`(\b(?:uid|resourceVersion|creationTimestamp|time)\\*":\\*")(?:[0-9a-f-]{36}|[\dT:-]{19}Z|\d+)(\\*")`)
+
+// withoutBookkeeping makes a message the same in each run. The server quotes a Job's immutable template, and the result of an invalid patch.
+func withoutBookkeeping(message string) string {
+	return bookkeeping.ReplaceAllString(message, "${1}…$2")
+}
+
 // StoredObject returns the object as it would be stored, or nil. It is the same in each run: the server's bookkeeping is
 // left out, and random texts are replaced.
 func (v *Verdict) StoredObject() (map[string]any, error) {

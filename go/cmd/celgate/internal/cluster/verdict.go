@@ -274,9 +274,10 @@ func (v *Verdict) HideInNames(values []string) {
 	}
 }
 
-// Redacted returns a copy without the values of Secrets in the fields that JSON output has.
+// Redacted returns a copy without the values of Secrets in the fields that JSON output has. Its message is the same in each run.
 func (v *Verdict) Redacted() *Verdict {
 	shown := *v
+	shown.Message = withoutBookkeeping(v.Message)
 	if v.Pod != nil {
 		shown.Pod = v.Pod.Redacted()
 	}
@@ -284,7 +285,7 @@ func (v *Verdict) Redacted() *Verdict {
 		return &shown
 	}
 	hide := v.Secrets.Hide
-	shown.Message = hide(v.Message)
+	shown.Message = withoutBookkeeping(hide(v.Message))
 	shown.Hint = hide(v.Hint)
 	if v.Effect != nil {
 		shown.Effect = new(*v.Effect)

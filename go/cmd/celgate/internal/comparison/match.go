@@ -155,7 +155,9 @@ func (c *Comparison) matchUnknownScopes(p *pair) {
 // isLeftBehind reports whether an object of the base is in the cluster, and is the user's concern.
 func (c *Comparison) isLeftBehind(p *pair, old *cluster.Verdict) bool {
 	switch {
-	case old.Entry.Document == nil, old.Entry.Excluded, isHook(old), old.Phase == helmclient.PhaseRecord:
+	case old.Entry.Document == nil, old.Entry.Excluded, old.Phase == helmclient.PhaseRecord:
+		return false
+	case isHook(old) && (p.deployment().Deployer != helm.Name || !p.journals[old.Part].Has(old)):
 		return false
 	case old.Cause == cause.UnknownKind, old.Decision == cluster.Denied && !p.journals[old.Part].Has(old):
 		return false

@@ -12,6 +12,7 @@ import (
 	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/deployer"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/deployer/helm"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/deployer/kubectl"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/deployment"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/helmclient"
 )
@@ -125,7 +126,7 @@ func (c *Comparison) needsUpdate(p *pair, id string) bool {
 		return false
 	case part != nil && part.RunsWith != "":
 		return p.changed.Has(part.RunsWith)
-	case p.changed.Has(id):
+	case p.changed.Has(id) || c.changesMethod(p):
 		return true
 	case p.differing.Has(id): // helm-controller does not upgrade for what a chart looks up
 		return !p.isRelease(id) || p.deployment().Deployer == helm.Name || c.HasNewContext
@@ -136,6 +137,17 @@ func (c *Comparison) needsUpdate(p *pair, id string) bool {
 	}
 	// Server-side apply sends unchanged objects, too, and a policy may then mutate or deny them.
 	return (c.HasNewContext || p.hasNewContext) && len(p.policies.Policies) > 0
+}
+
+// changesMethod reports whether only one version uses server-side apply. Even unchanged objects can then have conflicts.
+func (c *Comparison) changesMethod(p *pair) bool {
+	switch {
+	case p.old.Deployment == nil || p.current.Deployment == nil:
+		return false
+	case p.current.Deployer == kubectl.Name:
+		return c.Old.Target.Request.ServerSide != c.New.Target.Request.ServerSide
+	}
+	return helm.IsClientSide(p.old.Deployment) != helm.IsClientSide(p.current.Deployment)
 }
 
 // upgradesAlways is true for the charts of --old, with which users also try an upgrade to the same version.

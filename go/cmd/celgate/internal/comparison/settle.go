@@ -32,7 +32,7 @@ func (c *Comparison) settle(p *pair) {
 	upgraded := differingParts(p.repeat, p.update).Union(p.differing)
 	upgraded.Insert(gitops.NewTransition(p.old.Deployment, p.current.Deployment).Upgraded()...)
 	maps.DeleteFunc(p.updated, func(id string, _ sets.Empty) bool {
-		return p.isRelease(id) && !upgraded.Has(id) && !c.upgradesAlways(p)
+		return p.isRelease(id) && !upgraded.Has(id) && !c.upgradesAlways(p) && !c.changesMethod(p)
 	})
 
 	updates := filter(p.update, func(v *cluster.Verdict) bool { return p.updated.Has(v.Part) && !isRemoval(v) })

@@ -43,13 +43,19 @@ func (r *release) keys() []string {
 	if w.Base.IsDirectory { // it may have the same chart for another cluster
 		return append(keys, id)
 	}
-	return append(keys, id, variant)
+	return append(keys, id, variant, r.Namespace+" "+location)
 }
 
 // IsNamed reports whether a deployment is a release whose name the user has chosen.
 func IsNamed(d *deployment.Deployment) bool {
 	r, ok := d.Spec.(*release)
 	return ok && r.Release != defaultName
+}
+
+// IsClientSide reports whether a deployment is a release without server-side apply.
+func IsClientSide(d *deployment.Deployment) bool {
+	r, ok := d.Spec.(*release)
+	return ok && r.ClientSide
 }
 
 func (r *release) fullName() string { return r.Namespace + "/" + r.Release }
@@ -122,6 +128,8 @@ func (Deployer) Remove(_ context.Context, before, current *deployment.Deployment
 		switch {
 		case old.Phase == helmclient.PhaseCRDs:
 			return "Helm never deletes what it has installed from crds/"
+		case deployer.IsHook(old.Entry.Document):
+			return "Helm does not delete a hook that it no longer runs"
 		case current == nil || current.Spec.(*release).fullName() != before.Spec.(*release).fullName():
 			return "the release " + old.Release + " stays until someone runs helm uninstall"
 		}
