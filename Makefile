@@ -40,6 +40,7 @@ Search for differences from upstream (SEED=1)
   make test-verify-mode         verify mode under load: TIME=30s
   make test-control-plane       the image in a control plane of kubeadm, with the policies of CELGATE_CORPUS: VERIFIED_REQUESTS=50000
   make test-celgate             the command beside kubectl, helm and a real server: CELGATE_PAIRS=2000 CELGATE_RELEASES=200
+  make test-base                check --base beside kubectl and helm, on generated pairs of commits: CELGATE_COMMITS=500
   make test-charts              the command beside helm, on the charts in new/ and old/ of CELGATE_CHARTS
   make test-flux                the command beside Flux's controllers, which it builds; ARGS=-update records their results
   make test-upstream            upstream's own integration tests with celgate's plugins

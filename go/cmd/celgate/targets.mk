@@ -4,6 +4,7 @@
 #   make release-celgate bin/celgate-$GOOS-$GOARCH. Only Linux has the library; elsewhere upstream's engine evaluates policies
 #   make tools           installs helm, pre-commit, skopeo and bubblewrap with micromamba, for the tests that need them
 #   make test-celgate    tests it, and compares its answers with those of bin/kubectl, bin/helm and bin/kube-apiserver
+#   make test-base       compares `check --base` with bin/kubectl and bin/helm on generated commits; ARGS adds flags of go test
 #   make test-charts     compares it with bin/helm on the charts of CELGATE_CHARTS; ARGS adds flags of go test
 #   make test-flux       compares it with Flux's controllers; ARGS=-update records their results for test-celgate
 #   make helm            bin/helm, in the version of the command's Helm libraries
@@ -65,14 +66,20 @@ CELGATE_RELEASES ?= 200
 # $(1) is a command that runs go.
 helm_test = cd $(celgate_dir) && CELGATE_COMMAND="$(CURDIR)/bin/celgate" CELGATE_HELM="$(CURDIR)/bin/helm" CELGATE_ETCD="$(CURDIR)/bin/etcd" \
 	CELGATE_KUBE_APISERVER="$(CURDIR)/bin/kube-apiserver" CELGATE_CHARTS="$(abspath $(CELGATE_CHARTS))" CELGATE_RELEASES=$(CELGATE_RELEASES) CELGATE_SEED=$(SEED) \
-	$(1) $(GO) test -vet=off -count=1 -timeout=3h $(celgate_build_flags) ./internal/helmtest
+	CELGATE_KUBECTL="$(CURDIR)/bin/kubectl" CELGATE_COMMITS=$(CELGATE_COMMITS) $(1) $(GO) test -vet=off -count=1 -timeout=3h $(celgate_build_flags) ./internal/helmtest
 
 # The cached result of TestPull may come from `make test`, which lacks bin/kubectl.
 test-celgate: server etcd kubectl helm celgate-program
 	$(celgate_test) ./...
 	$(celgate_test) -count=1 -run='^TestPull$$' .
-	$(call helm_test) -run=TestSameResultsAsHelm
+	$(call helm_test) -run='TestSameResultsAsHelm|TestSameChangesAsTools'
 	cd $(celgate_dir) && CELGATE_COMMAND="$(CURDIR)/bin/celgate" $(GO) test -vet=off -count=1 $(celgate_build_flags) ./internal/fluxtest
+
+# CELGATE_COMMITS pairs of commits are deployed by both the tools and the command. Without it, test-celgate has one for each theme.
+.PHONY: test-base
+test-base: CELGATE_COMMITS ?= 500
+test-base: server etcd kubectl helm celgate-program
+	$(call helm_test) -v -run=TestSameChangesAsTools $(ARGS)
 
 without_network = unshare --map-root-user --net sh -c 'ip link set lo up && exec "$$@"' -
 need_charts = @[ -d "$(CELGATE_CHARTS)/new" ] || { echo "set CELGATE_CHARTS to a directory with charts in new/NAME" >&2; exit 2; }

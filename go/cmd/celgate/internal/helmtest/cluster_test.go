@@ -26,7 +26,7 @@ const (
 	exemptUser  = "exempt"
 )
 
-// cluster is a kube-apiserver with upstream's engine and without controllers. It serves one case at a time.
+// cluster is a kube-apiserver with upstream's engine and without controllers.
 type cluster struct {
 	server *testserver.Server
 	host   string
@@ -35,7 +35,8 @@ type cluster struct {
 	groups any
 }
 
-func (c *cluster) start(dir string) {
+// start returns when the policies deny the user a ConfigMap of the legacy tier.
+func (c *cluster) start(dir, policies, user string) {
 	c.server = must(testserver.StartIsolated(context.Background(), os.Getenv("CELGATE_KUBE_APISERVER"), os.Getenv("CELGATE_ETCD"), dir))
 	config := must(c.server.Config(""))
 	config.DisableCompression = true
@@ -49,7 +50,7 @@ func (c *cluster) start(dir string) {
 		must(c.send(exemptUser, http.MethodPost, collectionOf(policy), policy))
 	}
 	waitFor("the policies", func() bool {
-		_, err := c.send(checkedUser, http.MethodPost, "/api/v1/namespaces/default/configmaps?dryRun=All",
+		_, err := c.send(user, http.MethodPost, "/api/v1/namespaces/default/configmaps?dryRun=All",
 			json.RawMessage(`{"metadata": {"name": "probe", "labels": {"tier": "legacy"}}}`))
 		return err != nil && strings.Contains(err.Error(), "is forbidden: Validating")
 	})
@@ -106,6 +107,8 @@ func collectionOf(o *object) string {
 	}
 	return path.Join(prefix, resource.Resource)
 }
+
+func pathOf(o *object) string { return collectionOf(o) + "/" + o.GetName() }
 
 func waitFor(what string, isDone func() bool) {
 	for began := time.Now(); !isDone(); time.Sleep(10*time.Millisecond + time.Since(began)/4) {
@@ -176,7 +179,11 @@ func (c *cluster) finalize(path string) {
 	}
 }
 
-// removeAll deletes the objects of a case, and waits until discovery has no trace of them.
+func (c *cluster) removeReleases(namespace string) {
+	must(c.send(exemptUser, http.MethodDelete, "/api/v1/namespaces/"+namespace+"/secrets?labelSelector=owner%3Dhelm", nil))
+}
+
+// removeAll deletes the objects of a case.
 func (c *cluster) removeAll(paths []string) {
 	for _, path := range slices.Backward(paths) {
 		if _, err := c.send(exemptUser, http.MethodDelete, path+"?propagationPolicy=Background", nil); err == nil {
@@ -190,5 +197,4 @@ func (c *cluster) removeAll(paths []string) {
 	for _, path := range paths {
 		waitFor("the deletion of "+path, func() bool { return c.get(path) == nil })
 	}
-	waitFor("the removal of API groups", func() bool { return fmt.Sprint(c.get("/apis").Object["groups"]) == fmt.Sprint(c.groups) })
 }

@@ -108,7 +108,7 @@ var (
 	word            = regexp.MustCompile(`\w+`)
 )
 
-// compareCause requires that one finding has all words of each cause. Their order is that of a map in some messages.
+// compareCause requires that one finding has each cause.
 func (c *comparison) compareCause(results []result) {
 	causes := c.helm.Denials
 	if len(causes) == 0 && c.helm.Error != "" {
@@ -131,11 +131,15 @@ func (c *comparison) compareCause(results []result) {
 	}
 	for _, cause := range causes {
 		c.counts["causes compared"]++
-		words := word.FindAllString(uid.ReplaceAllString(cause, ""), -1)
-		if !slices.ContainsFunc(messages, func(message string) bool { return len(without(words, word.FindAllString(message, -1))) == 0 }) {
+		if !slices.ContainsFunc(messages, func(message string) bool { return hasCause(message, cause) }) {
 			c.Errorf("no finding has the cause %.1000q: %.1000q", cause, messages)
 		}
 	}
+}
+
+// hasCause reports whether a message has all words of a cause. Their order is that of a map in some messages.
+func hasCause(message, cause string) bool {
+	return len(without(word.FindAllString(varying.ReplaceAllString(cause, ""), -1), word.FindAllString(message, -1))) == 0
 }
 
 // without returns the elements of a that remain after each element of b has removed one.

@@ -19,8 +19,8 @@ import (
 
 // TestSameResultsAsHelm compares installs and upgrades of CELGATE_RELEASES generated charts.
 func TestSameResultsAsHelm(t *testing.T) {
-	count := must(strconv.Atoi(cmp.Or(os.Getenv("CELGATE_RELEASES"), "52")))
-	seed := must(strconv.ParseUint(cmp.Or(os.Getenv("CELGATE_SEED"), "1"), 10, 64))
+	count := number("CELGATE_RELEASES", "52")
+	seed := uint64(number("CELGATE_SEED", "1"))
 	var cases []*testCase
 	for n := range count {
 		cases = append(cases, generate(seed, n))
@@ -126,13 +126,17 @@ func (tc *testCase) celgateArgs(format string) []string {
 	return append(args, "new")
 }
 
-// compareAll runs the cases on two clusters, as Helm often waits. It returns the sums of their counts.
-func compareAll(t *testing.T, cases []*testCase) map[string]int {
-	for _, variable := range []string{"CELGATE_COMMAND", "CELGATE_HELM", "CELGATE_KUBE_APISERVER", "CELGATE_ETCD"} {
+func needPrograms(t *testing.T, further ...string) {
+	for _, variable := range append(further, "CELGATE_COMMAND", "CELGATE_HELM", "CELGATE_KUBE_APISERVER", "CELGATE_ETCD") {
 		if os.Getenv(variable) == "" {
 			t.Skipf("skipped: %s names no program to compare with", variable)
 		}
 	}
+}
+
+// compareAll runs the cases on two clusters, as Helm often waits. It returns the sums of their counts.
+func compareAll(t *testing.T, cases []*testCase) map[string]int {
+	needPrograms(t)
 	queue := make(chan *comparison)
 	var workers sync.WaitGroup
 	for range 2 {
@@ -155,6 +159,10 @@ func compareAll(t *testing.T, cases []*testCase) map[string]int {
 	}
 	close(queue)
 	workers.Wait()
+	return logSums(t, all)
+}
+
+func logSums(t *testing.T, all []map[string]int) map[string]int {
 	sums := map[string]int{}
 	for _, counts := range all {
 		for what, count := range counts {
@@ -167,24 +175,30 @@ func compareAll(t *testing.T, cases []*testCase) map[string]int {
 	return sums
 }
 
-// record returns the result of Helm's nth run of the case. The directory CELGATE_HELM_CACHE, if set, keeps the results.
-func (c *comparison) record(n int) (r *recording) {
-	cache := os.Getenv("CELGATE_HELM_CACHE")
-	if cache != "" {
-		cache = filepath.Join(cache, fmt.Sprintf("%x-%d.json", c.digest(), n))
-		if content, err := os.ReadFile(cache); err == nil && json.Unmarshal(content, &r) == nil {
-			c.counts["results of Helm from the cache"]++
-			return r
+// record returns the result of Helm's nth run of the case.
+func (c *comparison) record(n int) *recording {
+	return cached(c.counts, func() string { return fmt.Sprintf("%x-%d", c.digest(), n) }, func() *recording {
+		if c.cluster.server == nil {
+			c.cluster.start(c.serverDir, policies, checkedUser)
 		}
+		return c.cluster.record(c.testCase, c.dir)
+	})
+}
+
+// cached keeps the results of the real tools in the directory CELGATE_HELM_CACHE, if that is set.
+func cached[T any](counts map[string]int, key func() string, record func() T) (result T) {
+	dir := os.Getenv("CELGATE_HELM_CACHE")
+	if dir == "" {
+		return record()
 	}
-	if c.cluster.server == nil {
-		c.cluster.start(c.serverDir)
+	file := filepath.Join(dir, key()+".json")
+	if content, err := os.ReadFile(file); err == nil && json.Unmarshal(content, &result) == nil {
+		counts["results of the tools from the cache"]++
+		return result
 	}
-	r = c.cluster.record(c.testCase, c.dir)
-	if cache != "" {
-		writeFile(cache, string(must(json.Marshal(r))))
-	}
-	return r
+	result = record()
+	writeFile(file, string(must(json.Marshal(result))))
+	return result
 }
 
 var programsDigest = sync.OnceValue(func() string {
@@ -224,6 +238,10 @@ func execute(program, dir string, environment, args []string) output {
 		panic(err)
 	}
 	return output{stdout.String(), stderr.String(), command.ProcessState.ExitCode()}
+}
+
+func number(variable, fallback string) int {
+	return must(strconv.Atoi(cmp.Or(os.Getenv(variable), fallback)))
 }
 
 func exists(path string) bool {

@@ -34,4 +34,5 @@ func (r *recording) expectedObjects(printed []*object) (objects []*object) {
 	return sortedByID(objects)
 }
 
-var uid = regexp.MustCompile(`[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}`)
+// varying matches the uids, times and resource versions in a message.
+var varying = regexp.MustCompile(`[\dT:-]{19}Z|resourceVersion\W+\d+|[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}`)

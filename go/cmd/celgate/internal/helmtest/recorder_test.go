@@ -44,7 +44,7 @@ type write struct {
 	Object    *object
 }
 
-// recorder is a proxy between Helm and the server. It acts as the controllers before Helm gets a response.
+// recorder is a proxy between a tool and the server. It acts as the controllers before the tool gets a response.
 type recorder struct {
 	*cluster
 	lock sync.Mutex
@@ -52,20 +52,43 @@ type recorder struct {
 	user string
 	// rejections are the messages of all failed writes. Helm ignores some of them.
 	rejections []string
-	// created and the keys of known are URL paths.
+	// created and the keys of the maps are URL paths.
 	created []string
 	known   map[string]*object
+	traces  map[string]*trace
 }
 
-// record runs Helm on the files of a case in dir, and leaves the cluster as it was.
-func (c *cluster) record(tc *testCase, dir string) *recording {
-	r := &recorder{cluster: c, user: exemptUser, known: map[string]*object{}}
+// trace is what a tool has done to an object. It is empty if the tool has only read it.
+type trace struct {
+	Written *object
+	// IsDeleted is also true if the deletion is denied.
+	IsDeleted bool
+	Denial    string
+}
+
+func newRecorder(c *cluster) *recorder {
+	r := &recorder{cluster: c, user: exemptUser, known: map[string]*object{}, traces: map[string]*trace{}}
 	r.Untouched = map[string]*object{}
-	r.Existing = []*object{c.get("/apis/networking.k8s.io/v1/servicecidrs/kubernetes")}
+	return r
+}
+
+func (r *recorder) traceOf(path string) *trace {
+	if r.traces[path] == nil {
+		r.traces[path] = &trace{}
+	}
+	return r.traces[path]
+}
+
+const serviceRange = "/apis/networking.k8s.io/v1/servicecidrs/kubernetes"
+
+// record runs Helm on the files of a case in dir, and leaves the cluster as it was. No other case may use it meanwhile.
+func (c *cluster) record(tc *testCase, dir string) *recording {
+	r := newRecorder(c)
+	r.Existing = []*object{c.get(serviceRange)}
 	for _, o := range parseObjects(tc.Existing) {
 		stored := must(c.send(exemptUser, http.MethodPost, collectionOf(o)+"?fieldManager=other", o))
 		r.Existing = append(r.Existing, stored)
-		r.written(collectionOf(o)+"/"+o.GetName(), stored, true)
+		r.written(pathOf(o), stored, true)
 	}
 	if tc.IsUpgrade {
 		r.OldError = r.helm(dir, tc.helmArgs(dir, "install", "old"))
@@ -91,13 +114,14 @@ func (c *cluster) record(tc *testCase, dir string) *recording {
 	for _, id := range r.Deleted {
 		delete(r.Untouched, id)
 	}
-	must(c.send(exemptUser, http.MethodDelete, "/api/v1/namespaces/"+tc.Release.Namespace+"/secrets?labelSelector=owner%3Dhelm", nil))
+	c.removeReleases(tc.Release.Namespace)
 	c.removeAll(r.created)
+	waitFor("the removal of API groups", func() bool { return fmt.Sprint(c.get("/apis").Object["groups"]) == fmt.Sprint(c.groups) })
 	return &r.recording
 }
 
-// helm returns the program's error message, or "".
-func (r *recorder) helm(dir string, args []string) string {
+// runTool runs helm or kubectl through the proxy.
+func (r *recorder) runTool(program, dir string, args []string) output {
 	proxy := httptest.NewServer(&httputil.ReverseProxy{
 		Transport: r.client.Transport, Rewrite: r.rewrite, ModifyResponse: r.observe, ErrorLog: log.New(io.Discard, "", 0),
 	})
@@ -106,7 +130,12 @@ func (r *recorder) helm(dir string, args []string) string {
 	defer os.RemoveAll(home)
 	writeFile(filepath.Join(home, ".kube", "config"), fmt.Sprintf(
 		"clusters: [{name: c, cluster: {server: %q}}]\ncontexts: [{name: c, context: {cluster: c}}]\ncurrent-context: c", proxy.URL))
-	result := execute(os.Getenv("CELGATE_HELM"), dir, []string{"HOME=" + home, "GOGC=400", "HELM_QPS=1000", "HELM_BURST_LIMIT=1000"}, args)
+	return execute(program, dir, []string{"HOME=" + home, "GOGC=400", "GOMAXPROCS=1", "HELM_QPS=1000", "HELM_BURST_LIMIT=1000"}, args)
+}
+
+// helm returns the program's error message, or "".
+func (r *recorder) helm(dir string, args []string) string {
+	result := r.runTool(os.Getenv("CELGATE_HELM"), dir, args)
 	if result.status == 0 {
 		return ""
 	}
@@ -117,12 +146,18 @@ func (r *recorder) helm(dir string, args []string) string {
 	return strings.TrimSpace(message)
 }
 
+// nameHeader passes the name in the body of a POST from rewrite to observe.
+const nameHeader = "Object-Name"
+
 func (r *recorder) rewrite(request *httputil.ProxyRequest) {
 	r.lock.Lock()
 	defer r.lock.Unlock()
 	request.SetURL(must(url.Parse(r.host)))
 	request.Out.Header.Del("Accept-Encoding")
 	impersonate(request.Out, r.user)
+	if o := new(object); request.In.Method == http.MethodPost && o.UnmarshalJSON(peek(&request.Out.Body)) == nil {
+		request.Out.Header.Set(nameHeader, o.GetName())
+	}
 	if strings.Contains(request.In.URL.Path, "/services") && request.Out.Body != nil {
 		r.ServiceRequests += string(peek(&request.Out.Body))
 	}
@@ -149,17 +184,19 @@ func (r *recorder) observe(response *http.Response) error {
 	case response.StatusCode >= 300:
 		var status metav1.Status
 		if _, _, err := scheme.Codecs.UniversalDeserializer().Decode(body, nil, &status); err == nil && request.Method != http.MethodGet {
-			r.rejections = append(r.rejections, status.Message)
+			r.rejected(request, status)
 		}
 	case request.Method == http.MethodDelete:
 		if deleted := r.known[path]; deleted != nil && hookEvents(deleted) == "" {
 			r.Deleted = append(r.Deleted, storedtest.ID(deleted))
 		}
+		r.traceOf(path).IsDeleted = true
 		r.finalize(path)
 	case o.UnmarshalJSON(body) != nil || o.GetName() == "" || o.Object["type"] == "helm.sh/release.v1":
 		// Discovery, a list, or the release's Secret, which is the only write in protobuf.
 	case request.Method == http.MethodGet:
 		r.Untouched[storedtest.ID(o)] = o
+		r.traceOf(path)
 	case request.Method == http.MethodPost:
 		r.written(path+"/"+o.GetName(), o, true)
 	default:
@@ -168,8 +205,20 @@ func (r *recorder) observe(response *http.Response) error {
 	return nil
 }
 
+func (r *recorder) rejected(request *http.Request, status metav1.Status) {
+	r.rejections = append(r.rejections, status.Message)
+	isDeletion := request.Method == http.MethodDelete
+	if isDeletion && status.Reason == metav1.StatusReasonNotFound {
+		return
+	}
+	t := r.traceOf(filepath.Join(request.URL.Path, request.Header.Get(nameHeader)))
+	t.Denial = status.Message
+	t.IsDeleted = t.IsDeleted || isDeletion
+}
+
 func (r *recorder) written(path string, o *object, isNew bool) {
 	r.known[path] = o
+	r.traceOf(path).Written = o
 	if o.GetKind() == "CustomResourceDefinition" {
 		r.waitUntilServed(o)
 	}
