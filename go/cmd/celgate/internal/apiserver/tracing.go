@@ -10,6 +10,7 @@ import (
 	"k8s.io/apiserver/pkg/admission"
 	"k8s.io/apiserver/pkg/warning"
 	"k8s.io/kubernetes/plugin/pkg/admission/security/podsecurity"
+	"k8s.io/kubernetes/plugin/pkg/admission/storage/persistentvolume/resize"
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/changes"
 	"github.com/celgate/celgate/go/internal/trace"
@@ -44,6 +45,8 @@ func (s *Server) Decorate(plugin admission.Interface, name string) admission.Int
 		return tracingMutations{plugin, s}
 	case tracingValidatingName:
 		return tracingValidations{plugin, s}
+	case resize.PluginName:
+		return assumingResize{plugin.(admission.ValidationInterface), s}
 	case podsecurity.PluginName:
 		return tracingPodSecurity{plugin.(admission.ValidationInterface), s}
 	}

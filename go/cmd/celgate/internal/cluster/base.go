@@ -4,8 +4,10 @@ import (
 	"context"
 	"maps"
 	"slices"
+	"strings"
 
 	admissionregistrationv1 "k8s.io/api/admissionregistration/v1"
+	"k8s.io/apimachinery/pkg/api/meta"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/client-go/tools/cache"
@@ -137,4 +139,15 @@ func (w *write) object() *unstructured.Unstructured {
 		return nil
 	}
 	return object
+}
+
+// unvalidated returns the old version for an object that exists, although its unknown values make the manifest invalid.
+func (a *attempt) unvalidated(mapping *meta.RESTMapping) *oldVersion {
+	object := a.object.DeepCopy()
+	object.SetUID("unknown")
+	if a.session.Put(mapping, object) != nil { // a variable stands for a number or a quantity
+		_, unknown := withPlaceholders(a.verdict.Entry.Document)
+		object = without(object, slices.DeleteFunc(unknown, func(u unknownValue) bool { return strings.HasPrefix(u.field(), "metadata.") }))
+	}
+	return &oldVersion{object: object}
 }

@@ -87,6 +87,9 @@ func (old *oldVersion) original(object *unstructured.Unstructured) *unstructured
 // the checked object will be.
 func (c *Cluster) establish(session *apiserver.Session, old *oldVersion, mapping *meta.RESTMapping, key objectKey, r *Request) error {
 	resource := mapping.Resource.GroupResource()
+	if isOfBase := old.isOld && old.isStored() && old.place.File == ""; isOfBase {
+		defer session.BindClaim(resource, key.name)
+	}
 	if old.deployed {
 		return nil
 	}

@@ -60,6 +60,9 @@ func (a *attempt) sendTo(mapping *meta.RESTMapping) error {
 	if a.Recreate {
 		before = &oldVersion{}
 	}
+	if before.object == nil && a.Exists {
+		before = a.unvalidated(mapping)
+	}
 	if before.object == nil && (a.Subresource != "" || a.Operation == settings.Delete) {
 		if a.live != nil {
 			a.assume("objects that are missing from the cluster exist as their manifests define them", "A server answers NotFound")

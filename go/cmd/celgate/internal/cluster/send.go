@@ -34,6 +34,8 @@ type Request struct {
 	Store bool
 	// IsAdministrator is true if the user may do anything, as with a binding to cluster-admin.
 	IsAdministrator bool
+	// Exists is true if the cluster has the object, even if no request could store it.
+	Exists bool
 	// InFileOrder is true if the tool does not send namespaces and CRDs first.
 	InFileOrder bool
 	Exceptions  settings.Exceptions `json:"-"`

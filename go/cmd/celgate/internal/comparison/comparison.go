@@ -23,6 +23,7 @@ import (
 	"github.com/celgate/celgate/go/cmd/celgate/internal/deployment"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/parallel"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/policyset"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/secrets"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/settings"
 )
 
@@ -65,6 +66,8 @@ type Comparison struct {
 	adopted sync.Map
 	// mended and broken are the failures outside clusters that only the base, or only the checked version, has.
 	mended, broken []*cluster.Verdict
+	// changedSecrets has the values that a Secret has in only one version.
+	changedSecrets secrets.Values
 	// located caches locate.
 	located sync.Map
 }
@@ -83,6 +86,7 @@ func (c *Comparison) Run(ctx context.Context) error {
 		return err
 	}
 	c.collectOrphans()
+	c.collectSecrets()
 	compare := func(ctx context.Context, p *pair) *pair {
 		p.err = c.compare(ctx, p)
 		return p

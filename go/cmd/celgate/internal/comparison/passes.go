@@ -158,11 +158,15 @@ func (c *Comparison) upgradesAlways(p *pair) bool {
 func (c *Comparison) deployAndRemove(ctx context.Context, p *pair, target *deployer.Target) error {
 	sent := sets.New[partIdentity]()
 	failed := sets.New[string]()
+	installed := sets.New[string]()
 	keep := target.Report
 	target.Report = func(v *cluster.Verdict) error {
 		sent.Insert(partIdentityOf(v))
 		if v.Entry.Failure != nil && !v.Entry.Failure.IsUnchecked {
 			failed.Insert(v.Part)
+		}
+		if v.Phase == helmclient.PhaseInstall {
+			installed.Insert(v.Part)
 		}
 		if !c.NeedsServer {
 			return keep(v)
@@ -185,13 +189,30 @@ func (c *Comparison) deployAndRemove(ctx context.Context, p *pair, target *deplo
 	if err := c.deploy(ctx, p.current, target); err != nil {
 		return err
 	}
-	gone := filter(p.gone, func(old *cluster.Verdict) bool {
-		return !p.isRelease(old.Part) || !sent.Has(partIdentityOf(old)) && !failed.Has(old.Part)
-	})
+	var gone []*cluster.Verdict
+	for _, old := range p.gone {
+		switch {
+		case p.isRelease(old.Part) && (sent.Has(partIdentityOf(old)) || failed.Has(old.Part)):
+		case p.isMissedByUpgrade(old) && !installed.Has(old.Part):
+			if err := target.Delete(ctx, old, target.Request, leftRelease); err != nil {
+				return err
+			}
+		default:
+			gone = append(gone, old)
+		}
+	}
 	if len(gone) == 0 {
 		return nil
 	}
 	return c.DeployerOf(p.old.Deployment).Remove(ctx, p.old.Deployment, p.current.Deployment, gone, target)
+}
+
+const leftRelease = "the release no longer has it"
+
+// isMissedByUpgrade reports whether Helm would delete an object of the base that is not stored here, as its CRD or a value is unknown.
+func (p *pair) isMissedByUpgrade(old *cluster.Verdict) bool {
+	isKept := old.Entry.Document.Object.GetAnnotations()["helm.sh/resource-policy"] == "keep"
+	return old.Phase == helmclient.PhaseInstall && p.current.parts[old.Part] != nil && !p.journals[old.Part].Has(old) && !isKept
 }
 
 // oldPlainObjects returns the value for Pass.Old.
@@ -201,7 +222,9 @@ func (p *pair) oldPlainObjects(predecessors map[*cluster.Verdict]*cluster.Verdic
 	}
 	byPosition := map[deployer.Position]*cluster.Verdict{}
 	for v, old := range predecessors {
-		byPosition[deployer.Position{Part: v.Part, Place: v.Place}] = old
+		if !isFailure(v) {
+			byPosition[deployer.PositionOf(v.Part, v.Entry.Document)] = old
+		}
 	}
 	return byPosition
 }
@@ -222,7 +245,7 @@ func haveSameManifests(a, b []*cluster.Verdict) bool {
 		found := sets.New[string]()
 		for _, v := range all {
 			if v.Phase != helmclient.PhaseRecord {
-				found.Insert(v.Digest)
+				found.Insert(fmt.Sprint(v.Digest, v.Phase, isRemoval(v)))
 			}
 		}
 		return found

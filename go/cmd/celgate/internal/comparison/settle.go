@@ -56,6 +56,7 @@ func (c *Comparison) settle(p *pair) {
 		c.addOldSecrets(p, v)
 		warnAboutLoss(v)
 	}
+	c.hideSecrets(p)
 	s.reportUnbuiltBase()
 }
 
@@ -146,7 +147,7 @@ func (s *settlement) effectOf(o versions) *cluster.Effect {
 	v := o.update
 	isCreation := v.Operation == settings.Create || v.Operation == settings.Delete
 	exists := o.base != nil && (s.journals[o.base.Part].Has(o.base) || slices.Contains(s.moved, o.base))
-	isUnknown := o.base != nil && !exists && (o.base.Cause == cause.NoCRD || o.base.Decision == cluster.Skipped)
+	isUnknown := o.base != nil && !exists && o.base.Cause != "" && o.base.Cause != cause.UnknownKind
 	switch {
 	case v.IsDormant && v.Phase == helmclient.PhaseCRDs && (o.base == nil || o.base.Digest != v.Digest):
 		return &cluster.Effect{Type: cluster.NoEffect, Reason: "Helm does not apply changes in crds/ when it upgrades"}
@@ -158,8 +159,8 @@ func (s *settlement) effectOf(o versions) *cluster.Effect {
 		return s.creation(v)
 	case isCreation && isUnknown && o.base.Digest == v.Digest:
 		return &cluster.Effect{Type: cluster.NoEffect}
-	case isCreation && isUnknown:
-		return &cluster.Effect{Type: cluster.UnknownEffect, Reason: "the base skips it, or lacks its CRD"}
+	case isCreation && isUnknown && v.Cause == "":
+		return &cluster.Effect{Type: cluster.UnknownEffect, Reason: "its old version has no verdict"}
 	case isCreation && !exists && v.Decision == cluster.Admitted:
 		return &cluster.Effect{Type: cluster.Created, Reason: hookReason(v)}
 	}
@@ -232,7 +233,7 @@ func (s *settlement) reportUnbuiltBase() {
 
 // removal completes the verdict on an object that only the base has.
 func (s *settlement) removal(v *cluster.Verdict) *cluster.Verdict {
-	v.Effect = cmp.Or(v.Effect, &cluster.Effect{Type: cluster.Deleted, Reason: "the release no longer has it"})
+	v.Effect = cmp.Or(v.Effect, &cluster.Effect{Type: cluster.Deleted, Reason: leftRelease})
 	if v.Decision == cluster.Undecided { // a denied deletion is always new
 		s.markExisting(v, s.oldByIdentity[identityOf(v)]...)
 	}

@@ -37,8 +37,13 @@ type Pass struct {
 
 // Position identifies an object of a version.
 type Position struct {
-	Part string
-	manifests.Place
+	part, namespace string
+	place           manifests.Place
+}
+
+// PositionOf returns the position of an object in a part. The items of a List may share their place.
+func PositionOf(part string, d *manifests.Document) Position {
+	return Position{part, d.Object.GetNamespace(), d.Place}
 }
 
 // Sends reports whether a part is selected. The pass may be nil.
@@ -123,6 +128,7 @@ func (t *Target) NoteRequest(uri string) {
 func (t *Target) Delete(ctx context.Context, old *cluster.Verdict, request cluster.Request, reason string) error {
 	request.Operation = settings.Delete
 	request.Options = kubeclient.Options{}
+	request.Exists = true
 	request.Inherited = old.Secrets
 	t.Borrow(old.GroupVersionKind(), old.File)
 	if restore := t.Cluster.InheritObject(old); !request.Store {

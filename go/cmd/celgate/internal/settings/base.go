@@ -106,6 +106,8 @@ func (b *Base) committedPaths() (paths []string) {
 			b.warnf("the objects in %s are checked as new, as git ignores it or it is not in this checkout", name)
 		case hasContent(old):
 			paths = append(paths, old)
+		case files.IsDir(name) && !files.Exists(old):
+			b.warnf("the base has no %s. If you have renamed it, check a directory that has both names", name)
 		}
 	}
 	return paths

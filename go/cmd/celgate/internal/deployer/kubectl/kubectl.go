@@ -77,7 +77,7 @@ func send(ctx context.Context, entry deployment.Entry, target *deployer.Target, 
 		return nil
 	}
 	if target.Pass != nil && entry.Document != nil {
-		defer target.Cluster.InheritObject(target.Pass.Old[deployer.Position{Part: id, Place: entry.Document.Place}])()
+		defer target.Cluster.InheritObject(target.Pass.Old[deployer.PositionOf(id, entry.Document)])()
 	}
 	return target.DeployPart(id, func(target *deployer.Target) error { return target.Send(ctx, entry, request) })
 }
