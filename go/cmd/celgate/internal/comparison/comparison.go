@@ -175,7 +175,3 @@ func (c *Comparison) locate(name string) string {
 	}
 	return path.(string)
 }
-
-func filter[T any](all []T, keep func(T) bool) []T {
-	return slices.DeleteFunc(slices.Clone(all), func(element T) bool { return !keep(element) })
-}

@@ -9,6 +9,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/sets"
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/lists"
 )
 
 // findingsOf returns a text for each finding on an object, without its Pod. The texts are the same for a creation and an update.
@@ -41,7 +42,7 @@ var lineNumber = regexp.MustCompile(`line \d+|\.ya?ml(:\d+)+`)
 
 // markExisting sets Existing on a verdict and its Pod. The old verdicts may be nil.
 func (c *Comparison) markExisting(v *cluster.Verdict, old ...*cluster.Verdict) {
-	old = filter(old, func(before *cluster.Verdict) bool {
+	old = lists.Filter(old, func(before *cluster.Verdict) bool {
 		return before != nil && !(isFailure(before) && len(before.Chain) == 0 && c.isInOtherFile(before, v))
 	})
 	known := sets.New[string]()

@@ -16,9 +16,9 @@ import (
 	"github.com/celgate/celgate/go/cmd/celgate/internal/deployer/gitops"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/deployer/helm"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/deployer/kubectl"
-	"github.com/celgate/celgate/go/cmd/celgate/internal/deployment"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/files"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/helmclient"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/lists"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/secrets"
 )
 
@@ -76,7 +76,7 @@ func counterparts[Key comparable](c *Comparison, own, others []*cluster.Verdict,
 		func(a, b *cluster.Verdict) bool { return a.Digest == b.Digest },
 		func(_, _ *cluster.Verdict) bool { return true },
 	} {
-		for _, v := range filter(own, func(v *cluster.Verdict) bool { return found[v] == nil }) {
+		for _, v := range lists.Filter(own, func(v *cluster.Verdict) bool { return found[v] == nil }) {
 			key := keyOf(v)
 			if at := slices.IndexFunc(free[key], func(other *cluster.Verdict) bool { return fits(v, other) }); at >= 0 {
 				found[v] = free[key][at]
@@ -90,15 +90,16 @@ func counterparts[Key comparable](c *Comparison, own, others []*cluster.Verdict,
 // match sets the matches of a pair.
 func (c *Comparison) match(p *pair) {
 	// An applied object may move anywhere. One that leaves a release is Helm's to delete.
-	applied := filter(p.base, func(v *cluster.Verdict) bool { return v.Entry.Document != nil && !p.isRelease(v.Part) })
+	applied := lists.Filter(p.base, func(v *cluster.Verdict) bool { return v.Entry.Document != nil && !p.isRelease(v.Part) })
 	existing := groupBy(applied, identityOf)
 	p.matches = matches{predecessors: counterparts(c, p.fresh, p.base, partIdentityOf), oldByIdentity: groupBy(p.base, identityOf)}
 	c.matchUnknownScopes(p)
 	taken := sets.New(slices.Collect(maps.Values(p.predecessors))...)
 	isPlain := p.deployment().IsShared()
-	for _, v := range filter(p.fresh, func(v *cluster.Verdict) bool { return p.predecessors[v] == nil }) {
+	for _, v := range lists.Filter(p.fresh, func(v *cluster.Verdict) bool { return p.predecessors[v] == nil }) {
 		candidates := inClusterOf(v, existing)
-		if len(candidates) == 0 || isPlain {
+		isAlternative := isPlain && (len(candidates) > 1 || !c.base.IsDirectory) // with --old, several files may update one object
+		if len(candidates) == 0 || isAlternative {
 			candidates = c.adopt(p, v)
 		}
 		if len(candidates) > 0 {
@@ -107,7 +108,7 @@ func (c *Comparison) match(p *pair) {
 		}
 	}
 
-	present := groupBy(filter(p.fresh, isManaged), identityOf)
+	present := groupBy(lists.Filter(p.fresh, isManaged), identityOf)
 	listed := sets.New[partIdentity]()
 	broken := c.ownFailures(p.fresh, p.base)
 	for _, old := range p.base {
@@ -122,7 +123,7 @@ func (c *Comparison) match(p *pair) {
 
 // inClusterOf returns the verdicts on the same object. Several units with one name are for different clusters.
 func inClusterOf(v *cluster.Verdict, all map[identity][]*cluster.Verdict) []*cluster.Verdict {
-	return filter(all[identityOf(v)], func(other *cluster.Verdict) bool {
+	return lists.Filter(all[identityOf(v)], func(other *cluster.Verdict) bool {
 		return other.Part == v.Part || unitOf(v) == "" || unitOf(other) != unitOf(v)
 	})
 }
@@ -144,8 +145,8 @@ func (c *Comparison) matchUnknownScopes(p *pair) {
 		id.namespace = ""
 		return id
 	}
-	own := filter(p.fresh, func(v *cluster.Verdict) bool { return p.predecessors[v] == nil })
-	for v, old := range counterparts(c, own, filter(p.base, func(v *cluster.Verdict) bool { return !taken.Has(v) }), withoutNamespace) {
+	own := lists.Filter(p.fresh, func(v *cluster.Verdict) bool { return p.predecessors[v] == nil })
+	for v, old := range counterparts(c, own, lists.Filter(p.base, func(v *cluster.Verdict) bool { return !taken.Has(v) }), withoutNamespace) {
 		if v.Namespace == "" || old.Namespace == "" {
 			p.predecessors[v] = old
 		}
@@ -196,7 +197,7 @@ func (p *pair) offersOrphans() bool {
 func (c *Comparison) adopt(p *pair, v *cluster.Verdict) []*cluster.Verdict {
 	candidates := c.orphans[identityOf(v)]
 	if p.deployment().Deployer == helm.Name { // a release that is not paired may be for another cluster
-		candidates = filter(candidates, func(old *cluster.Verdict) bool { return old.Release == "" })
+		candidates = lists.Filter(candidates, func(old *cluster.Verdict) bool { return old.Release == "" })
 	}
 	if len(candidates) == 0 {
 		return nil
@@ -206,7 +207,7 @@ func (c *Comparison) adopt(p *pair, v *cluster.Verdict) []*cluster.Verdict {
 		func(old *cluster.Verdict) bool { return old.Digest == v.Digest },
 		func(old *cluster.Verdict) bool { return c.locate(old.File) == c.locate(v.File) },
 	} {
-		if found := filter(candidates, fits); len(found) > 0 {
+		if found := lists.Filter(candidates, fits); len(found) > 0 {
 			candidates = found
 		}
 	}
@@ -222,33 +223,4 @@ func isFailure(v *cluster.Verdict) bool { return v.Entry.Failure != nil }
 // isInOtherFile reports whether a failure is in another file than a verdict, and that file is not renamed.
 func (c *Comparison) isInOtherFile(failure, v *cluster.Verdict) bool {
 	return c.locate(failure.File) != c.locate(v.File) && files.Exists(c.locate(failure.File))
-}
-
-// ownFailures returns the failures of a pass that another lacks.
-func (c *Comparison) ownFailures(own, others []*cluster.Verdict) []*cluster.Verdict {
-	describe := func(v *cluster.Verdict) string { return c.origin(v) + v.Digest }
-	shared := groupBy(filter(others, isFailure), describe)
-	return filter(own, func(v *cluster.Verdict) bool { return isFailure(v) && shared[describe(v)] == nil })
-}
-
-// hiddenBy returns a failure of the other version because of which that may lack an object, or nil.
-func (c *Comparison) hiddenBy(p *pair, v *cluster.Verdict, failures []*cluster.Verdict) *cluster.Verdict {
-	if len(v.Chain) > 0 { // an entry point that cannot be read hides its units
-		for _, failure := range slices.Concat(c.mended, c.broken) {
-			lacksCluster := p.old.Deployment == nil || p.current.Deployment == nil
-			if lacksCluster || c.locate(failure.File) == c.locate(v.Chain[0].File) {
-				return failure
-			}
-		}
-	}
-	for _, failure := range failures {
-		isItsUnit := func(u deployment.Unit) bool { return u.String() == unitOf(failure) }
-		switch {
-		case len(failure.Chain) > 0 && !slices.ContainsFunc(v.Chain, isItsUnit):
-		case p.deployment().IsShared() && c.isInOtherFile(failure, v):
-		default:
-			return failure
-		}
-	}
-	return nil
 }

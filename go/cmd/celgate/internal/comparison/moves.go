@@ -8,6 +8,7 @@ import (
 	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/deployer/gitops"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/helmclient"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/lists"
 )
 
 // This file is for the objects that Flux or Argo CD deploy in both versions, but with another unit or release, or leave behind.
@@ -19,7 +20,7 @@ func (p *pair) matchReleased() {
 	if transition == nil {
 		return
 	}
-	unmatched := groupBy(filter(p.fresh, func(v *cluster.Verdict) bool { return p.predecessors[v] == nil }), identityOf)
+	unmatched := groupBy(lists.Filter(p.fresh, func(v *cluster.Verdict) bool { return p.predecessors[v] == nil }), identityOf)
 	kept := sets.New[*cluster.Verdict]()
 	for _, old := range p.gone {
 		for _, v := range unmatched[identityOf(old)] {
@@ -54,9 +55,9 @@ func (p *pair) settleMoves() {
 	if transition == nil {
 		return
 	}
-	deletions := groupBy(filter(p.results, func(v *cluster.Verdict) bool { return v.Effect.Type == cluster.Deleted }), identityOf)
+	deletions := groupBy(lists.Filter(p.results, func(v *cluster.Verdict) bool { return v.Effect.Type == cluster.Deleted }), identityOf)
 	joined := sets.New[*cluster.Verdict]()
-	for _, v := range filter(p.results, func(v *cluster.Verdict) bool { return !isRemoval(v) }) {
+	for _, v := range lists.Filter(p.results, func(v *cluster.Verdict) bool { return !isRemoval(v) }) {
 		own := deletions[identityOf(v)]
 		if len(own) == 0 {
 			p.warnAboutRace(v, transition)
@@ -72,7 +73,7 @@ func (p *pair) settleMoves() {
 
 // warnAboutRace leaves out the objects that several units had, as it is not known which of them is the owner.
 func (p *pair) warnAboutRace(v *cluster.Verdict, transition *gitops.Transition) {
-	old := filter(p.oldByIdentity[identityOf(v)], isManaged)
+	old := lists.Filter(p.oldByIdentity[identityOf(v)], isManaged)
 	if len(old) != 1 || !isManaged(v) {
 		return
 	}

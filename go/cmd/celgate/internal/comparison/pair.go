@@ -13,6 +13,7 @@ import (
 	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/deployer"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/deployment"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/lists"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/policyset"
 )
 
@@ -73,7 +74,7 @@ func (c *Comparison) findPairs(ctx context.Context) error {
 		c.pairs = append(c.pairs, &pair{old: v, current: version{Deployment: v.Emptied}})
 	}
 	for _, p := range c.pairs {
-		p.changed = sets.New(filter(sets.List(p.ids()), func(id string) bool { return !c.areEqual(p.old.parts[id], p.current.parts[id]) })...)
+		p.changed = sets.New(lists.Filter(sets.List(p.ids()), func(id string) bool { return !c.areEqual(p.old.parts[id], p.current.parts[id]) })...)
 	}
 	return nil
 }
@@ -116,7 +117,7 @@ func (c *Comparison) areEqual(old, current *deployment.Part) bool {
 }
 
 func (c *Comparison) unpaired() []*pair {
-	return filter(c.pairs, func(p *pair) bool { return p.old.Deployment == nil })
+	return lists.Filter(c.pairs, func(p *pair) bool { return p.old.Deployment == nil })
 }
 
 // pairByKey pairs the deployments with an equal key in their order, and returns the other old ones.
@@ -166,7 +167,7 @@ func (c *Comparison) pairByContent(old []version) []version {
 			p.warnings = append(p.warnings, fmt.Sprintf("%s is taken for the new name of %s, as it has the same objects", p.current.Name, c.base.Rename(p.old.Name)))
 		}
 	}
-	return filter(old, func(v version) bool { return !taken[v.Deployment] })
+	return lists.Filter(old, func(v version) bool { return !taken[v.Deployment] })
 }
 
 // similarity is 0 unless two deployments of one tool share at least half of the old one's objects.

@@ -15,6 +15,7 @@ import (
 	"github.com/celgate/celgate/go/cmd/celgate/internal/deployer/kubectl"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/deployment"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/helmclient"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/lists"
 )
 
 // verdicts has the results of the passes over a pair.
@@ -72,7 +73,7 @@ func (c *Comparison) run(ctx context.Context, side *Side, pass *deployer.Pass, d
 		target.MayCopy = !c.isSequential()
 		return do(target)
 	})
-	for _, v := range filter(outcome.Verdicts, isFailure) {
+	for _, v := range lists.Filter(outcome.Verdicts, isFailure) {
 		v.Digest = deployment.Digest(c.findingsOf(v))
 	}
 	if outcome.Err != nil && !c.base.IsDirectory {
@@ -91,7 +92,7 @@ func (c *Comparison) deploy(ctx context.Context, v version, target *deployer.Tar
 // update runs the passes update and repeat.
 func (c *Comparison) update(ctx context.Context, p *pair) error {
 	p.differing = differingParts(p.base, p.fresh)
-	p.updated = sets.New(filter(sets.List(p.selected), func(id string) bool { return c.needsUpdate(p, id) })...)
+	p.updated = sets.New(lists.Filter(sets.List(p.selected), func(id string) bool { return c.needsUpdate(p, id) })...)
 	if len(p.updated) == 0 {
 		return nil
 	}
@@ -99,7 +100,7 @@ func (c *Comparison) update(ctx context.Context, p *pair) error {
 	outcome := c.run(ctx, c.New, pass, func(target *deployer.Target) error { return c.deployAndRemove(ctx, p, target) })
 	p.update = outcome.Verdicts
 	p.warnings = append(p.warnings, outcome.Warnings...)
-	repeated := filter(sets.List(p.updated), func(id string) bool {
+	repeated := lists.Filter(sets.List(p.updated), func(id string) bool {
 		old := p.old.parts[id]
 		return old != nil && p.current.parts[id] != nil && (old.IsRelease || len(old.Objects) > 0 && id != deployment.Unsent && !p.differing.Has(id))
 	})

@@ -2,12 +2,14 @@ package comparison
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
 	"k8s.io/apimachinery/pkg/util/sets"
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/deployment"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/lists"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/secrets"
 )
 
@@ -22,7 +24,7 @@ const minSecretLength = 6
 // collectSecrets covers all deployments, as an Application may be in another than the Secret that it makes.
 func (c *Comparison) collectSecrets() {
 	of := func(part *deployment.Part) (found []map[string]any) {
-		for _, m := range filter(objectsOf(part), func(m deployment.Manifest) bool { return m.Kind.Kind == "Secret" }) {
+		for _, m := range lists.Filter(objectsOf(part), func(m deployment.Manifest) bool { return m.Kind.Kind == "Secret" }) {
 			secret := decode(m)
 			decodeData(secret)
 			found = append(found, secret)
@@ -39,7 +41,7 @@ func (c *Comparison) collectSecrets() {
 // hideSecrets also covers the Secrets that only installing a release shows.
 func (c *Comparison) hideSecrets(p *pair) {
 	of := func(all []*cluster.Verdict) (found []map[string]any) {
-		for _, v := range filter(all, func(v *cluster.Verdict) bool { return v.Kind == "Secret" && v.Template != "" }) {
+		for _, v := range lists.Filter(all, func(v *cluster.Verdict) bool { return v.Kind == "Secret" && v.Template != "" }) {
 			found = append(found, manifestContent(v))
 		}
 		return found
@@ -77,4 +79,18 @@ func valuesOf(decoded []map[string]any) sets.Set[secretValue] {
 		}
 	}
 	return values
+}
+
+// addOldSecrets keeps a verdict from quoting the secret values of the old object.
+func (c *Comparison) addOldSecrets(p *pair, v *cluster.Verdict) {
+	for _, old := range slices.Concat(p.oldByIdentity[identityOf(v)], c.orphans[identityOf(v)]) {
+		v.Secrets.AddAll(old.Secrets)
+		if strings.Contains(old.Object(), secrets.Hidden) {
+			v.Namespace = old.Namespace
+			v.Name = old.Name
+		}
+		if v.Evaluated.Inherited != nil {
+			v.Evaluated.Inherited.AddAll(old.Evaluated.Inherited)
+		}
+	}
 }

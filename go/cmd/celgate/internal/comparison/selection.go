@@ -15,6 +15,7 @@ import (
 	"github.com/celgate/celgate/go/cmd/celgate/internal/deployer"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/deployer/gitops"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/deployment"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/lists"
 )
 
 // fewObjects is the size up to which all applied objects of a changed deployment are checked. That takes little time, and
@@ -34,13 +35,13 @@ func (c *Comparison) tryChanged(ctx context.Context) error {
 		p.err = c.try(ctx, p)
 		return p
 	}
-	early := filter(c.pairs, func(p *pair) bool { return len(p.changed) > 0 && p.deployment().Deployer != gitops.Name })
+	early := lists.Filter(c.pairs, func(p *pair) bool { return len(p.changed) > 0 && p.deployment().Deployer != gitops.Name })
 	for _, p := range slices.Collect(c.each(ctx, early, try)) {
 		if p.err != nil {
 			return p.err
 		}
 		isDefinition := func(v *cluster.Verdict) bool { return v.Kind == deployment.DefinitionKind }
-		c.HasNewContext = c.HasNewContext || !haveSameManifests(filter(p.base, isDefinition), filter(p.fresh, isDefinition))
+		c.HasNewContext = c.HasNewContext || !haveSameManifests(lists.Filter(p.base, isDefinition), lists.Filter(p.fresh, isDefinition))
 	}
 	return nil
 }
@@ -50,7 +51,7 @@ func (c *Comparison) paramKinds() sets.Set[string] {
 	kinds := sets.New(c.New.Target.Cluster.ParamKinds()...)
 	for _, p := range c.pairs {
 		for _, part := range p.current.parts {
-			for _, m := range filter(part.Objects, func(m deployment.Manifest) bool { return strings.HasSuffix(m.Kind.Kind, "AdmissionPolicy") }) {
+			for _, m := range lists.Filter(part.Objects, func(m deployment.Manifest) bool { return strings.HasSuffix(m.Kind.Kind, "AdmissionPolicy") }) {
 				kind, _, _ := unstructured.NestedString(decode(m), "spec", "paramKind", "kind")
 				kinds.Insert(kind)
 			}
@@ -74,7 +75,7 @@ func (p *pair) changesAny(counts func(kind string) bool, params sets.Set[string]
 		return reflect.DeepEqual(withoutVersionLabels(decode(a)), withoutVersionLabels(decode(b)))
 	}
 	of := func(part *deployment.Part) []deployment.Manifest {
-		return filter(objectsOf(part), func(m deployment.Manifest) bool { return counts(m.Kind.Kind) })
+		return lists.Filter(objectsOf(part), func(m deployment.Manifest) bool { return counts(m.Kind.Kind) })
 	}
 	return slices.ContainsFunc(sets.List(p.changed), func(id string) bool { return !slices.EqualFunc(of(p.old.parts[id]), of(p.current.parts[id]), isEqual) })
 }
@@ -96,7 +97,7 @@ func objectsOf(part *deployment.Part) []deployment.Manifest {
 
 // having returns the IDs of the parts that have a certain object in either version.
 func (p *pair) having(holds func(deployment.Manifest) bool) []string {
-	return filter(p.ids().UnsortedList(), func(id string) bool {
+	return lists.Filter(p.ids().UnsortedList(), func(id string) bool {
 		return slices.ContainsFunc(objectsOf(p.old.parts[id]), holds) || slices.ContainsFunc(objectsOf(p.current.parts[id]), holds)
 	})
 }
@@ -110,11 +111,12 @@ func (c *Comparison) selection(p *pair) sets.Set[string] {
 	for id, part := range p.current.parts {
 		isCheap := len(p.changed) > 0 && len(p.current.parts) <= fewObjects && !part.IsRelease
 		mayHaveNewParams := len(c.pairs[0].changed) > 0 && part.MayHaveParams != nil && part.MayHaveParams()
-		if isCheap || mayHaveNewParams || p.changed.Has(part.RunsWith) {
+		mayFindOthers := len(part.LooksUp) > 0 && p.changesAny(sets.New(part.LooksUp...).Has, nil)
+		if isCheap || mayHaveNewParams || mayFindOthers || p.changed.Has(part.RunsWith) {
 			selected.Insert(id)
 		}
 	}
-	if rivals := p.having(claimsAddress); selected.HasAny(rivals...) {
+	if rivals := p.having(claimsAddress); selected.HasAny(rivals...) || slices.ContainsFunc(selected.UnsortedList(), p.isRelease) {
 		selected.Insert(rivals...)
 	}
 	return selected

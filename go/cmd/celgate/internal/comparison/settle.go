@@ -5,15 +5,13 @@ import (
 	"fmt"
 	"maps"
 	"slices"
-	"strings"
 
 	"k8s.io/apimachinery/pkg/util/sets"
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/cause"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster"
-	"github.com/celgate/celgate/go/cmd/celgate/internal/deployer/gitops"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/helmclient"
-	"github.com/celgate/celgate/go/cmd/celgate/internal/secrets"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/lists"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/settings"
 )
 
@@ -28,14 +26,18 @@ type settlement struct {
 // settle sets the results of a pair, in the order of the parts.
 func (c *Comparison) settle(p *pair) {
 	s := &settlement{c, p, c.ownFailures(p.base, p.fresh)}
-	// A release whose inputs differ only in what no template reads is not upgraded, unless a controller compares these.
+	// A release whose inputs differ only in what no template reads is not upgraded, unless that is a trigger.
 	upgraded := differingParts(p.repeat, p.update).Union(p.differing)
-	upgraded.Insert(gitops.NewTransition(p.old.Deployment, p.current.Deployment).Upgraded()...)
+	for id, part := range p.current.parts {
+		if old := p.old.parts[id]; old != nil && old.Trigger != part.Trigger {
+			upgraded.Insert(id)
+		}
+	}
 	maps.DeleteFunc(p.updated, func(id string, _ sets.Empty) bool {
 		return p.isRelease(id) && !upgraded.Has(id) && !c.upgradesAlways(p) && !c.changesMethod(p)
 	})
 
-	updates := filter(p.update, func(v *cluster.Verdict) bool { return p.updated.Has(v.Part) && !isRemoval(v) })
+	updates := lists.Filter(p.update, func(v *cluster.Verdict) bool { return p.updated.Has(v.Part) && !isRemoval(v) })
 	fresh := counterparts(c, updates, p.fresh, partIdentityOf)
 	repeat := counterparts(c, updates, p.repeat, partIdentityOf)
 	waiting := groupBy(updates, func(v *cluster.Verdict) string { return v.Part })
@@ -48,7 +50,7 @@ func (c *Comparison) settle(p *pair) {
 		}
 		delete(waiting, v.Part)
 	}
-	for _, v := range filter(p.update, func(v *cluster.Verdict) bool { return p.updated.Has(v.Part) && isRemoval(v) }) {
+	for _, v := range lists.Filter(p.update, func(v *cluster.Verdict) bool { return p.updated.Has(v.Part) && isRemoval(v) }) {
 		p.results = append(p.results, s.removal(v))
 	}
 	p.settleMoves()
@@ -132,7 +134,7 @@ func (s *settlement) afterUpdate(o versions) *cluster.Verdict {
 func (s *settlement) precedents(o versions) []*cluster.Verdict {
 	switch v := o.update; {
 	case o.fresh == nil && o.repeat != nil: // its name is random, or has the revision
-		return filter(s.pair.base, func(old *cluster.Verdict) bool {
+		return lists.Filter(s.pair.base, func(old *cluster.Verdict) bool {
 			return old.Part == v.Part && old.Template == v.Template && old.Kind == v.Kind
 		})
 	case o.base != nil && len(o.base.Chain) == 0 && len(v.Chain) > 0 && s.old.Deployment != nil:
@@ -198,39 +200,6 @@ func (s *settlement) creation(v *cluster.Verdict) *cluster.Effect {
 	return &cluster.Effect{Type: cluster.Created, Reason: hookReason(v)}
 }
 
-func (c *Comparison) firstLine(failure *cluster.Verdict) string {
-	line, _, _ := strings.Cut(c.base.Rename(failure.Secrets.Hide(failure.Message)), "\n")
-	return line
-}
-
-// describeFailure lets a failure count if it keeps a change from being checked, and is no mistake of the base.
-func (s *settlement) describeFailure(v *cluster.Verdict) {
-	v.Effect = &cluster.Effect{Type: cluster.NoEffect}
-	switch failure := v.Entry.Failure; {
-	case !s.changed.Has(v.Part):
-	case failure.Needs != "" || failure.IsUnchecked:
-		v.Existing = false
-	case v.Existing && (!s.deployment().IsShared() || s.Comparison.base.Differs(s.locate(v.File))):
-		v.Effect = &cluster.Effect{Type: cluster.UnknownEffect, Reason: "the change is not checked, as the base fails in the same way"}
-	}
-}
-
-// reportUnbuiltBase warns about the failures of the base. One that the user can mend, as by a download, is a finding.
-func (s *settlement) reportUnbuiltBase() {
-	for _, v := range s.failures {
-		if failure := v.Entry.Failure; failure.Cause == cause.NeedsDownload && !failure.IsUnchecked {
-			v = new(*v) // other pairs read the original
-			v.Hint = "This is in the base. Run `celgate pull` with the same --old or --base"
-			v.Effect = &cluster.Effect{Type: cluster.NoEffect}
-			s.rename(v)
-			s.results = append(s.results, v)
-			continue
-		}
-		owner := cmp.Or(unitOf(v), s.Comparison.base.Rename(v.File))
-		s.warnings = append(s.warnings, fmt.Sprintf("objects of %s may be checked as new, and deletions missed, as its base is not fully known: %s", owner, s.firstLine(v)))
-	}
-}
-
 // removal completes the verdict on an object that only the base has.
 func (s *settlement) removal(v *cluster.Verdict) *cluster.Verdict {
 	v.Effect = cmp.Or(v.Effect, &cluster.Effect{Type: cluster.Deleted, Reason: leftRelease})
@@ -251,20 +220,6 @@ func (c *Comparison) rename(v *cluster.Verdict) {
 	}
 	for _, text := range texts {
 		*text = c.base.Rename(*text)
-	}
-}
-
-// addOldSecrets keeps a verdict from quoting the secret values of the old object.
-func (c *Comparison) addOldSecrets(p *pair, v *cluster.Verdict) {
-	for _, old := range slices.Concat(p.oldByIdentity[identityOf(v)], c.orphans[identityOf(v)]) {
-		v.Secrets.AddAll(old.Secrets)
-		if strings.Contains(old.Object(), secrets.Hidden) {
-			v.Namespace = old.Namespace
-			v.Name = old.Name
-		}
-		if v.Evaluated.Inherited != nil {
-			v.Evaluated.Inherited.AddAll(old.Evaluated.Inherited)
-		}
 	}
 }
 

@@ -20,6 +20,10 @@ type Part struct {
 	// Objects may be incomplete for a release.
 	Objects   []Manifest
 	IsRelease bool
+	// Trigger differs if a release is upgraded even though its manifests stay the same.
+	Trigger string
+	// LooksUp has the kinds that the chart of a release may look up among the other parts.
+	LooksUp []string
 	// RunsWith is for a hook. It is the ID of the part whose change makes it run.
 	RunsWith string
 	// MayHaveParams, which may be nil, reports whether Objects may lack a policy with params.

@@ -16,20 +16,35 @@ var (
 	// sharedKind matches the kinds that a published chart makes for the whole cluster, and those of units and their sources.
 	sharedKind = regexp.MustCompile(`kind["']?:\s*["']?(CustomResourceDefinition|Namespace|LimitRange|ServiceCIDR|\w+Class|(Validating|Mutating)\w+|` +
 		`Kustomization|Helm\w+|\w+Repository|Bucket|ArtifactGenerator|FluxInstance|ResourceSet|Application\w*|AppProject)\b`)
-	// manifestInValues matches the values of charts that print whole objects.
-	manifestInValues = regexp.MustCompile(`apiVersion"?:`)
+	// sharedValue matches the values for whole objects, and for node ports.
+	sharedValue = regexp.MustCompile(`apiVersion"?:|odePorts?":`)
 )
 
 // needsTemplates reports whether the templates are worth rendering before the install. The other objects of a published chart,
 // such as its ConfigMaps, are visible only to the units that depend on its release.
 func (r *releaseRendering) needsTemplates(built *builtChart, v *releaseValues) bool {
-	return r.WantsAll || r.IsComplete || len(v.Secrets) > 0 || built.dir != "" || v.describeUnknown() != "" || manifestInValues.MatchString(asJSON(v.Tree)) ||
+	return r.WantsAll || r.IsComplete || len(v.Secrets) > 0 || built.dir != "" || v.describeUnknown() != "" || sharedValue.MatchString(asJSON(v.Tree)) ||
 		anyFile(built.Chart, func(text []byte) bool { return sharedKind.Match(text) || bytes.Contains(text, []byte(`"crds/`)) })
 }
 
 // guardsDefinition reports whether a template may have a CRD only if the cluster lacks its kind.
 func guardsDefinition(text []byte) bool {
 	return bytes.Contains(text, []byte(deployment.DefinitionKind)) && bytes.Contains(text, []byte(".APIVersions"))
+}
+
+var literalLookup = regexp.MustCompile(`lookup\s+(?:\([^)]*\)|\S+)\s+"(\w+)"`)
+
+// lookedUpKinds returns the kinds that the calls of lookup name. It misses those that a template computes.
+func lookedUpKinds(c *chart.Chart) (kinds []string) {
+	for _, file := range c.Templates {
+		for _, call := range literalLookup.FindAllSubmatch(file.Data, -1) {
+			kinds = append(kinds, string(call[1]))
+		}
+	}
+	for _, subchart := range c.Dependencies() {
+		kinds = append(kinds, lookedUpKinds(subchart)...)
+	}
+	return kinds
 }
 
 // anyFile reports whether a condition holds for a template, or for a file that one may include.

@@ -84,6 +84,7 @@ func (h *helmRelease) build(ctx context.Context) *gitops.Result {
 	h.result.Remover = h
 	h.result.Chart = rendered.ChartName
 	h.result.Trigger = rendered.Trigger
+	h.result.LooksUp = rendered.LooksUp
 	h.result.ReinstallsOtherChart = h.GetUpgrade().GetChartNameChangeStrategy() == helmv2.ChartNameChangeStrategyReinstall
 	if rendered.HasRemoteSchema {
 		h.assume("the values of these HelmReleases match their schemas, which refer to URLs", h.Namespace+"/"+h.Name,

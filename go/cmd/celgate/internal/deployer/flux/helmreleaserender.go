@@ -45,8 +45,9 @@ type renderedRelease struct {
 	Used      []string
 	Downloads []remote.Request
 	Values    *releaseValues
-	// ChartName and Trigger are for the gitops.Result.
+	// ChartName, Trigger and LooksUp are for the gitops.Result.
 	ChartName, Trigger string
+	LooksUp            []string
 
 	// Fatal is an error that no cluster changes. Error is one that the cluster's objects and APIs may avoid.
 	Fatal, Error string
@@ -85,6 +86,7 @@ func renderRelease(ctx context.Context, r *releaseRendering) (*renderedRelease, 
 	reply.ChartName = built.Chart.Name()
 	// These are what helm-controller's DetermineReleaseState compares.
 	reply.Trigger = deployment.Digest(reply.ChartName, built.Chart.Metadata.Version, reply.Values.Tree, r.Flux.Spec.PostRenderers, r.Flux.Spec.CommonMetadata)
+	reply.LooksUp = lookedUpKinds(built.Chart)
 	built.Values = runtime.DeepCopyJSON(reply.Values.Tree)
 	r.IsValidated = true
 	r.SkipTemplates = !r.needsTemplates(built, reply.Values)

@@ -9,6 +9,7 @@ import (
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/deployment"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/files"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/lists"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/manifests"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/settings"
 )
@@ -34,7 +35,7 @@ func (f *finder) readSuccessor() {
 	}
 	for key, builds := range current.builds {
 		key.Place = manifests.Place{File: files.Canonical(key.File)}
-		f.next.builds[key] = append(f.next.builds[key], filter(builds, f.isUnaffected)...)
+		f.next.builds[key] = append(f.next.builds[key], lists.Filter(builds, f.isUnaffected)...)
 	}
 }
 
@@ -129,7 +130,22 @@ func (f *finder) withPredecessors(o *order, selected []*unit) []*unit {
 			}
 		}
 	}
-	return filter(o.sorted, func(u *unit) bool {
+	return lists.Filter(o.sorted, func(u *unit) bool {
 		return slices.Contains(selected, u) || units.Has(u.Key) || slices.ContainsFunc(u.Objects, func(o Object) bool { return objects.Has(o.Key) })
 	})
+}
+
+// relateTo sets hasOldChart and the prefixes for the units of a rollout of the base.
+func (r *rollout) relateTo(current *deployment.Deployment) {
+	t := &Transition{old: r, current: rolloutOf(current)}
+	r.prefixes = map[*unit]string{}
+	for _, u := range r.selected {
+		next := t.successor(u)
+		u.hasOldChart = next != nil && next.ReinstallsOtherChart && u.Chart != "" && u.Chart != next.Chart
+		if next != nil {
+			r.prefixes[u] = t.current.prefixOf(next)
+		} else if own := r.prefixOf(u); own != "" && t.current != nil {
+			r.prefixes[u] = "former " + own
+		}
+	}
 }

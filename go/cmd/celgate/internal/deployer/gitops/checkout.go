@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/display"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/lists"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/repository"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/settings"
 )
@@ -78,7 +79,7 @@ func (s *state) resembles(id string) bool {
 // warnAboutForks names the guesses that contradict git. Unrelated repositories may have equal paths.
 func (f *finder) warnAboutForks(entries []*entry) {
 	guessed := map[string]bool{}
-	for _, e := range filter(entries, func(e *entry) bool { return len(e.ids) > 0 && !e.isListed }) {
+	for _, e := range lists.Filter(entries, func(e *entry) bool { return len(e.ids) > 0 && !e.isListed }) {
 		for found := range e.states.found {
 			if !slices.Contains(e.ids, found.repository) && e.states.byDestination[""].resembles(found.repository) {
 				guessed[found.repository] = true

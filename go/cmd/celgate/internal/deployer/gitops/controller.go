@@ -67,6 +67,8 @@ type Result struct {
 	ReinstallsOtherChart bool
 	// Trigger is a digest of all that makes the controller upgrade the release, even if no template reads it.
 	Trigger string
+	// LooksUp is as in deployment.Part.
+	LooksUp []string
 }
 
 // Failed returns the result of a unit that its tool refuses.

@@ -16,6 +16,7 @@ import (
 	"github.com/celgate/celgate/go/cmd/celgate/internal/display"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/files"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/kustomize"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/lists"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/manifests"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/settings"
 )
@@ -98,7 +99,7 @@ func (f *finder) findEntries(ctx context.Context, whole *deployer.Workspace, can
 // warnAboutUnlisted is for the settings of a protected checkout, in which an entry point may have another path.
 func (s *search) warnAboutUnlisted() {
 	var unlisted []string
-	for _, e := range filter(s.entries, func(e *entry) bool { return !e.isConfigured }) {
+	for _, e := range lists.Filter(s.entries, func(e *entry) bool { return !e.isConfigured }) {
 		unlisted = append(unlisted, e.name)
 	}
 	hasInputs := func(c settings.ManagedCluster) bool { return len(c.Variables)+len(c.Values) > 0 }
@@ -114,7 +115,7 @@ func (s *search) entryAt(p point) *entry {
 	case p.isUnlisted:
 		e.name = s.Settings.NameOf(p.path)
 	case p.isFile():
-		e.points = filter(filesIn(s.whole, p.dir()), func(other point) bool { return !s.isTaken(other, nil) && !s.isEntryPoint(other) })
+		e.points = lists.Filter(filesIn(s.whole, p.dir()), func(other point) bool { return !s.isTaken(other, nil) && !s.isEntryPoint(other) })
 	case p.release != nil && len(p.release.Values) > 0:
 		e.name += " with " + filepath.Base(p.release.Values[len(p.release.Values)-1])
 	case filepath.Base(e.name) == "flux-system" && filepath.Dir(e.name) != ".":
@@ -144,7 +145,7 @@ func (s *search) add(ctx context.Context, e *entry) bool {
 	for path := range e.taken() {
 		s.takers[path] = append(s.takers[path], e)
 	}
-	for _, u := range filter(e.units, func(u *unit) bool { return u.parent != nil && isOfFlux(u.parent.Key.GroupKind) }) {
+	for _, u := range lists.Filter(e.units, func(u *unit) bool { return u.parent != nil && isOfFlux(u.parent.Key.GroupKind) }) {
 		for dir := range files.Ancestors(files.Canonical(u.Origin.File)) {
 			s.inner[dir] = true
 		}
@@ -215,7 +216,7 @@ func (s *search) unreached() []point {
 	for _, file := range s.Repository.Unclaimed() {
 		all = append(all, point{path: file.Path, file: file.Path})
 	}
-	return filter(all, func(p point) bool {
+	return lists.Filter(all, func(p point) bool {
 		return !s.isTaken(p, nil) && !slices.Contains(s.checked, p.path) && s.isFragment(p)
 	})
 }
@@ -223,14 +224,14 @@ func (s *search) unreached() []point {
 // dropTaken removes the points that later entries have turned out to deploy.
 func (s *search) dropTaken(ctx context.Context) {
 	for _, e := range slices.Clone(s.entries) {
-		rest := filter(e.points, func(p point) bool { return !s.isTaken(p, e) })
+		rest := lists.Filter(e.points, func(p point) bool { return !s.isTaken(p, e) })
 		if e.isConfigured || len(rest) == len(e.points) {
 			continue
 		}
 		e.points = rest
 		s.readPoints(ctx, e)
 		s.follow(ctx, e)
-		s.entries = filter(s.entries, func(other *entry) bool { return len(other.units) > 0 })
+		s.entries = lists.Filter(s.entries, func(other *entry) bool { return len(other.units) > 0 })
 	}
 }
 
@@ -250,7 +251,7 @@ func (s *search) addNearby(ctx context.Context) {
 		for i := range plain {
 			objects = append(objects, &plain[i])
 		}
-		for _, other := range filter(s.entries, e.mayShareCluster) {
+		for _, other := range lists.Filter(s.entries, e.mayShareCluster) {
 			objects = slices.AppendSeq(objects, maps.Values(other.states.byDestination[""].objects))
 		}
 		nearby[e] = agreed(objects)

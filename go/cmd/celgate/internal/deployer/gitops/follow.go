@@ -8,6 +8,7 @@ import (
 	"slices"
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/deployment"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/lists"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/manifests"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/parallel"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/secrets"
@@ -119,7 +120,7 @@ func (f *finder) follow(ctx context.Context, e *entry) {
 		if w.updateManaged() {
 			continue
 		}
-		outdated := filter(e.units, func(u *unit) bool { return !u.holdsIn(e.states.byDestination[u.home]) })
+		outdated := lists.Filter(e.units, func(u *unit) bool { return !u.holdsIn(e.states.byDestination[u.home]) })
 		if len(outdated) == 0 {
 			return
 		}
@@ -159,7 +160,7 @@ func (w *follower) walk() (size int) {
 		next.add(w.entry, u.destination(), u.Objects)
 		addUnits(u, u.destination(), u.Objects)
 	}
-	for _, u := range filter(w.units, func(u *unit) bool { return u.build != nil }) {
+	for _, u := range lists.Filter(w.units, func(u *unit) bool { return u.build != nil }) {
 		w.replaced[homeKey{u.home, u.Key}] = u.outdated()
 	}
 	w.keepSettings(next)
@@ -238,7 +239,7 @@ func (u *unit) rank() (rank int) {
 // buildNext builds the units with the lowest rank.
 func (w *follower) buildNext(ctx context.Context, outdated []*unit) {
 	first := slices.MinFunc(outdated, func(a, b *unit) int { return a.rank() - b.rank() }).rank()
-	due := filter(outdated, func(u *unit) bool { return u.rank() == first && w.cached(u) == nil })
+	due := lists.Filter(outdated, func(u *unit) bool { return u.rank() == first && w.cached(u) == nil })
 	run := func(ctx context.Context, u *unit) *unit {
 		s := w.states.byDestination[u.home]
 		u.build = w.reuse(u, s)
@@ -257,8 +258,4 @@ func (w *follower) buildNext(ctx context.Context, outdated []*unit) {
 			w.Repository.Warn("not all that Flux or Argo CD read is known: " + u.parent.secrets().Hide(refusal))
 		}
 	}
-}
-
-func filter[T any](all []T, keep func(T) bool) []T {
-	return slices.DeleteFunc(slices.Clone(all), func(element T) bool { return !keep(element) })
 }

@@ -14,6 +14,7 @@ import (
 	"github.com/celgate/celgate/go/cmd/celgate/internal/deployer/helm"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/deployment"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/files"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/lists"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/remote"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/repository"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/settings"
@@ -71,7 +72,7 @@ func (m *memo) forgetDownloaded(store remote.Store) {
 		return slices.ContainsFunc(failure.Downloads, func(r remote.Request) bool { return has(r.Reference) || has(r.Fallback) })
 	}
 	for key, builds := range m.builds {
-		m.builds[key] = filter(builds, func(b *build) bool { return !slices.ContainsFunc(slices.Concat(b.Failures, b.Unchecked), isMended) })
+		m.builds[key] = lists.Filter(builds, func(b *build) bool { return !slices.ContainsFunc(slices.Concat(b.Failures, b.Unchecked), isMended) })
 	}
 }
 

@@ -8,6 +8,7 @@ import (
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/cause"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/deployment"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/lists"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/manifests"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/remote"
 )
@@ -69,7 +70,7 @@ func (o *order) visit(u *unit) {
 	}
 	for _, dependency := range o.dependencies(u) {
 		// To depend on a Kustomization usually means to wait for its releases.
-		for _, earlier := range append([]*unit{dependency}, filter(o.children[dependency], func(c *unit) bool { return c.controller.IsLate })...) {
+		for _, earlier := range append([]*unit{dependency}, lists.Filter(o.children[dependency], func(c *unit) bool { return c.controller.IsLate })...) {
 			o.visitBefore(earlier, u)
 		}
 	}
@@ -112,7 +113,7 @@ func (o *order) checkReferences(u *unit, doubt string) {
 	s := o.states.byDestination[u.home]
 	isReported := doubt != "" && slices.ContainsFunc(u.Unchecked, func(f *deployment.Failure) bool { return f.Cause == cause.UnknownObject })
 	// A repository without any object of a kind leaves those to something else, such as Terraform.
-	needs := filter(u.Needs, func(key Key) bool { return !isReported && len(s.list(key.GroupKind, nil)) > 0 })
+	needs := lists.Filter(u.Needs, func(key Key) bool { return !isReported && len(s.list(key.GroupKind, nil)) > 0 })
 	for _, key := range slices.Concat(u.DependsOn, needs) {
 		switch {
 		case s.get(key) != nil || len(manifests.VariablesIn(key.String())) > 0:
@@ -134,7 +135,7 @@ func (e *entry) unknownDeployer() string {
 		if !u.controller.IsLate && (len(u.Failures) > 0 || slices.ContainsFunc(u.Unchecked, mayHideUnits) && !slices.ContainsFunc(u.Objects, isWritten)) {
 			return u.Key.String()
 		}
-		objects = append(objects, filter(u.Objects, func(o Object) bool { return deployment.IsUnit(o.Key.GroupKind) })...)
+		objects = append(objects, lists.Filter(u.Objects, func(o Object) bool { return deployment.IsUnit(o.Key.GroupKind) })...)
 	}
 	for _, o := range objects {
 		isFollowed := func(u *unit) bool { return u.Key == o.Key }

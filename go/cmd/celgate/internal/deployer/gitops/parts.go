@@ -11,6 +11,7 @@ import (
 	"github.com/celgate/celgate/go/cmd/celgate/internal/deployer"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/deployment"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/files"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/lists"
 )
 
 // Parts implements deployer.Deployer. Each unit is a part, which has its failures. So is each object that a unit applies.
@@ -36,6 +37,8 @@ func (r *rollout) partsOf(w *deployer.Workspace, u *unit, target deployer.Target
 		own.Inputs += w.Neutral(entry.Failure.Text) + w.VersionOf(u.Claimed...)
 	}
 	if own.IsRelease {
+		own.Trigger = u.Trigger
+		own.LooksUp = u.LooksUp
 		own.Inputs += w.VersionOf(u.Claimed...)
 		for _, o := range u.Objects {
 			own.Objects = append(own.Objects, o.manifest())
@@ -78,7 +81,7 @@ func (r *rollout) prefixOf(u *unit) string {
 	if len(namesakes) == 1 {
 		return ""
 	}
-	inFile := filter(namesakes, func(other *unit) bool { return other.Origin.File == u.Origin.File })
+	inFile := lists.Filter(namesakes, func(other *unit) bool { return other.Origin.File == u.Origin.File })
 	return fmt.Sprintf("%s#%d: ", r.fileOf(u), slices.Index(inFile, u))
 }
 
@@ -103,7 +106,7 @@ func (r *rollout) inherit(target *deployer.Target) error {
 		return nil
 	}
 	var ids []string
-	for _, u := range filter(r.selected, func(u *unit) bool { return !u.controller.IsLate && r.stays(u) }) {
+	for _, u := range lists.Filter(r.selected, func(u *unit) bool { return !u.controller.IsLate && r.stays(u) }) {
 		own := r.partIDs(u, *target)
 		ids = append(ids, own...)
 		for _, old := range target.Pass.Gone {

@@ -8,6 +8,7 @@ import (
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/deployer"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/deployment"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/lists"
 )
 
 // rollout is what an entry deploys to one cluster.
@@ -41,11 +42,11 @@ func (f *finder) plans(entries []*entry) (plans []deployment.Plan) {
 				f.Followed.Add(e.name, first.link())
 			}
 		}
-		for _, u := range filter(selected, func(u *unit) bool { return len(u.Objects) > 0 || len(u.Failures)+len(u.Unchecked) == 0 }) {
+		for _, u := range lists.Filter(selected, func(u *unit) bool { return len(u.Objects) > 0 || len(u.Failures)+len(u.Unchecked) == 0 }) {
 			f.Repository.MarkUsed(u.Used...)
 		}
 		for _, destination := range slices.Sorted(maps.Keys(e.states.byDestination)) {
-			if units := filter(selected, func(u *unit) bool { return u.destination() == destination }); len(units) > 0 {
+			if units := lists.Filter(selected, func(u *unit) bool { return u.destination() == destination }); len(units) > 0 {
 				rollouts = append(rollouts, &rollout{order: o, destination: destination, selected: units})
 			}
 		}

@@ -16,6 +16,7 @@ import (
 	"github.com/celgate/celgate/go/cmd/celgate/internal/deployment"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/files"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/kubeversion"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/lists"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/manifests"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/settings"
 )
@@ -122,7 +123,7 @@ func configuredPoints(w *deployer.Workspace, c settings.ManagedCluster) (points 
 			points = append(points, point{path: path, file: k.File.Path})
 		case files.Exists(filepath.Join(path, helm.ChartFile)):
 			release := settings.Chart{Path: w.Settings.NameOf(path), Values: c.Values}
-			listed := filter(helm.Releases(w), func(other settings.Chart) bool {
+			listed := lists.Filter(helm.Releases(w), func(other settings.Chart) bool {
 				return files.Same(other.Path, path) && slices.EqualFunc(other.Values, c.Values, files.Same)
 			})
 			points = append(points, chartPoint(append(listed, release)[0]))

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/files"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/lists"
 )
 
 // selectUnits returns the units that the checked paths may affect, in order.
@@ -18,7 +19,7 @@ func (f *finder) selectUnits(o *order) []*unit {
 		withChildren[u] = withChildren[u.parent] || f.isChecked(u.path()) || f.isChecked(first.path()) ||
 			slices.ContainsFunc(f.checked, func(path string) bool { return f.mayChangeChildren(u, o.children[u], path) })
 	}
-	return filter(o.sorted, func(u *unit) bool { return withChildren[u] || slices.ContainsFunc(u.inputs(), f.isChecked) })
+	return lists.Filter(o.sorted, func(u *unit) bool { return withChildren[u] || slices.ContainsFunc(u.inputs(), f.isChecked) })
 }
 
 func (o *Object) path() string { return files.Canonical(o.Origin.File) }

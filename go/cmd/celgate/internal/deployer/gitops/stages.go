@@ -7,6 +7,7 @@ import (
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/deployer"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/lists"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/parallel"
 )
 
@@ -29,7 +30,7 @@ func (r *rollout) stages(target deployer.Target) (stages []stage) {
 		}
 	}
 	var last stage
-	for _, u := range filter(r.selected, func(u *unit) bool {
+	for _, u := range lists.Filter(r.selected, func(u *unit) bool {
 		return u.Deploy != nil && slices.ContainsFunc(r.partIDs(u, target), target.Pass.Needs)
 	}) {
 		for len(stages) <= number[u] {

@@ -86,8 +86,8 @@ func ownerOf(path string, byDir map[string]*repository.File) (owner *repository.
 const maxParsed = 256 << 10
 
 type chartMetadata struct {
-	Name, Type   string
-	Dependencies []struct{ Name string }
+	Name, Type, Version string
+	Dependencies        []struct{ Name string }
 }
 
 // readMetadata reads a ChartFile. It fails only for the syntax: helm reports other mistakes.

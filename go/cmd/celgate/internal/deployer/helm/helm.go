@@ -11,6 +11,7 @@ import (
 	"github.com/celgate/celgate/go/cmd/celgate/internal/deployment"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/display"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/files"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/lists"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/settings"
 )
 
@@ -51,7 +52,7 @@ func Releases(w *deployer.Workspace) []settings.Chart {
 // warnAboutUnlisted is for the settings of a protected checkout, in which a chart may have another path.
 func warnAboutUnlisted(w *deployer.Workspace) {
 	var unlisted []string
-	for _, release := range filter(w.Releases, settings.Chart.IsDefault) {
+	for _, release := range lists.Filter(w.Releases, settings.Chart.IsDefault) {
 		unlisted = append(unlisted, release.Path)
 	}
 	if len(unlisted) > 0 && len(w.Settings.Charts) > 0 && w.Settings.HasNamedConfig() && !w.Existing {
@@ -94,7 +95,7 @@ func releasesOf(dir string, configured []settings.Chart) (releases []settings.Ch
 func releasesOfOtherCharts(w *deployer.Workspace) []settings.Chart {
 	isChecked := func(dir string) bool { return w.Repository.DirName(files.Canonical(dir)) != "" }
 	isWhole := isChecked(w.Settings.Scope)
-	return filter(w.Settings.Charts, func(release settings.Chart) bool {
+	return lists.Filter(w.Settings.Charts, func(release settings.Chart) bool {
 		hasValues := slices.ContainsFunc(release.Values, func(values string) bool { return isChecked(filepath.Dir(values)) })
 		if release.Path == "" {
 			return hasValues || isWhole
@@ -113,8 +114,4 @@ func (Deployer) Deploy(ctx context.Context, d *deployment.Deployment, target *de
 		return err
 	}
 	return target.DeployPart(wholeRelease, func(target *deployer.Target) error { return newInstallation(ctx, r, target).run() })
-}
-
-func filter[T any](all []T, keep func(T) bool) []T {
-	return slices.DeleteFunc(slices.Clone(all), func(element T) bool { return !keep(element) })
 }

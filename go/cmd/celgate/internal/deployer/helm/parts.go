@@ -66,7 +66,11 @@ func (Deployer) Parts(ctx context.Context, w *deployer.Workspace, d *deployment.
 	options := r.Chart
 	options.Path = ""
 	options.Values = nil
-	part := deployment.Part{ID: wholeRelease, IsRelease: true, MayHaveParams: r.mayHaveParams}
+	part := deployment.Part{ID: wholeRelease, IsRelease: true, MayHaveParams: r.mayHaveParams, Trigger: r.Version}
+	if r.Path != "" {
+		metadata, _ := readMetadata(w.Settings.Files, filepath.Join(r.Path, ChartFile)) // Helm reports the error
+		part.Trigger = metadata.Version
+	}
 	part.Inputs = deployment.Digest(d.Keys, options) + w.VersionOf(append(r.localPaths(ctx), r.Values...)...)
 	return []deployment.Part{part}
 }

@@ -1,0 +1,9 @@
+// Package lists has what package slices lacks.
+package lists
+
+import "slices"
+
+// Filter returns a new slice with the elements to keep.
+func Filter[T any](all []T, keep func(T) bool) []T {
+	return slices.DeleteFunc(slices.Clone(all), func(element T) bool { return !keep(element) })
+}
