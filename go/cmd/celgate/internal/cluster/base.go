@@ -151,3 +151,10 @@ func (a *attempt) unvalidated(mapping *meta.RESTMapping) *oldVersion {
 	}
 	return &oldVersion{object: object}
 }
+
+// MarkAbsent keeps the cluster from assuming that the object of a verdict exists.
+func (c *Cluster) MarkAbsent(v *Verdict) {
+	if key, ok := c.keyOfVerdict(v); ok {
+		c.expected[key.String()] = true
+	}
+}

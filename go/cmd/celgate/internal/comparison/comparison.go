@@ -107,6 +107,13 @@ func (c *Comparison) compare(ctx context.Context, p *pair) error {
 	if err := c.update(ctx, p); err != nil || c.NeedsServer {
 		return err
 	}
+	if p.absent == nil {
+		p.absent = p.deletedPrerequisites()
+		if len(p.absent) > 0 {
+			p.selected = nil
+			return c.compare(ctx, p)
+		}
+	}
 	c.settle(p)
 	return nil
 }

@@ -30,6 +30,8 @@ type pair struct {
 	changed, selected sets.Set[string]
 	// hasNewContext is true if the cluster may treat its unchanged parts differently.
 	hasNewContext bool
+	// absent are the deleted objects that the passes must not assume to exist.
+	absent []*cluster.Verdict
 	verdicts
 
 	policies *policyset.Set
@@ -71,7 +73,7 @@ func (c *Comparison) findPairs(ctx context.Context) error {
 		old = c.pairByKey(old, level)
 	}
 	for _, v := range c.pairByContent(old) {
-		c.pairs = append(c.pairs, &pair{old: v, current: version{Deployment: v.Emptied}})
+		c.pairs = append(c.pairs, &pair{old: v, current: c.remainder(ctx, v)})
 	}
 	for _, p := range c.pairs {
 		p.changed = sets.New(lists.Filter(sets.List(p.ids()), func(id string) bool { return !c.areEqual(p.old.parts[id], p.current.parts[id]) })...)
@@ -82,18 +84,31 @@ func (c *Comparison) findPairs(ctx context.Context) error {
 func (c *Comparison) build(ctx context.Context, side *Side) ([]version, error) {
 	target := side.Target
 	target.Pass = &deployer.Pass{}
-	describe := func(d *deployment.Deployment) version {
-		return version{d, merge(c.DeployerOf(d).Parts(ctx, side.Workspace, d, &target))}
-	}
-	all := []version{describe(side.Plain)}
+	all := []version{c.describe(ctx, side, side.Plain)}
 	// Without a selection, this only shows the namespaces, CRDs and policies of the plain files to all deployments.
 	if err := c.DeployerOf(side.Plain).Deploy(ctx, side.Plain, &target); err != nil {
 		return nil, err
 	}
 	for d := range side.Build() {
-		all = append(all, describe(d))
+		all = append(all, c.describe(ctx, side, d))
 	}
 	return all, nil
+}
+
+// remainder returns what stands for an old deployment that has no pair.
+func (c *Comparison) remainder(ctx context.Context, old version) version {
+	d := old.Remainder
+	if d == nil || len(d.Entries) == 0 {
+		return version{Deployment: d}
+	}
+	c.New.Workspace.Repository.Warn(d.Name + " becomes the base of another kustomization. After this change, it is checked by itself only if you name it")
+	return c.describe(ctx, c.New, d)
+}
+
+func (c *Comparison) describe(ctx context.Context, side *Side, d *deployment.Deployment) version {
+	target := side.Target
+	target.Pass = &deployer.Pass{}
+	return version{d, merge(c.DeployerOf(d).Parts(ctx, side.Workspace, d, &target))}
 }
 
 func merge(parts []deployment.Part) map[string]*deployment.Part {

@@ -16,6 +16,7 @@ import (
 	"github.com/celgate/celgate/go/cmd/celgate/internal/deployment"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/helmclient"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/lists"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/settings"
 )
 
 // verdicts has the results of the passes over a pair.
@@ -49,7 +50,7 @@ func (c *Comparison) try(ctx context.Context, p *pair) error {
 		if c.isSequential() {
 			running.Wait()
 		}
-		current := c.run(ctx, c.New, fresh, func(t *deployer.Target) error { return c.deploy(ctx, p.current, t) })
+		current := c.run(ctx, c.New, fresh, func(t *deployer.Target) error { return c.deployCurrent(ctx, p, t) })
 		running.Wait()
 		if old.Err != nil && current.Err == nil {
 			return fmt.Errorf("deploying %s: %w", c.base.Name, old.Err)
@@ -87,6 +88,30 @@ func (c *Comparison) deploy(ctx context.Context, v version, target *deployer.Tar
 		return nil
 	}
 	return c.DeployerOf(v.Deployment).Deploy(ctx, v.Deployment, target)
+}
+
+func (c *Comparison) deployCurrent(ctx context.Context, p *pair, target *deployer.Target) error {
+	for _, v := range p.absent {
+		target.Cluster.MarkAbsent(v)
+	}
+	return c.deploy(ctx, p.current, target)
+}
+
+// deletedPrerequisites returns the objects that the pass update deletes, although the pass fresh has assumed that they exist.
+func (p *pair) deletedPrerequisites() []*cluster.Verdict {
+	assumed := sets.New[string]()
+	for _, v := range p.fresh {
+		for ; v != nil; v = v.Pod {
+			assumed.Insert("Namespace " + v.Namespace)
+			for _, a := range v.Assumptions {
+				assumed.Insert(a.Subject)
+			}
+		}
+	}
+	present := groupBy(p.fresh, identityOf)
+	return lists.Filter(p.update, func(v *cluster.Verdict) bool {
+		return isRemoval(v) && v.Operation == settings.Delete && v.Decision == cluster.Admitted && assumed.Has(v.Object()) && present[identityOf(v)] == nil
+	})
 }
 
 // update runs the passes update and repeat.
@@ -187,7 +212,7 @@ func (c *Comparison) deployAndRemove(ctx context.Context, p *pair, target *deplo
 	for _, old := range p.moved {
 		target.Cluster.InheritObject(old)
 	}
-	if err := c.deploy(ctx, p.current, target); err != nil {
+	if err := c.deployCurrent(ctx, p, target); err != nil {
 		return err
 	}
 	var gone []*cluster.Verdict

@@ -24,8 +24,8 @@ type Deployment struct {
 	FoundAt string
 	// Keys identify it in each version of the repository, the most specific first.
 	Keys []string
-	// Emptied, which may be nil, stands for the checked version of a deployment of the base if that version has nothing in it.
-	Emptied *Deployment `json:"-"`
+	// Remainder, which may be nil, stands for the checked version of a deployment of the base if that has no pair.
+	Remainder *Deployment `json:"-"`
 	// Deployer is the name of the deployer that sends it.
 	Deployer string
 	// Files are read each time that they are needed, as they may not fit in memory.

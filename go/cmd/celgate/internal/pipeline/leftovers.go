@@ -28,16 +28,24 @@ func withoutLeftovers(side *comparison.Side, old *deployer.Workspace) {
 		names = append(names, w.Settings.NameOf(path))
 		return true
 	}
-	side.Plain.Files = slices.DeleteFunc(side.Plain.Files, func(file manifests.Source) bool { return !file.Named && isLeftover(file.Name) })
+	side.Plain.Files = slices.DeleteFunc(side.Plain.Files, func(file manifests.Source) bool {
+		return !file.Named && old.Managed[files.Canonical(file.Name)] && isReadable(file) && isLeftover(file.Name)
+	})
 	build := side.Build
 	side.Build = func() iter.Seq[*deployment.Deployment] {
 		rest := slices.DeleteFunc(slices.Collect(build()), func(d *deployment.Deployment) bool { return isLeftover(d.FoundAt) })
 		if len(names) > 0 {
 			slices.Sort(names)
-			w.Repository.Warn("these are not checked, as Flux or Argo CD no longer deploy them: " + display.Names(slices.Compact(names)))
+			w.Repository.Warn("these are not checked, as no build of Flux or Argo CD reaches them any more: " + display.Names(slices.Compact(names)))
 		}
 		return slices.Values(rest)
 	}
+}
+
+// isReadable is false for a file with a mistake, for which Argo CD may have skipped it.
+func isReadable(file manifests.Source) bool {
+	_, err := manifests.Collect([]manifests.Source{file})
+	return err == nil
 }
 
 // wasNeverDeployed reports whether an orphan is from files that only the controllers of the checked version deploy.

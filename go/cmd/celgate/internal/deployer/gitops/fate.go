@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"slices"
 
+	"helm.sh/helm/v4/pkg/kube"
+
 	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/deployment"
 )
@@ -132,12 +134,23 @@ func (t *Transition) fateOfUnit(u *unit) Fate {
 		fate = Fate{}
 	} else if owner := t.ownerOf(u); owner != nil {
 		fate, _ = t.fateOf(Leftover{Unstructured: u.Document().Object}, owner)
+	} else if t.leavesEntryChart(u) {
+		fate = Deleted("the chart no longer has it")
 	}
 	if t.outcome != nil && u.home == t.old.destination {
 		fate = t.outcome(u.Key, fate)
 	}
 	t.fates[u] = fate
 	return fate
+}
+
+// leavesEntryChart reports whether Helm deletes a unit when it upgrades the chart that is the entry point.
+func (t *Transition) leavesEntryChart(u *unit) bool {
+	if t.current == nil || !slices.ContainsFunc(t.current.points, func(p point) bool { return p.release != nil }) {
+		return false
+	}
+	annotations := u.Document().Object.GetAnnotations()
+	return u.Origin.Rendered && annotations["meta.helm.sh/release-name"] != "" && annotations[kube.ResourcePolicyAnno] != kube.KeepPolicy
 }
 
 // isUnfollowed reports whether the new version has the object of a unit without a successor, as when its file is excluded.

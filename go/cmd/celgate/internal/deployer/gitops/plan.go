@@ -87,8 +87,8 @@ func (f *finder) deploymentOf(r *rollout) *deployment.Deployment {
 	case deployer.Deploying:
 		d.Spec = r
 		d.Keys = f.keys(r.entry, r.destination)
-		d.Emptied = f.emptied(r)
-		r.relateTo(d.Emptied)
+		d.Remainder = f.emptied(r)
+		r.relateTo(d.Remainder)
 		for _, u := range r.selected {
 			d.Entries = append(d.Entries, r.failuresOf(u)...)
 		}

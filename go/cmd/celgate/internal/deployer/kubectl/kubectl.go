@@ -34,6 +34,7 @@ func (Deployer) Find(ctx context.Context, w *deployer.Workspace) (plans []deploy
 			entries := build(ctx).entries
 			return []*deployment.Deployment{{
 				Name: filepath.Dir(overlay.File.Name), FoundAt: overlay.Path, Keys: []string{w.Locate(overlay.Path)}, Deployer: Name, Entries: entries,
+				Remainder: asBase(ctx, w, overlay.Path),
 			}}
 		})
 	}

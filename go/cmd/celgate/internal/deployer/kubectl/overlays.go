@@ -2,6 +2,7 @@ package kubectl
 
 import (
 	"context"
+	"path/filepath"
 	"slices"
 	"sync"
 
@@ -53,4 +54,18 @@ func unaffected(w *deployer.Workspace, dir string) (current overlay, ok bool) {
 	current = once.(func() overlay)()
 	read, isComplete := current.output.Read()
 	return current, isComplete && !slices.ContainsFunc(read, w.Base.Differs)
+}
+
+// asBase returns the checked version of an overlay of the base if another kustomization now lists it, and otherwise nil.
+func asBase(ctx context.Context, w *deployer.Workspace, dir string) *deployment.Deployment {
+	if !w.IsBase() || w.Goal != deployer.Deploying {
+		return nil
+	}
+	current := w.Successor
+	dir = w.Locate(dir)
+	k := current.Kustomizations().At(dir)
+	if _, isOverlay := buildsOf(current).Load(dir); isOverlay || k == nil || k.IsComponent || current.Managed[dir] {
+		return nil
+	}
+	return &deployment.Deployment{Name: filepath.Dir(k.File.Name), Deployer: Name, Entries: builder(ctx, current, dir)(ctx).entries}
 }
