@@ -48,6 +48,8 @@ type Comparison struct {
 	IsFull, HasNewContext bool
 	// HasNewServer is true if the base is for another version of Kubernetes, so that its findings are unknown.
 	HasNewServer bool
+	// IsLoose reports whether nothing is known to apply a plain file.
+	IsLoose func(name string) bool
 	// WasExcluded reports whether the base excludes its version of a canonical path.
 	WasExcluded func(path string) bool
 	// Report gets the verdicts, and EndDeployment follows those of each deployment.

@@ -109,6 +109,9 @@ func (s *settlement) afterUpdate(o versions) *cluster.Verdict {
 		return v
 	}
 	v.Effect = s.effectOf(o)
+	if v.Decision == cluster.Denied && o.fresh != nil && o.fresh.Decision == cluster.Admitted && s.deployment().IsShared() && s.IsLoose(v.File) {
+		v.ReduceToWarning("no cluster in celgate.yaml deploys this file, so this fails only if someone applies it again. To make it count, name it or use --strict")
+	}
 	if o.fresh == nil || v.Decision != cluster.Admitted || v.Operation == settings.Create {
 		return v
 	}

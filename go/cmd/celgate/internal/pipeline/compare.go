@@ -93,6 +93,7 @@ func (r *run) newComparison(old, current *comparison.Side) *comparison.Compariso
 	if c.HasNewServer {
 		r.content.Repository.Warn(fmt.Sprintf("the base is for Kubernetes %s, but is deployed to %s. So no finding counts as existing", s.Base.Kubernetes, kubeversion.Current()))
 	}
+	c.IsLoose = func(name string) bool { return isLoose(s, name) }
 	excluded := old.Workspace.Repository.Excluded()
 	c.WasExcluded = func(path string) bool {
 		return slices.ContainsFunc(excluded, func(dir string) bool { return files.Within(s.Base.Current(dir), path) })

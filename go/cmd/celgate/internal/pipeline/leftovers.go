@@ -11,6 +11,7 @@ import (
 	"github.com/celgate/celgate/go/cmd/celgate/internal/display"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/files"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/manifests"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/settings"
 )
 
 // Files often stay in a repository when Flux or Argo CD stop deploying them, and come before these start. Nobody applies
@@ -58,4 +59,16 @@ func wasNeverDeployed(v *cluster.Verdict, old, current *deployer.Workspace) bool
 		path = files.Canonical(v.Chain[0].File)
 	}
 	return current.Managed[path] && !old.Managed[path]
+}
+
+// isLoose reports whether the settings list entry points, and neither these nor the command line single out a plain file.
+// Beside Flux or Argo CD, such files are mostly examples, or are applied once to set up a cluster.
+func isLoose(s *settings.Settings, name string) bool {
+	var entryPoints []string
+	for _, c := range s.Clusters {
+		entryPoints = append(entryPoints, c.EntryPoints...)
+	}
+	hasFile := func(path string) bool { return files.Within(files.Canonical(path), files.Canonical(name)) }
+	isNamed := slices.ContainsFunc(s.Paths, func(path string) bool { return hasFile(path) && !files.Same(path, s.Scope) })
+	return len(entryPoints) > 0 && !s.Strict && !s.Base.IsDirectory && !isNamed && !slices.ContainsFunc(entryPoints, hasFile)
 }

@@ -53,5 +53,5 @@ func inherit(d *deployment.Deployment, target *deployer.Target) error {
 
 // Remove implements deployer.Deployer.
 func (Deployer) Remove(_ context.Context, _, _ *deployment.Deployment, gone []*cluster.Verdict, target *deployer.Target) error {
-	return target.Orphan(gone, func(*cluster.Verdict) string { return "kubectl apply deletes nothing" })
+	return target.Orphan(gone, func(*cluster.Verdict) string { return "if it was applied, it stays, as kubectl apply deletes nothing" })
 }
