@@ -10,7 +10,6 @@ import (
 
 	utilnet "k8s.io/apimachinery/pkg/util/net"
 	"k8s.io/apiserver/pkg/registry/rest"
-	"k8s.io/client-go/tools/cache"
 	api "k8s.io/kubernetes/pkg/apis/core"
 	"k8s.io/kubernetes/pkg/apis/networking"
 	"k8s.io/kubernetes/pkg/registry/core/service/ipallocator"
@@ -92,10 +91,8 @@ func familyOf(prefix netip.Prefix) api.IPFamily {
 // services returns the Services that exist for the current request.
 func (s *Server) services() iter.Seq[*api.Service] {
 	return func(yield func(*api.Service) bool) {
-		t := s.table(api.Resource("services"))
-		for _, stored := range t.list("") {
-			key := cache.MetaObjectToName(stored.(*api.Service)).String()
-			if service, ok := s.session.Load().get(t, key).(*api.Service); ok && !yield(service) {
+		for _, stored := range s.session.Load().list(s.table(api.Resource("services")), "") {
+			if !yield(stored.(*api.Service)) {
 				return
 			}
 		}
@@ -185,6 +182,7 @@ type nodePorts struct {
 	server *Server
 }
 
+// taken has a key for each port in use. The value is false if a manifest may still ask for the port.
 func (n nodePorts) taken() map[int]bool {
 	taken := map[int]bool{}
 	for service := range n.server.services() {
@@ -223,7 +221,7 @@ func (n nodePorts) Allocate(port int) error {
 func (n nodePorts) AllocateNext() (int, error) {
 	taken := n.taken()
 	for port := nodePortRange.Base + nodePortRange.Size - 7; nodePortRange.Contains(port); port-- {
-		if !taken[port] {
+		if _, isUsed := taken[port]; !isUsed { // the updated Service itself may have it
 			n.server.session.Load().notePicked(strconv.Itoa(port))
 			return port, n.Allocate(port)
 		}
