@@ -243,7 +243,7 @@ func (c *pairComparison) compareStored(stored []*object) {
 	}
 }
 
-// comparablePart leaves out the annotation that celgate does not print, and the status that controllers give a CRD.
+// comparablePart leaves out the annotation that celgate does not print, and the status that controllers give a CRD or a Job.
 func comparablePart(o *object) *object {
 	o = o.DeepCopy()
 	annotations := o.GetAnnotations()
@@ -252,7 +252,7 @@ func comparablePart(o *object) *object {
 		annotations = nil
 	}
 	o.SetAnnotations(annotations)
-	if o.GetKind() == "CustomResourceDefinition" {
+	if o.GetKind() == "CustomResourceDefinition" || o.GetKind() == "Job" {
 		delete(o.Object, "status")
 	}
 	return o
