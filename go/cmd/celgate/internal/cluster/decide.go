@@ -100,6 +100,8 @@ func (a *attempt) hint(refusal *apiserver.Answer) string {
 	}
 	for _, detail := range refusal.Status.Details.Causes {
 		switch {
+		case a.verdict.Kind == "Secret" && detail.Type == metav1.CauseTypeFieldValueInvalid && strings.Contains(detail.Message, "config key"):
+			return "An invalid key may be part of a value, so it is hidden. In an env file, each line must be NAME=value"
 		case detail.Type == metav1.CauseTypeFieldManagerConflict:
 			return "--force-conflicts takes these fields over, as Flux and Argo CD do"
 		case detail.Type == metav1.CauseTypeTooLong && detail.Field == "metadata.annotations" && !a.ServerSide:

@@ -61,7 +61,7 @@ func (h *hider) change(f field) cluster.FieldChange {
 }
 
 func (h *hider) key(key string, isSecret bool) string {
-	if isSecret {
+	if isSecret && !h.all.HasKey(key) {
 		return h.inherited.Hide(key)
 	}
 	return h.all.Hide(key)

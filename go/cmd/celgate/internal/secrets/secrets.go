@@ -24,7 +24,11 @@ import (
 const Hidden = "(not shown)"
 
 // Values is a set of secret values, each in all the forms in which a message may quote it. The zero value is empty.
-type Values struct{ forms map[string]bool }
+type Values struct {
+	forms map[string]bool
+	// keys are the keys of Secrets that may be parts of values. They are in forms, too.
+	keys map[string]bool
+}
 
 // Of returns the set of some values.
 func Of(values []string) *Values {
@@ -68,9 +72,12 @@ func (v *Values) AddObject(object runtime.Object) {
 }
 
 func (v *Values) addStored(data map[string][]byte, annotations map[string]string) {
-	for _, value := range data {
+	texts := map[string]any{}
+	for key, value := range data {
 		v.Add(string(value))
+		texts[key] = string(value)
 	}
+	v.addStrayKeys(texts)
 	// Kubectl and other tools keep the last manifest in an annotation. It may have earlier values.
 	for _, annotation := range annotations {
 		var manifest map[string]any
@@ -85,6 +92,8 @@ func (v *Values) addManifest(manifest map[string]any) {
 	for name, value := range manifest {
 		if !slices.Contains(publicFields, name) {
 			v.AddTree(value)
+			data, _ := value.(map[string]any)
+			v.addStrayKeys(data)
 		}
 	}
 }
@@ -114,6 +123,9 @@ func (v *Values) AddTree(value any) {
 func (v *Values) AddAll(other *Values) {
 	if other == nil {
 		return
+	}
+	for key := range other.keys {
+		v.addKey(key)
 	}
 	for form := range other.forms {
 		v.addForm(form)
@@ -226,7 +238,11 @@ func (v *Values) HideTree(value any) any {
 	case map[string]any:
 		hidden := make(map[string]any, len(value))
 		for key, inner := range value {
-			hidden[key] = v.HideTree(inner)
+			if v.HasKey(key) {
+				hidden[Hidden] = Hidden
+			} else {
+				hidden[key] = v.HideTree(inner)
+			}
 		}
 		return hidden
 	case []any:
