@@ -5,11 +5,14 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/util/sets"
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/cause"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/deployment"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/helmclient"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/lists"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/settings"
@@ -54,12 +57,29 @@ func (c *Comparison) settle(p *pair) {
 		p.results = append(p.results, s.removal(v))
 	}
 	p.settleMoves()
+	p.dropBlocked()
 	for _, v := range p.results {
 		c.addOldSecrets(p, v)
 		warnAboutLoss(v)
 	}
 	c.hideSecrets(p)
 	s.reportUnbuiltBase()
+}
+
+// dropBlocked removes the results of the units that a deletion blocks. They were built as if the deleted object were unknown.
+func (p *pair) dropBlocked() {
+	units := sets.New[string]()
+	deletions := sets.New[string]()
+	for _, v := range p.results {
+		if isFailure(v) && v.Entry.Failure.IsFromDeletion && !v.Excepted {
+			units.Insert(unitOf(v))
+			deletions.Insert(v.Part)
+		}
+	}
+	isBlocked := func(u deployment.Unit) bool { return units.Has(u.String()) }
+	p.results = slices.DeleteFunc(p.results, func(v *cluster.Verdict) bool {
+		return !deletions.Has(v.Part) && slices.ContainsFunc(v.Chain, isBlocked)
+	})
 }
 
 // isRemoval is false for the deletion with which a tool begins to recreate an object.
@@ -112,6 +132,7 @@ func (s *settlement) afterUpdate(o versions) *cluster.Verdict {
 	if v.Decision == cluster.Denied && o.fresh != nil && o.fresh.Decision == cluster.Admitted && s.deployment().IsShared() && s.IsLoose(v.File) {
 		v.ReduceToWarning("no cluster in celgate.yaml deploys this file, so this fails only if someone applies it again. To make it count, name it or use --strict")
 	}
+	o.explainPatch()
 	if o.fresh == nil || v.Decision != cluster.Admitted || v.Operation == settings.Create {
 		return v
 	}
@@ -131,6 +152,16 @@ func (s *settlement) afterUpdate(o versions) *cluster.Verdict {
 		v.Existing = false
 	}
 	return v
+}
+
+// explainPatch adds a hint to the denial of a patch that cannot be decoded. Only the message for a creation names the field.
+func (o versions) explainPatch() {
+	v := o.update
+	isAboutPatch := strings.Contains(v.Message, "is invalid: patch: ")
+	if isAboutPatch && v.Hint == "" && o.fresh != nil && o.fresh.Reason == string(metav1.StatusReasonBadRequest) {
+		v.Secrets.AddAll(o.fresh.Secrets)
+		v.Hint = "Creating the object fails with: " + o.fresh.Message
+	}
 }
 
 // precedents returns the verdicts whose findings are not new in an update.

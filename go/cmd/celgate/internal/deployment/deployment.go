@@ -69,6 +69,8 @@ type Failure struct {
 	Unset []string
 	// IsUnchecked is true if it is no finding, and fails only with --strict.
 	IsUnchecked bool
+	// IsFromDeletion is true if the change deletes an object that the unit requires. The verdict has the Part of that object.
+	IsFromDeletion bool
 }
 
 func (f *Failure) Error() string { return f.Place.String() + ": " + f.Message() }

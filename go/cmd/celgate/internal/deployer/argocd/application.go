@@ -29,7 +29,7 @@ import (
 const Group = "argoproj.io"
 
 // Applications is the controller for that kind.
-var Applications = gitops.Controller{Kind: schema.GroupKind{Group: Group, Kind: "Application"}, IsSetting: hasPlugins, Build: build}
+var Applications = gitops.Controller{Kind: schema.GroupKind{Group: Group, Kind: "Application"}, IsExclusive: true, IsSetting: hasPlugins, Build: build}
 
 // application is the state of one build. It does not change afterwards.
 type application struct {

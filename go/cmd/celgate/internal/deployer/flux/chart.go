@@ -54,6 +54,7 @@ func (h *helmRelease) findChart() *gitops.Result {
 }
 
 func (h *helmRelease) getSource(key gitops.Key, into any) (*manifests.Document, *gitops.Result) {
+	h.env.Require(key)
 	document := h.env.Get(key)
 	if document == nil {
 		return nil, missingSource(key)
@@ -79,6 +80,8 @@ func (h *helmRelease) useHelmChart(document *manifests.Document, namespace strin
 		end = h.useTree(key)
 		if spec.ReconcileStrategy == sourcev1.ReconcileStrategyRevision {
 			metadata = append(metadata, h.shortRevision())
+		} else {
+			h.cachedSpec = &spec
 		}
 	}
 	if len(spec.ValuesFiles) == 1 && filepath.Clean(spec.ValuesFiles[0]) == "values.yaml" { // as in BuildOptions.GetValuesFiles

@@ -16,6 +16,7 @@ import (
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/charts"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/deployer/helm"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/deployment"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/remote"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/source"
 )
@@ -125,6 +126,19 @@ func (b *chartBuild) replaceValues(c *chart.Chart, tree *source.FS) error {
 	}
 	_, err := fileOfChart(c, "values.yaml") // Flux can only overwrite it
 	return err
+}
+
+// contentOf returns a digest of a chart's files, values and dependencies.
+func contentOf(c *chart.Chart) string {
+	digests := []string{deployment.Digest(c.Values)}
+	for _, file := range c.Raw {
+		digests = append(digests, deployment.Digest(file.Name, file.Data))
+	}
+	for _, dependency := range c.Dependencies() {
+		digests = append(digests, contentOf(dependency))
+	}
+	slices.Sort(digests)
+	return deployment.Digest(digests)
 }
 
 func fileOfChart(c *chart.Chart, name string) ([]byte, error) {

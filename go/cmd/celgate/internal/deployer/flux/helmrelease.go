@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	helmv2 "github.com/fluxcd/helm-controller/api/v2"
+	sourcev1 "github.com/fluxcd/source-controller/api/v1"
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
@@ -42,6 +43,8 @@ type helmRelease struct {
 	inlineSource *manifests.Document
 	chart        chartBuild
 	sources      valueSources
+	// cachedSpec is that of a HelmChart from a directory with the strategy ChartVersion, or nil.
+	cachedSpec *sourcev1.HelmChartSpec
 }
 
 func buildHelmRelease(ctx context.Context, env *gitops.Environment, document *manifests.Document) *gitops.Result {
@@ -86,6 +89,10 @@ func (h *helmRelease) build(ctx context.Context) *gitops.Result {
 	h.result.Trigger = rendered.Trigger
 	h.result.LooksUp = rendered.LooksUp
 	h.result.ReinstallsOtherChart = h.GetUpgrade().GetChartNameChangeStrategy() == helmv2.ChartNameChangeStrategyReinstall
+	if h.cachedSpec != nil { // as in source-controller's localChartBuilder.Build, which a new generation forces
+		h.result.ChartCacheKey = deployment.Digest(h.cachedSpec, h.Spec.Chart, rendered.ChartName, rendered.ChartVersion)
+		h.result.ChartContent = rendered.ChartContent
+	}
 	if rendered.HasRemoteSchema {
 		h.assume("the values of these HelmReleases match their schemas, which refer to URLs", h.Namespace+"/"+h.Name,
 			"Flux 2.10 refuses such a schema, unless disableSchemaValidation is set")

@@ -45,9 +45,9 @@ type renderedRelease struct {
 	Used      []string
 	Downloads []remote.Request
 	Values    *releaseValues
-	// ChartName, Trigger and LooksUp are for the gitops.Result.
-	ChartName, Trigger string
-	LooksUp            []string
+	// These are for the gitops.Result.
+	ChartName, ChartVersion, ChartContent, Trigger string
+	LooksUp                                        []string
 
 	// Fatal is an error that no cluster changes. Error is one that the cluster's objects and APIs may avoid.
 	Fatal, Error string
@@ -84,6 +84,10 @@ func renderRelease(ctx context.Context, r *releaseRendering) (*renderedRelease, 
 		return reply, nil
 	}
 	reply.ChartName = built.Chart.Name()
+	reply.ChartVersion = built.Chart.Metadata.Version
+	if r.Chart.Path != "" {
+		reply.ChartContent = contentOf(built.Chart)
+	}
 	// These are what helm-controller's DetermineReleaseState compares.
 	reply.Trigger = deployment.Digest(reply.ChartName, built.Chart.Metadata.Version, reply.Values.Tree, r.Flux.Spec.PostRenderers, r.Flux.Spec.CommonMetadata)
 	reply.LooksUp = lookedUpKinds(built.Chart)

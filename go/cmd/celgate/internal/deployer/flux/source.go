@@ -73,6 +73,7 @@ func (r *sourceResolver) resolve(key gitops.Key, path string) (source.Source, *g
 		return source.Source{}, gitops.Failed("%s includes itself, or more than %d sources", key, maxSourceSteps)
 	}
 	path = source.Clean(path)
+	r.env.Require(key)
 	switch d := r.env.Get(key); {
 	case key.Kind == sourcev1.ExternalArtifactKind:
 		return r.generated(key, path)

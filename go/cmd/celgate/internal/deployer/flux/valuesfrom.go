@@ -20,6 +20,9 @@ func (h *helmRelease) findValues() *gitops.Result {
 	h.sources = valueSources{Texts: map[string]map[string]*string{}, Unresolved: unknownIn(h.document, asJSON(h.Spec))}
 	for _, ref := range h.Spec.ValuesFrom {
 		key := gitops.Key{GroupKind: schema.GroupKind{Kind: ref.Kind}, Namespace: h.Namespace, Name: ref.Name}
+		if !ref.Optional {
+			h.env.Require(key)
+		}
 		texts := map[string]*string{ref.GetValuesKey(): nil}
 		switch found := h.env.GetValues(key); {
 		case found != nil:

@@ -17,6 +17,7 @@ import (
 	"github.com/celgate/celgate/go/cmd/celgate/internal/apiserver"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/deployer/gitops"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/manifests"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/secrets"
 )
 
 // variables are what is known about those of a Kustomization. An unknown value is written as ${NAME}, so that it survives
@@ -45,6 +46,9 @@ func (k *kustomization) loadVariables(ctx context.Context) (*variables, error) {
 		return nil, err
 	}
 	for _, from := range k.Spec.PostBuild.SubstituteFrom {
+		if !from.Optional {
+			k.env.Require(k.keyOf(from))
+		}
 		if key := k.keyOf(from); k.env.GetValues(key) == nil {
 			countsAsAbsent := from.Optional && !k.env.IsHidden(key)
 			v.LacksOptional = v.LacksOptional || countsAsAbsent
@@ -120,10 +124,15 @@ func (s *variableSources) dataOf(kind string, key client.ObjectKey) map[string]s
 	if d == nil {
 		return nil
 	}
+	var hidden secrets.Values
+	hidden.AddObject(d.Object)
 	values := map[string]string{}
 	for _, field := range []string{"data", "stringData"} {
 		data, _ := d.Object.Object[field].(map[string]any)
 		for name, value := range data {
+			if hidden.HasKey(name) {
+				name = secrets.Hidden // Flux quotes an invalid name
+			}
 			values[name] = s.valueOf(d, name, fmt.Sprint(cmp.Or(value, "")))
 		}
 	}

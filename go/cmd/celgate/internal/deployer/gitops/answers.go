@@ -20,6 +20,8 @@ type answers struct {
 	// configMaps are as in deployment.Build. refusals are the errors of a real cluster.
 	configMaps []deployment.Unit
 	refusals   []string
+	// required has the arguments of Environment.Require.
+	required []Key
 	// root is that of the checkout.
 	root          string
 	readsCheckout bool

@@ -149,3 +149,14 @@ func (r *rollout) relateTo(current *deployment.Deployment) {
 		}
 	}
 }
+
+// warnAboutCachedCharts names the releases whose chart changes without the controller noticing.
+func (f *finder) warnAboutCachedCharts(old *rollout) {
+	t := &Transition{old: old, current: rolloutOf(f.emptied(old))}
+	for _, u := range lists.Filter(old.selected, func(u *unit) bool { return u.ChartCacheKey != "" }) {
+		if next := t.successor(u); next != nil && next.ChartCacheKey == u.ChartCacheKey && next.ChartContent != u.ChartContent {
+			f.Successor.Repository.Warn("the chart of " + next.title() + " changes without a new version, so Flux keeps the old chart. " +
+				"Raise the version in Chart.yaml, or set `reconcileStrategy: Revision`")
+		}
+	}
+}

@@ -24,6 +24,8 @@ type Controller struct {
 	Kind schema.GroupKind
 	// IsLate is true if its builds are slow, and other units seldom need their objects.
 	IsLate bool
+	// IsExclusive is true if the tool warns about an object that two units deploy.
+	IsExclusive bool
 	// IsSetting, which may be nil, selects the objects for Environment.InstalledSettings.
 	IsSetting func(*Object) bool
 	// Build says what a unit deploys. The object has no defaults, and may be invalid.
@@ -67,6 +69,8 @@ type Result struct {
 	ReinstallsOtherChart bool
 	// Trigger is a digest of all that makes the controller upgrade the release, even if no template reads it.
 	Trigger string
+	// ChartCacheKey, unless it is empty, must change for the controller to package the chart again. ChartContent is a digest of its files.
+	ChartCacheKey, ChartContent string
 	// LooksUp is as in deployment.Part.
 	LooksUp []string
 }

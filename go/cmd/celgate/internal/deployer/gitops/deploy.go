@@ -109,6 +109,7 @@ func (r *rollout) deploy(ctx context.Context, u *unit, target deployer.Target) e
 	report := target.Report
 	target.Report = func(v *cluster.Verdict) error {
 		v.Route = route
+		r.warnIfShared(u, v)
 		v.Secrets.AddAll(target.Request.Inherited)
 		v.HideInNames(u.secretValues())
 		return report(v)

@@ -45,6 +45,9 @@ func (e *Environment) GetValues(key Key) *manifests.Document {
 	return e.Get(key)
 }
 
+// Require records that the unit fails without an object, so that deleting the object is a finding.
+func (e *Environment) Require(key Key) { e.required = append(e.required, key) }
+
 // IsHidden reports whether Get returns nil only because a real cluster has not shown the object.
 func (e *Environment) IsHidden(key Key) bool {
 	return e.Get(key) == nil && e.state.existing.refusal(key) != nil

@@ -34,6 +34,9 @@ func (o *Object) link() deployment.Unit {
 	return deployment.Unit{Place: o.Origin.Place, APIVersion: o.APIVersion, Kind: o.Key.Kind, Namespace: o.Key.Namespace, Name: o.Key.Name}
 }
 
+// title names the unit in a message.
+func (u *unit) title() string { return u.parent.secrets().Hide(u.Key.String()) }
+
 func (u *unit) chain() []deployment.Unit {
 	if u == nil {
 		return nil

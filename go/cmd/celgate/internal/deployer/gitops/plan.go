@@ -21,6 +21,8 @@ type rollout struct {
 	share float64
 	// prefixes gives the units of a base the part IDs of their successors.
 	prefixes map[*unit]string
+	// owners has the objects of exclusive units, by their keys without a namespace.
+	owners map[Key][]ownership
 }
 
 // plans returns a plan for each cluster.
@@ -56,6 +58,8 @@ func (f *finder) plans(entries []*entry) (plans []deployment.Plan) {
 	}
 	for _, r := range rollouts {
 		f.announce(r)
+		f.warnAboutCachedCharts(r)
+		r.indexOwners()
 		r.share = float64(len(r.selected)) / float64(total)
 		plans = append(plans, func(context.Context, deployment.Server) []*deployment.Deployment {
 			return []*deployment.Deployment{f.deploymentOf(r)}

@@ -90,6 +90,9 @@ func (r *removal) settle(key Key, fallback Fate) Fate {
 		r.settled[key] = nil // a unit may deploy itself, or its own namespace
 		fate, err := r.report(v)
 		r.settled[key] = &fate
+		if err == nil && fate.IsDeleted {
+			err = r.reportUsers(v)
+		}
 		r.err = cmp.Or(r.err, err)
 	}
 	return *cmp.Or(r.settled[key], &fallback)
