@@ -104,7 +104,8 @@ func (r *removal) report(old *cluster.Verdict) (Fate, error) {
 	fate.Reason = u.parent.secrets().Hide(fate.Reason)
 	isWritten, remains := r.remaining[sentKey(old)]
 	if r.old.prefixOf(u) != "" { // its namesake has the object in another cluster
-		isWritten, remains = false, false
+		isWritten = false
+		remains = false
 	}
 	switch {
 	case fate == Fate{}, remains && fate.IsKept(), isWritten && !u.controller.IsLate: // Helm uninstalls it anyway
