@@ -60,6 +60,7 @@ celgate_test = cd $(celgate_dir) && PATH="$$PATH:$(conda)/bin" CELGATE_KUBE_APIS
 .PHONY: check-celgate-races
 check-celgate-races: lib celgate-module
 	export GOMAXPROCS=4 && $(celgate_test) -race ./internal/parallel ./internal/pipeline
+	export GOMAXPROCS=4 && $(celgate_test) -race -run=TestComparisons .
 
 # CELGATE_RELEASES generated charts are installed or upgraded by both helm and the command. 52 include each kind of mistake.
 CELGATE_RELEASES ?= 200

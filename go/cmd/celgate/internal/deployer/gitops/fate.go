@@ -102,7 +102,7 @@ func (t *Transition) fateOf(object Leftover, u *unit) (Fate, *unit) {
 	case next.Release != u.Release, u.hasOldChart:
 		object.IsReinstalled = true
 		return u.Remover.Finalize(object), next
-	case len(next.Failures)+len(next.Unchecked) > 0, next.controller.IsLate && !slices.Contains(t.current.selected, next):
+	case len(next.Failures) > 0, len(next.Unchecked) > len(u.Unchecked), next.controller.IsLate && !slices.Contains(t.current.selected, next):
 		return Fate{}, u // it may still have the object
 	default:
 		return next.Remover.Prune(object), next
