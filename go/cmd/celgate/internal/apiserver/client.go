@@ -17,6 +17,11 @@ type roundTripper struct{ server *Server }
 // RoundTrip implements http.RoundTripper.
 func (t roundTripper) RoundTrip(r *http.Request) (*http.Response, error) {
 	w := &response{header: http.Header{}}
+	// The mutating plugin polls the schemas in the background, so these requests must not read the state of a session.
+	if strings.HasPrefix(r.URL.Path, openAPIPath) {
+		t.server.serveOpenAPI(w, r)
+		return w.toClient(r), nil
+	}
 	ctx := request.WithUser(r.Context(), &user.DefaultInfo{Name: user.APIServerUser, Groups: []string{user.SystemPrivilegedGroup}})
 	t.server.handler.ServeHTTP(w, r.WithContext(ctx))
 	cannotExist := path.Dir(r.URL.Path) == "/api/v1/namespaces" && len(validation.IsDNS1123Label(path.Base(r.URL.Path))) > 0
