@@ -94,7 +94,7 @@ func (it *item) text(value string) string {
 	return strings.NewReplacer("NAME", it.name, "VALUE", value).Replace(text)
 }
 
-// newRepository returns a repository whose first source has a format.
+// newRepository returns a repository whose first source has the given format.
 func newRepository(random *rand.Rand, number int, format string) *repository {
 	r := &repository{Rand: random, number: number, policies: map[string]bool{}}
 	r.namespaces = []string{fmt.Sprintf("p%d-a", number), fmt.Sprintf("p%d-b", number)}

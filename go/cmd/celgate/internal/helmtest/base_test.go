@@ -38,8 +38,8 @@ func TestSameChangesAsTools(t *testing.T) {
 	}
 	workers.Wait()
 	counts := logSums(t, all)
-	if counts["pairs"] < len(all) {
-		return // -run has selected some
+	if counts["pairs"] < len(all) || seed != 1 && len(all) < 3*len(themes) {
+		return // -run has selected some, or a class may be missing by chance
 	}
 	for _, class := range requiredClasses() {
 		if counts[class] == 0 {
