@@ -223,6 +223,8 @@ func (c *pairComparison) compareStored(stored []*object) {
 		printed[pathOf(o)] = true
 		switch f := c.Fates[pathOf(o)]; {
 		case c.isUnreached(pathOf(o)):
+		case f != nil && f.IsDeclared && f.trace == trace{} && f.Before == nil && hookEvents(o) != "":
+			c.counts["objects skipped, as they are deleted hooks of an unchanged release"]++
 		case f == nil || f.after() == nil || f.Denial != "" || !f.IsDeclared:
 			c.Errorf("%s is printed, but not stored", storedtest.ID(o))
 		default:
