@@ -129,6 +129,9 @@ func (s *settlement) afterUpdate(o versions) *cluster.Verdict {
 		return v
 	}
 	v.Effect = s.effectOf(o)
+	if v.Existing && v.Decision == cluster.Denied && !v.Excepted && v.Release != "" && v.Effect.Type == cluster.NoEffect {
+		s.warnings = append(s.warnings, fmt.Sprintf("the upgrade of %s fails for an existing finding on %s, which --verbose shows", v.BuiltFrom, v.Object()))
+	}
 	if v.Decision == cluster.Denied && o.fresh != nil && o.fresh.Decision == cluster.Admitted && s.deployment().IsShared() && s.IsLoose(v.File) {
 		v.ReduceToWarning("no cluster in celgate.yaml deploys this file, so this fails only if someone applies it again. To make it count, name it or use --strict")
 	}

@@ -57,7 +57,7 @@ func (c *comparison) run(t *testing.T) {
 	writeFile(filepath.Join(c.dir, "celgate.yaml"), fmt.Sprintf("charts: [%s]\n", must(json.Marshal(c.Release))))
 	writeFile(filepath.Join(c.dir, "existing.json"), fmt.Sprintf(`{"apiVersion": "v1", "kind": "List", "items": %s}`, must(json.Marshal(c.helm.Existing))))
 	if c.HasPolicies {
-		writeFile(filepath.Join(c.dir, "policies.yaml"), policies)
+		writeFile(filepath.Join(c.dir, "new", "policies.yaml"), policies)
 	}
 	stored := parseObjects(c.celgate("yaml"))
 	var report struct{ Results []result }

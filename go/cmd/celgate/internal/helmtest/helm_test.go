@@ -118,7 +118,8 @@ func (tc *testCase) helmArgs(dir, action, chart string) []string {
 func (tc *testCase) celgateArgs(format string) []string {
 	args := []string{"check", "--complete", "-w", "existing.json", "-o", format}
 	if tc.HasPolicies {
-		args = append(args, "-p", "policies.yaml")
+		// The real cluster gets the policies after the old release, so only the new version has them.
+		args = append(args, "-p", "new/policies.yaml", "--exclude", "/new/policies.yaml")
 	}
 	if tc.IsUpgrade {
 		args = append(args, "--old", "old")
