@@ -78,7 +78,8 @@ impl Answer {
 fn answers_are_upstreams() {
     let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../examples");
     let (mut compared, mut left_out) = (0, 0);
-    for directory in std::fs::read_dir(root).unwrap().map(|entry| entry.unwrap().path()).filter(|path| path.is_dir()) {
+    let entries = std::fs::read_dir(root).unwrap().map(|entry| entry.unwrap().path());
+    for directory in entries.filter(|path| path.join("requests.yaml").exists()) {
         let scenario: Scenario =
             yaml_serde::from_slice(&std::fs::read(directory.join("requests.yaml")).unwrap()).unwrap();
         let expected: Vec<Answer> =
