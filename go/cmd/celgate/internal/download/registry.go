@@ -3,6 +3,7 @@ package download
 import (
 	"cmp"
 	"context"
+	"crypto/tls"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -59,19 +60,25 @@ func (p *Puller) inRegistry(ctx context.Context, address string, transfer func(*
 	repository.PlainHTTP = matchesHost(p.options.PlainHTTP, host)
 	fetch := func() (*fetched, error) { return transfer(repository) }
 	result, err := withRetries(ctx, fetch)
-	if errors.Is(err, http.ErrSchemeMismatch) && isLoopback(host) {
+	if lacksTLS(err) && isLoopback(host) {
 		repository.PlainHTTP = true
 		result, err = withRetries(ctx, fetch)
 	}
 	answer, isAnswer := errors.AsType[*errcode.ErrorResponse](err)
 	isDenied := isAnswer && (answer.StatusCode == http.StatusUnauthorized || answer.StatusCode == http.StatusForbidden)
 	switch {
-	case errors.Is(err, http.ErrSchemeMismatch):
+	case lacksTLS(err):
 		return nil, fmt.Errorf("the registry has no TLS. --plain-http=%s accepts that", host)
 	case isDenied || errors.Is(err, auth.ErrBasicCredentialNotFound):
 		return nil, fmt.Errorf("the registry denies access. Check the name, or run `helm registry login %s`", host)
 	}
 	return result, err
+}
+
+// lacksTLS reports whether a server has answered a handshake with something else. Not all begin that with a status line.
+func lacksTLS(err error) bool {
+	_, isNoRecord := errors.AsType[tls.RecordHeaderError](err)
+	return isNoRecord || errors.Is(err, http.ErrSchemeMismatch)
 }
 
 func fetchVersion(ctx context.Context, repository *oci.Repository, wanted string) (*fetched, error) {
