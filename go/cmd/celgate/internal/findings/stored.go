@@ -47,6 +47,11 @@ func hasInherited(v *cluster.Verdict) bool {
 func withoutSecrets(object map[string]any, v *cluster.Verdict) map[string]any {
 	original := unstructured.Unstructured{Object: object}
 	shown := unstructured.Unstructured{Object: v.Secrets.HideTree(object).(map[string]any)}
+	if hasInherited(v) {
+		for _, field := range shown.Object {
+			v.Evaluated.Inherited.HideKeys(field)
+		}
+	}
 	shown.SetGroupVersionKind(original.GroupVersionKind())
 	shown.SetNamespace(original.GetNamespace())
 	shown.SetName(original.GetName())

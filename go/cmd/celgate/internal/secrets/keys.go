@@ -39,3 +39,21 @@ func (v *Values) addKey(key string) {
 
 // HasKey reports whether a key of a Secret must be hidden like a value.
 func (v *Values) HasKey(key string) bool { return v.keys[key] }
+
+// HideKeys applies Hide to the keys of all maps in a decoded JSON value. A template may use a value as a key.
+func (v *Values) HideKeys(value any) {
+	switch value := value.(type) {
+	case map[string]any:
+		for key, inner := range maps.Clone(value) {
+			v.HideKeys(inner)
+			if hidden := v.Hide(key); hidden != key {
+				delete(value, key)
+				value[hidden] = inner
+			}
+		}
+	case []any:
+		for _, element := range value {
+			v.HideKeys(element)
+		}
+	}
+}
