@@ -46,7 +46,7 @@ var All = []Description{
 	{UnknownKind, "the server has no such kind or version", "Correct apiVersion or kind"},
 	{UnknownObject, "the verdict depends on an unknown object", "Add it with --with or a snapshot"},
 	{UnknownVariable, "the verdict depends on a variable", "Give it a value under `variables` in celgate.yaml"},
-	{UnknownBase, "the base is not known", "Run `celgate pull` with the same --base or --old if it needs a download"},
+	{UnknownBase, "one version is not fully known", "Run `celgate pull` with the same --base or --old if it needs a download"},
 	{Encrypted, "SOPS has encrypted what the verdict depends on", "Pipe the decrypted file into `celgate check -`"},
 	{Unreadable, "the text cannot be read", "Correct the file, or exclude it"},
 	{Unlisted, "the surrounding kustomization, chart or snapshot is not known to deploy it", "Name the file to check it, or exclude it"},

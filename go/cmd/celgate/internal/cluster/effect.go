@@ -23,7 +23,7 @@ const (
 	Deleted   EffectType = "deleted"
 	// Orphaned objects leave the repository, but stay in the cluster.
 	Orphaned EffectType = "orphaned"
-	// UnknownEffect is for an object whose base cannot be built. It is checked as a creation.
+	// UnknownEffect is for an object that cannot be compared with its base, as when that cannot be built. It is checked as a creation.
 	UnknownEffect EffectType = "unknown"
 )
 

@@ -59,15 +59,22 @@ func (c *Cluster) oldVersionOf(ctx context.Context, mapping *meta.RESTMapping, o
 	return &oldVersion{object: existing}, err
 }
 
-// HasOldVersion reports whether a request for an object is known to be an update.
-func (c *Cluster) HasOldVersion(ctx context.Context, mapping *meta.RESTMapping, document *manifests.Document) bool {
+// OldVersion returns the object that a request is known to update, or nil. The request itself reports any error.
+func (c *Cluster) OldVersion(ctx context.Context, document *manifests.Document) *unstructured.Unstructured {
+	mapping, err := c.server.Find(document.Object.GroupVersionKind())
+	if err != nil {
+		return nil
+	}
 	identity := &unstructured.Unstructured{}
 	identity.SetGroupVersionKind(mapping.GroupVersionKind)
 	identity.SetNamespace(document.Object.GetNamespace())
 	identity.SetName(document.Object.GetName())
 	c.setNamespace(mapping, identity)
 	before, err := c.oldVersionOf(ctx, mapping, identity, document.Place)
-	return err == nil && before.object != nil // the request reports the error
+	if err != nil {
+		return nil
+	}
+	return before.object
 }
 
 func (c *Cluster) isSamePlace(a, b manifests.Place) bool {

@@ -11,12 +11,8 @@ import (
 // deleteFirst returns the verdict on the deletion that Request.Recreate begins with, or nil if there is none. The deletion
 // is not stored, as the creation replaces the object.
 func (c *Cluster) deleteFirst(ctx context.Context, document *manifests.Document, r Request) (*Verdict, error) {
-	if !r.Recreate || r.Operation == settings.Delete || r.Subresource != "" {
+	if !r.Recreate || r.Operation == settings.Delete || r.Subresource != "" || c.OldVersion(ctx, document) == nil {
 		return nil, nil
-	}
-	mapping, err := c.server.Find(document.Object.GroupVersionKind())
-	if err != nil || !c.HasOldVersion(ctx, mapping, document) {
-		return nil, nil // the creation reports an unknown kind
 	}
 	r.Operation = settings.Delete
 	r.Recreate = false

@@ -6,10 +6,13 @@ import (
 	"slices"
 	"strings"
 
+	"k8s.io/apimachinery/pkg/util/sets"
+
 	"github.com/celgate/celgate/go/cmd/celgate/internal/cause"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/deployment"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/lists"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/manifests"
 )
 
 // This file is for what one version cannot build. Its objects are then neither new nor gone.
@@ -41,6 +44,33 @@ func (c *Comparison) hiddenBy(p *pair, v *cluster.Verdict, failures []*cluster.V
 		}
 	}
 	return nil
+}
+
+// matchUnknown finds the objects that cannot be compared, as only one version knows a value. They are neither updated nor gone.
+func (c *Comparison) matchUnknown(p *pair, taken sets.Set[*cluster.Verdict]) {
+	p.unknownParts = map[string]string{}
+	for _, v := range slices.Concat(c.ownFailures(p.base, p.fresh), c.ownFailures(p.fresh, p.base)) {
+		isItsObject := func(other *cluster.Verdict) bool { return other.Part == v.Part && !isFailure(other) }
+		isUnknown := v.Entry.Failure.Cause == cause.UnknownVariable || v.Entry.Failure.Cause == cause.NeedsDownload
+		if isUnknown && p.isRelease(v.Part) && slices.ContainsFunc(p.base, isItsObject) && slices.ContainsFunc(p.fresh, isItsObject) {
+			p.unknownParts[v.Part] = "a version of its release is not fully known: " + c.firstLine(v)
+		}
+	}
+	p.unknownNames = sets.New[identity]()
+	added := lists.Filter(p.fresh, func(v *cluster.Verdict) bool { return p.predecessors[v] == nil && !isFailure(v) })
+	for _, old := range lists.Filter(p.base, func(old *cluster.Verdict) bool { return !taken.Has(old) && !isFailure(old) }) {
+		for _, v := range added {
+			if v.Kind == old.Kind && (mayHaveNameOf(old, v) || mayHaveNameOf(v, old)) && identityOf(v) != identityOf(old) {
+				p.unknownNames.Insert(identityOf(old), identityOf(v))
+			}
+		}
+	}
+}
+
+// mayHaveNameOf reports whether some values of its unknown variables give an object the name of another.
+func mayHaveNameOf(v, other *cluster.Verdict) bool {
+	nameOf := func(d *manifests.Document) string { return d.Object.GetNamespace() + "/" + d.Object.GetName() }
+	return len(v.Entry.Document.Unresolved) > 0 && manifests.MayExpandTo(nameOf(v.Entry.Document), nameOf(other.Entry.Document))
 }
 
 func (c *Comparison) firstLine(failure *cluster.Verdict) string {

@@ -57,6 +57,9 @@ type matches struct {
 	oldByIdentity map[identity][]*cluster.Verdict
 	// moved are the predecessors from other parts or deployments. gone are the objects that have no successor.
 	moved, gone []*cluster.Verdict
+	// unknownParts says why some releases are not compared. unknownNames are objects that may only seem to be renamed.
+	unknownParts map[string]string
+	unknownNames sets.Set[identity]
 }
 
 // origin tells apart several versions of one object in a deployment.
@@ -102,17 +105,19 @@ func (c *Comparison) match(p *pair) {
 		if len(candidates) == 0 || isAlternative {
 			candidates = c.adopt(p, v)
 		}
-		if len(candidates) > 0 {
+		if len(candidates) > 0 && !p.isPrunedFirst(candidates[len(candidates)-1], v) {
 			p.predecessors[v] = candidates[len(candidates)-1]
 			p.moved = append(p.moved, p.predecessors[v])
 		}
 	}
 
+	c.matchUnknown(p, taken)
 	present := groupBy(lists.Filter(p.fresh, isManaged), identityOf)
 	listed := sets.New[partIdentity]()
 	broken := c.ownFailures(p.fresh, p.base)
 	for _, old := range p.base {
-		hasSuccessor := taken.Has(old) || !isPlain && !p.isRelease(old.Part) && len(inClusterOf(old, present)) > 0
+		takesOver := func(v *cluster.Verdict) bool { return !p.isPrunedFirst(old, v) }
+		hasSuccessor := taken.Has(old) || !isPlain && !p.isRelease(old.Part) && slices.ContainsFunc(inClusterOf(old, present), takesOver)
 		if !hasSuccessor && !listed.Has(partIdentityOf(old)) && c.isLeftBehind(p, old) && c.hiddenBy(p, old, broken) == nil {
 			listed.Insert(partIdentityOf(old))
 			p.gone = append(p.gone, old)
@@ -157,6 +162,8 @@ func (c *Comparison) matchUnknownScopes(p *pair) {
 func (c *Comparison) isLeftBehind(p *pair, old *cluster.Verdict) bool {
 	switch {
 	case old.Entry.Document == nil, old.Entry.Excluded, old.Phase == helmclient.PhaseRecord:
+		return false
+	case p.unknownParts[old.Part] != "", p.unknownNames.Has(identityOf(old)):
 		return false
 	case isHook(old) && (p.deployment().Deployer != helm.Name || !p.journals[old.Part].Has(old)):
 		return false

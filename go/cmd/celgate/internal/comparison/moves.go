@@ -13,8 +13,18 @@ import (
 
 // This file is for the objects that Flux or Argo CD deploy in both versions, but with another unit or release, or leave behind.
 
-// matchReleased matches the objects that leave a HelmRelease for another part. One that Helm keeps is updated. One that it
-// uninstalls is gone, and is created again.
+// isPrunedFirst reports whether an applied object is deleted although a HelmRelease gets it. Its unit prunes at once, while
+// helm-controller has yet to get the chart. Helm would not remove that unit's labels anyway.
+func (p *pair) isPrunedFirst(old, v *cluster.Verdict) bool {
+	if !p.isRelease(v.Part) || len(old.Chain) == 0 {
+		return false
+	}
+	transition := gitops.NewTransition(p.old.Deployment, p.current.Deployment)
+	return transition != nil && transition.FateOf(old).IsDeleted
+}
+
+// matchReleased matches the objects that leave or join a HelmRelease. One that the old unit keeps is updated. One that it
+// deletes is gone, and is created again.
 func (p *pair) matchReleased() {
 	transition := gitops.NewTransition(p.old.Deployment, p.current.Deployment)
 	if transition == nil {

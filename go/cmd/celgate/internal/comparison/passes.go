@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"maps"
+	"slices"
 	"sync"
 
 	"k8s.io/apimachinery/pkg/util/sets"
@@ -62,7 +63,8 @@ func (c *Comparison) try(ctx context.Context, p *pair) error {
 		p.fresh = current.Verdicts
 		p.policies = current.Policies
 		p.warnings = append(p.warnings, current.Warnings...)
-		wanted.Insert(p.requestedBy(base)...).Insert(p.requestedBy(fresh)...)
+		requested := slices.Concat(p.requestedBy(base), p.requestedBy(fresh))
+		wanted.Insert(requested...).Insert(p.releasesBefore(append(lists.Filter(requested, p.isRelease), p.rejectedChanges()...))...)
 	}
 	return nil
 }
@@ -121,7 +123,9 @@ func (c *Comparison) update(ctx context.Context, p *pair) error {
 	if len(p.updated) == 0 {
 		return nil
 	}
-	pass := &deployer.Pass{Selected: p.updated, Journals: p.journals, Gone: p.gone, Old: p.oldPlainObjects(p.predecessors)}
+	recreated := sets.New(slices.Collect(maps.Values(p.predecessors))...)
+	gone := lists.Filter(p.gone, func(old *cluster.Verdict) bool { return !recreated.Has(old) })
+	pass := &deployer.Pass{Selected: p.updated, Journals: p.journals, Gone: gone, Old: p.oldPlainObjects(p.predecessors)}
 	outcome := c.run(ctx, c.New, pass, func(target *deployer.Target) error { return c.deployAndRemove(ctx, p, target) })
 	p.update = outcome.Verdicts
 	p.warnings = append(p.warnings, outcome.Warnings...)
@@ -148,7 +152,7 @@ func (c *Comparison) needsUpdate(p *pair, id string) bool {
 	switch part := p.current.parts[id]; {
 	case c.NeedsServer:
 		return true
-	case p.old.Deployment == nil && len(p.moved) == 0:
+	case p.old.Deployment == nil && len(p.moved) == 0, p.unknownParts[id] != "":
 		return false
 	case part != nil && part.RunsWith != "":
 		return p.changed.Has(part.RunsWith)

@@ -111,7 +111,10 @@ func (c *Comparison) selection(p *pair) sets.Set[string] {
 	for id, part := range p.current.parts {
 		isCheap := len(p.changed) > 0 && len(p.current.parts) <= fewObjects && !part.IsRelease
 		mayHaveNewParams := len(c.pairs[0].changed) > 0 && part.MayHaveParams != nil && part.MayHaveParams()
-		mayFindOthers := len(part.LooksUp) > 0 && p.changesAny(sets.New(part.LooksUp...).Has, nil)
+		isLookedUp := func(kind string) bool {
+			return slices.Contains(part.LooksUp, kind) || slices.Contains(part.LooksUp, deployment.AnyKind)
+		}
+		mayFindOthers := len(part.LooksUp) > 0 && p.changesAny(isLookedUp, nil) || part.IsRelease && p.changed.HasAny(part.After...)
 		if isCheap || mayHaveNewParams || mayFindOthers || p.changed.Has(part.RunsWith) {
 			selected.Insert(id)
 		}
@@ -119,7 +122,30 @@ func (c *Comparison) selection(p *pair) sets.Set[string] {
 	if rivals := p.having(claimsAddress); selected.HasAny(rivals...) || slices.ContainsFunc(selected.UnsortedList(), p.isRelease) {
 		selected.Insert(rivals...)
 	}
-	return selected
+	return selected.Insert(p.releasesBefore(lists.Filter(selected.UnsortedList(), p.isRelease))...)
+}
+
+// releasesBefore returns the IDs of the releases that some parts come after, in either version. What these have is known
+// only once they are installed.
+func (p *pair) releasesBefore(ids []string) (found []string) {
+	for _, id := range ids {
+		for _, part := range []*deployment.Part{p.old.parts[id], p.current.parts[id]} {
+			if part != nil {
+				found = append(found, part.After...)
+			}
+		}
+	}
+	return found
+}
+
+// rejectedChanges returns the IDs of the changed parts that the pass fresh denies. One may only add to an object of a release.
+func (p *pair) rejectedChanges() (ids []string) {
+	for _, v := range p.fresh {
+		if v.Decision == cluster.Denied && p.changed.Has(v.Part) {
+			ids = append(ids, v.Part)
+		}
+	}
+	return ids
 }
 
 var fixedAddress = regexp.MustCompile(`odePort":\d|"clusterIPs?":\[?"[^N"]`)

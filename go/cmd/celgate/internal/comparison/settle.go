@@ -53,8 +53,10 @@ func (c *Comparison) settle(p *pair) {
 		}
 		delete(waiting, v.Part)
 	}
-	for _, v := range lists.Filter(p.update, func(v *cluster.Verdict) bool { return p.updated.Has(v.Part) && isRemoval(v) }) {
-		p.results = append(p.results, s.removal(v))
+	for _, v := range lists.Filter(p.update, isRemoval) {
+		if p.updated.Has(v.Part) && !p.unknownNames.Has(identityOf(v)) {
+			p.results = append(p.results, s.removal(v))
+		}
 	}
 	p.settleMoves()
 	p.dropBlocked()
@@ -97,7 +99,7 @@ func (s *settlement) withoutUpdate(v *cluster.Verdict) *cluster.Verdict {
 	switch {
 	case v.Entry.Failure != nil:
 		s.describeFailure(v)
-	case old == nil && s.old.parts[v.Part] == nil:
+	case old == nil && s.old.parts[v.Part] == nil, s.unknownParts[v.Part] != "":
 		v.Effect = s.creation(v)
 	default:
 		asUnchanged(v)
@@ -129,6 +131,7 @@ func (s *settlement) afterUpdate(o versions) *cluster.Verdict {
 		return v
 	}
 	v.Effect = s.effectOf(o)
+	o.countFailedRecreation()
 	if v.Existing && v.Decision == cluster.Denied && !v.Excepted && v.Release != "" && v.Effect.Type == cluster.NoEffect {
 		s.warnings = append(s.warnings, fmt.Sprintf("the upgrade of %s fails for an existing finding on %s, which --verbose shows", v.BuiltFrom, v.Object()))
 	}
@@ -155,6 +158,20 @@ func (s *settlement) afterUpdate(o versions) *cluster.Verdict {
 		v.Existing = false
 	}
 	return v
+}
+
+// countFailedRecreation makes a denial new if the change deletes a running object, which then does not come back. That is
+// not so for an object that the tool recreates whenever it deploys.
+func (o versions) countFailedRecreation() {
+	isRecreated := func(v *cluster.Verdict) bool {
+		return v != nil && v.Effect != nil && v.Effect.Type == cluster.Recreated
+	}
+	if !isRecreated(o.update) || isHook(o.update) || isRecreated(o.repeat) {
+		return
+	}
+	for v := o.update; v != nil; v = v.Pod {
+		v.Existing = v.Existing && v.Decision != cluster.Denied
+	}
 }
 
 // explainPatch adds a hint to the denial of a patch that cannot be decoded. Only the message for a creation names the field.
@@ -225,8 +242,12 @@ func hookReason(v *cluster.Verdict) string {
 func (s *settlement) creation(v *cluster.Verdict) *cluster.Effect {
 	failure := s.hiddenBy(s.pair, v, s.failures)
 	switch {
-	case v.IsDormant || v.Entry.Excluded:
+	case v.IsDormant || v.Entry.Excluded || v.Phase == helmclient.PhaseRecord:
 		return &cluster.Effect{Type: cluster.NoEffect}
+	case s.unknownParts[v.Part] != "":
+		return &cluster.Effect{Type: cluster.UnknownEffect, Reason: s.unknownParts[v.Part]}
+	case s.unknownNames.Has(identityOf(v)):
+		return &cluster.Effect{Type: cluster.UnknownEffect, Reason: "the base may have it, as a name depends on an unknown variable"}
 	case failure != nil:
 		return &cluster.Effect{Type: cluster.UnknownEffect, Reason: "the base cannot be built: " + s.firstLine(failure)}
 	case s.WasExcluded(s.locate(v.File)):

@@ -22,13 +22,19 @@ type Part struct {
 	IsRelease bool
 	// Trigger differs if a release is upgraded even though its manifests stay the same.
 	Trigger string
-	// LooksUp has the kinds that the chart of a release may look up among the other parts.
+	// LooksUp has the kinds that the chart of a release may look up among the other parts. AnyKind stands for a computed one.
 	LooksUp []string
-	// RunsWith is for a hook. It is the ID of the part whose change makes it run.
+	// After has the IDs of the releases that are deployed first, so that the part may find any of their objects.
+	After []string
+	// RunsWith is for an object that is created anew whenever it is sent, such as a hook. It is the ID of the part whose change
+	// makes the tool send it.
 	RunsWith string
 	// MayHaveParams, which may be nil, reports whether Objects may lack a policy with params.
 	MayHaveParams func() bool
 }
+
+// AnyKind is for Part.LooksUp.
+const AnyKind = "*"
 
 // Unsent is the ID of a part with objects that are not checked, but that the others depend on.
 const Unsent = "unsent"

@@ -29,6 +29,19 @@ func VariablesIn(text string) (names []string) {
 	return names
 }
 
+// MayExpandTo reports whether a text has variables, and some values for them turn it into another text.
+func MayExpandTo(text, expanded string) bool {
+	if len(VariablesIn(text)) == 0 {
+		return false
+	}
+	literals := reference.Split(text, -1)
+	for i, literal := range literals {
+		literals[i] = regexp.QuoteMeta(literal)
+	}
+	matches, _ := regexp.MatchString("^"+strings.Join(literals, ".*")+"$", expanded) // only a huge text fails to compile
+	return matches
+}
+
 // substitute replaces the variables of a document. Those without a value or default stay as they are, where Flux would
 // remove them. Lines keep their numbers.
 func (v Variables) substitute(document []byte) (text []byte, unresolved []string, err error) {

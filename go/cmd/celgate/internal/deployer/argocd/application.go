@@ -119,6 +119,7 @@ func (a *application) prepare(env *gitops.Environment) error {
 	a.tracking = a.installation.tracking(instance, a.Destination.Namespace)
 	a.cluster = findCluster(env, a.Destination)
 	a.result.Destination = a.cluster.destination()
+	a.result.Credentials = a.cluster.secret
 	if a.cluster.name == "" || a.cluster.server == "" {
 		a.result.Assumptions = append(a.result.Assumptions, apiserver.Assumption{
 			Fact: "these clusters are registered in Argo CD", Subject: a.result.Destination, Advice: "List them under `clusters` in celgate.yaml",
@@ -176,8 +177,10 @@ func (a *application) planSync() {
 	a.addNamespace()
 	sortTasks(a.tasks)
 	for _, t := range a.tasks {
+		t.IsRecreated = t.IsForced && a.optionsOf(t.Document().Object, nil).recreates(t.Key)
 		a.result.Objects = append(a.result.Objects, t.Object)
 	}
+	a.result.SendsOnlyChanges = a.hasOption("ApplyOutOfSyncOnly=true")
 	a.result.Deploy = a.sync
 	a.result.Remover = a
 }

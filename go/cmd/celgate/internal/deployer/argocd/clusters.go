@@ -22,7 +22,11 @@ const (
 )
 
 // registration is a cluster as Argo CD knows it. Its name or its server is "" if the repository does not tell.
-type registration struct{ name, server, project, namespaces string }
+type registration struct {
+	name, server, project, namespaces string
+	// secret is the zero value unless a Secret registers the cluster.
+	secret gitops.Key
+}
 
 // findCluster returns the cluster of a valid destination.
 func findCluster(env *gitops.Environment, d api.Destination) registration {
@@ -33,8 +37,9 @@ func findCluster(env *gitops.Environment, d api.Destination) registration {
 		}
 	}
 	for _, secret := range secretsOfType(env, "cluster") {
-		maps.DeleteFunc(secret, func(_, value string) bool { return value == unknownValue })
-		known = append(known, registration{secret["name"], secret["server"], secret["project"], secret["namespaces"]})
+		data := SecretData(secret)
+		maps.DeleteFunc(data, func(_, value string) bool { return value == unknownValue })
+		known = append(known, registration{data["name"], data["server"], data["project"], data["namespaces"], gitops.KeyOf(secret.Object)})
 	}
 	server := strings.TrimRight(d.Server, "/")
 	for _, c := range append(known, registration{name: LocalName, server: LocalServer}) {
@@ -60,12 +65,9 @@ const unknownValue = manifests.Encrypted
 // SecretTypeLabel marks the Secrets that Argo CD reads.
 const SecretTypeLabel = "argocd.argoproj.io/secret-type"
 
-// secretsOfType returns the data of the Secrets that register clusters or repositories.
-func secretsOfType(env *gitops.Environment, secretType string) (all []map[string]string) {
-	for _, secret := range env.List(schema.GroupKind{Kind: "Secret"}, labels.Set{SecretTypeLabel: secretType}) {
-		all = append(all, SecretData(secret))
-	}
-	return all
+// secretsOfType returns the Secrets that register clusters or repositories.
+func secretsOfType(env *gitops.Environment, secretType string) []*manifests.Document {
+	return env.List(schema.GroupKind{Kind: "Secret"}, labels.Set{SecretTypeLabel: secretType})
 }
 
 // SecretData returns the decoded values of a Secret. Those that SOPS has encrypted are manifests.Encrypted.

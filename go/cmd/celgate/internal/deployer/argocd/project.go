@@ -46,8 +46,8 @@ func (a *application) findProject(env *gitops.Environment) *project {
 		a.assume("AppProjects permit these Applications", "celgate does not implement globalProjects")
 		return nil
 	}
-	for _, repository := range secretsOfType(env, "repository") {
-		if repository["project"] == p.name || repository["project"] == unknownValue {
+	for _, secret := range secretsOfType(env, "repository") {
+		if repository := SecretData(secret); repository["project"] == p.name || repository["project"] == unknownValue {
 			p.SourceRepos = append(p.SourceRepos, strings.Replace(repository["url"], unknownValue, "*", 1))
 		}
 	}

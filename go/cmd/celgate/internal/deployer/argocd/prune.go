@@ -18,10 +18,14 @@ const ResourcesFinalizer = "resources-finalizer.argocd.argoproj.io"
 // Prune implements gitops.Remover. It mirrors Argo CD's autoSync and pruneObject.
 func (a *application) Prune(object gitops.Leftover) gitops.Fate {
 	automated := a.SyncPolicy.Automated
-	switch {
+	switch key := gitops.KeyOf(object.Unstructured); {
 	case !a.tracking.isMarked(object.Unstructured):
 		return untracked(object)
-	case a.SyncPolicy.ManagedNamespaceMetadata != nil && gitops.KeyOf(object.Unstructured) == gitops.Key{GroupKind: namespaceKind, Name: a.Destination.Namespace}:
+	case a.installation.excludes(key.GroupKind, a.cluster.server):
+		return gitops.Kept("the settings of Argo CD exclude its kind")
+	case a.project.checkObject(a.cluster, key) != nil:
+		return gitops.Kept("Argo CD ignores it, as AppProject %s does not permit it", a.Project)
+	case a.SyncPolicy.ManagedNamespaceMetadata != nil && key == gitops.Key{GroupKind: namespaceKind, Name: a.Destination.Namespace}:
 		return gitops.Kept("%s has managedNamespaceMetadata", a.key)
 	case automated == nil || !ptr.Deref(automated.Enabled, true):
 		return a.withOption(object, "Prune", gitops.Kept("%s is synced by hand. A sync with pruning would delete it", a.key))

@@ -69,6 +69,14 @@ func (a *application) send(ctx context.Context, target *deployer.Target, t *task
 	if err := a.permit(target.Cluster.Server(), t, object); err != nil {
 		return cluster.Refused(entry.Document, err.Error(), request), nil
 	}
+	options := a.optionsOf(object, target.Cluster.OldVersion(ctx, entry.Document))
+	if options.replace && t.Phase < preDelete {
+		request.Operation = ""
+		request.ServerSide = false
+		request.ForceConflicts = false
+		request.Replace = true
+		request.Recreate = request.Recreate || options.recreates(t.Key)
+	}
 	if t.IsHook && t.Phase < preDelete {
 		a.prepareHook(t, object)
 	}
@@ -87,14 +95,14 @@ func (a *application) send(ctx context.Context, target *deployer.Target, t *task
 			v = applied
 		}
 	}
-	if refused := v; recreates(refused, request) {
+	if refused := v; recreatesAfter(refused, request, options) {
 		request.Recreate = true
 		if v, err = target.Cluster.SendEntry(ctx, entry, request); err != nil {
 			return nil, err
 		}
 		v.SetRecreated("Argo CD", refused)
 	} else if request.Recreate && !t.IsHook {
-		v.Effect = &cluster.Effect{Type: cluster.Recreated, Reason: "it has the sync options Replace=true and Force=true"}
+		v.Effect = &cluster.Effect{Type: cluster.Recreated, Reason: "it has the sync options Replace=true and Force=true, in the manifest or in the cluster"}
 	}
 	if target.Pass == nil {
 		v.Effect = nil // there is no base
@@ -134,7 +142,22 @@ func hasOwnOption(object *unstructured.Unstructured, option string) bool {
 	return slices.Contains(splitList(object.GetAnnotations()[optionsAnnotation]), option)
 }
 
-// requestFor mirrors Argo CD's applyObject.
+// replacement has the sync options that Argo CD also reads from the object in the cluster.
+type replacement struct{ replace, force bool }
+
+// optionsOf mirrors Argo CD's applyObject. old is nil if the object does not exist.
+func (a *application) optionsOf(object, old *unstructured.Unstructured) replacement {
+	has := func(option string) bool {
+		return hasOwnOption(object, option) || old != nil && hasOwnOption(old, option)
+	}
+	return replacement{replace: a.hasOption("Replace=true") || has("Replace=true"), force: has("Force=true")}
+}
+
+func (r replacement) recreates(key gitops.Key) bool {
+	return r.replace && r.force && key.GroupKind != namespaceKind && key.Kind != deployment.DefinitionKind
+}
+
+// requestFor mirrors Argo CD's applyObject for an object that is not replaced.
 func (a *application) requestFor(r cluster.Request, t *task, object *unstructured.Unstructured) cluster.Request {
 	has := func(option string) bool { return a.hasOption(option) || hasOwnOption(object, option) }
 	r = a.AsUser(r)
@@ -149,11 +172,6 @@ func (a *application) requestFor(r cluster.Request, t *task, object *unstructure
 	switch {
 	case t.Phase >= preDelete:
 		r.Operation = ""
-	case has("Replace=true"):
-		r.Operation = ""
-		r.Replace = true
-		isDeletable := t.Key.GroupKind != namespaceKind && t.Key.Kind != deployment.DefinitionKind
-		r.Recreate = r.Recreate || isDeletable && hasOwnOption(object, "Force=true")
 	case has("ServerSideApply=true") && !hasOwnOption(object, "ServerSideApply=false"):
 		r.ServerSide = true
 		r.ForceConflicts = true
@@ -174,9 +192,9 @@ func hasUnknownField(v *cluster.Verdict) bool {
 	return strings.Contains(v.Message, "strict decoding error")
 }
 
-// recreates reports whether client-side apply deletes and creates an object that it cannot update. `kubectl apply --force`
+// recreatesAfter reports whether client-side apply deletes and creates an object that it cannot update. `kubectl apply --force`
 // does, and so does `kubectl auth reconcile` for a binding with another role.
-func recreates(v *cluster.Verdict, r cluster.Request) bool {
+func recreatesAfter(v *cluster.Verdict, r cluster.Request, options replacement) bool {
 	if v.Status == nil || v.Operation != settings.Update || r.ServerSide || r.Replace {
 		return false
 	}
@@ -184,7 +202,7 @@ func recreates(v *cluster.Verdict, r cluster.Request) bool {
 		slices.ContainsFunc(v.Status.Details.Causes, func(c metav1.StatusCause) bool { return c.Field == "roleRef" }) {
 		return true
 	}
-	return hasOwnOption(v.Entry.Document.Object, "Force=true") && (v.Status.Reason == metav1.StatusReasonInvalid || v.Status.Reason == metav1.StatusReasonConflict)
+	return options.force && (v.Status.Reason == metav1.StatusReasonInvalid || v.Status.Reason == metav1.StatusReasonConflict)
 }
 
 // explain replaces the advice about kubectl's flags.

@@ -50,13 +50,15 @@ type task struct {
 	Wave  int
 	// IsDownloaded is true if the object comes from a source other than the checkout.
 	IsDownloaded bool
+	// IsForced is true if the manifest has the sync option Force=true.
+	IsForced bool
 	// isDestination is true for the Namespace of CreateNamespace=true.
 	isDestination bool
 }
 
 func newTask(document *manifests.Document) task {
 	annotations := document.Object.GetAnnotations()
-	t := task{Object: gitops.NewObject(document), Phase: duringSync}
+	t := task{Object: gitops.NewObject(document), Phase: duringSync, IsForced: hasOwnOption(document.Object, "Force=true")}
 	_, isOwnHook := annotations[hookAnnotation]
 	event, isHelmHook := annotations[helmHookAnnotation]
 	t.IsHook = isOwnHook || isHelmHook && event != "crd-install"

@@ -75,7 +75,7 @@ func (a *applier) apply(ctx context.Context, target *deployer.Target, object *pr
 		return target.Cluster.SendEntry(ctx, entry, request)
 	case mapping.Scope.Name() == meta.RESTScopeNameNamespace && d.Object.GetNamespace() == "" && !target.Cluster.HasOnlySchema(mapping.GroupVersionKind):
 		return cluster.Refused(d, "Flux: namespace not specified. Set metadata.namespace, or spec.targetNamespace of Kustomization "+a.Name, request), nil
-	case !target.Cluster.HasOldVersion(ctx, mapping, d): // Flux's dry run would get the same answer
+	case target.Cluster.OldVersion(ctx, d) == nil: // Flux's dry run would get the same answer
 		return target.Cluster.SendEntry(ctx, entry, request)
 	}
 	return (&updateClient{cluster: target.Cluster, mapping: mapping, document: d, request: request}).update(ctx, a.options())

@@ -2,6 +2,7 @@ package flux
 
 import (
 	"bytes"
+	"cmp"
 	"regexp"
 	"slices"
 	"strings"
@@ -32,13 +33,14 @@ func guardsDefinition(text []byte) bool {
 	return bytes.Contains(text, []byte(deployment.DefinitionKind)) && bytes.Contains(text, []byte(".APIVersions"))
 }
 
-var literalLookup = regexp.MustCompile(`lookup\s+(?:\([^)]*\)|\S+)\s+"(\w+)"`)
+// lookupCall captures the kind if it is a literal.
+var lookupCall = regexp.MustCompile(`\blookup\s+(?:\([^()]*\)\s+"(\w+)"|["$.]\S*\s+"(\w+)"|["$.(` + "`" + `])`)
 
-// lookedUpKinds returns the kinds that the calls of lookup name. It misses those that a template computes.
+// lookedUpKinds returns a value for deployment.Part.LooksUp.
 func lookedUpKinds(c *chart.Chart) (kinds []string) {
 	for _, file := range c.Templates {
-		for _, call := range literalLookup.FindAllSubmatch(file.Data, -1) {
-			kinds = append(kinds, string(call[1]))
+		for _, call := range lookupCall.FindAllSubmatch(file.Data, -1) {
+			kinds = append(kinds, cmp.Or(string(call[1]), string(call[2]), deployment.AnyKind))
 		}
 	}
 	for _, subchart := range c.Dependencies() {

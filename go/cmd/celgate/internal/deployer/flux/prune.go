@@ -17,7 +17,10 @@ import (
 
 // Prune implements gitops.Remover. It mirrors KustomizationReconciler.prune.
 func (a *applier) Prune(object gitops.Leftover) gitops.Fate {
+	isSkipped := func(o *preparedObject) bool { return o.IsIgnored && o.Key == gitops.KeyOf(object.Unstructured) }
 	switch {
+	case slices.ContainsFunc(a.objects, isSkipped): // it stays in the inventory
+		return gitops.Fate{}
 	case !a.Spec.Prune:
 		return gitops.Kept("%s has prune: false", a.key())
 	case a.Spec.Suspend:

@@ -49,6 +49,8 @@ type Result struct {
 
 	// Destination names another cluster than that of the unit, or is "".
 	Destination string
+	// Credentials, unless it is the zero value, is the Secret without which the tool abandons the Destination.
+	Credentials Key
 	// DependsOn are the units that must exist, and come first.
 	DependsOn []Key
 	// Needs are other objects that must exist, such as sources.
@@ -60,6 +62,8 @@ type Result struct {
 	// Deploy, which may be nil, sends the objects. The cluster has the namespaces, policies and the like of all units, and
 	// Target.Borrow finds their CRDs. Deploy must narrow Request.Pending to what comes too late for each object.
 	Deploy func(context.Context, *deployer.Target) error
+	// SendsOnlyChanges is true if the tool leaves out the unchanged objects, except for hooks.
+	SendsOnlyChanges bool
 	// Remover is nil if it is not known what the unit deletes.
 	Remover Remover
 	// Release identifies a Helm release. If it changes, the controller uninstalls the old release, and then installs the new one.

@@ -1,6 +1,7 @@
 package gitops
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
@@ -116,12 +117,26 @@ func (t *Transition) cascade(object Leftover, u *unit) Fate {
 	switch {
 	case own == Fate{}, fate == Fate{}:
 		return Fate{}
+	case own.IsDeleted && fate.IsDeleted && t.losesCluster(u):
+		return Kept("%s is deleted, so %s can no longer reach the cluster", u.Credentials, u.Key)
 	case own.IsDeleted:
 		return fate
 	case fate.IsDeleted:
 		return Kept("%s stays in the cluster. Deleting it would delete this object, too", u.Key)
 	}
 	return Kept("%s stays in the cluster", u.Key)
+}
+
+// losesCluster reports whether the change deletes the credentials of a unit, and no other unit still deploys to its cluster.
+func (t *Transition) losesCluster(u *unit) bool {
+	secret := t.old.states.byDestination[u.home].objects[u.Credentials]
+	owner := t.ownerOf(u.Credentials, u.home, u)
+	if u.Destination == "" || secret == nil || owner == nil || t.current == nil {
+		return false
+	}
+	isStillUsed := func(next *unit) bool { return next.destination() == u.destination() || next.has(u.Credentials) }
+	fate, _ := t.fateOf(Leftover{Unstructured: secret.Document().Object}, owner)
+	return fate.IsDeleted && !slices.ContainsFunc(t.current.units, isStillUsed)
 }
 
 func (t *Transition) fateOfUnit(u *unit) Fate {
@@ -132,7 +147,7 @@ func (t *Transition) fateOfUnit(u *unit) Fate {
 	t.fates[u] = fate // units may deploy each other
 	if t.isUnfollowed(u) {
 		fate = Fate{}
-	} else if owner := t.ownerOf(u); owner != nil {
+	} else if owner := cmp.Or(u.parent, t.ownerOf(u.Key, u.home, u)); owner != nil {
 		fate, _ = t.fateOf(Leftover{Unstructured: u.Document().Object}, owner)
 	} else if t.leavesEntryChart(u) {
 		fate = Deleted("the chart no longer has it")
@@ -166,14 +181,11 @@ func (u *unit) has(key Key) bool {
 	return slices.ContainsFunc(u.Objects, func(o Object) bool { return o.Key == key && !o.IsImplied })
 }
 
-// ownerOf returns the old unit that deploys another, or nil. The objects of an entry point have no parent, but may have an owner.
-func (t *Transition) ownerOf(u *unit) *unit {
-	if u.parent != nil {
-		return u.parent
-	}
-	for _, other := range t.old.units {
-		if other != u && other.destination() == u.home && other.has(u.Key) {
-			return other
+// ownerOf returns an old unit that deploys an object to a destination, or nil. The objects of an entry point may have one, too.
+func (t *Transition) ownerOf(key Key, destination string, except *unit) *unit {
+	for _, u := range t.old.units {
+		if u != except && u.destination() == destination && u.has(key) {
+			return u
 		}
 	}
 	return nil

@@ -36,6 +36,8 @@ type Object struct {
 	IsImplied bool
 	// IsHook is true if its unit creates it anew whenever any of its objects changes.
 	IsHook bool
+	// IsRecreated is true if its unit deletes and creates it whenever it sends it, although it is no hook.
+	IsRecreated bool
 	// Defines has the kinds that a CRD serves.
 	Defines []schema.GroupVersionKind
 }

@@ -6,6 +6,8 @@ import (
 	"slices"
 	"strings"
 
+	"k8s.io/apimachinery/pkg/util/sets"
+
 	"github.com/celgate/celgate/go/cmd/celgate/internal/cause"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/deployment"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/lists"
@@ -81,6 +83,18 @@ func (o *order) visitBefore(earlier, later *unit) {
 	o.predecessors[later] = append(o.predecessors[later], earlier)
 	o.isNeeded[earlier] = true
 	o.visit(earlier)
+}
+
+// earlierUnits returns all that a unit comes after, directly or not.
+func (o *order) earlierUnits(u *unit) sets.Set[*unit] {
+	found := sets.New[*unit]()
+	for due := slices.Clone(o.predecessors[u]); len(due) > 0; due = due[1:] {
+		if !found.Has(due[0]) {
+			found.Insert(due[0])
+			due = append(due, o.predecessors[due[0]]...)
+		}
+	}
+	return found
 }
 
 // pathTo returns the names of the dependencies that lead from one unit to another, or nil.

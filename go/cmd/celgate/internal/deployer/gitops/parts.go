@@ -17,10 +17,19 @@ import (
 // Parts implements deployer.Deployer. Each unit is a part, which has its failures. So is each object that a unit applies.
 func (Deployer) Parts(_ context.Context, w *deployer.Workspace, d *deployment.Deployment, target *deployer.Target) (parts []deployment.Part) {
 	r := d.Spec.(*rollout)
-	for _, u := range r.selected {
-		parts = append(parts, r.partsOf(w, u, *target)...)
-	}
 	selected := sets.New(r.selected...)
+	for _, u := range r.selected {
+		var after []string
+		for earlier := range r.earlierUnits(u) {
+			if earlier != u && earlier.controller.IsLate && selected.Has(earlier) {
+				after = append(after, r.partOf(earlier))
+			}
+		}
+		for _, part := range r.partsOf(w, u, *target) {
+			part.After = after
+			parts = append(parts, part)
+		}
+	}
 	rest := deployment.Part{ID: deployment.Unsent}
 	for o, u := range r.all {
 		if !selected.Has(u) && AffectsOthers(o.Key.GroupKind) {
@@ -49,8 +58,11 @@ func (r *rollout) partsOf(w *deployer.Workspace, u *unit, target deployer.Target
 	all := deployment.Part{ID: "objects in the " + own.ID}
 	for _, o := range u.Objects {
 		part := deployment.Part{ID: o.Part(&target), Inputs: inputs, Objects: []deployment.Manifest{o.manifest()}}
-		if o.IsHook {
+		if o.IsHook || o.IsRecreated && !u.SendsOnlyChanges {
 			part.RunsWith = all.ID
+		} else if o.IsRecreated {
+			part.RunsWith = "manifest of " + part.ID
+			parts = append(parts, deployment.Part{ID: part.RunsWith, Inputs: o.JSON})
 		}
 		all.Inputs += deployment.Digest(o.JSON)
 		parts = append(parts, part)

@@ -5,6 +5,7 @@ import (
 	"context"
 
 	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apimachinery/pkg/util/sets"
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/deployer"
@@ -20,6 +21,8 @@ type removal struct {
 	gone   map[Key]*cluster.Verdict
 	// remaining has the objects of the new version, also under their keys without a namespace. Implied ones are false.
 	remaining map[Key]bool
+	// applied has those that are not implied, and not in a release.
+	applied sets.Set[Key]
 	// definitions has the old CRDs by their kinds.
 	definitions map[schema.GroupKind]Key
 	// settled has nil for the objects that are being reported.
@@ -32,7 +35,8 @@ type removal struct {
 func (Deployer) Remove(ctx context.Context, old, current *deployment.Deployment, gone []*cluster.Verdict, target *deployer.Target) error {
 	r := &removal{
 		Transition: NewTransition(old, current), ctx: ctx, target: *target,
-		gone: map[Key]*cluster.Verdict{}, remaining: map[Key]bool{}, definitions: map[schema.GroupKind]Key{}, settled: map[Key]*Fate{},
+		gone: map[Key]*cluster.Verdict{}, remaining: map[Key]bool{}, applied: sets.New[Key](),
+		definitions: map[schema.GroupKind]Key{}, settled: map[Key]*Fate{},
 	}
 	r.outcome = r.settle
 	r.index(gone)
@@ -76,6 +80,9 @@ func (r *removal) index(gone []*cluster.Verdict) {
 		}
 		for _, key := range []Key{o.Key, {GroupKind: o.Key.GroupKind, Name: o.Key.Name}} {
 			r.remaining[key] = r.remaining[key] || !o.IsImplied
+			if !o.IsImplied && !u.controller.IsLate {
+				r.applied.Insert(key)
+			}
 		}
 	}
 }
@@ -102,13 +109,14 @@ func (r *removal) report(old *cluster.Verdict) (Fate, error) {
 	u := r.unitOf(old)
 	fate, actor := r.fateOf(leftoverOf(old), u)
 	fate.Reason = u.parent.secrets().Hide(fate.Reason)
-	isWritten, remains := r.remaining[sentKey(old)]
+	_, remains := r.remaining[sentKey(old)]
+	isApplied := r.applied.Has(sentKey(old))
 	if r.old.prefixOf(u) != "" { // its namesake has the object in another cluster
-		isWritten = false
+		isApplied = false
 		remains = false
 	}
 	switch {
-	case fate == Fate{}, remains && fate.IsKept(), isWritten && !u.controller.IsLate: // Helm uninstalls it anyway
+	case fate == Fate{}, remains && fate.IsKept(), isApplied && !u.controller.IsLate: // Helm uninstalls it anyway
 		return Fate{}, nil
 	case fate.IsKept():
 		return r.reportKept(old, fate)
