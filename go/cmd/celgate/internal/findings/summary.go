@@ -75,7 +75,7 @@ type Summary struct {
 	facts       []apiserver.Assumption
 	subjects    map[string]map[string]bool
 	// places has the position of each object of the current deployment, and repeated the objects that occur more than once.
-	places   map[string]manifests.Place
+	places   map[string]occurrence
 	repeated []string
 }
 
@@ -98,7 +98,7 @@ type FileCounts struct {
 // NewSummary returns an empty summary.
 func NewSummary(s *settings.Settings) *Summary {
 	return &Summary{
-		settings: s, used: map[*settings.Exception]bool{}, subjects: map[string]map[string]bool{}, places: map[string]manifests.Place{},
+		settings: s, used: map[*settings.Exception]bool{}, subjects: map[string]map[string]bool{}, places: map[string]occurrence{},
 		Comparison: Comparison{Effects: map[cluster.EffectType]int{}},
 		policies:   policyUse{inForce: map[policyName]bool{}, matched: map[policyName]bool{}, outside: map[schema.GroupResource]string{}},
 	}
@@ -183,6 +183,12 @@ func (s *Summary) markUsed(exceptions settings.Exceptions) {
 	}
 }
 
+// occurrence is the position of an object. isNew is false if a base has the same object.
+type occurrence struct {
+	manifests.Place
+	isNew bool
+}
+
 // addPlace records the position of a named object, to warn about objects that are deployed twice.
 func (s *Summary) addPlace(v *cluster.Verdict) {
 	if v.Entry.Document == nil || v.Entry.Document.Object.GetName() == "" || hasEffect(v, cluster.Deleted) {
@@ -195,10 +201,11 @@ func (s *Summary) addPlace(v *cluster.Verdict) {
 	if v.BuiltFrom == "" && s.isEntryPoint(filepath.Dir(v.File)) { // each is for another cluster
 		key += filepath.Dir(v.File)
 	}
+	own := occurrence{v.Place, !hasEffect(v, cluster.NoEffect)}
 	if first, ok := s.places[key]; !ok {
-		s.places[key] = v.Place
-	} else if first != v.Place || v.BuiltFrom == "" {
-		s.repeated = append(s.repeated, fmt.Sprintf("%s (%s and %s)", v.Object(), first, v.Place))
+		s.places[key] = own
+	} else if (first.Place != v.Place || v.BuiltFrom == "") && (first.isNew || own.isNew) {
+		s.repeated = append(s.repeated, fmt.Sprintf("%s (%s and %s)", v.Object(), first.Place, v.Place))
 	}
 }
 
