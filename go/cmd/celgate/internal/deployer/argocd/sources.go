@@ -13,6 +13,7 @@ import (
 	"github.com/celgate/celgate/go/cmd/celgate/internal/deployer/argocd/api"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/deployer/gitops"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/files"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/helmclient"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/manifests"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/source"
 )
@@ -89,10 +90,8 @@ func firstFileOf(s *api.Source, ref string) string {
 }
 
 // apiVersions mirrors Argo CD's APIResourcesToStrings.
-func apiVersions(kinds []schema.GroupVersionKind) (versions []string) {
-	for _, kind := range kinds {
-		versions = append(versions, kind.GroupVersion().String(), kind.GroupVersion().String()+"/"+kind.Kind)
-	}
+func apiVersions(kinds []schema.GroupVersionKind) []string {
+	versions := helmclient.APIVersions(kinds)
 	slices.Sort(versions)
 	return slices.Compact(versions)
 }

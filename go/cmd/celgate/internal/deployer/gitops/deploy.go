@@ -28,11 +28,12 @@ func (Deployer) Deploy(ctx context.Context, d *deployment.Deployment, outer *dep
 	if !ok {
 		return sendEntries(ctx, d, &target)
 	}
+	startup.Economize(memoryBudget)
+	target.Definitions = outer.Definitions.WithOwn(r.definitions(), r.states.byDestination[r.destination].toolKinds())
+	explainMissingAPIs(&target)
 	if err := r.sendFailures(ctx, &target); err != nil {
 		return err
 	}
-	startup.Economize(memoryBudget)
-	target.Definitions = outer.Definitions.WithOwn(r.definitions(), r.states.byDestination[r.destination].toolKinds())
 	if err := r.inherit(&target); err != nil {
 		return err
 	}

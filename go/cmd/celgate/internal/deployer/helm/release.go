@@ -140,7 +140,7 @@ func AddOwnership(d *manifests.Document, name, namespace string) {
 // Helm has the errors of templates only as text.
 var (
 	// lacksValues matches those that other values may avoid.
-	lacksValues = regexp.MustCompile(`execution error at|nil pointer evaluating|<\.Values|values don't meet`)
+	lacksValues = regexp.MustCompile(`execution error at|nil pointer evaluating|<\.Values|(?s:values don't meet.*- at ')`)
 	// isSyntax matches those that no dependency can mend.
 	isSyntax = regexp.MustCompile(`^helm: parse error`)
 )
