@@ -21,7 +21,7 @@ func TestMain(m *testing.M) {
 func TestCommands(t *testing.T) {
 	testscript.Run(t, testscript.Params{
 		Dir: "testdata", RequireExplicitExec: true, UpdateScripts: *update,
-		Cmds: map[string]func(*testscript.TestScript, bool, []string){"status": status},
+		Cmds: map[string]func(*testscript.TestScript, bool, []string){"status": status, "edit": edit},
 		Setup: func(env *testscript.Env) error {
 			self, err := exec.LookPath("celgate")
 			env.Setenv("PATH_WITHOUT_TOOLS", filepath.Dir(self))

@@ -8,6 +8,7 @@ import (
 
 	"k8s.io/apimachinery/pkg/util/validation"
 	"k8s.io/apiserver/pkg/authentication/user"
+	"k8s.io/apiserver/pkg/endpoints/handlers/responsewriters"
 	"k8s.io/apiserver/pkg/endpoints/request"
 )
 
@@ -22,14 +23,32 @@ func (t roundTripper) RoundTrip(r *http.Request) (*http.Response, error) {
 		t.server.serveOpenAPI(w, r)
 		return w.toClient(r), nil
 	}
+	if info, err := ParseRequest(r.Method, r.URL.RequestURI()); err == nil && !info.IsResourceRequest {
+		t.server.serveDiscovery(w, r.URL.Path)
+		return w.toClient(r), nil
+	}
 	ctx := request.WithUser(r.Context(), &user.DefaultInfo{Name: user.APIServerUser, Groups: []string{user.SystemPrivilegedGroup}})
 	t.server.handler.ServeHTTP(w, r.WithContext(ctx))
 	cannotExist := path.Dir(r.URL.Path) == "/api/v1/namespaces" && len(validation.IsDNS1123Label(path.Base(r.URL.Path))) > 0
 	cannotExist = cannotExist || t.server.session.Load().expects(missing(r.URL.Path))
-	if w.code == http.StatusNotFound && !t.server.Complete && r.Method == http.MethodGet && strings.HasPrefix(r.URL.Path, "/api") && !cannotExist {
+	if w.code == http.StatusNotFound && !t.server.Complete && r.Method == http.MethodGet && !cannotExist {
 		t.server.current.Load().recordUnknown(missing(r.URL.Path))
 	}
 	return w.toClient(r), nil
+}
+
+// serveDiscovery answers the storage of policies and bindings, which checks that their author may read the params. If it
+// cannot find their resource, it asks for the permission to read all resources of the group.
+func (s *Server) serveDiscovery(w http.ResponseWriter, path string) {
+	if document := s.Discover(path); document != nil {
+		responsewriters.WriteRawJSON(http.StatusOK, document, w)
+		return
+	}
+	w.WriteHeader(http.StatusNotFound)
+	version, isGroup := strings.CutPrefix(path, "/apis/")
+	if session := s.session.Load(); isGroup && !s.Complete && session != nil && session.Administrator == "" {
+		s.current.Load().recordUnknown("the CustomResourceDefinitions of " + version)
+	}
 }
 
 // missing describes the object at a request path such as /api/v1/namespaces/shop/configmaps/limits.
