@@ -201,8 +201,10 @@ func (s *Server) noteMissingParams(current *exchange, p *policyset.Policy, b *po
 				return
 			}
 		}
-		if s.session.Load().get(s.table(mapping.Resource.GroupResource()), name.String()) == nil && kubeversion.Current() < 37 {
-			current.recordUnknown(mapping.Resource.Resource + " " + name.String())
+		session := s.session.Load()
+		resource := mapping.Resource.GroupResource()
+		if kubeversion.Current() < 37 && session.get(s.table(resource), name.String()) == nil && !session.expects(resource.String()+" "+name.String()) {
+			current.recordUnknown(resource.Resource + " " + name.String())
 		}
 		return
 	}

@@ -68,6 +68,8 @@ type Comparison struct {
 	adopted sync.Map
 	// mended and broken are the failures outside clusters that only the base, or only the checked version, has.
 	mended, broken []*cluster.Verdict
+	// unpairedFailures are those of mended whose deployment has no successor.
+	unpairedFailures []*cluster.Verdict
 	// changedSecrets has the values that a Secret has in only one version.
 	changedSecrets secrets.Values
 	// located caches locate.

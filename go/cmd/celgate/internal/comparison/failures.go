@@ -19,7 +19,7 @@ import (
 
 // ownFailures returns the failures of a pass that another lacks.
 func (c *Comparison) ownFailures(own, others []*cluster.Verdict) []*cluster.Verdict {
-	describe := func(v *cluster.Verdict) string { return c.origin(v) + v.Digest }
+	describe := func(v *cluster.Verdict) string { return cmp.Or(unitOf(v), c.origin(v)) + v.Digest }
 	shared := groupBy(lists.Filter(others, isFailure), describe)
 	return lists.Filter(own, func(v *cluster.Verdict) bool { return isFailure(v) && shared[describe(v)] == nil })
 }
@@ -33,6 +33,9 @@ func (c *Comparison) hiddenBy(p *pair, v *cluster.Verdict, failures []*cluster.V
 				return failure
 			}
 		}
+	}
+	if p.old.Deployment == nil && len(c.unpairedFailures) > 0 { // without objects, a renamed deployment is not recognized
+		return c.unpairedFailures[0]
 	}
 	for _, failure := range failures {
 		isItsUnit := func(u deployment.Unit) bool { return u.String() == unitOf(failure) }

@@ -99,25 +99,28 @@ func (c *Comparison) match(p *pair) {
 	c.matchUnknownScopes(p)
 	taken := sets.New(slices.Collect(maps.Values(p.predecessors))...)
 	isPlain := p.deployment().IsShared()
+	present := groupBy(lists.Filter(p.fresh, isManaged), identityOf)
 	for _, v := range lists.Filter(p.fresh, func(v *cluster.Verdict) bool { return p.predecessors[v] == nil }) {
 		candidates := inClusterOf(v, existing)
 		isAlternative := isPlain && (len(candidates) > 1 || !c.base.IsDirectory) // with --old, several files may update one object
 		if len(candidates) == 0 || isAlternative {
 			candidates = c.adopt(p, v)
 		}
-		if len(candidates) > 0 && !p.isPrunedFirst(candidates[len(candidates)-1], v) {
-			p.predecessors[v] = candidates[len(candidates)-1]
-			p.moved = append(p.moved, p.predecessors[v])
+		if len(candidates) == 0 {
+			continue
+		}
+		if old := candidates[len(candidates)-1]; !isManaged(v) || !p.isPrunedFirst(old, inClusterOf(old, present)) {
+			p.predecessors[v] = old
+			p.moved = append(p.moved, old)
 		}
 	}
 
 	c.matchUnknown(p, taken)
-	present := groupBy(lists.Filter(p.fresh, isManaged), identityOf)
 	listed := sets.New[partIdentity]()
 	broken := c.ownFailures(p.fresh, p.base)
 	for _, old := range p.base {
-		takesOver := func(v *cluster.Verdict) bool { return !p.isPrunedFirst(old, v) }
-		hasSuccessor := taken.Has(old) || !isPlain && !p.isRelease(old.Part) && slices.ContainsFunc(inClusterOf(old, present), takesOver)
+		successors := inClusterOf(old, present)
+		hasSuccessor := taken.Has(old) || !isPlain && !p.isRelease(old.Part) && len(successors) > 0 && !p.isPrunedFirst(old, successors)
 		if !hasSuccessor && !listed.Has(partIdentityOf(old)) && c.isLeftBehind(p, old) && c.hiddenBy(p, old, broken) == nil {
 			listed.Insert(partIdentityOf(old))
 			p.gone = append(p.gone, old)
@@ -189,6 +192,9 @@ func (c *Comparison) collectOrphans() {
 		if p.deployment().Deployer != gitops.Name {
 			c.mended = append(c.mended, c.ownFailures(p.base, p.fresh)...)
 			c.broken = append(c.broken, c.ownFailures(p.fresh, p.base)...)
+			if p.current.Deployment == nil {
+				c.unpairedFailures = append(c.unpairedFailures, lists.Filter(p.base, isFailure)...)
+			}
 		}
 	}
 	c.orphans = groupBy(all, identityOf)

@@ -13,10 +13,11 @@ import (
 
 // This file is for the objects that Flux or Argo CD deploy in both versions, but with another unit or release, or leave behind.
 
-// isPrunedFirst reports whether an applied object is deleted although a HelmRelease gets it. Its unit prunes at once, while
-// helm-controller has yet to get the chart. Helm would not remove that unit's labels anyway.
-func (p *pair) isPrunedFirst(old, v *cluster.Verdict) bool {
-	if !p.isRelease(v.Part) || len(old.Chain) == 0 {
+// isPrunedFirst reports whether an applied object is deleted although it has successors, as all are in HelmReleases. Its unit
+// prunes at once, while helm-controller has yet to get the chart. Helm would not remove that unit's labels anyway.
+func (p *pair) isPrunedFirst(old *cluster.Verdict, successors []*cluster.Verdict) bool {
+	isApplied := func(v *cluster.Verdict) bool { return !p.isRelease(v.Part) }
+	if len(old.Chain) == 0 || len(successors) == 0 || slices.ContainsFunc(successors, isApplied) {
 		return false
 	}
 	transition := gitops.NewTransition(p.old.Deployment, p.current.Deployment)

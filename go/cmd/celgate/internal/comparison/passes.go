@@ -10,6 +10,7 @@ import (
 
 	"k8s.io/apimachinery/pkg/util/sets"
 
+	"github.com/celgate/celgate/go/cmd/celgate/internal/cause"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/deployer"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/deployer/helm"
@@ -99,11 +100,14 @@ func (c *Comparison) deployCurrent(ctx context.Context, p *pair, target *deploye
 	return c.deploy(ctx, p.current, target)
 }
 
-// deletedPrerequisites returns the objects that the pass update deletes, although the pass fresh has assumed that they exist.
+// deletedPrerequisites returns the objects that the pass update deletes, although the pass fresh has assumed that they exist, or
+// has found no verdict without them.
 func (p *pair) deletedPrerequisites() []*cluster.Verdict {
 	assumed := sets.New[string]()
+	lacksObject := false
 	for _, v := range p.fresh {
 		for ; v != nil; v = v.Pod {
+			lacksObject = lacksObject || v.Cause == cause.UnknownObject && !isFailure(v)
 			assumed.Insert("Namespace " + v.Namespace)
 			for _, a := range v.Assumptions {
 				assumed.Insert(a.Subject)
@@ -112,7 +116,8 @@ func (p *pair) deletedPrerequisites() []*cluster.Verdict {
 	}
 	present := groupBy(p.fresh, identityOf)
 	return lists.Filter(p.update, func(v *cluster.Verdict) bool {
-		return isRemoval(v) && v.Operation == settings.Delete && v.Decision == cluster.Admitted && assumed.Has(v.Object()) && present[identityOf(v)] == nil
+		isDeleted := isRemoval(v) && v.Operation == settings.Delete && v.Decision == cluster.Admitted && present[identityOf(v)] == nil
+		return isDeleted && (lacksObject || assumed.Has(v.Object()))
 	})
 }
 

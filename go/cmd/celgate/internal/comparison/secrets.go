@@ -51,6 +51,7 @@ func (c *Comparison) hideSecrets(p *pair) {
 	addDiffering(&h.all, of(p.base), of(p.fresh))
 	for _, v := range p.results {
 		for i, f := range v.Effect.Fields {
+			v.Effect.Fields[i].Path = h.all.Hide(f.Path)
 			v.Effect.Fields[i].Old = h.value(f.Old, false)
 			v.Effect.Fields[i].New = h.value(f.New, false)
 		}

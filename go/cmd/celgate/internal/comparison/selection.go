@@ -122,7 +122,8 @@ func (c *Comparison) selection(p *pair) sets.Set[string] {
 	if rivals := p.having(claimsAddress); selected.HasAny(rivals...) || slices.ContainsFunc(selected.UnsortedList(), p.isRelease) {
 		selected.Insert(rivals...)
 	}
-	return selected.Insert(p.releasesBefore(lists.Filter(selected.UnsortedList(), p.isRelease))...)
+	mayHaveTheirObjects := func(id string) bool { return p.isRelease(id) || p.old.parts[id] == nil }
+	return selected.Insert(p.releasesBefore(lists.Filter(selected.UnsortedList(), mayHaveTheirObjects))...)
 }
 
 // releasesBefore returns the IDs of the releases that some parts come after, in either version. What these have is known

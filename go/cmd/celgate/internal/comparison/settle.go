@@ -188,15 +188,19 @@ func (o versions) explainPatch() {
 func (s *settlement) precedents(o versions) []*cluster.Verdict {
 	switch v := o.update; {
 	case o.fresh == nil && o.repeat != nil: // its name is random, or has the revision
-		return lists.Filter(s.pair.base, func(old *cluster.Verdict) bool {
-			return old.Part == v.Part && old.Template == v.Template && old.Kind == v.Kind
-		})
+		return fromSameTemplate(v, s.pair.base)
 	case o.base != nil && len(o.base.Chain) == 0 && len(v.Chain) > 0 && s.old.Deployment != nil:
 		return nil // a cluster begins to deploy files, which may have been unused
 	case s.differing.Has(v.Part) || s.isRelease(v.Part):
 		return []*cluster.Verdict{o.base}
 	}
 	return []*cluster.Verdict{o.base, o.repeat}
+}
+
+func fromSameTemplate(v *cluster.Verdict, all []*cluster.Verdict) []*cluster.Verdict {
+	return lists.Filter(all, func(old *cluster.Verdict) bool {
+		return old.Part == v.Part && old.Template == v.Template && old.Kind == v.Kind
+	})
 }
 
 func (s *settlement) effectOf(o versions) *cluster.Effect {
@@ -209,7 +213,7 @@ func (s *settlement) effectOf(o versions) *cluster.Effect {
 		return &cluster.Effect{Type: cluster.NoEffect, Reason: "Helm does not apply changes in crds/ when it upgrades"}
 	case v.IsDormant, v.Entry.Excluded, v.Phase == helmclient.PhaseRecord:
 		return &cluster.Effect{Type: cluster.NoEffect}
-	case o.base == nil && (v.Unchanged || o.repeat != nil && o.repeat.Digest == v.Digest && !isHook(v)):
+	case o.base == nil && (v.Unchanged || o.repeat != nil && o.repeat.Digest == v.Digest && !isHook(v) && !slices.ContainsFunc(fromSameTemplate(v, s.pair.update), isRemoval)):
 		return &cluster.Effect{Type: cluster.NoEffect}
 	case o.base == nil:
 		return s.creation(v)

@@ -29,16 +29,19 @@ func VariablesIn(text string) (names []string) {
 	return names
 }
 
-// MayExpandTo reports whether a text has variables, and some values for them turn it into another text.
+// MayExpandTo reports whether some values for the variables of a text turn it into another text. Those that both have stay as they are.
 func MayExpandTo(text, expanded string) bool {
-	if len(VariablesIn(text)) == 0 {
+	const wildcard = "\x00"
+	pattern := reference.ReplaceAllStringFunc(text, func(variable string) string {
+		if strings.Contains(expanded, variable) {
+			return variable
+		}
+		return wildcard
+	})
+	if pattern == text {
 		return false
 	}
-	literals := reference.Split(text, -1)
-	for i, literal := range literals {
-		literals[i] = regexp.QuoteMeta(literal)
-	}
-	matches, _ := regexp.MatchString("^"+strings.Join(literals, ".*")+"$", expanded) // only a huge text fails to compile
+	matches, _ := regexp.MatchString("^"+strings.ReplaceAll(regexp.QuoteMeta(pattern), wildcard, ".*")+"$", expanded) // only a huge text fails to compile
 	return matches
 }
 
