@@ -15,7 +15,7 @@ import (
 )
 
 // memoryBudget is the memory in which a typical cluster fits.
-const memoryBudget = 384 << 20
+const memoryBudget = 320 << 20
 
 // Deploy implements deployer.Deployer.
 func (Deployer) Deploy(ctx context.Context, d *deployment.Deployment, outer *deployer.Target) error {
