@@ -27,11 +27,11 @@ func (s *Summary) Annotations() (annotations []string) {
 // Notes returns a line for each cause of unchecked things, and for each warning, assumption and note about the version.
 func (s *Summary) Notes() string {
 	var notes strings.Builder
-	for _, line := range s.UncheckedLines() {
-		fmt.Fprintf(&notes, "%s%s.\n", notChecked, display.Printable(line))
-	}
-	for _, line := range s.reasonLines() {
-		fmt.Fprintf(&notes, "  %s\n", display.Printable(line))
+	for _, group := range s.uncheckedGroups() {
+		fmt.Fprintf(&notes, "%s%s.\n", notChecked, display.Printable(s.uncheckedLine(group)))
+		for _, line := range s.reasonLines(group) {
+			fmt.Fprintf(&notes, "  %s\n", display.Printable(line))
+		}
 	}
 	if s.settings.Verbose {
 		s.writeDetails(&notes)

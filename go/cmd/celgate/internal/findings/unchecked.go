@@ -146,6 +146,14 @@ func (s *Summary) StrictResults() (results []report.Result) {
 
 // UncheckedLines returns a line for each cause, without the final period.
 func (s *Summary) UncheckedLines() (lines []string) {
+	for _, group := range s.uncheckedGroups() {
+		lines = append(lines, s.uncheckedLine(group))
+	}
+	return lines
+}
+
+// uncheckedGroups returns the things with one cause and one value of What.
+func (s *Summary) uncheckedGroups() (groups [][]*Unchecked) {
 	for _, d := range cause.All {
 		var whats []string
 		byWhat := map[string][]*Unchecked{}
@@ -156,10 +164,10 @@ func (s *Summary) UncheckedLines() (lines []string) {
 			}
 		}
 		for _, what := range whats {
-			lines = append(lines, s.uncheckedLine(byWhat[what], d))
+			groups = append(groups, byWhat[what])
 		}
 	}
-	return lines
+	return groups
 }
 
 // The numbers of kinds and of files that a line names without --verbose.
@@ -168,8 +176,9 @@ const (
 	maxFiles = 3
 )
 
-func (s *Summary) uncheckedLine(group []*Unchecked, d cause.Description) string {
-	group = slices.CompactFunc(group, func(a, b *Unchecked) bool { // a unit may have several reasons
+func (s *Summary) uncheckedLine(group []*Unchecked) string {
+	d := describe(group[0].Cause)
+	group = slices.CompactFunc(slices.Clone(group), func(a, b *Unchecked) bool { // a unit may have several reasons
 		return a.What == deployment.Contents && a.Message != "" && b.Message != "" && reflect.DeepEqual(a.Route, b.Route)
 	})
 	var kinds counts
@@ -217,11 +226,11 @@ func (s *Summary) uncheckedLine(group []*Unchecked, d cause.Description) string 
 // maxReasons is the number of lines of reasonLines without --verbose.
 const maxReasons = 10
 
-// reasonLines names the units that are not checked, with one line for each reason.
-func (s *Summary) reasonLines() (lines []string) {
+// reasonLines names the units of a group, with one line for each reason.
+func (s *Summary) reasonLines(group []*Unchecked) (lines []string) {
 	var reasons []string
 	units := map[string][]string{}
-	for _, u := range s.Unchecked {
+	for _, u := range group {
 		hasReason := u.Message != "" && (u.What == deployment.Contents || u.Cause == cause.UnknownBase)
 		if hasReason && !u.failsAnyway && (s.settings.Verbose || !u.isWaived() && u.Cause != cause.NeedsDownload) {
 			reasons = appendNew(reasons, u.Message)

@@ -107,7 +107,7 @@ func (r *reach) addFiles(paths []string, s subject) {
 			for _, k := range r.read(path).documents() {
 				r.addKustomization(path, &k, s, paths)
 			}
-		case isRendered && r.hasValues(path):
+		case isRendered && r.hasValues(path), filepath.Ext(own) == ".jsonnet" && filepath.Ext(path) == ".libsonnet":
 			r.add(path)
 		}
 	}
