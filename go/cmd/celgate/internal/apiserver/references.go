@@ -4,11 +4,13 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"strings"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/util/validation"
 	"k8s.io/apiserver/pkg/admission"
 	"k8s.io/client-go/tools/cache"
+	"k8s.io/kubernetes/pkg/apis/scheduling"
 	schedulingv1 "k8s.io/kubernetes/pkg/apis/scheduling/v1"
 
 	api "k8s.io/kubernetes/pkg/apis/core"
@@ -62,7 +64,8 @@ type reference struct {
 
 func referencesOf(pod *api.Pod, namespace string) []reference {
 	all := []reference{{"serviceaccounts", "v1", "ServiceAccount", namespace, cmp.Or(pod.Spec.ServiceAccountName, "default"), nil}}
-	if class := pod.Spec.PriorityClassName; class != "" {
+	// Only the server itself creates classes with the reserved prefix.
+	if class := pod.Spec.PriorityClassName; class != "" && !strings.HasPrefix(class, scheduling.SystemPriorityClassPrefix) {
 		all = append(all, reference{"priorityclasses", "scheduling.k8s.io/v1", "PriorityClass", "", class, nil})
 	}
 	if class := pod.Spec.RuntimeClassName; class != nil {

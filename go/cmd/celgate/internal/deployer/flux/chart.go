@@ -121,7 +121,7 @@ func (h *helmRelease) useTree(key gitops.Key) *gitops.Result {
 		return end
 	}
 	h.chart.Source = resolved.Source
-	h.result.Assumptions = append(h.result.Assumptions, resolved.Assumptions...)
+	resolved.addTo(&h.result)
 	return nil
 }
 

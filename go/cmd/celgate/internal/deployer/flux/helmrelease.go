@@ -52,7 +52,7 @@ func buildHelmRelease(ctx context.Context, env *gitops.Environment, document *ma
 	if end := h.build(ctx); end != nil {
 		h.result.Failures = end.Failures
 		h.result.Unchecked = end.Unchecked
-		h.result.Needs = end.Needs
+		h.result.Needs = append(h.result.Needs, end.Needs...)
 	}
 	h.result.Failures = append(h.result.Failures, checkExpressions(ctx, env, document)...)
 	return new(h.result)

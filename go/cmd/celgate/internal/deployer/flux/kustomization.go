@@ -7,6 +7,7 @@ import (
 	kustomizev1 "github.com/fluxcd/kustomize-controller/api/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/apimachinery/pkg/util/sets"
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/apiserver"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/deployer/gitops"
@@ -73,7 +74,7 @@ func (k *kustomization) build(ctx context.Context) *gitops.Result {
 		return gitops.Failed("%s", err)
 	}
 	result := k.resultOf(built)
-	result.Assumptions = append(result.Assumptions, from.Assumptions...)
+	from.addTo(result)
 	k.checkVariableSources(result)
 	return result
 }
@@ -97,13 +98,20 @@ func (k *kustomization) resultOf(built *buildReply) *gitops.Result {
 			Fact: "these unknown fields of kustomizations are not needed", Subject: built.UnknownField + " in " + dir, Advice: "Flux ignores them",
 		})
 	}
+	unset := sets.New[string]()
 	for _, object := range built.Objects {
 		object.Origin.Rendered = object.Origin.File == ""
 		object.Origin.Place = k.placeOf(object.Origin.Place)
 		object.Origin.BuiltFrom = dir
 		if !object.IsIgnored {
 			result.Objects = append(result.Objects, object.Object)
+			unset.Insert(object.Origin.Unset...)
 		}
+	}
+	for _, name := range sets.List(unset) {
+		result.Assumptions = append(result.Assumptions, apiserver.Assumption{
+			Fact: "these unset variables are meant to be empty", Subject: name, Advice: "To keep the text ${NAME}, write $${NAME}",
+		})
 	}
 	a := &applier{k.Kustomization, k.flags, k.env.Settings.Exclude, built.Objects}
 	result.Deploy = a.deploy

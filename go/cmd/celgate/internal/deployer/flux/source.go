@@ -21,7 +21,14 @@ import (
 // resolvedSource has the files of a sourceRef.
 type resolvedSource struct {
 	source.Source
-	Assumptions []apiserver.Assumption
+	assumptions []apiserver.Assumption
+	needs       []gitops.Key
+}
+
+// addTo adds what the source rests on to the result of its unit.
+func (s *resolvedSource) addTo(result *gitops.Result) {
+	result.Assumptions = append(result.Assumptions, s.assumptions...)
+	result.Needs = append(result.Needs, s.needs...)
 }
 
 func sourceKey(kind, namespace, name string) gitops.Key {
@@ -41,7 +48,7 @@ func resolveSource(env *gitops.Environment, key gitops.Key, path string) (*resol
 	if missing := found.Missing(env.Settings.Downloads); len(missing) > 0 {
 		return nil, needsDownloads(missing)
 	}
-	return &resolvedSource{found, r.assumptions}, nil
+	return &resolvedSource{found, r.assumptions, r.needs}, nil
 }
 
 func needsDownloads(missing []remote.Request) *gitops.Result {
@@ -61,6 +68,7 @@ func missingSource(key gitops.Key) *gitops.Result {
 type sourceResolver struct {
 	env         *gitops.Environment
 	assumptions []apiserver.Assumption
+	needs       []gitops.Key
 	steps       int
 }
 
@@ -103,6 +111,10 @@ func (r *sourceResolver) absent(key gitops.Key, path string) (source.Source, *gi
 	}
 	if path == "." || !files.Exists(filepath.Join(checkout.Root, path)) { // every repository has a root
 		return source.Source{}, missingSource(key)
+	}
+	if key.Kind == sourcev1.GitRepositoryKind && r.env.Get(bootstrapSource) != nil { // the cluster has the checkout under another name
+		r.needs = append(r.needs, key)
+		return checkout, nil
 	}
 	r.assumptions = append(r.assumptions, apiserver.Assumption{
 		Fact: "these sources exist, and are this repository", Subject: key.String(), Advice: "Add them with --with FILE",
