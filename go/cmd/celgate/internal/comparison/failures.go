@@ -11,6 +11,7 @@ import (
 	"github.com/celgate/celgate/go/cmd/celgate/internal/cause"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/deployment"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/display"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/lists"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/manifests"
 )
@@ -106,5 +107,20 @@ func (s *settlement) reportUnbuiltBase() {
 		}
 		owner := cmp.Or(unitOf(v), s.Comparison.base.Rename(v.File))
 		s.warnings = append(s.warnings, fmt.Sprintf("objects of %s may be checked as new, and deletions missed, as its base is not fully known: %s", owner, s.firstLine(v)))
+	}
+}
+
+// warnAboutUnseen names the objects whose deletion would be a loss first.
+func (s *settlement) warnAboutUnseen() {
+	var precious, others []string
+	for _, old := range s.unseen {
+		if losses[old.GroupVersionKind().GroupKind().String()] != "" {
+			precious = append(precious, old.Object())
+		} else {
+			others = append(others, old.Object())
+		}
+	}
+	if len(s.unseen) > 0 {
+		s.warnings = append(s.warnings, "these objects may be deleted, as what deploys them is not fully known after this change: "+display.Names(append(precious, others...)))
 	}
 }

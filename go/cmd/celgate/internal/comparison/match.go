@@ -57,6 +57,8 @@ type matches struct {
 	oldByIdentity map[identity][]*cluster.Verdict
 	// moved are the predecessors from other parts or deployments. gone are the objects that have no successor.
 	moved, gone []*cluster.Verdict
+	// unseen have no successor either, but the part of the checked version that is not known may have them.
+	unseen []*cluster.Verdict
 	// unknownParts says why some releases are not compared. unknownNames are objects that may only seem to be renamed.
 	unknownParts map[string]string
 	unknownNames sets.Set[identity]
@@ -121,8 +123,15 @@ func (c *Comparison) match(p *pair) {
 	for _, old := range p.base {
 		successors := inClusterOf(old, present)
 		hasSuccessor := taken.Has(old) || !isPlain && !p.isRelease(old.Part) && len(successors) > 0 && !p.isPrunedFirst(old, successors)
-		if !hasSuccessor && !listed.Has(partIdentityOf(old)) && c.isLeftBehind(p, old) && c.hiddenBy(p, old, broken) == nil {
-			listed.Insert(partIdentityOf(old))
+		if hasSuccessor || listed.Has(partIdentityOf(old)) || !c.isLeftBehind(p, old) {
+			continue
+		}
+		listed.Insert(partIdentityOf(old))
+		switch failure := c.hiddenBy(p, old, broken); {
+		case failure != nil && !failure.Entry.Failure.IsUnchecked: // the check fails anyway
+		case failure != nil, p.unknownParts[old.Part] != "":
+			p.unseen = append(p.unseen, old)
+		case !p.unknownNames.Has(identityOf(old)):
 			p.gone = append(p.gone, old)
 		}
 	}
@@ -165,8 +174,6 @@ func (c *Comparison) matchUnknownScopes(p *pair) {
 func (c *Comparison) isLeftBehind(p *pair, old *cluster.Verdict) bool {
 	switch {
 	case old.Entry.Document == nil, old.Entry.Excluded, old.Phase == helmclient.PhaseRecord:
-		return false
-	case p.unknownParts[old.Part] != "", p.unknownNames.Has(identityOf(old)):
 		return false
 	case isHook(old) && (p.deployment().Deployer != helm.Name || !p.journals[old.Part].Has(old)):
 		return false

@@ -66,6 +66,7 @@ func (c *Comparison) settle(p *pair) {
 	}
 	c.hideSecrets(p)
 	s.reportUnbuiltBase()
+	s.warnAboutUnseen()
 }
 
 // dropBlocked removes the results of the units that a deletion blocks. They were built as if the deleted object were unknown.

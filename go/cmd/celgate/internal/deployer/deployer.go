@@ -64,6 +64,8 @@ type Workspace struct {
 	Followed deployment.Followed
 	// Managed has the files and directories that they deploy, as results of Locate.
 	Managed map[string]bool
+	// EntryPoints has those that are applied by hand, and lead to the others.
+	EntryPoints map[string]bool
 	// Routes and Assumptions are those of all checked units, as a unit may have no verdict to carry them.
 	Routes      []deployment.Route
 	Assumptions []apiserver.Assumption

@@ -42,9 +42,12 @@ func (f *buildFiles) describe(err error) *deployment.Failure {
 	failure := &deployment.Failure{Cause: cause.BuildFailed}
 	switch {
 	// What is missing can make kustomize fail in any way, but causes no other refusal.
-	case errors.Is(err, remote.ErrMissing) || len(f.missing) > 0 && f.refusal == nil:
+	case errors.Is(err, remote.ErrMissing) || len(f.missing) > 0 && f.refusal == nil && (f.lacksChanges || !isDuplicate(err)):
 		failure.Cause = cause.NeedsDownload
 		failure.Needs = "`celgate pull`"
+		if len(f.missing) > 0 && (f.lacksChanges || !errors.Is(err, remote.ErrMissing)) { // comparisons tell this from a partial build by its text
+			failure.Text = "\nWithout that, the other objects cannot be built either"
+		}
 		err = cmp.Or(f.describeMissing(), err)
 	case errors.Is(err, errNotPullable):
 		failure.Cause = cause.NeedsDownload
@@ -79,6 +82,11 @@ func (f *buildFiles) describe(err error) *deployment.Failure {
 	failure.Text = f.hideSecrets(text) + failure.Text
 	failure.Downloads = f.missing
 	return failure
+}
+
+// isDuplicate reports whether two resources have the same name, which no further resource mends. Kustomize has no type for that.
+func isDuplicate(err error) bool {
+	return strings.Contains(err.Error(), "resource with an already registered id")
 }
 
 func (f *buildFiles) describeMissing() (err error) {

@@ -34,7 +34,9 @@ func withoutLeftovers(side *comparison.Side, old *deployer.Workspace) {
 	})
 	build := side.Build
 	side.Build = func() iter.Seq[*deployment.Deployment] {
-		rest := slices.DeleteFunc(slices.Collect(build()), func(d *deployment.Deployment) bool { return isLeftover(d.FoundAt) })
+		rest := slices.DeleteFunc(slices.Collect(build()), func(d *deployment.Deployment) bool {
+			return !old.EntryPoints[files.Canonical(d.FoundAt)] && isLeftover(d.FoundAt) // a mistake may keep an entry point from being recognized
+		})
 		if len(names) > 0 {
 			slices.Sort(names)
 			w.Repository.Warn("these are not checked, as no build of Flux or Argo CD reaches them any more: " + display.Names(slices.Compact(names)))

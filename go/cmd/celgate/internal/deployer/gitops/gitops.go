@@ -163,8 +163,12 @@ func (f *finder) wholeRepository() *deployer.Workspace {
 func (f *finder) claim(entries []*entry, unreached []point) {
 	set := f.Kustomizations()
 	taken := map[string]bool{}
+	f.EntryPoints = map[string]bool{}
 	for _, e := range entries {
 		maps.Copy(taken, e.taken())
+		for _, p := range e.points {
+			f.EntryPoints[f.Settings.CurrentDir(p.path)] = true
+		}
 	}
 	f.Managed = map[string]bool{}
 	for path := range taken {
