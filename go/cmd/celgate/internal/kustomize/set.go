@@ -170,10 +170,10 @@ func (s *Set) TakeOverlays() (overlays []*Kustomization) {
 	return overlays
 }
 
-// ClaimUnlisted claims the manifests below kustomizations that none lists. Nothing deploys them.
-func (s *Set) ClaimUnlisted() {
+// ClaimUnlisted claims the manifests below kustomizations that none lists. Nothing deploys them, unless isApplied says so.
+func (s *Set) ClaimUnlisted(isApplied func(path string) bool) {
 	for _, file := range s.repository.Unclaimed() {
-		if s.Encloses(file.Path) {
+		if s.Encloses(file.Path) && !isApplied(file.Path) {
 			s.repository.ClaimIfManifest(file, repository.Unlisted)
 		}
 	}

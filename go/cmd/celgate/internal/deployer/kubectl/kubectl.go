@@ -39,7 +39,7 @@ func (Deployer) Find(ctx context.Context, w *deployer.Workspace) (plans []deploy
 		})
 	}
 	if !w.Existing {
-		set.ClaimUnlisted()
+		set.ClaimUnlisted(func(path string) bool { return w.EntryPoints[w.Settings.CurrentDir(path)] })
 	}
 	return plans
 }
