@@ -179,7 +179,9 @@ func (c *Comparison) pairByContent(old []version) []version {
 		if p := best.pair; p.old.Deployment == nil && !taken[best.old.Deployment] {
 			taken[best.old.Deployment] = true
 			p.old = best.old
-			p.warnings = append(p.warnings, fmt.Sprintf("%s is taken for the new name of %s, as it has the same objects", p.current.Name, c.base.Rename(p.old.Name)))
+			if name := c.base.Rename(p.old.Name); name != p.current.Name {
+				p.warnings = append(p.warnings, fmt.Sprintf("%s is taken for the new name of %s, as it has the same objects", p.current.Name, name))
+			}
 		}
 	}
 	return lists.Filter(old, func(v version) bool { return !taken[v.Deployment] })

@@ -26,6 +26,8 @@ type Controller struct {
 	IsLate bool
 	// IsExclusive is true if the tool warns about an object that two units deploy.
 	IsExclusive bool
+	// IsOwner is true if a unit is the controller in the ownerReferences of its objects, so that no other can take one over.
+	IsOwner bool
 	// IsSetting, which may be nil, selects the objects for Environment.InstalledSettings.
 	IsSetting func(*Object) bool
 	// Build says what a unit deploys. The object has no defaults, and may be invalid.

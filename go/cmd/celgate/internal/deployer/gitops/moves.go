@@ -8,7 +8,7 @@ import (
 	"github.com/celgate/celgate/go/cmd/celgate/internal/deployment"
 )
 
-// RiskOf returns a warning if an object moves to another unit, and data is lost if the old unit is faster. Otherwise it returns "".
+// RiskOf returns a warning if an object moves to another unit, but the old unit deletes it first, or loses data if it does. Otherwise it returns "".
 func (t *Transition) RiskOf(before, after *cluster.Verdict) string {
 	u := t.unitOf(before)
 	if u == nil || before.Entry.Document == nil || len(after.Chain) == 0 {
@@ -17,7 +17,13 @@ func (t *Transition) RiskOf(before, after *cluster.Verdict) string {
 	from := before.Chain[len(before.Chain)-1].String()
 	to := after.Chain[len(after.Chain)-1].String()
 	key := KeyOf(before.Entry.Document.Object)
-	if next := t.successor(u); from == to || next != nil && next.has(key) || !t.FateOf(before).IsDeleted || !t.holdsData(key, u) {
+	if next := t.successor(u); from == to || next != nil && next.has(key) || !t.FateOf(before).IsDeleted {
+		return ""
+	}
+	if u.controller.IsOwner {
+		return fmt.Sprintf("%s cannot take it over from %s. So it is deleted first, and its finalizer may delete its objects", to, from)
+	}
+	if !t.holdsData(key, u) {
 		return ""
 	}
 	return fmt.Sprintf("it moves from %s, which may delete it and its data before %s takes it over. Turn that deletion off in an earlier change", from, to)

@@ -35,7 +35,7 @@ const controllerName = "argocd-applicationset-controller"
 var setKind = schema.GroupVersionKind{Group: argocd.Group, Version: "v1alpha1", Kind: "ApplicationSet"}
 
 // Controller deploys ApplicationSets.
-var Controller = gitops.Controller{Kind: setKind.GroupKind(), Build: build}
+var Controller = gitops.Controller{Kind: setKind.GroupKind(), IsOwner: true, Build: build}
 
 // location is a git repository. Path is a directory that is expected in it.
 type location struct{ URL, Revision, Path string }
