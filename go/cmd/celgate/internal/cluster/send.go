@@ -13,6 +13,7 @@ import (
 	apiextensionsv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/apiserver/pkg/authentication/serviceaccount"
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/apiserver"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/cause"
@@ -34,6 +35,8 @@ type Request struct {
 	Store bool
 	// IsAdministrator is true if the user may do anything, as with a binding to cluster-admin.
 	IsAdministrator bool
+	// IsTenant is true if a manifest chooses the user, in order to limit what a tool may do.
+	IsTenant bool
 	// Exists is true if the cluster has the object, even if no request could store it.
 	Exists bool
 	// InFileOrder is true if the tool does not send namespaces and CRDs first.
@@ -253,6 +256,12 @@ func (c *Cluster) attempt(
 	v.session = c.server.Begin()
 	defer v.session.End()
 	v.session.Expected = c.expected
+	if r.IsTenant && !c.server.Complete {
+		v.Assumptions = append(v.Assumptions, apiserver.Assumption{
+			Fact: "these ServiceAccounts may write the objects that they deploy", Advice: "--complete checks their roles",
+			Subject: strings.TrimPrefix(r.User, serviceaccount.ServiceAccountUsernamePrefix),
+		})
+	}
 	r.authorize(v.session)
 	a := &attempt{Cluster: c, Request: r, ctx: ctx, session: v.session, object: object, verdict: v}
 	err := send(a)

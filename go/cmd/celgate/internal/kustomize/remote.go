@@ -162,6 +162,9 @@ func (f *buildFiles) locate(dir, written string) (string, error) {
 	}
 	repository, subdir := gitReference(written)
 	tree, err := f.Downloads.ReadTree(repository)
+	if f.NoRemoteBases && (err == nil || request.Kind != remote.File) { // only a download tells whether some URLs are files
+		return "", fmt.Errorf("%s is a remote base, but kustomize-controller runs with --no-remote-bases", written)
+	}
 	if err != nil {
 		return "", err
 	}

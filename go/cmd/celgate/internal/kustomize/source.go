@@ -28,6 +28,8 @@ type Options struct {
 	// AsFlux mirrors Build of github.com/fluxcd/pkg/kustomize: files may be anywhere in the source, plugins and helmCharts fail,
 	// and a custom schema adds to the built-in one.
 	AsFlux bool
+	// NoRemoteBases refuses bases in other git repositories. Single files may still be remote.
+	NoRemoteBases bool
 }
 
 // OptionsOf returns the options that the user has chosen.

@@ -23,6 +23,7 @@ type controllerFlags struct {
 	controller, defaultServiceAccount        string
 	noCrossNamespaceRefs, strictSubstitution bool
 	helm3Defaults, noDigestTracking          bool
+	noRemoteBases                            bool
 	customStage                              map[schema.GroupKind]struct{}
 }
 
@@ -51,6 +52,7 @@ func (f *controllerFlags) read(installed *appsv1.Deployment) {
 	flags.ParseErrorsAllowlist.UnknownFlags = true
 	flags.StringVar(&f.defaultServiceAccount, "default-service-account", "", "")
 	flags.BoolVar(&f.noCrossNamespaceRefs, "no-cross-namespace-refs", false, "")
+	flags.BoolVar(&f.noRemoteBases, "no-remote-bases", false, "")
 	customStage := flags.String("custom-apply-stage-kinds", "", "")
 	gates := flags.StringToString("feature-gates", nil, "")
 	for _, container := range installed.Spec.Template.Spec.Containers {
@@ -76,6 +78,7 @@ func (f controllerFlags) asServiceAccount(r cluster.Request, namespace, account 
 		return gitops.AsController(r, systemNamespace, f.controller)
 	}
 	r.User = cmp.Or(r.User, serviceaccount.MakeUsername(namespace, account))
+	r.IsTenant = true
 	return r
 }
 

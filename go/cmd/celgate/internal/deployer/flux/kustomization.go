@@ -69,6 +69,7 @@ func (k *kustomization) build(ctx context.Context) *gitops.Result {
 		return gitops.Failed("spec.postBuild: %s", err)
 	}
 	request := &buildRequest{Kustomization: k.Kustomization, Source: from.Source, Options: kustomize.OptionsOf(k.env.Settings), Variables: variables}
+	request.Options.NoRemoteBases = k.flags.noRemoteBases
 	built, err := buildTask.Run(ctx, k.env.Workers, request)
 	if err != nil {
 		return gitops.Failed("%s", err)
