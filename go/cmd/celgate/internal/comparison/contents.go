@@ -12,6 +12,7 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	utiljson "k8s.io/apimachinery/pkg/util/json"
 
+	"github.com/celgate/celgate/go/cmd/celgate/internal/apiserver"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/deployment"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/secrets"
@@ -90,6 +91,31 @@ func normalize(object map[string]any) {
 	}
 	if secrets.IsSecret(object) {
 		decodeData(object)
+	}
+	if kind := (&unstructured.Unstructured{Object: object}).GroupVersionKind(); !apiserver.IsBuiltIn(kind.Group) {
+		markNulls(object["spec"])
+	}
+}
+
+// null stands for a field that is written as null. In a custom resource that can differ from its absence, as in Helm's values.
+type null struct{}
+
+// MarshalJSON implements json.Marshaler.
+func (null) MarshalJSON() ([]byte, error) { return []byte("null"), nil }
+
+func markNulls(value any) {
+	switch value := value.(type) {
+	case map[string]any:
+		for key, inner := range value {
+			markNulls(inner)
+			if inner == nil {
+				value[key] = null{}
+			}
+		}
+	case []any:
+		for _, element := range value {
+			markNulls(element)
+		}
 	}
 }
 
