@@ -157,7 +157,7 @@ func (f *finder) read(ctx context.Context, w *deployer.Workspace, p point, varia
 		d = helm.Plan(listing, *p.release)(ctx, deployment.Server{Version: kubeversion.Info().GitVersion, Namespace: namespace, Kinds: f.base.kinds})[0]
 	}
 	for entry := range d.All {
-		if entry.Document == nil || !AffectsOthers(KeyOf(entry.Document.Object).GroupKind) {
+		if entry.Document == nil || !AffectsOthers(KeyOf(entry.Document.Object).GroupKind) && !runsFlux(KeyOf(entry.Document.Object)) {
 			continue
 		}
 		if object := entry.Document.Object; object.GetNamespace() == "" && isReferable(KeyOf(object).GroupKind) {
@@ -172,5 +172,8 @@ func (f *finder) read(ctx context.Context, w *deployer.Workspace, p point, varia
 func isReferable(kind schema.GroupKind) bool {
 	return isOfFlux(kind) || kind.Group == "argoproj.io" || kind.Group == "" && (kind.Kind == "ConfigMap" || kind.Kind == "Secret")
 }
+
+// runsFlux reports whether an object may have the flags of Flux's controllers.
+func runsFlux(key Key) bool { return key.Kind == "Deployment" && key.Namespace == "flux-system" }
 
 func isOfFlux(kind schema.GroupKind) bool { return strings.Contains(kind.Group, "fluxcd.") }
