@@ -204,6 +204,12 @@ func fromSameTemplate(v *cluster.Verdict, all []*cluster.Verdict) []*cluster.Ver
 	})
 }
 
+// isOnlyInUpgrades reports whether any upgrade has an object that an install lacks, unless it replaces one with another name.
+func (s *settlement) isOnlyInUpgrades(o versions) bool {
+	v := o.update
+	return o.repeat != nil && o.repeat.Digest == v.Digest && !isHook(v) && !slices.ContainsFunc(fromSameTemplate(v, s.pair.update), isRemoval)
+}
+
 func (s *settlement) effectOf(o versions) *cluster.Effect {
 	v := o.update
 	isCreation := v.Operation == settings.Create || v.Operation == settings.Delete
@@ -214,7 +220,7 @@ func (s *settlement) effectOf(o versions) *cluster.Effect {
 		return &cluster.Effect{Type: cluster.NoEffect, Reason: "Helm does not apply changes in crds/ when it upgrades"}
 	case v.IsDormant, v.Entry.Excluded, v.Phase == helmclient.PhaseRecord:
 		return &cluster.Effect{Type: cluster.NoEffect}
-	case o.base == nil && (v.Unchanged || o.repeat != nil && o.repeat.Digest == v.Digest && !isHook(v) && !slices.ContainsFunc(fromSameTemplate(v, s.pair.update), isRemoval)):
+	case o.base == nil && (v.Unchanged || s.isOnlyInUpgrades(o)):
 		return &cluster.Effect{Type: cluster.NoEffect}
 	case o.base == nil:
 		return s.creation(v)

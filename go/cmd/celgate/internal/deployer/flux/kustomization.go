@@ -106,6 +106,8 @@ func (k *kustomization) resultOf(built *buildReply) *gitops.Result {
 		object.Origin.BuiltFrom = dir
 		if !object.IsIgnored {
 			result.Objects = append(result.Objects, object.Object)
+		}
+		if !object.IsIgnored && object.Key.Kind != "Secret" { // a name could be a part of its values
 			unset.Insert(object.Origin.Unset...)
 		}
 	}
