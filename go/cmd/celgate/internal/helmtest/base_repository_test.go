@@ -263,7 +263,10 @@ func (r *repository) commandFor(s *source, t *target) command {
 	case chartFormat:
 		c.Method = fmt.Sprint("--server-side=", !t.clientSide)
 		c.Release = t.namespace + "/" + t.name
-		c.args = []string{"upgrade", "--install", t.name, "./" + s.dir, c.Method, "--namespace", t.namespace, "--values", t.valuesFile(), "--timeout=1m"}
+		c.args = []string{"upgrade", "--install", t.name, "./" + s.dir, "--namespace", t.namespace, "--values", t.valuesFile(), "--timeout=1m"}
+		if t.clientSide { // without the flag, an install is server-side, and an upgrade keeps the method of the release
+			c.args = append(c.args, c.Method)
+		}
 		for _, it := range s.items {
 			c.Names = append(c.Names, it.name)
 		}
