@@ -65,7 +65,7 @@ func (c *Comparison) try(ctx context.Context, p *pair) error {
 		p.policies = current.Policies
 		p.warnings = append(p.warnings, current.Warnings...)
 		requested := slices.Concat(p.requestedBy(base), p.requestedBy(fresh))
-		wanted.Insert(requested...).Insert(p.releasesBefore(append(lists.Filter(requested, p.isRelease), p.rejectedChanges()...))...)
+		wanted.Insert(requested...).Insert(p.releasesBefore(requested)...)
 	}
 	return nil
 }

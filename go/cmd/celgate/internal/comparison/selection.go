@@ -114,7 +114,7 @@ func (c *Comparison) selection(p *pair) sets.Set[string] {
 		isLookedUp := func(kind string) bool {
 			return slices.Contains(part.LooksUp, kind) || slices.Contains(part.LooksUp, deployment.AnyKind)
 		}
-		mayFindOthers := len(part.LooksUp) > 0 && p.changesAny(isLookedUp, nil) || part.IsRelease && p.changed.HasAny(part.After...)
+		mayFindOthers := len(part.LooksUp) > 0 && p.changesAny(isLookedUp, nil) || p.changed.HasAny(part.After...)
 		if isCheap || mayHaveNewParams || mayFindOthers || p.changed.Has(part.RunsWith) {
 			selected.Insert(id)
 		}
@@ -122,8 +122,7 @@ func (c *Comparison) selection(p *pair) sets.Set[string] {
 	if rivals := p.having(claimsAddress); selected.HasAny(rivals...) || slices.ContainsFunc(selected.UnsortedList(), p.isRelease) {
 		selected.Insert(rivals...)
 	}
-	mayHaveTheirObjects := func(id string) bool { return p.isRelease(id) || p.old.parts[id] == nil }
-	return selected.Insert(p.releasesBefore(lists.Filter(selected.UnsortedList(), mayHaveTheirObjects))...)
+	return selected.Insert(p.releasesBefore(selected.UnsortedList())...)
 }
 
 // releasesBefore returns the IDs of the releases that some parts come after, in either version. What these have is known
@@ -137,16 +136,6 @@ func (p *pair) releasesBefore(ids []string) (found []string) {
 		}
 	}
 	return found
-}
-
-// rejectedChanges returns the IDs of the changed parts that the pass fresh denies. One may only add to an object of a release.
-func (p *pair) rejectedChanges() (ids []string) {
-	for _, v := range p.fresh {
-		if v.Decision == cluster.Denied && p.changed.Has(v.Part) {
-			ids = append(ids, v.Part)
-		}
-	}
-	return ids
 }
 
 var fixedAddress = regexp.MustCompile(`odePort":\d|"clusterIPs?":\[?"[^N"]`)
