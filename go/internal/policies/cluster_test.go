@@ -47,11 +47,15 @@ var validatingKind = &Kind[*v1.ValidatingAdmissionPolicy, *v1.ValidatingAdmissio
 	},
 }
 
+// limitKind is the custom kind that clusters can serve, as limits or as caps.
+var limitKind = schema.GroupVersionKind{Group: "example.com", Version: "v1", Kind: "Limit"}
+
 var objectInterfaces = admission.NewObjectInterfacesFromScheme(scheme.Scheme)
 
 // cluster has the policies of a fake clientset in force. They change only when a test refreshes the source.
 type cluster[P, B Object] struct {
 	client    *fake.Clientset
+	dynamic   *dynamicfake.FakeDynamicClient
 	source    *Source[P, B]
 	publisher *Publisher[P, B]
 	evaluator dispatch.Evaluator
@@ -62,7 +66,10 @@ func startCluster[P, B Object](t testing.TB, kind *Kind[P, B], mapper meta.RESTM
 	client := fake.NewClientset(append(objects, &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: "ns"}})...)
 	factory := informers.NewSharedInformerFactory(client, 0)
 	c := &cluster[P, B]{client: client, publisher: NewPublisher(kind)}
-	c.source = NewSource(kind, factory, dynamicfake.NewSimpleDynamicClient(scheme.Scheme), mapper, c.publisher.Publish)
+	c.dynamic = dynamicfake.NewSimpleDynamicClientWithCustomListKinds(runtime.NewScheme(), map[schema.GroupVersionResource]string{
+		limitKind.GroupVersion().WithResource("limits"): "LimitList", limitKind.GroupVersion().WithResource("caps"): "LimitList",
+	})
+	c.source = NewSource(kind, factory, c.dynamic, mapper, c.publisher.Publish)
 	c.evaluator.Namespaces = dispatch.Namespaces{Lister: factory.Core().V1().Namespaces().Lister(), Client: client}
 	factory.Start(t.Context().Done())
 	factory.WaitForCacheSync(t.Context().Done())

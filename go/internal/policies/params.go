@@ -21,9 +21,8 @@ import (
 // paramResync is the resync period of param informers of custom resources, as upstream's.
 const paramResync = 10 * time.Minute
 
-// paramRegistry has the param sets of the kinds that policies name. A set is made when a bound policy first needs it.
-// It stays until no policy names its kind, so that a policy without bindings for a moment keeps its params
-// (kubernetes/kubernetes#130887).
+// paramRegistry has the param sets of the kinds that bound policies name. As upstream, it resolves a kind's resource and
+// scope when the first such policy appears, and keeps them until the last one is gone, whatever happens to the CRD.
 type paramRegistry struct {
 	factory    informers.SharedInformerFactory
 	client     dynamic.Interface
@@ -35,6 +34,8 @@ type paramRegistry struct {
 	sets map[schema.GroupVersionKind]*paramSet
 	// lookedFor is the number of refreshes in which a kind was unknown, up to maxLooks.
 	lookedFor map[schema.GroupVersionKind]int
+	// used are the kinds that this refresh has asked for.
+	used map[schema.GroupVersionKind]bool
 	// missing are the errors of the kinds that are unknown in this refresh. rediscovered says that this refresh has
 	// reset discovery.
 	missing      map[schema.GroupVersionKind]error
@@ -48,15 +49,17 @@ const maxLooks = 30
 func newParamRegistry(factory informers.SharedInformerFactory, client dynamic.Interface, restMapper meta.RESTMapper, bare bool) *paramRegistry {
 	return &paramRegistry{
 		factory: factory, client: client, restMapper: restMapper, bare: bare, sets: map[schema.GroupVersionKind]*paramSet{},
-		lookedFor: map[schema.GroupVersionKind]int{}, missing: map[schema.GroupVersionKind]error{},
+		lookedFor: map[schema.GroupVersionKind]int{}, used: map[schema.GroupVersionKind]bool{}, missing: map[schema.GroupVersionKind]error{},
 	}
 }
 
-// beginRefresh allows one more reset of discovery.
+// beginRefresh forgets which kinds are used, and allows one more reset of discovery.
 func (r *paramRegistry) beginRefresh() {
 	r.lock.Lock()
 	defer r.lock.Unlock()
-	r.missing, r.rediscovered = map[schema.GroupVersionKind]error{}, false
+	clear(r.used)
+	clear(r.missing)
+	r.rediscovered = false
 }
 
 // mapping finds the resource of a kind. An unknown kind may be newer than the last discovery, so discovery is reset.
@@ -88,6 +91,7 @@ func (r *paramRegistry) mapping(kind schema.GroupVersionKind) (*meta.RESTMapping
 func (r *paramRegistry) get(ctx context.Context, kind schema.GroupVersionKind) (*paramSet, error) {
 	r.lock.Lock()
 	defer r.lock.Unlock()
+	r.used[kind] = true
 	if set, ok := r.sets[kind]; ok {
 		return set, nil
 	}
@@ -102,6 +106,7 @@ func (r *paramRegistry) get(ctx context.Context, kind schema.GroupVersionKind) (
 		client:     r.client,
 		restMapper: r.restMapper,
 		bare:       r.bare,
+		started:    time.Now(),
 		cancel:     cancel,
 		ready:      make(chan struct{}),
 		wake:       make(chan struct{}, 1),
@@ -109,7 +114,7 @@ func (r *paramRegistry) get(ctx context.Context, kind schema.GroupVersionKind) (
 	if shared, err := r.factory.ForResource(mapping.Resource); err == nil {
 		set.GenericInformer = shared
 		// It runs as long as the process. The factory would not start it again, nor any other informer that it starts
-		// here.
+		// here (kubernetes/kubernetes#130887).
 		r.factory.Start(ctx.Done())
 	} else {
 		set.GenericInformer = dynamicinformer.NewFilteredDynamicInformer(r.client, mapping.Resource, corev1.NamespaceAll, paramResync,
@@ -125,18 +130,18 @@ func (r *paramRegistry) get(ctx context.Context, kind schema.GroupVersionKind) (
 	return set, nil
 }
 
-// retain drops the sets of other kinds.
-func (r *paramRegistry) retain(named map[schema.GroupVersionKind]struct{}) {
+// endRefresh drops the kinds that the refresh has not asked for.
+func (r *paramRegistry) endRefresh() {
 	r.lock.Lock()
 	defer r.lock.Unlock()
 	for kind, set := range r.sets {
-		if _, ok := named[kind]; !ok {
+		if !r.used[kind] {
 			set.stop()
 			delete(r.sets, kind)
 		}
 	}
 	for kind := range r.lookedFor {
-		if _, ok := named[kind]; !ok {
+		if !r.used[kind] {
 			delete(r.lookedFor, kind)
 		}
 	}

@@ -29,7 +29,8 @@ type paramSet struct {
 	client     dynamic.Interface
 	restMapper meta.RESTMapper
 	// bare is Kind.BareParams.
-	bare bool
+	bare    bool
+	started time.Time
 
 	// current is what evaluations use. It is nil until the set has synced.
 	current atomic.Pointer[paramVersion]
@@ -120,18 +121,30 @@ func (s *paramSet) stop() {
 	}
 }
 
-func (s *paramSet) changed(object any, deleted bool) {
+// changeOf returns the change that puts an informer's object into the set.
+func (s *paramSet) changeOf(object any) (paramChange, error) {
 	param, ok := object.(runtime.Object)
 	if !ok {
-		utilruntime.HandleError(fmt.Errorf("param of %v is a %T", s.kind, object))
-		return
+		return paramChange{}, fmt.Errorf("param of %v is a %T", s.kind, object)
 	}
 	accessor, err := meta.Accessor(param)
 	if err != nil {
-		utilruntime.HandleError(fmt.Errorf("param of %v: %w", s.kind, err))
+		return paramChange{}, fmt.Errorf("param of %v: %w", s.kind, err)
+	}
+	if s.namespaced() {
+		return paramChange{namespace: accessor.GetNamespace(), name: accessor.GetName(), object: param}, nil
+	}
+	// The CRD may have been created again as namespaced. Upstream's selectors then see the params of all namespaces, and
+	// names find none, as its store has the keys "namespace/name".
+	return paramChange{name: cache.MetaObjectToName(accessor).String(), object: param}, nil
+}
+
+func (s *paramSet) changed(object any, deleted bool) {
+	change, err := s.changeOf(object)
+	if err != nil {
+		utilruntime.HandleError(err)
 		return
 	}
-	change := paramChange{namespace: accessor.GetNamespace(), name: accessor.GetName(), object: param}
 	if deleted {
 		change.object = nil
 	}
@@ -242,12 +255,8 @@ func objectsAfter(previous *paramVersion, changes []paramChange) *btree.BTree[pa
 func (s *paramSet) stored() []paramChange {
 	var changes []paramChange
 	for _, object := range s.Informer().GetStore().List() {
-		param, ok := object.(runtime.Object)
-		if !ok {
-			continue
-		}
-		if accessor, err := meta.Accessor(param); err == nil {
-			changes = append(changes, paramChange{namespace: accessor.GetNamespace(), name: accessor.GetName(), object: param})
+		if change, err := s.changeOf(object); err == nil {
+			changes = append(changes, change)
 		}
 	}
 	return changes

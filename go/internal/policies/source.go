@@ -224,9 +224,7 @@ func (s *Source[P, B]) calculate(ctx context.Context) ([]Hook[P, B], error) {
 		return nil, err
 	}
 	s.compiled.sweep()
-	if retainErr := s.retainParams(); retainErr != nil {
-		err = errors.Join(err, retainErr)
-	}
+	s.params.endRefresh()
 	return hooks, err
 }
 
@@ -254,26 +252,6 @@ func (s *Source[P, B]) hook(ctx context.Context, bound boundPolicy[P, B]) (hook 
 		return hook, false, &unusableError{err}
 	}
 	return hook, true, hook.ConfigurationError
-}
-
-// retainParams drops the param sets whose kind no policy names, bound or not.
-func (s *Source[P, B]) retainParams() error {
-	policies, err := s.policyLister.List(labels.Everything())
-	if err != nil {
-		return err
-	}
-	named := map[schema.GroupVersionKind]struct{}{}
-	for _, policy := range policies {
-		paramKind := s.kind.NewPolicyAccessor(policy).GetParamKind()
-		if paramKind == nil {
-			continue
-		}
-		if kind, err := parseParamKind(paramKind); err == nil {
-			named[kind] = struct{}{}
-		}
-	}
-	s.params.retain(named)
-	return nil
 }
 
 func parseParamKind(paramKind *v1.ParamKind) (schema.GroupVersionKind, error) {

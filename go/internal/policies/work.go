@@ -2,6 +2,7 @@ package policies
 
 import (
 	"fmt"
+	"slices"
 	"time"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
@@ -10,7 +11,6 @@ import (
 	utilruntime "k8s.io/apimachinery/pkg/util/runtime"
 
 	"github.com/celgate/celgate/go/internal/dispatch"
-	"github.com/celgate/celgate/go/internal/serverversion"
 	"github.com/celgate/celgate/go/internal/wire"
 )
 
@@ -77,18 +77,19 @@ func (w *Work) param(set uint32, param types.NamespacedName) (runtime.Object, er
 	return fetched.object, fetched.err
 }
 
-// fetch reads a param from the API server, once for the request. Until Kubernetes 1.36, an informer that has synced has the last
-// word.
+// fetch looks for a param that the core has not found, once for the request.
 func (w *Work) fetch(set uint32, namespace, name string) *fetchedParam {
 	for i := range w.fetched {
 		if known := &w.fetched[i]; known.set == set && known.namespace == namespace && known.name == name {
 			return known
 		}
 	}
+	// Upstream waits for the informer, too. One wait for each set is enough.
+	if w.versions[set] == nil && !slices.ContainsFunc(w.fetched, func(known fetchedParam) bool { return known.set == set }) {
+		w.take(set, w.sets[set].wait(inputTimeout))
+	}
 	param := fetchedParam{set: set, namespace: namespace, name: name}
-	if w.versions[set] != nil && !serverversion.FetchesParams() {
-		param.err = w.sets[set].notFound(name)
-	} else if param.object, param.err = w.sets[set].fetch(namespace, name); param.err == nil {
+	if param.object, param.err = w.sets[set].find(w.versions[set], namespace, name); param.err == nil {
 		param.record, param.err = w.sets[set].encode(nil, param.object)
 	}
 	w.fetched = append(w.fetched, param)

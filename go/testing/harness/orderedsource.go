@@ -34,7 +34,7 @@ type orderedSource[P, B storedObject, E generic.Evaluator] struct {
 	*policyKind[P, B, E]
 	state    *State
 	compiled map[string]compiledUpstream[E]
-	// scopes has the scopes of paramKinds that were found. An entry stays as long as a policy names the kind.
+	// scopes has the scopes of paramKinds that were found. An entry stays as long as a bound policy names the kind.
 	scopes map[schema.GroupVersionKind]meta.RESTScope
 }
 
@@ -65,8 +65,7 @@ func (s *orderedSource[P, B, E]) hooks() (hooks []generic.PolicyHook[P, B, E], e
 			if err != nil {
 				continue
 			}
-			parsed := version.WithKind(paramKind.Kind)
-			kind, named[parsed] = &parsed, true
+			kind = new(version.WithKind(paramKind.Kind))
 		}
 		for _, binding := range bindings {
 			if s.bindingAccessor(binding).GetPolicyName().Name == policy.GetName() {
@@ -75,6 +74,9 @@ func (s *orderedSource[P, B, E]) hooks() (hooks []generic.PolicyHook[P, B, E], e
 		}
 		if len(hook.Bindings) == 0 {
 			continue
+		}
+		if kind != nil {
+			named[*kind] = true
 		}
 		hook.ParamInformer, hook.ParamScope, hook.ConfigurationError = s.params(kind)
 		if hook.Evaluator, err = s.evaluator(policy); err != nil {
