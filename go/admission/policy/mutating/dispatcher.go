@@ -75,6 +75,7 @@ func (d *dispatcher) admit(ctx context.Context, a admission.Attributes, o admiss
 	defer plan.RecordParams(w, a)
 	p := pass{dispatcher: d, plan: plan, work: w, ctx: ctx, objects: objects{attributes: a, interfaces: o}, evaluator: d.evaluator}
 	p.trace, p.parsed = trace.Of(a), &state.parsed
+	_, p.uncounted = a.(policies.InputRecorder)
 	p.evaluator.Namespaces.Seen = &p.namespace
 	p.record = p.encode()
 	defer func() { p.record.Put() }()

@@ -50,6 +50,9 @@ var checkVectors = sync.OnceValue(func() (pair sharded.Pair) {
 
 // observe updates upstream's metrics of a mutation.
 func (p *pass) observe(step *wire.Entry, elapsed time.Duration, err error) {
+	if p.uncounted {
+		return
+	}
 	policy, binding := evaluatorOf(p.plan, step).name, p.plan.BindingNames[step.Binding]
 	if err != nil {
 		celmetrics.Metrics.ObserveRejection(p.ctx, elapsed, policy, binding, ErrorType(err))

@@ -31,6 +31,8 @@ type pass struct {
 	// canShard and hasLateConditions are set before the first mutation.
 	canShard, hasLateConditions bool
 	policyErrors                policyErrors
+	// uncounted says that upstream's metrics leave the request out: in verify mode, upstream's engine has counted it.
+	uncounted bool
 	// trace is nil unless the request records one. traced is the evaluation that the current step belongs to.
 	trace  *trace.Trace
 	traced *trace.Evaluation
@@ -50,7 +52,9 @@ func (p *pass) isExcluded() bool {
 		if uint64(hook) >= uint64(len(p.plan.Policies)) {
 			return false // parsing the full report returns the error
 		}
-		observer.Exclude(hook)
+		if !p.uncounted {
+			observer.Exclude(hook)
+		}
 	}
 	return true
 }
@@ -121,8 +125,10 @@ func (p *pass) invokeAll(reinvocations *reinvocations) error {
 
 // exclude handles match conditions that are false or have failed.
 func (p *pass) exclude(step *wire.Entry) {
-	observer := p.plan.Conditions.Observer(p.ctx, &p.work.Work, p.objects.attributes.GetOperation(), p.elapsed)
-	observer.Observe(step)
+	if !p.uncounted {
+		observer := p.plan.Conditions.Observer(p.ctx, &p.work.Work, p.objects.attributes.GetOperation(), p.elapsed)
+		observer.Observe(step)
+	}
 	if step.Text != "" {
 		p.policyErrors.add(p.plan, step.Hook, step.Binding, metav1.StatusReasonInvalid, errors.New(step.Text))
 	}
