@@ -22,6 +22,8 @@ import (
 	"k8s.io/klog/v2"
 	"k8s.io/kubernetes/cmd/kube-apiserver/app"
 	"k8s.io/kubernetes/cmd/kube-apiserver/app/options"
+
+	"github.com/celgate/celgate/go/internal/processmetrics"
 )
 
 // server has the options of one kube-apiserver, upstream's and ours.
@@ -93,6 +95,9 @@ func (s *server) run(ctx context.Context, fs *pflag.FlagSet) (err error) {
 		return err
 	}
 	s.upstream.Admission.GenericAdmission.Plugins = s.engine.plugins()
+	if s.engine == engineUpstream {
+		processmetrics.Register(processmetrics.Upstream) // the plugins of the other engines do this themselves
+	}
 
 	serve := app.Run
 	if s.embedded.enabled {

@@ -39,6 +39,9 @@ func Retire[H *Params | *Plan | *Engine | *Binding](...H) {}
 // Trim does nothing.
 func Trim() {}
 
+// InUse returns 0.
+func InUse() uint64 { return 0 }
+
 // NewPolicy returns an error.
 func NewPolicy([]byte) (*Policy, error) { return nil, errMissing }
 

@@ -17,6 +17,7 @@ import (
 
 	"github.com/celgate/celgate/go/internal/dispatch"
 	"github.com/celgate/celgate/go/internal/plainmode"
+	"github.com/celgate/celgate/go/internal/processmetrics"
 )
 
 // Lifecycle is what the plugins of all kinds of policies embed. It has the initializers and the life cycle of upstream's
@@ -41,6 +42,7 @@ func NewLifecycle[P, B Object](
 	if err != nil {
 		return nil, err
 	}
+	processmetrics.RegisterPlugin(plainMode)
 	publisher := NewPublisher(kind)
 	publisher.plainMode = plainMode
 	l := &Lifecycle[P, B]{}

@@ -8,6 +8,8 @@ import (
 	"time"
 
 	"k8s.io/apiserver/pkg/admission"
+
+	"github.com/celgate/celgate/go/internal/processmetrics"
 )
 
 // patience is how long a comparison may take. After that it has failed.
@@ -28,6 +30,7 @@ type comparisons struct {
 
 func newComparisons(results *results) comparisons {
 	results.register()
+	processmetrics.Register(processmetrics.Verify)
 	return comparisons{results: results, free: make(chan struct{}, 4*runtime.GOMAXPROCS(0))}
 }
 

@@ -28,6 +28,7 @@ import (
 	"github.com/celgate/celgate/go/internal/cabi"
 	"github.com/celgate/celgate/go/internal/dispatch"
 	"github.com/celgate/celgate/go/internal/plainmode"
+	"github.com/celgate/celgate/go/internal/processmetrics"
 )
 
 // PluginName is the plugin's name. It replaces upstream's plugin of the same name.
@@ -94,6 +95,7 @@ func NewValidatingAdmissionWebhook(configFile io.Reader) (*Plugin, error) {
 		return nil, err
 	}
 	registerMetrics()
+	processmetrics.RegisterPlugin(plainMode)
 	p := &Plugin{
 		evaluator: dispatch.Evaluator{Namespaces: dispatch.Namespaces{Detached: true}},
 		plainMode: plainMode,
