@@ -68,7 +68,8 @@ func comparedShare() (float64, error) {
 	if counts["different"]+counts["failed"] > 0 {
 		return 0, fmt.Errorf("verify: the engines decided differently: %v", counts)
 	}
-	return counts["same"] / (counts["same"] + counts["skipped"]), nil
+	compared := counts["same"] + counts["unmatched"]
+	return compared / (compared + counts["skipped"]), nil
 }
 
 // verifiedTable returns a table that compares the cost of verify mode with that of each engine alone.

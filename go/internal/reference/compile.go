@@ -20,36 +20,35 @@ func NewCompiler() (*plugincel.CompositedCompiler, error) {
 	return plugincel.NewCompositedCompiler(environment.MustBaseEnvSet(environment.DefaultCompatibilityVersion()))
 }
 
-// CompileValidating compiles a ValidatingAdmissionPolicy.
-func CompileValidating(policy *validating.Policy) validating.Validator {
-	return CompileObserved(policy, nil)
+// CompileObserved compiles a ValidatingAdmissionPolicy, and wraps the matcher of its match conditions, if there are any.
+func CompileObserved(policy *validating.Policy, observe func(matchconditions.Matcher) matchconditions.Matcher) validating.Validator {
+	return CompileValidatingMatched(policy, func(name string, conditions Conditions) matchconditions.Matcher {
+		if matcher := conditions.Matcher(name); matcher != nil {
+			return observe(matcher)
+		}
+		return nil
+	})
 }
 
-// CompileObserved is CompileValidating with a function that wraps the matcher of the match conditions, if there are any.
-// observe may be nil.
-func CompileObserved(policy *validating.Policy, observe func(matchconditions.Matcher) matchconditions.Matcher) validating.Validator {
+// CompileValidatingMatched compiles a ValidatingAdmissionPolicy with a matcher of the caller's.
+func CompileValidatingMatched(policy *validating.Policy, newMatcher MatcherFactory) validating.Validator {
 	compiler, err := NewCompiler()
 	if err != nil {
 		return validating.NewValidator(nil, nil, nil, nil, policy.Spec.FailurePolicy, err)
 	}
-	return compileValidating(compiler, policy, observe)
+	return compileValidating(compiler, policy, newMatcher)
 }
 
-// CompileValidatingWith is CompileValidating with a compiler that has no variables yet.
+// CompileValidatingWith compiles a ValidatingAdmissionPolicy with a compiler that has no variables yet.
 func CompileValidatingWith(compiler *plugincel.CompositedCompiler, policy *validating.Policy) validating.Validator {
-	return compileValidating(compiler, policy, nil)
+	return compileValidating(compiler, policy, upstreamMatcher)
 }
 
-func compileValidating(
-	compiler *plugincel.CompositedCompiler, policy *validating.Policy, observe func(matchconditions.Matcher) matchconditions.Matcher,
-) validating.Validator {
+func compileValidating(compiler *plugincel.CompositedCompiler, policy *validating.Policy, newMatcher MatcherFactory) validating.Validator {
 	spec := &policy.Spec
 	options := plugincel.OptionalVariableDeclarations{HasParams: spec.ParamKind != nil, HasAuthorizer: true}
 	storeVariables(compiler, spec.Variables, options)
-	matcher := compileConditions(compiler, spec.MatchConditions, options, spec.FailurePolicy, policy.Name)
-	if matcher != nil && observe != nil {
-		matcher = observe(matcher)
-	}
+	matcher := newMatcher(policy.Name, compileConditions(compiler, spec.MatchConditions, options, spec.FailurePolicy))
 
 	validations := make([]plugincel.ExpressionAccessor, len(spec.Validations))
 	messages := make([]plugincel.ExpressionAccessor, len(spec.Validations))
@@ -74,6 +73,11 @@ func compileValidating(
 
 // CompileMutating compiles a MutatingAdmissionPolicy.
 func CompileMutating(policy *mutating.Policy) mutating.PolicyEvaluator {
+	return CompileMutatingMatched(policy, upstreamMatcher)
+}
+
+// CompileMutatingMatched is CompileMutating with a matcher of the caller's.
+func CompileMutatingMatched(policy *mutating.Policy, newMatcher MatcherFactory) mutating.PolicyEvaluator {
 	compiler, err := NewCompiler()
 	if err != nil {
 		return mutating.PolicyEvaluator{Error: &apiservercel.Error{
@@ -84,7 +88,7 @@ func CompileMutating(policy *mutating.Policy) mutating.PolicyEvaluator {
 	options := plugincel.OptionalVariableDeclarations{HasParams: spec.ParamKind != nil, HasAuthorizer: true}
 	storeVariables(compiler, spec.Variables, options)
 	evaluator := mutating.PolicyEvaluator{
-		CompositedCompiler: compiler, Matcher: compileConditions(compiler, spec.MatchConditions, options, spec.FailurePolicy, policy.Name),
+		CompositedCompiler: compiler, Matcher: newMatcher(policy.Name, compileConditions(compiler, spec.MatchConditions, options, spec.FailurePolicy)),
 	}
 
 	options.HasPatchTypes = true
@@ -111,19 +115,39 @@ func storeVariables(compiler *plugincel.CompositedCompiler, variables []v1.Varia
 	}
 }
 
-// compileConditions returns nil if there are none. Upstream's metrics have the type "validate" for both kinds of policies.
+// Conditions are the compiled match conditions of a policy.
+type Conditions struct {
+	// evaluator is nil if there are none.
+	evaluator     plugincel.ConditionEvaluator
+	failurePolicy *v1.FailurePolicyType
+}
+
+// Matcher returns upstream's matcher, nil if there are no conditions. name is a label of its metrics, which have the type "validate"
+// for both kinds of policies.
+func (c Conditions) Matcher(name string) matchconditions.Matcher {
+	if c.evaluator == nil {
+		return nil
+	}
+	return matchconditions.NewMatcher(c.evaluator, c.failurePolicy, "policy", "validate", name)
+}
+
+// MatcherFactory makes the matcher of the policy with a name. It may return nil.
+type MatcherFactory func(policy string, conditions Conditions) matchconditions.Matcher
+
+func upstreamMatcher(policy string, conditions Conditions) matchconditions.Matcher {
+	return conditions.Matcher(policy)
+}
+
 func compileConditions(
 	compiler *plugincel.CompositedCompiler, conditions []v1.MatchCondition, options plugincel.OptionalVariableDeclarations,
-	failurePolicy *v1.FailurePolicyType, policy string,
-) matchconditions.Matcher {
+	failurePolicy *v1.FailurePolicyType,
+) Conditions {
 	if len(conditions) == 0 {
-		return nil
+		return Conditions{}
 	}
 	expressions := make([]plugincel.ExpressionAccessor, len(conditions))
 	for i := range conditions {
 		expressions[i] = (*matchconditions.MatchCondition)(&conditions[i])
 	}
-	return matchconditions.NewMatcher(
-		compiler.CompileCondition(expressions, options, environment.StoredExpressions), failurePolicy, "policy", "validate", policy,
-	)
+	return Conditions{evaluator: compiler.CompileCondition(expressions, options, environment.StoredExpressions), failurePolicy: failurePolicy}
 }

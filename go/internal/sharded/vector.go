@@ -94,11 +94,15 @@ func (v *Vector) Collect(collected chan<- prometheus.Metric) {
 	for i, child := range all {
 		if sum := v.series[child]; sum != nil {
 			all[i] = sum
+		} else if isHidden(child) {
+			all[i] = nil
 		}
 	}
 	v.lock.RUnlock()
 	for _, metric := range all {
-		collected <- metric
+		if metric != nil {
+			collected <- metric
+		}
 	}
 }
 

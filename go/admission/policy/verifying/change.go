@@ -1,9 +1,9 @@
 package verifying
 
 import (
-	"reflect"
-
 	"k8s.io/apimachinery/pkg/runtime"
+
+	"github.com/celgate/celgate/go/internal/answer"
 )
 
 // change is what a plugin for MutatingAdmissionPolicies has made of a request.
@@ -14,13 +14,7 @@ type change struct {
 	again bool
 }
 
-func (c *change) differencesTo(ours *change) (differences []string) {
-	// Validation and later plugins can tell objects apart that are equal as JSON, or for equality.Semantic.
-	if !reflect.DeepEqual(c.object, ours.object) {
-		differences = append(differences, "object")
-	}
-	if c.again != ours.again {
-		differences = append(differences, "reinvocation")
-	}
-	return differences
+// differencesTo compares Go values: validation and later plugins can tell objects apart that are equal as JSON, or for equality.Semantic.
+func (c *change) differencesTo(ours *change) []answer.Difference {
+	return append(answer.Diff("object", c.object, ours.object), answer.Diff("reinvocation", c.again, ours.again)...)
 }

@@ -14,23 +14,16 @@ import (
 	"github.com/celgate/celgate/go/internal/answer"
 )
 
-// differencesOf names what differs between two answers: verdict, error, warnings, annotations, and for mutations the
-// object and whether a second pass is asked for. Upstream evaluates policies and bindings in the order of Go's maps. So any
-// of several denials may be reported, and the order of warnings and of joined values does not matter.
-func differencesOf(theirs, ours *observed) []string {
-	var differences []string
-	switch {
-	case (theirs.err == nil) != (ours.err == nil):
-		differences = append(differences, "verdict")
-	case theirs.err != nil && !couldBe(theirs.err, ours):
-		differences = append(differences, "error")
+// differencesOf returns the fields that differ between two answers. Their parts are verdict, error, warnings, annotations, and for
+// mutations the object and whether a second pass is asked for. Upstream evaluates policies and bindings in the order of Go's maps. So
+// any of several denials may be reported, and the order of warnings and of joined values does not matter.
+func differencesOf(theirs, ours *observed) []answer.Difference {
+	differences := answer.Diff("verdict", theirs.isAllowed(), ours.isAllowed())
+	if !theirs.isAllowed() && !ours.isAllowed() && !couldBe(theirs.err, ours) {
+		differences = answer.Diff("error", decoded(statusOf(theirs.err)), decoded(statusOf(ours.err)))
 	}
-	if !slices.Equal(sorted(theirs.warnings.Texts()), sorted(ours.warnings.Texts())) {
-		differences = append(differences, "warnings")
-	}
-	if !sameAnnotations(theirs.annotations, ours.annotations) {
-		differences = append(differences, "annotations")
-	}
+	differences = append(differences, answer.Diff("warnings", theirs.warningsByBinding(), ours.warningsByBinding())...)
+	differences = append(differences, answer.Diff("annotations", theirs.annotationValues(), ours.annotationValues())...)
 	if theirs.change != nil && ours.change != nil {
 		differences = append(differences, theirs.change.differencesTo(ours.change)...)
 	}
@@ -39,44 +32,45 @@ func differencesOf(theirs, ours *observed) []string {
 
 // couldBe reports whether the error is the one that was returned, or another denial of the same request.
 func couldBe(err error, ours *observed) bool {
-	text := answer.WithoutFieldLists(answer.Status(err))
-	isSame := func(other error) bool { return answer.WithoutFieldLists(answer.Status(other)) == text }
+	text := statusOf(err)
+	isSame := func(other error) bool { return statusOf(other) == text }
 	return isSame(ours.err) || slices.ContainsFunc(ours.denials, isSame)
 }
 
-func sameAnnotations(theirs, ours map[string]string) bool {
-	if len(theirs) != len(ours) {
-		return false
+func statusOf(err error) string { return answer.WithoutFieldLists(answer.Status(err)) }
+
+// decoded returns the value of JSON, and any other text as it is.
+func decoded(text string) (value any) {
+	if json.Unmarshal([]byte(text), &value) != nil {
+		return text
 	}
-	for key, value := range theirs {
-		other, found := ours[key]
-		if !found || value != other && !sameValues(key, value, other) {
-			return false
-		}
-	}
-	return true
+	return value
 }
 
-// sameValues reports whether two annotations have the same values in another order.
-func sameValues(key, theirs, ours string) bool {
-	if key != validating.FailuresKey {
-		return slices.Equal(sorted(strings.Split(theirs, ", ")), sorted(strings.Split(ours, ", ")))
+// warningsByBinding groups the warnings by their beginning, which names policy and binding.
+func (o *observed) warningsByBinding() map[string]answer.Unordered {
+	groups := map[string]answer.Unordered{}
+	for _, text := range o.warnings.Texts() {
+		binding, _, _ := strings.Cut(text, ": ")
+		groups[binding] = append(groups[binding], text)
 	}
-	var one, other []json.RawMessage
-	if json.Unmarshal([]byte(theirs), &one) != nil || json.Unmarshal([]byte(ours), &other) != nil {
-		return false
-	}
-	texts := func(list []json.RawMessage) (texts []string) {
-		for _, failure := range list {
-			texts = append(texts, string(failure))
-		}
-		return sorted(texts)
-	}
-	// If there are too many failures, the order decides which are listed.
-	return slices.Equal(texts(one), texts(other)) || len(one) == validating.MaxFailures && len(other) == validating.MaxFailures
+	return groups
 }
 
-func sorted(texts []string) []string { return slices.Sorted(slices.Values(texts)) }
+// annotationValues splits each audit annotation into the failures or values that it lists.
+func (o *observed) annotationValues() map[string]answer.Unordered {
+	values := map[string]answer.Unordered{}
+	for key, text := range o.annotations {
+		var list answer.Unordered
+		if key != validating.FailuresKey || json.Unmarshal([]byte(text), &list) != nil {
+			for value := range strings.SplitSeq(text, ", ") {
+				list = append(list, value)
+			}
+		}
+		values[key] = list
+	}
+	return values
+}
 
 // isNotReady reports whether a plugin did not know its policies yet.
 func isNotReady(err error) bool {
@@ -94,7 +88,7 @@ var denier = regexp.MustCompile(`(?:ValidatingAdmissionPolicy|^policy) ['"]([^'"
 
 // verdict describes an answer without any part of the object, which messages can quote.
 func (o *observed) verdict() string {
-	if o.err == nil {
+	if o.isAllowed() {
 		return "allowed"
 	}
 	verdict := "error"

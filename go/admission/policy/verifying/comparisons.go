@@ -3,12 +3,13 @@ package verifying
 import (
 	"context"
 	"runtime"
-	"slices"
 	"sync"
 	"time"
 
 	"k8s.io/apiserver/pkg/admission"
 
+	"github.com/celgate/celgate/go/internal/answer"
+	"github.com/celgate/celgate/go/internal/dispatch"
 	"github.com/celgate/celgate/go/internal/processmetrics"
 )
 
@@ -30,6 +31,7 @@ type comparisons struct {
 
 func newComparisons(results *results) comparisons {
 	results.register()
+	dispatch.AdoptConditionMetrics()
 	processmetrics.Register(processmetrics.Verify)
 	return comparisons{results: results, free: make(chan struct{}, 4*runtime.GOMAXPROCS(0))}
 }
@@ -117,6 +119,9 @@ func (c *comparisons) compare(ctx context.Context, next *comparison) (result res
 		return notReady
 	}
 	if len(differencesOf(theirs, ours)) == 0 {
+		if theirs.isUnmatched() {
+			return unmatched
+		}
 		return same
 	}
 	if lacksSchema(ours.err) != lacksSchema(theirs.err) {
@@ -135,13 +140,13 @@ func (c *comparisons) compare(ctx context.Context, next *comparison) (result res
 		logOrder(next)
 		return order
 	}
-	logDifference(next, theirs, ours, differences)
+	logDifference(next, theirs, ours, answer.Parts(differences))
 	return different
 }
 
-// differencesInOrder returns upstream's answer in celgate's order, and those of its differences to celgate's answer that do not
+// differencesInOrder returns upstream's answer in celgate's order, and those of its differences to celgate's answer whose fields do not
 // vary from replay to replay.
-func (c *comparisons) differencesInOrder(ctx context.Context, next *comparison, ours *observed) (theirs *observed, differences []string) {
+func (c *comparisons) differencesInOrder(ctx context.Context, next *comparison, ours *observed) (theirs *observed, differences []answer.Difference) {
 	theirs = next.replay(ctx)
 	if differences = differencesOf(theirs, ours); len(differences) == 0 {
 		return theirs, nil
@@ -149,8 +154,14 @@ func (c *comparisons) differencesInOrder(ctx context.Context, next *comparison, 
 	c.replaying.Lock()
 	defer c.replaying.Unlock()
 	for i := 1; i < maxReplays && len(differences) > 0 && ctx.Err() == nil; i++ {
-		varying := differencesOf(next.replay(ctx), theirs)
-		differences = slices.DeleteFunc(differences, func(part string) bool { return slices.Contains(varying, part) })
+		again := next.replay(ctx)
+		if theirs.isAllowed() != ours.isAllowed() && again.isAllowed() == ours.isAllowed() {
+			// Objects and errors can be compared only between answers with the same verdict.
+			theirs = again
+			differences = differencesOf(theirs, ours)
+			continue
+		}
+		differences = answer.Without(differences, differencesOf(theirs, again))
 	}
 	return theirs, differences
 }

@@ -4,7 +4,8 @@
 //
 // The client gets upstream's answer. celgate decides afterwards, by a copy of the request and in another goroutine
 // (comparisons.go), and both answers are compared (compare.go, change.go). Each comparison is counted. A difference is
-// logged without any part of the object (metrics.go).
+// logged without any part of the object (metrics.go). Equal answers count as "unmatched" if no policy applied (conditions.go).
+// Upstream's metrics of policies count only the client's request: neither celgate's copy nor a replay.
 //
 // # Differences that are no faults
 //
@@ -12,8 +13,8 @@
 // (upstream.go, inputs.go, params.go). If the answers differ and so do these inputs, the result is "out_of_sync".
 //
 // Upstream takes policies, params and the entries of maps in a random order, and celgate's order is fixed. So upstream's
-// dispatcher replays a request that differs, with its recorded inputs in celgate's order. The result is "order" if it then
-// gives celgate's answer, or if its own answers vary in just the parts that differ.
+// dispatcher replays a request that differs, with its recorded inputs in celgate's order (replay.go). The result is "order" if
+// it then gives celgate's answer, or if each field that differs also varies between its own answers.
 //
 // # Passes of mutations
 //

@@ -16,7 +16,7 @@ import (
 
 // recording has the policies and params by which upstream's engine has decided a request.
 type recording interface {
-	// replay decides a copy of the request by them again, in celgate's order.
+	// replay decides a copy of the request by them again, in celgate's order. Upstream's metrics leave it out.
 	replay(ctx context.Context, a admission.Attributes, o admission.ObjectInterfaces) error
 	// agreesWith reports whether celgate's engine had the same versions of all that can concern the request.
 	agreesWith(ours *policies.Inputs, a admission.Attributes, o admission.ObjectInterfaces) bool
@@ -62,10 +62,6 @@ func (u *upstreamInputs[P, B, E]) recordingParams(hooks []generic.PolicyHook[P, 
 		hook.ParamInformer, hook.DynamicClient = u.params[kind], u.params[kind]
 	}
 	return hooks
-}
-
-func (u *upstreamInputs[P, B, E]) replay(ctx context.Context, a admission.Attributes, o admission.ObjectInterfaces) error {
-	return u.Dispatcher.Dispatch(ctx, a, o, u.engine.sort(u.hooks))
 }
 
 func (u *upstreamInputs[P, B, E]) agreesWith(ours *policies.Inputs, a admission.Attributes, o admission.ObjectInterfaces) bool {

@@ -20,6 +20,8 @@ type result string
 const (
 	same      result = "same"
 	different result = "different"
+	// unmatched means that the answers are the same, but no policy applied.
+	unmatched result = "unmatched"
 	// order means that the answers differ, but only by the random order of upstream's policies, params or maps.
 	order result = "order"
 	// outOfSync means that the answers differ, and so did the policies, params or namespace that the engines had.
@@ -46,7 +48,8 @@ var (
 		" A request counts twice if it has been changed, as it then passes admission twice.")
 )
 
-const byResult = " by how celgate's answer compares with upstream's: same, order (upstream's answer depends on its random order), " +
+const byResult = " by how celgate's answer compares with upstream's: same, unmatched (the same, but no policy applied), " +
+	"order (upstream's answer depends on its random order), " +
 	"out_of_sync (the engines had different policies or params), different, not_ready, " +
 	"skipped (too many at once, or the client was gone), failed (panic or too slow)."
 
@@ -62,7 +65,7 @@ func newResults(prefix, help string) *results {
 	}
 	r.register = sync.OnceFunc(func() {
 		legacyregistry.MustRegister(r.requests, r.seconds)
-		for _, each := range []result{same, order, outOfSync, different, notReady, skipped, failed} {
+		for _, each := range []result{same, unmatched, order, outOfSync, different, notReady, skipped, failed} {
 			r.requests.WithLabelValues(string(each))
 		}
 	})
@@ -77,9 +80,9 @@ func (r *results) observe(theirs, ours time.Duration) {
 }
 
 // logDifference logs what differs, but nothing of the object: neither its name nor the texts of expressions.
-func logDifference(c *comparison, theirs, ours *observed, differences []string) {
+func logDifference(c *comparison, theirs, ours *observed, parts []string) {
 	request := c.request()
-	klog.ErrorS(nil, "celgate decides otherwise than upstream", "differs", differences,
+	klog.ErrorS(nil, "celgate decides otherwise than upstream", "differs", parts,
 		"resource", request.GetResource(), "subresource", request.GetSubresource(),
 		"operation", request.GetOperation(), "namespace", request.GetNamespace(), "upstream", theirs.verdict(), "celgate", ours.verdict(),
 		"upstreamWarnings", len(theirs.warnings.Texts()), "celgateWarnings", len(ours.warnings.Texts()), "policies", c.policyNames())

@@ -49,7 +49,9 @@ var mutatingEngine = &upstreamEngine[*upstream.Policy, *upstream.PolicyBinding, 
 	},
 	policyAccessor:  upstream.NewMutatingAdmissionPolicyAccessor,
 	bindingAccessor: upstream.NewMutatingAdmissionPolicyBindingAccessor,
-	compile:         reference.CompileMutating,
+	compile: func(policy *upstream.Policy) upstream.PolicyEvaluator {
+		return reference.CompileMutatingMatched(policy, newConditions)
+	},
 	newDispatcher: func(
 		authz authorizer.UnconditionalAuthorizer, matcher *matching.Matcher, client kubernetes.Interface,
 	) generic.Dispatcher[upstream.PolicyHook] {

@@ -51,12 +51,9 @@ type schemas struct{ discovery.DiscoveryInterfaces }
 
 func (schemas) OpenAPIV3() openapi.Client { return openapitest.NewEmbeddedFileClient() }
 
-// startMutating starts the plugin with policies, and waits until both engines have decided a request. Policies with params get
-// the ConfigMap "param".
-func startMutating(t *testing.T, policies ...*v1.MutatingAdmissionPolicy) (*MutatingPlugin, *fake.Clientset) {
-	t.Helper()
-	t.Cleanup(generic.SetPolicyRefreshIntervalForTests(time.Millisecond))
-	objects := []runtime.Object{&corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: "ns", ResourceVersion: "1"}}}
+// mutatingCluster returns policies with their bindings. Policies with params get the ConfigMap "param".
+func mutatingCluster(policies []*v1.MutatingAdmissionPolicy) []runtime.Object {
+	objects := []runtime.Object{namespace()}
 	param := &corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{Name: "param", Namespace: "ns", ResourceVersion: "1"}, Data: map[string]string{"value": "old"}}
 	objects = append(objects, param)
 	for _, policy := range policies {
@@ -65,19 +62,34 @@ func startMutating(t *testing.T, policies ...*v1.MutatingAdmissionPolicy) (*Muta
 			Spec:       v1.MutatingAdmissionPolicyBindingSpec{PolicyName: policy.Name, ParamRef: &v1.ParamRef{Name: param.Name}},
 		})
 	}
+	return objects
+}
+
+// startMutating starts the plugin with policies, and waits until both engines are ready.
+func startMutating(t *testing.T, policies ...*v1.MutatingAdmissionPolicy) (*MutatingPlugin, *fake.Clientset) {
+	t.Helper()
+	t.Cleanup(generic.SetPolicyRefreshIntervalForTests(time.Millisecond))
 	plugin, err := NewMutatingPlugin(nil)
 	if err != nil {
 		t.Fatal(err)
 	}
-	client := initialize(t, plugin, objects...)
-	mutations.requests.Reset()
-	for deadline := time.Now().Add(time.Minute); mutated(t, plugin, same)+mutated(t, plugin, order) == 0; time.Sleep(10 * time.Millisecond) {
-		if _, err := admit(t.Context(), plugin, "first"); time.Now().After(deadline) {
-			t.Fatalf("no comparison: %v", err)
-		}
-	}
+	client := initialize(t, plugin, mutatingCluster(policies)...)
+	waitForSchemas(t, plugin.Plugin)
+	waitForSchemas(t, plugin.admit)
 	mutations.requests.Reset()
 	return plugin, client
+}
+
+// waitForSchemas waits until an engine knows its policies and the schema of Pods.
+func waitForSchemas(t *testing.T, engine admission.MutationInterface) {
+	t.Helper()
+	for deadline := time.Now().Add(time.Minute); ; time.Sleep(10 * time.Millisecond) {
+		if _, err := admit(t.Context(), engine, "first"); !isNotReady(err) && !lacksSchema(err) {
+			return
+		} else if time.Now().After(deadline) {
+			t.Fatal(err)
+		}
+	}
 }
 
 // mutated waits until all comparisons have been made, and gives their number with that result.

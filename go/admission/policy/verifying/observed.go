@@ -21,6 +21,8 @@ type observed struct {
 	denials []error
 	err     error
 	elapsed time.Duration
+	// matched says that upstream's engine has found a policy that applies: its match conditions hold, too.
+	matched bool
 	// change is nil for validations, and for requests that are denied.
 	change *change
 	// recording is what upstream's engine has decided by, and inputs what celgate's has.
@@ -34,6 +36,15 @@ var _ policies.InputRecorder = &observed{}
 func (o *observed) Inputs() *policies.Inputs { return &o.inputs }
 
 func (o *observed) keep(r recording) { o.recording = r }
+
+func (o *observed) noteMatch() { o.matched = true }
+
+func (o *observed) isAllowed() bool { return o.err == nil }
+
+// isUnmatched reports whether upstream's engine has found no policy that applies, and has had nothing to say.
+func (o *observed) isUnmatched() bool {
+	return !o.matched && o.isAllowed() && len(o.annotations) == 0 && len(o.warnings.Texts()) == 0
+}
 
 // observe returns a request that records a plugin's answer.
 func observe(a admission.Attributes) *observed {

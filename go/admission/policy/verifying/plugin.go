@@ -55,7 +55,9 @@ var validatingEngine = &upstreamEngine[*upstream.Policy, *upstream.PolicyBinding
 	},
 	policyAccessor:  upstream.NewValidatingAdmissionPolicyAccessor,
 	bindingAccessor: upstream.NewValidatingAdmissionPolicyBindingAccessor,
-	compile:         reference.CompileValidating,
+	compile: func(policy *upstream.Policy) upstream.Validator {
+		return reference.CompileValidatingMatched(policy, newConditions)
+	},
 	newDispatcher: func(authz authorizer.UnconditionalAuthorizer, matcher *matching.Matcher, _ kubernetes.Interface) generic.Dispatcher[upstream.PolicyHook] {
 		return upstream.NewDispatcher(authz, generic.NewPolicyMatcher(matcher))
 	},

@@ -3,6 +3,7 @@ package verifying
 import (
 	"context"
 	"errors"
+	"strings"
 	"testing"
 	"time"
 
@@ -28,8 +29,7 @@ import (
 )
 
 // testCluster gives policies that deny, warn and audit, and one whose expression has an error.
-func testCluster() []runtime.Object {
-	objects := []runtime.Object{&corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: "ns"}}}
+func testCluster() (objects []runtime.Object) {
 	for i, policy := range []struct {
 		expression string
 		actions    []v1.ValidationAction
@@ -39,25 +39,30 @@ func testCluster() []runtime.Object {
 		{"object.metadata.name != 'warned'", []v1.ValidationAction{v1.Warn, v1.Audit}},
 		{"object.metadata.labels.nothing == 'x'", []v1.ValidationAction{v1.Warn}},
 	} {
-		name := string(rune('a' + i))
-		all := []string{"*"}
-		objects = append(objects, &v1.ValidatingAdmissionPolicy{
-			ObjectMeta: metav1.ObjectMeta{Name: name, ResourceVersion: name},
-			Spec: v1.ValidatingAdmissionPolicySpec{
-				MatchConstraints: &v1.MatchResources{NamespaceSelector: &metav1.LabelSelector{}, ObjectSelector: &metav1.LabelSelector{},
-					ResourceRules: []v1.NamedRuleWithOperations{{RuleWithOperations: v1.RuleWithOperations{
-						Operations: []v1.OperationType{v1.OperationAll}, Rule: v1.Rule{APIGroups: all, APIVersions: all, Resources: all},
-					}}}},
-				Validations:      []v1.Validation{{Expression: policy.expression, MessageExpression: "'secret ' + string(object.metadata.name)"}},
-				AuditAnnotations: []v1.AuditAnnotation{{Key: "name", ValueExpression: "string(object.metadata.name)"}},
-			},
-		})
-		objects = append(objects, &v1.ValidatingAdmissionPolicyBinding{
-			ObjectMeta: metav1.ObjectMeta{Name: name, ResourceVersion: name},
-			Spec:       v1.ValidatingAdmissionPolicyBindingSpec{PolicyName: name, ValidationActions: policy.actions},
-		})
+		objects = append(objects, bound(string(rune('a'+i)), v1.ValidatingAdmissionPolicySpec{
+			Validations:      []v1.Validation{{Expression: policy.expression, MessageExpression: "'secret ' + string(object.metadata.name)"}},
+			AuditAnnotations: []v1.AuditAnnotation{{Key: "name", ValueExpression: "string(object.metadata.name)"}},
+		}, policy.actions...)...)
 	}
 	return objects
+}
+
+// bound returns a policy for all requests, and its binding.
+func bound(name string, spec v1.ValidatingAdmissionPolicySpec, actions ...v1.ValidationAction) []runtime.Object {
+	all := []string{"*"}
+	spec.MatchConstraints = &v1.MatchResources{NamespaceSelector: &metav1.LabelSelector{}, ObjectSelector: &metav1.LabelSelector{},
+		ResourceRules: []v1.NamedRuleWithOperations{{RuleWithOperations: v1.RuleWithOperations{
+			Operations: []v1.OperationType{v1.OperationAll}, Rule: v1.Rule{APIGroups: all, APIVersions: all, Resources: all},
+		}}}}
+	metadata := metav1.ObjectMeta{Name: name, ResourceVersion: name}
+	return []runtime.Object{
+		&v1.ValidatingAdmissionPolicy{ObjectMeta: metadata, Spec: spec},
+		&v1.ValidatingAdmissionPolicyBinding{ObjectMeta: metadata, Spec: v1.ValidatingAdmissionPolicyBindingSpec{PolicyName: name, ValidationActions: actions}},
+	}
+}
+
+func namespace() runtime.Object {
+	return &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: "ns", ResourceVersion: "1"}}
 }
 
 // initialize gives a plugin a cluster with objects, until the test ends.
@@ -78,20 +83,20 @@ func initialize(t *testing.T, plugin admission.Interface, objects ...runtime.Obj
 
 func start(t *testing.T) *Plugin {
 	t.Helper()
+	return startWith(t, testCluster()...)
+}
+
+// startWith starts the plugin with policies and bindings, and waits until celgate knows them. Upstream's engine waits by itself.
+func startWith(t *testing.T, objects ...runtime.Object) *Plugin {
+	t.Helper()
 	plugin, err := NewPlugin(nil)
 	if err != nil {
 		t.Fatal(err)
 	}
-	ctx := t.Context()
-	initialize(t, plugin, testCluster()...)
+	initialize(t, plugin, append(objects, namespace())...)
 	validations.requests.Reset()
-	// The first request waits for the policies; celgate may know them a moment later.
-	for err := plugin.celgate.Validate(ctx, attributes("first"), objectInterfaces); err != nil; {
-		if !isNotReady(err) {
-			t.Fatal(err)
-		}
+	for isNotReady(plugin.celgate.Validate(t.Context(), attributes("first"), objectInterfaces)) {
 		time.Sleep(10 * time.Millisecond)
-		err = plugin.celgate.Validate(ctx, attributes("first"), objectInterfaces)
 	}
 	return plugin
 }
@@ -222,7 +227,7 @@ func TestVerdictHasNoContent(t *testing.T) {
 
 // Orders that come from Go's maps are no difference; other values are.
 func TestOrders(t *testing.T) {
-	answer := func(err error, warnings []string, annotations map[string]string) *observed {
+	answered := func(err error, warnings []string, annotations map[string]string) *observed {
 		recorded := &answer.Warnings{}
 		for _, text := range warnings {
 			recorded.AddWarning("", text)
@@ -230,25 +235,21 @@ func TestOrders(t *testing.T) {
 		return &observed{err: err, warnings: recorded, annotations: annotations}
 	}
 	one, other := errors.New("one"), errors.New("other")
-	ours := answer(one, []string{"a", "b"}, map[string]string{"p/k": "x, y", validating.FailuresKey: `[{"m":1},{"m":2}]`})
+	ours := answered(one, []string{"a", "b"}, map[string]string{"p/k": "x, y", validating.FailuresKey: `[{"m":1},{"m":2}]`})
 	ours.denials = []error{one, other}
 	for _, test := range []struct {
 		theirs *observed
 		want   string
 	}{
-		{answer(other, []string{"b", "a"}, map[string]string{"p/k": "y, x", validating.FailuresKey: `[{"m":2},{"m":1}]`}), ""},
-		{answer(errors.New("third"), []string{"b", "a"}, ours.annotations), "error"},
-		{answer(nil, []string{"b", "a"}, ours.annotations), "verdict"},
-		{answer(one, []string{"b", "a", "a"}, ours.annotations), "warnings"},
-		{answer(one, []string{"b", "a"}, map[string]string{"p/k": "x, y, z", validating.FailuresKey: ours.annotations[validating.FailuresKey]}), "annotations"},
-		{answer(one, []string{"b", "a"}, map[string]string{"p/k": "x, y", validating.FailuresKey: `[{"m":2},{"m":3}]`}), "annotations"},
-		{answer(one, []string{"b", "a"}, map[string]string{"p/k": "x, y"}), "annotations"},
+		{answered(other, []string{"b", "a"}, map[string]string{"p/k": "y, x", validating.FailuresKey: `[{"m":2},{"m":1}]`}), ""},
+		{answered(errors.New("third"), []string{"b", "a"}, ours.annotations), "error"},
+		{answered(nil, []string{"b", "a"}, ours.annotations), "verdict"},
+		{answered(one, []string{"b", "a", "a"}, ours.annotations), "warnings"},
+		{answered(one, []string{"b", "a"}, map[string]string{"p/k": "x, y, z", validating.FailuresKey: ours.annotations[validating.FailuresKey]}), "annotations"},
+		{answered(one, []string{"b", "a"}, map[string]string{"p/k": "x, y", validating.FailuresKey: `[{"m":2},{"m":3}]`}), "annotations"},
+		{answered(one, []string{"b", "a"}, map[string]string{"p/k": "x, y"}), "annotations"},
 	} {
-		got := ""
-		for _, difference := range differencesOf(test.theirs, ours) {
-			got += difference
-		}
-		if got != test.want {
+		if got := strings.Join(answer.Parts(differencesOf(test.theirs, ours)), ""); got != test.want {
 			t.Errorf("%q instead of %q", got, test.want)
 		}
 	}

@@ -98,7 +98,7 @@ func (c *client) metrics(ctx context.Context) (metrics, error) {
 			m.matched = number
 		case strings.HasPrefix(name, "celgate_verify_requests_total"):
 			m.compared += number
-			if strings.Contains(name, `"same"`) {
+			if strings.Contains(name, `"same"`) || strings.Contains(name, `"unmatched"`) {
 				m.same += number
 			}
 		}

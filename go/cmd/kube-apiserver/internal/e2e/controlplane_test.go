@@ -169,8 +169,10 @@ func (p *controlPlane) awaitComparisons(t *testing.T) {
 			t.Fatalf("verify mode has stopped at %d requests", same)
 		}
 		before = same
-		t.Logf("both engines gave the same answer to %d of %d requests", same, measured.sum("celgate_verify_requests_total"))
-		return same >= *verifiedRequests
+		unmatched := measured.sum("celgate_verify_requests_total", `result="unmatched"`)
+		t.Logf("of %d requests, both engines gave the same answer to %d that match a policy, and to %d others",
+			measured.sum("celgate_verify_requests_total"), same, unmatched)
+		return same+unmatched >= *verifiedRequests
 	})
 }
 

@@ -109,7 +109,7 @@ func checkVerifyMetrics(t *testing.T, c *cluster) map[string]float64 {
 			log, _ := os.ReadFile(c.server.log)
 			t.Errorf("%s has differences or failures:\n%s", metric, regexp.MustCompile(`.*"celgate d.*\n`).FindAll(log, 20))
 		}
-		if values[metric+"same"] <= values[metric+"out_of_sync"]+values[metric+"skipped"] {
+		if same := values[metric+"same"]; same == 0 || same+values[metric+"unmatched"] <= values[metric+"out_of_sync"]+values[metric+"skipped"] {
 			t.Errorf("%s: too few requests were compared", metric)
 		}
 	}
