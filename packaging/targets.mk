@@ -67,3 +67,11 @@ test-packages: celgate image-writer
 .PHONY: test-kubernetes-tree
 test-kubernetes-tree: lib demo-program etcd
 	GO_MOD=$(go_mod) tests/install/kubernetes-tree $(TREE_VERSION)
+
+# Checks the alert rules, and runs their unit tests. `make tools` installs promtool.
+promtool_dir := $(CURDIR)/build/tools/bin
+.PHONY: test-alerts
+test-alerts:
+	@PATH="$$PATH:$(promtool_dir)"; cd packaging/prometheus; \
+	if command -v promtool >/dev/null; then promtool check rules alerts.yaml && promtool test rules alerts_test.yaml; \
+	else echo "make test-alerts: skipped, as promtool is missing: put it into PATH, or run 'make tools'"; fi

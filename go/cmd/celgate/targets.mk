@@ -2,7 +2,7 @@
 #
 #   make celgate         bin/celgate: the verdicts of an API server, without a server
 #   make release-celgate bin/celgate-$GOOS-$GOARCH. Only Linux has the library; elsewhere upstream's engine evaluates policies
-#   make tools           installs helm, pre-commit, skopeo and bubblewrap with micromamba, for the tests that need them
+#   make tools           installs helm, pre-commit, skopeo and bubblewrap with micromamba, and promtool with apt, for the tests that need them
 #   make test-celgate    tests it, and compares its answers with those of bin/kubectl, bin/helm and bin/kube-apiserver
 #   make test-base       compares `check --base` with bin/kubectl and bin/helm on generated commits; ARGS adds flags of go test
 #   make test-charts     compares it with bin/helm on the charts of CELGATE_CHARTS; ARGS adds flags of go test
@@ -47,6 +47,8 @@ conda := $(CURDIR)/build/tools/conda
 tools:
 	@command -v micromamba >/dev/null || { echo "missing: micromamba. Install it, or put helm, pre-commit, skopeo and bwrap into PATH" >&2; exit 1; }
 	[ -e $(conda)/bin/bwrap ] || micromamba create --yes --quiet --prefix $(conda) --channel conda-forge kubernetes-helm pre-commit skopeo bubblewrap
+	command -v promtool >/dev/null || [ -e $(promtool_dir)/promtool ] || packaging/prometheus/install-promtool $(promtool_dir) || \
+		echo "promtool is not installed: put it into PATH, or 'make test-alerts' skips" >&2
 
 # CELGATE_REQUESTS requests are compared with a server's answers, from seed SEED.
 CELGATE_REQUESTS ?= 5000
