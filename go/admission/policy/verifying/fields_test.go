@@ -64,9 +64,11 @@ func TestOrderHidesNoFaultOfMutations(t *testing.T) {
 		"another key":        {add("'/metadata/labels/' + "+fault, "'x'"), add("'/metadata/labels/' + "+joinedKeys, "'x'")},
 		"another element":    {add("'/metadata/finalizers'", "["+firstKey+", "+fault+", "+joinedKeys+"]")},
 		"a shuffled element": {add("'/metadata/finalizers'", keys+".map(key, key == 'c' ? "+fault+" : key)")},
-		"the same text":      {add("'/spec/hostname'", joinedKeys+" + "+fault)},
-		"another error":      {add("'/spec/hostname'", "{'': ''}["+joinedKeys+"]"), add("'/spec/hostname'", "{'': ''}["+fault+"]")},
-		"a varying verdict":  {add("'/spec/hostname'", firstKey+" in ['a', 'c'] ? "+fault+" : {'': ''}['denied']")},
+		"a long shuffled list": {add("'/spec/containers'",
+			"lists.range(40).transformMapEntry(i, n, {string(n): n}).map(key, key == '7' ? {'name': key, 'image': "+fault+"} : {'name': key})")},
+		"the same text":     {add("'/spec/hostname'", joinedKeys+" + "+fault)},
+		"another error":     {add("'/spec/hostname'", "{'': ''}["+joinedKeys+"]"), add("'/spec/hostname'", "{'': ''}["+fault+"]")},
+		"a varying verdict": {add("'/spec/hostname'", firstKey+" in ['a', 'c'] ? "+fault+" : {'': ''}['denied']")},
 	} {
 		t.Run(name, func(t *testing.T) {
 			policy := mutation("a", "")
