@@ -17,7 +17,7 @@ groups:
     expr: |
       increase(celgate_webhook_core_failures_total[15m]) > 0
       or (celgate_webhook_core_failures_total > 0 unless celgate_webhook_core_failures_total offset 15m)
-    labels: {severity: critical}
+    labels: {severity: warning}
     annotations:
       summary: celgate failed to match webhooks because of a bug on {{ $labels.instance }}.
       runbook_url: https://github.com/celgate/celgate/blob/main/docs/operations.md#celgatewebhookcorefailures

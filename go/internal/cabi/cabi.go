@@ -262,5 +262,5 @@ func withMessage(name string, call func(text *C.uint8_t, size C.size_t, length *
 	if status == OK {
 		return nil
 	}
-	return &Error{Call: name, Status: status, Text: string(text[:min(int(length), len(text))])}
+	return (&Error{Call: name, Status: status, Text: string(text[:min(int(length), len(text))])}).noted()
 }

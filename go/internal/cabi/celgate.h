@@ -419,6 +419,20 @@ celgate_status celgate_scratch_new(struct celgate_scratch **scratch_out);
 // `scratch` is NULL or live and used by no other call.
 void celgate_scratch_reset(struct celgate_scratch *scratch);
 
+// Ends the scratch's request as `celgate_scratch_reset` does, and has the next request go step by step: each call of
+// `celgate_plan_evaluate` works on one policy or webhook at most, so that the caller can measure its time.
+//
+// # Safety
+// `scratch` is NULL or live and used by no other call.
+void celgate_scratch_begin_steps(struct celgate_scratch *scratch);
+
+// Returns the index of the hook that the last `celgate_plan_evaluate` has worked on. Returns `CELGATE_NONE` if there is
+// none, or if the request does not go step by step.
+//
+// # Safety
+// `scratch` is NULL or live and used by no other call.
+uint32_t celgate_scratch_stepped_hook(const struct celgate_scratch *scratch);
+
 // Has the next `celgate_plan_evaluate` continue the request after a mutation, with the same plan and params and a record
 // of the changed object. `mutation` is its index among the mutations of the last report. The next report ends with the
 // next mutation that applies.

@@ -2,7 +2,10 @@
 
 package cabi
 
-import "errors"
+import (
+	"errors"
+	"time"
+)
 
 var errMissing = errors.New("celgate: the engine is missing: this binary was built without cgo")
 
@@ -89,6 +92,15 @@ func (*Scratch) Reset() {}
 
 // Rewind fails.
 func (*Scratch) Rewind(int) error { return Available() }
+
+// BeginSteps does nothing.
+func (*Scratch) BeginSteps() {}
+
+// SteppedHook returns None.
+func (*Scratch) SteppedHook() uint32 { return None }
+
+// ThreadTime returns 0.
+func ThreadTime() time.Duration { return 0 }
 
 // Evaluations returns 0.
 func (*Scratch) Evaluations() uint64 { return 0 }

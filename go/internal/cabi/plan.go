@@ -118,6 +118,19 @@ func (s *Scratch) Rewind(mutation int) error {
 	return nil
 }
 
+// BeginSteps has the request go step by step: each call of Evaluate works on one policy at most. It must precede the first.
+func (s *Scratch) BeginSteps() {
+	s.clean = false
+	C.celgate_scratch_begin_steps(s.ptr)
+	runtime.KeepAlive(s)
+}
+
+// SteppedHook returns the index of the policy that the last step has worked on, or [None].
+func (s *Scratch) SteppedHook() uint32 {
+	defer runtime.KeepAlive(s)
+	return uint32(C.celgate_scratch_stepped_hook(s.ptr))
+}
+
 // Evaluations returns the number of policies that the last call evaluated. A policy counts once for each distinct
 // param.
 func (s *Scratch) Evaluations() uint64 { return s.evaluations }

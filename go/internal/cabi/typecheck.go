@@ -37,7 +37,7 @@ func withResult(name string, call func(out *C.uint8_t, size C.size_t, length *C.
 		case BufferTooSmall:
 			buffer = make([]byte, length)
 		default:
-			return nil, &Error{Call: name, Status: status, Text: string(buffer[:min(int(length), len(buffer))])}
+			return nil, (&Error{Call: name, Status: status, Text: string(buffer[:min(int(length), len(buffer))])}).noted()
 		}
 	}
 }

@@ -16,6 +16,8 @@ type version struct {
 	kind schema.GroupVersionKind
 	// apiVersion is the kind's group and version as in objects.
 	apiVersion string
+	// isRequested says that it is the version of the plan's requests.
+	isRequested bool
 	// spare has *target.
 	spare sync.Pool
 }

@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 
-	"k8s.io/apiserver/pkg/admission"
 	admissionauthorizer "k8s.io/apiserver/pkg/admission/plugin/authorizer"
 	"k8s.io/apiserver/pkg/authorization/authorizer"
 
@@ -14,9 +13,9 @@ import (
 	"github.com/celgate/celgate/go/internal/wire"
 )
 
-// maxRounds bounds the calls that evaluate one request. Each call answers questions or spends a step budget, and
-// expressions have cost limits, so only a bug can reach it.
-const maxRounds = 100_000
+// maxRounds bounds the calls that evaluate one request. Each call answers questions, spends a step budget or is a step of a
+// profile, and expressions have cost limits, so only a bug can reach it.
+const maxRounds = 1_000_000
 
 // Evaluator has the core evaluate requests, and answers the core's questions.
 type Evaluator struct {
@@ -29,11 +28,11 @@ type ParamAnswerer interface {
 	AnswerParam(q *Question) error
 }
 
-// Evaluate evaluates a request's record by a plan. It returns the core's report, which is valid until the work's next
-// use, and how many policies or webhooks were evaluated. The error is a failure of the core, not of the request. params
-// may be nil if the plan has none.
+// Evaluate evaluates an encoded request by a plan. It returns the core's report, which is valid until the work's next use,
+// and how many policies or webhooks were evaluated. The report's incidents are added to the work. The error is a failure of
+// the core, not of the request. params may be nil if the plan has none.
 func (v *Evaluator) Evaluate(
-	ctx context.Context, w *Work, plan *Plan, a admission.Attributes, record []byte, params ParamAnswerer,
+	ctx context.Context, w *Work, plan *Plan, r *Request, params ParamAnswerer,
 ) (report []byte, evaluations uint64, err error) {
 	ended := false
 	for range maxRounds {
@@ -42,17 +41,21 @@ func (v *Evaluator) Evaluate(
 			ended = true
 			w.Answers.End(context.Cause(ctx))
 		}
-		out, status := plan.Evaluate(w.Scratch, record, w.Params, w.Answers.Bytes())
+		out, status := plan.Evaluate(w.Scratch, r.record.Bytes(), w.Params, w.Answers.Bytes())
 		evaluations += w.Scratch.Evaluations()
 		w.Answers.Reset()
 		switch status {
 		case cabi.OK:
-			return out, evaluations, nil
+			w.endStep()
+			w.Incidents, report = wire.CutIncidents(w.Incidents, out)
+			return report, evaluations, nil
 		case cabi.NeedsInput:
-			if err := v.answer(ctx, w, a, params, out); err != nil {
+			if err := v.answer(ctx, w, plan, r, params, out); err != nil {
 				return nil, 0, err
 			}
+			w.endStep()
 		case cabi.Yield:
+			w.endStep()
 		case cabi.Invalid:
 			return nil, 0, fmt.Errorf("celgate: internal error: %s: %s", status, out)
 		default:
@@ -71,7 +74,8 @@ func (v *Evaluator) AuthorizerOf(w *Work) authorizer.UnconditionalAuthorizer {
 }
 
 // answer answers all questions of one call into w.Answers.
-func (v *Evaluator) answer(ctx context.Context, w *Work, a admission.Attributes, params ParamAnswerer, data []byte) error {
+func (v *Evaluator) answer(ctx context.Context, w *Work, plan *Plan, r *Request, params ParamAnswerer, data []byte) error {
+	a := r.Attributes
 	questions, err := parseQuestions(data)
 	if err != nil {
 		return err
@@ -87,6 +91,8 @@ func (v *Evaluator) answer(ctx context.Context, w *Work, a admission.Attributes,
 			w.Answers.Add(q.ID, wire.Answered, data)
 		case q.Kind == askNamespace:
 			w.NamespaceError = v.Namespaces.answer(ctx, &w.Answers, q.ID, a)
+		case q.Kind == askConvert && uint64(q.Version) < uint64(len(plan.versions)):
+			v.convert(w, plan, r, q)
 		case q.Kind == timezone.Kind:
 			timezone.Answer(&w.Answers, q.ID, q.Name, q.Seconds)
 		case params != nil && (q.Kind == AskParam || q.Kind == AskParamSync):
@@ -98,4 +104,15 @@ func (v *Evaluator) answer(ctx context.Context, w *Work, a admission.Attributes,
 		}
 	}
 	return nil
+}
+
+// convert converts the objects to the version that the core asks for, and adds them to the record.
+func (v *Evaluator) convert(w *Work, plan *Plan, r *Request, q *Question) {
+	if _, w.ConversionError = r.VersionedAttribute(plan.versions[q.Version].kind); w.ConversionError != nil {
+		w.Answers.Add(q.ID, wire.Failed, []byte(conversionFailure(w.ConversionError)))
+		return
+	}
+	// The core asks for all conversions in its first report, before any policy has changed the object.
+	r.Encode(plan, &v.Namespaces, nil)
+	w.Answers.Add(q.ID, wire.Answered, nil)
 }

@@ -92,6 +92,7 @@ type keyRef struct {
 	Namespaced  bool            `json:"namespaced"`
 	Equivalents []equivalentRef `json:"equivalents"`
 	Answers     []string        `json:"answers"`
+	Incidents   bool            `json:"incidents"`
 	Trace       bool            `json:"trace,omitempty"`
 	Costs       bool            `json:"costs,omitempty"`
 	PlainMode   bool            `json:"plain,omitempty"`
@@ -109,6 +110,7 @@ func (k *Key) ref(options Options) keyRef {
 		Namespaced:  k.Namespaced,
 		Equivalents: []equivalentRef{},
 		Answers:     answers,
+		Incidents:   true,
 		Trace:       k.Traced,
 		Costs:       k.Traced,
 		PlainMode:   options.PlainMode,

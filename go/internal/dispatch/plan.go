@@ -23,6 +23,8 @@ type Plan struct {
 	Matches []Match
 	// Independent are the indexes of a lazy plan's policies whose results no mutation can make stale, in ascending order.
 	Independent []uint32
+	// Sampler chooses the requests that are profiled.
+	Sampler *Sampler
 
 	// versions are those in which the core reads object and oldObject, in its order.
 	versions []*version
@@ -81,11 +83,14 @@ func MakePlan(engine *cabi.Engine, key *Key, options Options) (Plan, error) {
 		return Plan{}, fmt.Errorf("celgate: plan: %w", err)
 	}
 	plan := Plan{Plan: handle, Empty: info.Empty, Options: options, Params: info.Params, Needs: info.Needs, Independent: info.Independent}
+	plan.Sampler = newSampler()
 	if plan.read, err = wire.ParseProjections(info.Projections); err != nil {
 		return Plan{}, fmt.Errorf("celgate: plan: projections: %w", err)
 	}
 	for _, kind := range info.Versions {
-		plan.versions = append(plan.versions, newVersion(schema.GroupVersionKind(kind)))
+		version := newVersion(schema.GroupVersionKind(kind))
+		version.isRequested = version.kind == key.Kind
+		plan.versions = append(plan.versions, version)
 	}
 	for _, match := range info.Matches {
 		plan.Matches = append(plan.Matches, Match{Resource: schema.GroupVersionResource(match.Resource), Kind: schema.GroupVersionKind(match.Kind)})

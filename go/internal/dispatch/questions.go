@@ -21,12 +21,15 @@ type Question struct {
 	Params uint32 `json:"params"`
 	// Seconds is the time that timeZone asks about, since the epoch.
 	Seconds int64 `json:"seconds"`
+	// Version is the index of the plan's version that convert asks for.
+	Version uint32 `json:"version"`
 }
 
 // Kinds of questions, besides timezone.Kind.
 const (
 	askAuthorize = "authorize"
 	askNamespace = "namespace"
+	askConvert   = "convert"
 	// AskParam asks for a param that its informer does not know.
 	AskParam = "param"
 	// AskParamSync asks to wait until a param set has synced.
@@ -35,7 +38,7 @@ const (
 
 // answers are the kinds of questions that the core asks only if it is told that they are answered (docs/abi.md,
 // "Plan").
-var answers = []string{timezone.Kind}
+var answers = []string{timezone.Kind, askConvert}
 
 func parseQuestions(data []byte) ([]Question, error) {
 	var questions []Question

@@ -46,7 +46,7 @@ func answered(t *testing.T, r *recordingAuthorizer, questions string) (*Work, er
 		nil, nil, schema.GroupVersionKind{}, "ns", "n", schema.GroupVersionResource{}, "", admission.Create, nil, false,
 		&user.DefaultInfo{Name: "alice"},
 	)
-	return w, v.answer(context.Background(), w, alice, nil, []byte(questions))
+	return w, v.answer(context.Background(), w, &Plan{}, new(NewRequest(alice, nil)), nil, []byte(questions))
 }
 
 func TestAuthorizeAsksAsUpstream(t *testing.T) {

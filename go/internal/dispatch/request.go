@@ -1,9 +1,10 @@
 package dispatch
 
 import (
-	"fmt"
+	"bytes"
 
 	"k8s.io/apimachinery/pkg/api/meta"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apiserver/pkg/admission"
@@ -12,19 +13,34 @@ import (
 	"github.com/celgate/celgate/go/internal/wire"
 )
 
-// Encoder returns an encoder for a request's record. Return it with Put.
-func (plan *Plan) Encoder() *wire.Encoder { return wire.Get(wire.RequestRoots(len(plan.versions))) }
-
-// Encode writes the request record with the roots that the plan needs (docs/record-format.md, "The request record").
-func (plan *Plan) Encode(e *wire.Encoder, namespaces *Namespaces, a admission.Attributes, o admission.ObjectInterfaces) {
-	plan.EncodeChanged(e, namespaces, a, o, nil)
+// Request is a request while one plugin decides it, with its record. Release ends it.
+type Request struct {
+	Versions
+	// record is nil before the first Encode.
+	record *wire.Encoder
 }
 
-// Changed returns object and oldObject in a version, nil for those that are the request's.
-type Changed func(schema.GroupVersionKind) (object, oldObject runtime.Object)
+// NewRequest begins a request.
+func NewRequest(a admission.Attributes, o admission.ObjectInterfaces) Request {
+	return Request{Versions: Versions{Attributes: a, Interfaces: o}}
+}
 
-// EncodeChanged is Encode while policies change the object. Selectors still see the labels that it had.
-func (plan *Plan) EncodeChanged(e *wire.Encoder, namespaces *Namespaces, a admission.Attributes, o admission.ObjectInterfaces, changed Changed) {
+// Release gives the record's memory back.
+func (r *Request) Release() {
+	if r.record != nil {
+		r.record.Put()
+		r.record = nil
+	}
+}
+
+// Views returns what expressions read in place of object and oldObject in a version, nil for the objects themselves.
+type Views func(schema.GroupVersionKind) (object, oldObject runtime.Object)
+
+// Encode writes the request record with the roots that the plan needs (docs/record-format.md, "The request record"), and
+// reports whether it differs from the previous one. Selectors see the request's own labels, whatever policies have changed.
+// views may be nil.
+func (r *Request) Encode(plan *Plan, namespaces *Namespaces, views Views) (differs bool) {
+	a, e := r.Attributes, wire.Get(wire.RequestRoots(len(plan.versions)))
 	if plan.Needs.Request {
 		e.SetRequest(a, plan.read.Request)
 	}
@@ -33,9 +49,29 @@ func (plan *Plan) EncodeChanged(e *wire.Encoder, namespaces *Namespaces, a admis
 		encodeLabels(e, wire.RootObjectLabels, a.GetObject())
 		encodeLabels(e, wire.RootOldObjectLabels, a.GetOldObject())
 	}
-	for i := range plan.versions {
-		plan.encodeVersion(e, i, a, o, changed)
+	for i, version := range plan.versions {
+		switch converted := r.Converted(version.kind); {
+		case converted != nil:
+			plan.encodeConverted(e, i, converted, views)
+		case !plan.PlainMode && r.convertsInProcess(version):
+			plan.encodeOwnVersion(e, i, a, r.Interfaces)
+		}
 	}
+	differs = r.record == nil || !bytes.Equal(r.record.Bytes(), e.Bytes())
+	r.Release()
+	r.record = e
+	return differs
+}
+
+// convertsInProcess reports whether the objects get into a version without a webhook, and so need not wait for the core's
+// question. That holds for the request's own version: built-in objects are converted by generated code, and custom
+// resources have it already.
+func (r *Request) convertsInProcess(v *version) bool {
+	needsWebhook := func(object runtime.Object) bool {
+		custom, ok := object.(*unstructured.Unstructured)
+		return ok && !v.isOf(custom)
+	}
+	return v.isRequested && !needsWebhook(r.Attributes.GetObject()) && !needsWebhook(r.Attributes.GetOldObject())
 }
 
 // encodeLabels writes an object's labels, null if objectSelectors cannot see any.
@@ -51,53 +87,57 @@ func encodeLabels(e *wire.Encoder, root int, object runtime.Object) {
 	e.SetNull(root)
 }
 
-// encodeVersion writes object and oldObject in the i-th version. Upstream converts both before it evaluates anything,
-// oldObject first. If one conversion fails, both are errors.
-func (plan *Plan) encodeVersion(e *wire.Encoder, i int, a admission.Attributes, o admission.ObjectInterfaces, changed Changed) {
+// encodeConverted writes object and oldObject in the i-th version, as policies have left them.
+func (plan *Plan) encodeConverted(e *wire.Encoder, i int, converted *admission.VersionedAttributes, views Views) {
+	var object, oldObject runtime.Object
+	if views != nil {
+		object, oldObject = views(converted.VersionedKind)
+	}
+	if object == nil {
+		object = converted.VersionedObject.Object()
+	}
+	if oldObject == nil {
+		oldObject = converted.VersionedOldObject.Object()
+	}
+	object, oldObject = plan.needed(object, oldObject)
+	encodeObject(e, wire.RootObject(i), object, plan.read.Object)
+	encodeObject(e, wire.RootOldObject(i), oldObject, plan.read.OldObject)
+}
+
+// encodeOwnVersion converts object and oldObject to the i-th version, and writes them. Upstream converts oldObject first. If
+// one conversion fails, both are errors.
+func (plan *Plan) encodeOwnVersion(e *wire.Encoder, i int, a admission.Attributes, o admission.ObjectInterfaces) {
 	version := plan.versions[i]
-	var object, oldObject, current, currentOld runtime.Object
-	if changed != nil {
-		current, currentOld = changed(version.kind)
-	}
-	if plan.Needs.OldObject {
-		oldObject = a.GetOldObject()
-	}
-	if plan.Needs.Object {
-		object = a.GetObject()
-	}
-	oldObject, oldTarget, err := plan.convert(version, oldObject, o)
-	switch {
-	case err != nil:
-	case current != nil && plan.Needs.Object: // in the version already, whatever kind a policy may have written into it
-		encodeObject(e, wire.RootObject(i), current, plan.read.Object)
-	default:
-		var target *target
-		if object, target, err = plan.convert(version, object, o); err == nil {
-			encodeObject(e, wire.RootObject(i), object, plan.read.Object)
-			version.release(target)
-		}
+	object, oldObject := plan.needed(a.GetObject(), a.GetOldObject())
+	oldObject, oldTarget, err := version.convert(oldObject, o)
+	var target *target
+	if err == nil {
+		object, target, err = version.convert(object, o)
 	}
 	if err != nil {
-		text := fmt.Sprintf("failed to convert object version: %v", err)
-		e.SetError(wire.RootObject(i), text)
-		e.SetError(wire.RootOldObject(i), text)
+		e.SetError(wire.RootObject(i), conversionFailure(err))
+		e.SetError(wire.RootOldObject(i), conversionFailure(err))
 		return
 	}
-	if currentOld != nil && plan.Needs.OldObject {
-		oldObject = currentOld
-	}
+	encodeObject(e, wire.RootObject(i), object, plan.read.Object)
 	encodeObject(e, wire.RootOldObject(i), oldObject, plan.read.OldObject)
+	version.release(target)
 	version.release(oldTarget)
 }
 
-// convert is version.convert, or upstream's conversion in plain mode.
-func (plan *Plan) convert(v *version, object runtime.Object, o admission.ObjectInterfaces) (runtime.Object, *target, error) {
-	if !plan.PlainMode || object == nil {
-		return v.convert(object, o)
+// needed returns nil in place of the objects that the plan does not read.
+func (plan *Plan) needed(object, oldObject runtime.Object) (_, _ runtime.Object) {
+	if !plan.Needs.Object {
+		object = nil
 	}
-	converted, err := admission.ConvertToGVK(object, v.kind, o)
-	return converted, nil, err
+	if !plan.Needs.OldObject {
+		oldObject = nil
+	}
+	return object, oldObject
 }
+
+// conversionFailure returns the text that the core gets for an error of a conversion.
+func conversionFailure(err error) string { return "failed to convert object version: " + err.Error() }
 
 func encodeObject(e *wire.Encoder, root int, object runtime.Object, projection *wire.Projection) {
 	if object == nil {

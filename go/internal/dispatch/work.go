@@ -22,7 +22,12 @@ type Work struct {
 	Buffer []byte
 	// NamespaceError is why the request's namespace could not be looked up.
 	NamespaceError error
+	// ConversionError is the error of the last conversion that the core has asked for.
+	ConversionError error
+	// Incidents are those of the request's reports so far.
+	Incidents []wire.Incident
 
+	profile profile
 	// authorizer remembers this request's checks; nil before the first one.
 	authorizer authorizer.UnconditionalAuthorizer
 }
@@ -54,7 +59,9 @@ func (w *Work) Reset() {
 	}
 	clear(w.Params)
 	w.Params = w.Params[:0]
-	w.authorizer, w.NamespaceError = nil, nil
+	w.authorizer, w.NamespaceError, w.ConversionError, w.Incidents = nil, nil, nil, nil
+	w.stopProfile()
+	w.profile.steps = w.profile.steps[:0]
 }
 
 // SameSlice reports whether two slices are the same memory. Sources give another slice whenever something has changed.

@@ -123,11 +123,11 @@ func (c *cluster[P, B]) report(t testing.TB, a admission.Attributes) (entries []
 	if err := w.Begin(&p.Plan); err != nil {
 		t.Fatal(err)
 	}
-	e := p.Encoder()
-	defer e.Put()
-	p.Encode(e, &c.evaluator.Namespaces, a, objectInterfaces)
+	request := dispatch.NewRequest(a, objectInterfaces)
+	defer request.Release()
+	request.Encode(&p.Plan, &c.evaluator.Namespaces, nil)
 	p.LoadParams(w)
-	report, _, err := c.evaluator.Evaluate(t.Context(), &w.Work, &p.Plan, a, e.Bytes(), w)
+	report, _, err := c.evaluator.Evaluate(t.Context(), &w.Work, &p.Plan, &request, w)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -22,6 +22,8 @@ type Evaluator struct {
 	err error
 	// state is what the plugin keeps for the policy.
 	state any
+	// time is the estimated CPU time of this version of the policy, in nanoseconds.
+	time atomic.Int64
 }
 
 // CompileError is why the policy as a whole does not compile, or nil. Expressions that do not compile are no reason:

@@ -127,6 +127,7 @@ func (p *Publisher[P, B]) rebuild() error {
 		previous.retirePlans(next)
 	}
 	snapshotSeconds.Observe(time.Since(start).Seconds())
+	times.follow(p.kind.Name, next.timedPolicies())
 	if p.kind.Published != nil {
 		p.kind.Published(next)
 	}

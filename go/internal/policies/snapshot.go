@@ -44,6 +44,7 @@ type Numbers[P, B Object] struct {
 	BindingStates []atomic.Value
 	// Conditions are upstream's metrics of match conditions.
 	Conditions *dispatch.ConditionMetrics
+	evaluators []*Evaluator
 	sets       []*paramSet
 	// params is the number of the param set of each policy, [cabi.None] if it has none.
 	params []uint32
@@ -85,6 +86,7 @@ func (p *Publisher[P, B]) newSnapshot(hooks []Hook[P, B], cache *bindingCache[B]
 		}
 		raw.Bindings = uint32(len(s.Bindings)) - raw.FirstBinding
 		s.Policies = append(s.Policies, hooks[i].Policy)
+		s.evaluators = append(s.evaluators, hooks[i].Evaluator)
 		s.States = append(s.States, hooks[i].Evaluator.state)
 		s.Conditions.Labels = append(s.Conditions.Labels, dispatch.ConditionLabels{Name: hooks[i].Policy.GetName(), Kind: "policy", Type: "validate"})
 		raw.Policy = hooks[i].Evaluator.policy

@@ -65,6 +65,8 @@ pub struct EvalContext<'a> {
     halt: Cell<Option<Halt>>,
     /// Whether a limit has ended a part of the evaluation.
     limited: Cell<bool>,
+    /// The same for the limits that cel-go does not have, since the context was renewed.
+    hit_own_limit: Cell<bool>,
     /// The release of cel-go that the running program follows.
     pub(crate) release: Cell<Release>,
     /// Whether the current call costs 1. It does, whatever its function's cost is, if that belongs to an overload and the
@@ -95,6 +97,7 @@ impl<'a> EvalContext<'a> {
             budget: Budget::new(arena, cost_limit),
             halt: Cell::new(None),
             limited: Cell::new(false),
+            hit_own_limit: Cell::new(false),
             release: Cell::new(Release::default()),
             call_costs_one: Cell::new(false),
             takes_no_shortcuts: false,
@@ -116,6 +119,7 @@ impl<'a> EvalContext<'a> {
     pub fn renew(&self) {
         self.budget.renew(self.arena);
         self.halt.set(None);
+        self.hit_own_limit.set(false);
         self.caches.prepared.set(None);
         self.missing.set(0);
     }
@@ -183,15 +187,23 @@ impl<'a> EvalContext<'a> {
         if self.halt.get().is_none() {
             self.halt.set(Some(reason));
         }
-        if reason == Halt::CostLimit {
-            self.note_limit();
+        match reason {
+            Halt::CostLimit if self.is_past_cost_limit() => self.limited.set(true),
+            Halt::CostLimit => self.note_limit(),
+            _ => {}
         }
         Value::Halt
     }
 
-    /// Notes that a limit has ended a part of the evaluation, by a halt or by an error value.
+    /// Notes that a limit which cel-go does not have has ended a part of the evaluation, by a halt or by an error value.
     pub fn note_limit(&self) {
         self.limited.set(true);
+        self.hit_own_limit.set(true);
+    }
+
+    /// Whether a limit which cel-go does not have has ended a part of an evaluation since the context was renewed.
+    pub fn has_hit_own_limit(&self) -> bool {
+        self.hit_own_limit.get()
     }
 
     /// Whether a limit has been noted since the last call. An evaluator without these limits may not finish then.

@@ -95,7 +95,7 @@ impl Environment {
             functions: Environments::of(server).functions(),
             names,
             tracked: declared.tracked,
-            asks_for_time_zones: answers::has_time_zones(&declared.answers),
+            asks_for_time_zones: answers::QuestionKind::TimeZone.is_among(&declared.answers),
             request_resource: declared.request_resource,
         })
     }

@@ -1,12 +1,14 @@
 //! What the evaluations of one request have found.
 
 use crate::metrics::{PolicyNumber, ShardCounter};
-use crate::report::{Conditions, Report, Subject};
+use crate::report::{Conditions, Incident, Report, Subject};
 
 /// What the evaluations of one request have found, and how many there were.
 #[derive(Debug, Default)]
 pub(crate) struct Findings {
     pub(crate) report: Vec<u8>,
+    /// Entries about incidents. They are kept apart, so that callers find them without reading the whole report.
+    incidents: Vec<u8>,
     /// The evaluations of the current call.
     pub(crate) evaluations: u64,
     /// The versions of the plan, as bits, in which match conditions of mutating policies have read the object.
@@ -26,8 +28,23 @@ pub(crate) struct Exclusion {
 impl Findings {
     pub(crate) fn clear(&mut self) {
         self.report.clear();
+        self.incidents.clear();
         self.evaluations = 0;
         self.read_by_conditions = 0;
+    }
+
+    /// Notes an incident of a policy or webhook, or without one of the prefilter.
+    #[cold]
+    pub(crate) fn incident(&mut self, hook: Option<u32>, incident: Incident) {
+        Report(&mut self.incidents).incident(hook, incident);
+    }
+
+    /// Puts the incidents at the beginning of the finished report.
+    #[inline]
+    pub(crate) fn report_incidents(&mut self) {
+        if !self.incidents.is_empty() {
+            self.report.splice(..0, std::mem::take(&mut self.incidents));
+        }
     }
 
     /// Counts evaluations of a policy.

@@ -20,7 +20,7 @@ use crate::engine::Engine;
 use crate::limits::CostLimits;
 use crate::matching::constraints::Matches;
 use crate::matching::rules::Key;
-use crate::request::answers;
+use crate::request::answers::QuestionKind;
 use candidates::Candidates;
 use info::Info;
 use prefilter::{PolicyPrefilter, WebhookPrefilter};
@@ -32,6 +32,10 @@ pub struct Plan {
     pub(crate) kind: RequestKind,
     /// Whether the caller answers questions about the time zones of its machine.
     pub(crate) asks_for_time_zones: bool,
+    /// Whether the caller converts objects only when it is asked to.
+    pub(crate) asks_for_conversions: bool,
+    /// Whether reports begin with the incidents of their evaluations.
+    pub(crate) reports_incidents: bool,
     /// Whether reports also have the evaluations that change nothing in the answer.
     pub(crate) traces: bool,
     /// Whether traces have the costs of evaluations.
@@ -71,6 +75,8 @@ struct Caller {
     plain: bool,
     #[serde(default)]
     lazy: bool,
+    #[serde(default)]
+    incidents: bool,
     /// The hooks whose mutations are evaluated; `None` for all.
     #[serde(default)]
     mutating: Option<BTreeSet<u32>>,
@@ -113,7 +119,9 @@ impl Plan {
             traces: caller.trace,
             traces_costs: caller.trace && caller.costs,
             info: Info::new(&kind, &candidates, versions, reads, projections, &caller),
-            asks_for_time_zones: answers::has_time_zones(&caller.answers),
+            asks_for_time_zones: QuestionKind::TimeZone.is_among(&caller.answers),
+            asks_for_conversions: QuestionKind::Convert.is_among(&caller.answers),
+            reports_incidents: caller.incidents,
             kind,
             candidates,
             reads,

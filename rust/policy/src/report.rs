@@ -71,6 +71,15 @@ impl<T> Patch<T> {
     }
 }
 
+/// Something that an operator must hear of, because upstream may have decided otherwise.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Incident {
+    /// A bug in this library.
+    Panic = 0,
+    /// A limit that upstream does not have has ended a part of an evaluation (docs/limits.md).
+    Limit = 1,
+}
+
 /// What an evaluation has used of each cost limit.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub(crate) struct Costs {
@@ -90,7 +99,7 @@ pub(crate) struct Subject {
 }
 
 impl Subject {
-    fn binding(self) -> u32 {
+    pub(crate) fn binding(self) -> u32 {
         self.binding.unwrap_or(NONE)
     }
 }
@@ -223,6 +232,11 @@ impl Report<'_> {
     pub(crate) fn skipped(&mut self, subject: Subject, error: &str) {
         self.begin(11, subject);
         self.text(error);
+    }
+
+    /// An incident in the evaluation of a policy or webhook, or without one in the prefilter.
+    pub(crate) fn incident(&mut self, hook: Option<u32>, incident: Incident) {
+        self.numbers([14, hook.unwrap_or(NONE), NONE, incident as u32]);
     }
 
     /// In a lazy plan, evaluations stop before this policy and binding.

@@ -7,7 +7,7 @@ mod time_zones;
 use std::cell::RefCell;
 
 use bumpalo::Bump;
-use celgate_cel::record::Record;
+use celgate_cel::record::{Record, Tag};
 use celgate_cel::value::Value;
 
 use crate::error::InvalidRequest;
@@ -56,6 +56,13 @@ pub(crate) fn text<'a>(attributes: Option<Value<'a>>, name: &str) -> Result<&'a 
         },
         Some(_) => Err(InvalidRequest::new("root 0 is not the request")),
     }
+}
+
+/// Whether a record has neither `object` nor `oldObject` in a version of the plan.
+#[inline]
+pub(crate) fn lacks_version(record: &Record<'_>, version: u32) -> bool {
+    let object = VERSIONS + version * 2;
+    record.root_tag(object) == Tag::Absent && record.root_tag(object + 1) == Tag::Absent
 }
 
 impl<'a> RequestView<'a> {

@@ -25,7 +25,7 @@ use crate::matching::rules::Key;
 use crate::params::Param;
 use crate::plan::Plan;
 use crate::plan::prefilter::Violations;
-use crate::report::{Action, Conditions, Evaluation};
+use crate::report::{Action, Conditions, Evaluation, Patch};
 use crate::request::{RequestView, Unanswered};
 use activation::{ExpressionKind, MatchedRequest};
 use budget::{BudgetedEvaluation, Evaluated, OUT_OF_BUDGET, Stop};
@@ -78,6 +78,12 @@ pub(crate) enum Extent {
 impl Invocation<'_> {
     fn limits(&self) -> CostLimits {
         self.matched.plan.limits
+    }
+
+    /// The indices of the mutations that it covers at most.
+    fn mutation_numbers(&self) -> impl Iterator<Item = usize> {
+        let count = if self.extent == Extent::One { 1 } else { usize::MAX };
+        (self.first_mutation..self.program.mutations.len()).take(count)
     }
 
     /// The inputs to prepare.
@@ -168,6 +174,21 @@ pub(crate) fn report_violations<'a>(
         evaluator.deny(results, index, validation, message);
     }
     Ok(messages.map_or(0, |messages| messages.spent()))
+}
+
+/// Replaces the results of an evaluation that could not finish by an error under the policy's failurePolicy.
+pub(crate) fn report_failure(invocation: &Invocation<'_>, error: &str, results: &mut Unfinished<'_>) {
+    results.restart();
+    if invocation.program.mutations.is_empty() {
+        results.decision(0, invocation.on_error, Evaluation::Error, "", error);
+    } else if !invocation.omits_mutations {
+        for number in invocation.mutation_numbers() {
+            results.mutation(number as u32, invocation.reads_plain, &Patch::Failed(error));
+        }
+    } else if invocation.on_error == Action::Deny {
+        results.conditions(Conditions::Failed, 0);
+        results.decision(0, Action::Deny, Evaluation::Error, "", error);
+    }
 }
 
 /// Evaluates only the match conditions. Returns their outcome and their cost.

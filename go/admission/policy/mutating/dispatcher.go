@@ -73,12 +73,14 @@ func (d *dispatcher) admit(ctx context.Context, a admission.Attributes, o admiss
 	}
 	plan.LoadParams(w)
 	defer plan.RecordParams(w, a)
-	p := pass{dispatcher: d, plan: plan, work: w, ctx: ctx, objects: objects{attributes: a, interfaces: o}, evaluator: d.evaluator}
+	p := pass{dispatcher: d, plan: plan, work: w, ctx: ctx, objects: objects{Request: dispatch.NewRequest(a, o)}, evaluator: d.evaluator}
 	p.trace, p.parsed = trace.Of(a), &state.parsed
 	_, p.uncounted = a.(policies.InputRecorder)
 	p.evaluator.Namespaces.Seen = &p.namespace
-	p.record = p.encode()
-	defer func() { p.record.Put() }()
+	defer p.objects.Release()
+	p.encode()
+	w.BeginProfile(&plan.Plan)
+	defer func() { plan.Observe(w, a, p.spent) }()
 	if err := p.evaluate(); err != nil {
 		return d.applyFailurePolicy(a, o, plan.View, err)
 	}

@@ -92,7 +92,7 @@ func (p *pass) mutateWithFallback(m *wire.Entry, object *object, reason trace.Fa
 	request := patch.Request{
 		MatchedResource:     p.plan.Matches[m.Match].Resource,
 		VersionedAttributes: object.VersionedAttributes,
-		ObjectInterfaces:    p.objects.interfaces,
+		ObjectInterfaces:    p.objects.Interfaces,
 		TypeConverter:       object.converter,
 	}
 	if request.Namespace, err = p.namespaceObject(); err != nil {
@@ -116,7 +116,7 @@ func (p *pass) mutateWithFallback(m *wire.Entry, object *object, reason trace.Fa
 
 // namespaceObject returns the request's namespace, nil if it has none. It returns nil for Namespace requests.
 func (p *pass) namespaceObject() (*corev1.Namespace, error) {
-	a := p.objects.attributes
+	a := p.objects.Attributes
 	name := a.GetNamespace()
 	if name == "" || a.GetKind() == corev1.SchemeGroupVersion.WithKind("Namespace") {
 		return nil, nil

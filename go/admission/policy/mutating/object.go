@@ -14,6 +14,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/managedfields"
 	"k8s.io/apiserver/pkg/admission"
 
+	"github.com/celgate/celgate/go/internal/dispatch"
 	"github.com/celgate/celgate/go/internal/mutation/applyconfiguration"
 	"github.com/celgate/celgate/go/internal/mutation/jsonpatch"
 	"github.com/celgate/celgate/go/internal/mutation/roundtrip"
@@ -22,10 +23,9 @@ import (
 // objects holds the request's object in each version that policies mutate. As in upstream, each version starts from the
 // request's object, and the last one mutated becomes the result.
 type objects struct {
-	attributes admission.Attributes
-	interfaces admission.ObjectInterfaces
-	versions   []*object
-	last       *object
+	dispatch.Request
+	versions []*object
+	last     *object
 }
 
 // object is the request's object in one version.
@@ -59,11 +59,11 @@ func (o *objects) inVersion(kind schema.GroupVersionKind) (*object, error) {
 	if known := o.find(kind); known != nil {
 		return known, nil
 	}
-	attributes, err := admission.NewVersionedAttributes(o.attributes, kind, o.interfaces)
+	attributes, err := o.VersionedAttribute(kind)
 	if err != nil {
 		return nil, err
 	}
-	version := &object{VersionedAttributes: attributes, interfaces: o.interfaces}
+	version := &object{VersionedAttributes: attributes, interfaces: o.Interfaces}
 	o.versions = append(o.versions, version)
 	return version, nil
 }
@@ -77,14 +77,11 @@ func (o *objects) find(kind schema.GroupVersionKind) *object {
 	return nil
 }
 
-// current returns object and oldObject as expressions see them in a version. nil stands for the request's own object.
-func (o *objects) current(kind schema.GroupVersionKind) (object, oldObject runtime.Object) {
+// views implements dispatch.Views.
+func (o *objects) views(kind schema.GroupVersionKind) (object, oldObject runtime.Object) {
 	known := o.find(kind)
 	if known == nil {
 		return nil, nil
-	}
-	if known.Dirty && known.views.object == nil {
-		return known.VersionedObject.Object(), known.views.oldObject
 	}
 	return known.views.object, known.views.oldObject
 }
@@ -94,7 +91,7 @@ func (o *objects) finish(plainMode bool) (bool, error) {
 	if o.last == nil || o.last.VersionedObject.Object() == nil || !o.last.Dirty {
 		return false, nil
 	}
-	result, target := o.last.VersionedObject.Object(), o.attributes.GetObject()
+	result, target := o.last.VersionedObject.Object(), o.Attributes.GetObject()
 	// Converting a custom resource to its own version only copies it.
 	if from, ok := result.(*unstructured.Unstructured); ok && !plainMode {
 		if to, ok := target.(*unstructured.Unstructured); ok && from.GroupVersionKind() == to.GroupVersionKind() {
@@ -102,7 +99,7 @@ func (o *objects) finish(plainMode bool) (bool, error) {
 			return true, nil
 		}
 	}
-	if err := o.interfaces.GetObjectConvertor().Convert(result, target, nil); err != nil {
+	if err := o.Interfaces.GetObjectConvertor().Convert(result, target, nil); err != nil {
 		return true, apierrors.NewInternalError(fmt.Errorf("failed to convert object: %w", err))
 	}
 	return true, nil

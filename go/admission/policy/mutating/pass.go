@@ -47,7 +47,7 @@ func (p *pass) isExcluded() bool {
 	if !report.ExclusionsOnly() {
 		return false
 	}
-	observer := p.plan.Conditions.Observer(p.ctx, &p.work.Work, p.objects.attributes.GetOperation(), p.elapsed)
+	observer := p.plan.Conditions.Observer(p.ctx, &p.work.Work, p.objects.Attributes.GetOperation(), p.elapsed)
 	for hook, ok := report.Exclusion(); ok; hook, ok = report.Exclusion() {
 		if uint64(hook) >= uint64(len(p.plan.Policies)) {
 			return false // parsing the full report returns the error
@@ -61,7 +61,7 @@ func (p *pass) isExcluded() bool {
 
 // run invokes the matching policies in order. It returns an error if the request is denied.
 func (p *pass) run(s *snapshot) error {
-	a := p.objects.attributes
+	a := p.objects.Attributes
 	for i := range p.parsed.misconfigured {
 		entry := &p.parsed.misconfigured[i]
 		if entry.Kind == wire.EntryConfigurationError {
@@ -84,7 +84,7 @@ func (p *pass) run(s *snapshot) error {
 		defer reinvocations.end(a)
 		err := p.invokeAll(reinvocations)
 		if failure, ok := errors.AsType[*coreError](err); ok {
-			err = p.dispatcher.applyFailurePolicy(a, p.objects.interfaces, p.plan.View, failure.error)
+			err = p.dispatcher.applyFailurePolicy(a, p.objects.Interfaces, p.plan.View, failure.error)
 		}
 		if err != nil {
 			return err
@@ -126,7 +126,7 @@ func (p *pass) invokeAll(reinvocations *reinvocations) error {
 // exclude handles match conditions that are false or have failed.
 func (p *pass) exclude(step *wire.Entry) {
 	if !p.uncounted {
-		observer := p.plan.Conditions.Observer(p.ctx, &p.work.Work, p.objects.attributes.GetOperation(), p.elapsed)
+		observer := p.plan.Conditions.Observer(p.ctx, &p.work.Work, p.objects.Attributes.GetOperation(), p.elapsed)
 		observer.Observe(step)
 	}
 	if step.Text != "" {
@@ -188,7 +188,10 @@ func (p *pass) mutateAll(step *wire.Entry, object *object) (err error) {
 		start := time.Now()
 		p.fallback = ""
 		changed, err := p.mutate(step, object)
-		p.observe(step, time.Since(start)+p.elapsed, err)
+		elapsed := time.Since(start)
+		p.spent += elapsed
+		p.observe(step, elapsed+p.work.TimeOf(step.Hook, p.elapsed), err)
+		p.work.Attribute(step.Hook)
 		if p.trace != nil {
 			p.traceMutation(step, object, err)
 		}

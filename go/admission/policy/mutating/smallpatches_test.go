@@ -18,6 +18,8 @@ import (
 	"k8s.io/client-go/openapi/openapitest"
 	"k8s.io/kube-openapi/pkg/validation/spec"
 
+	"github.com/celgate/celgate/go/internal/dispatch"
+
 	"github.com/celgate/celgate/go/internal/objecttest"
 	"github.com/celgate/celgate/go/internal/wire"
 )
@@ -220,7 +222,7 @@ func (c *modeComparison) json(o *object) string {
 }
 
 func (c *modeComparison) apply(p *pass, patches []string) (result *object, errs []string) {
-	all := objects{attributes: create(c.object.DeepCopyObject(), "Pod", "pods"), interfaces: c.interfaces}
+	all := objects{Request: dispatch.NewRequest(create(c.object.DeepCopyObject(), "Pod", "pods"), c.interfaces)}
 	result, err := all.inVersion(c.object.GetObjectKind().GroupVersionKind())
 	if err != nil {
 		c.t.Fatal(err)

@@ -1,7 +1,6 @@
 package mutating
 
 import (
-	"bytes"
 	"slices"
 	"time"
 
@@ -13,12 +12,13 @@ import (
 // A report is valid until a mutation changes something that policies read. The core then continues after that mutation, with the
 // changed object. It also stops by itself where it expects such a change.
 type evaluation struct {
-	// record is the core's most recent input, and report its output.
-	record *wire.Encoder
+	// report is the core's most recent output.
 	report []byte
 	parsed *parsedReport
 	// elapsed is the core's evaluation time per policy.
 	elapsed time.Duration
+	// spent is the time of all evaluations and mutations so far.
+	spent time.Duration
 	// consumed counts the report's steps that the pass has consumed, and mutations counts the mutations among them.
 	consumed, mutations int
 	// stale is true if the object may have changed since the record was encoded.
@@ -28,18 +28,18 @@ type evaluation struct {
 // coreError is a failure of the core after an object has been changed.
 type coreError struct{ error }
 
-// encode encodes a record with the current state of the object.
-func (p *pass) encode() *wire.Encoder {
-	record := p.plan.Encoder()
-	p.plan.EncodeChanged(record, &p.evaluator.Namespaces, p.objects.attributes, p.objects.interfaces, p.objects.current)
-	return record
+// encode encodes a record with the current state of the object, and reports whether it differs from the previous one.
+func (p *pass) encode() bool {
+	return p.objects.Encode(&p.plan.Plan, &p.evaluator.Namespaces, p.objects.views)
 }
 
 // evaluate passes the record to the core.
 func (p *pass) evaluate() error {
 	start := time.Now()
-	report, evaluations, err := p.evaluator.Evaluate(p.ctx, &p.work.Work, &p.plan.Plan, p.objects.attributes, p.record.Bytes(), p.work)
-	p.report, p.elapsed = report, time.Since(start)/time.Duration(max(evaluations, 1))
+	report, evaluations, err := p.evaluator.Evaluate(p.ctx, &p.work.Work, &p.plan.Plan, &p.objects.Request, p.work)
+	elapsed := time.Since(start)
+	p.report, p.elapsed = report, elapsed/time.Duration(max(evaluations, 1))
+	p.spent += elapsed
 	return err
 }
 
@@ -78,10 +78,11 @@ func (p *pass) updateRecord() bool {
 	if !p.stale || !p.plan.Needs.Object && !p.plan.Needs.OldObject {
 		return false
 	}
-	before := p.record
-	p.record, p.stale = p.encode(), false
-	defer before.Put()
-	return p.plan.PlainMode || !bytes.Equal(before.Bytes(), p.record.Bytes())
+	p.stale = false
+	differs := p.encode()
+	// The time belongs to the policy that has changed the object.
+	p.work.Attribute(p.parsed.steps[p.consumed-1].Hook)
+	return p.plan.PlainMode || differs
 }
 
 // rewind makes the core resume after the last consumed mutation.

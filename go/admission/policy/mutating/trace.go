@@ -13,7 +13,7 @@ func (p *pass) beginTrace(entry *wire.Entry) error {
 	if err != nil {
 		return apierrors.NewInternalError(err)
 	}
-	e.Mutating, e.Reinvocation = true, p.objects.attributes.GetReinvocationContext().IsReinvoke()
+	e.Mutating, e.Reinvocation = true, p.objects.Attributes.GetReinvocationContext().IsReinvoke()
 	p.trace.Evaluations, p.traced = append(p.trace.Evaluations, e), e
 	if entry.Kind != wire.EntryEvaluation {
 		return nil

@@ -71,8 +71,9 @@ func (r *reportReplayer) count(action checkAction, binding *bindingState, entry 
 	}
 	kind := errorType(entry.Text)
 	policy, bound := r.plan.Policies[entry.Hook], r.plan.Bindings[entry.Binding]
+	elapsed := r.work.TimeOf(entry.Hook, r.elapsed)
 	if !r.canShard {
-		checkActions[action].observe(celmetrics.Metrics, r.ctx, r.elapsed, policy.Name, bound.Name, errorTypes[kind])
+		checkActions[action].observe(celmetrics.Metrics, r.ctx, elapsed, policy.Name, bound.Name, errorTypes[kind])
 		return
 	}
 	series := binding.checks[action][kind].Load()
@@ -80,5 +81,5 @@ func (r *reportReplayer) count(action checkAction, binding *bindingState, entry 
 		series = checkVectors().Series(policy.Name, bound.Name, string(errorTypes[kind]), checkActions[action].label)
 		binding.checks[action][kind].Store(series)
 	}
-	series.Observe(r.work.Shard, r.elapsed)
+	series.Observe(r.work.Shard, elapsed)
 }

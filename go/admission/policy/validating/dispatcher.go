@@ -63,24 +63,28 @@ func (d *dispatcher) decide(ctx context.Context, a admission.Attributes, o admis
 	if err := w.Begin(&p.Plan); err != nil {
 		return err
 	}
-	e := p.Encoder()
-	defer e.Put()
-	p.Encode(e, &d.evaluator.Namespaces, a, o)
-	err = d.evaluate(ctx, a, o, p, w, e.Bytes())
+	request := dispatch.NewRequest(a, o)
+	defer request.Release()
+	request.Encode(&p.Plan, &d.evaluator.Namespaces, nil)
+	err = d.evaluate(ctx, &request, p, w)
 	p.RecordParams(w, a)
 	return err
 }
 
 // evaluate has the core decide a request, and turns its report into the outcome.
-func (d *dispatcher) evaluate(ctx context.Context, a admission.Attributes, o admission.ObjectInterfaces, p *plan, w *policies.Work, record []byte) error {
-	start := time.Since(epoch) // the core reads no clock; metrics get the average per evaluated policy
+func (d *dispatcher) evaluate(ctx context.Context, request *dispatch.Request, p *plan, w *policies.Work) error {
+	a, o := request.Attributes, request.Interfaces
+	start := time.Since(epoch) // the core reads no clock; upstream's metrics get the average per evaluated policy
 	p.LoadParams(w)
-	report, evaluations, err := d.evaluator.Evaluate(ctx, &w.Work, &p.Plan, a, record, w)
+	w.BeginProfile(&p.Plan)
+	report, evaluations, err := d.evaluator.Evaluate(ctx, &w.Work, &p.Plan, request, w)
+	elapsed := time.Since(epoch) - start
+	p.Observe(w, a, elapsed)
 	if err != nil {
 		return d.applyFailurePolicy(a, o, p.View, err)
 	}
 	if len(report) == 0 {
 		return nil
 	}
-	return d.replay(ctx, a, o, p, w, report, (time.Since(epoch)-start)/time.Duration(max(evaluations, 1)))
+	return d.replay(ctx, a, o, p, w, report, elapsed/time.Duration(max(evaluations, 1)))
 }

@@ -37,7 +37,7 @@ var counted = []struct {
 }
 
 var (
-	failuresDesc = describe("celgate_core_failures_total", "Requests that the core could not decide because of a bug; failurePolicy decided.")
+	failuresDesc = describe("celgate_core_failures_total", "Panics of the core, and requests that it could not decide because of another bug.")
 	policiesDesc = describe("celgate_policies", "Policies in force, those with at least one binding.")
 	policyDesc   = metrics.NewDesc("celgate_policy_evaluations_total",
 		"Evaluations of a policy in force, including admitted requests, counted once per request and distinct param. "+

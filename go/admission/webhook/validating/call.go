@@ -45,7 +45,7 @@ func (p *Plugin) call(ctx context.Context, m *matching) error {
 	var group sync.WaitGroup
 	for i, invocation := range m.calls {
 		c := &call{
-			plugin: p, ctx: ctx, index: i, invocation: invocation, attributes: m.versions.converted[invocation.Kind], refusals: &refusals, name: "unknown",
+			plugin: p, ctx: ctx, index: i, invocation: invocation, attributes: m.request.Converted(invocation.Kind), refusals: &refusals, name: "unknown",
 		}
 		group.Go(c.run)
 	}

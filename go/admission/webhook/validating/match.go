@@ -7,7 +7,6 @@ import (
 	"time"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
-	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apiserver/pkg/admission"
 	"k8s.io/apiserver/pkg/admission/plugin/webhook"
 	"k8s.io/apiserver/pkg/admission/plugin/webhook/generic"
@@ -17,31 +16,6 @@ import (
 	"github.com/celgate/celgate/go/internal/wire"
 )
 
-// versions has a request's objects in other versions, each converted once.
-type versions struct {
-	attributes admission.Attributes
-	objects    admission.ObjectInterfaces
-	converted  map[schema.GroupVersionKind]*admission.VersionedAttributes
-}
-
-var _ generic.VersionedAttributeAccessor = &versions{}
-
-// VersionedAttribute returns the request with its objects converted to a kind.
-func (v *versions) VersionedAttribute(kind schema.GroupVersionKind) (*admission.VersionedAttributes, error) {
-	if known := v.converted[kind]; known != nil {
-		return known, nil
-	}
-	versioned, err := admission.NewVersionedAttributes(v.attributes, kind, v.objects)
-	if err != nil {
-		return nil, err
-	}
-	if v.converted == nil {
-		v.converted = map[schema.GroupVersionKind]*admission.VersionedAttributes{}
-	}
-	v.converted[kind] = versioned
-	return versioned, nil
-}
-
 // decide calls the webhooks of a snapshot that the request matches. It returns dispatch.ErrReplaced if the snapshot is
 // no longer in force.
 func (p *Plugin) decide(ctx context.Context, a admission.Attributes, o admission.ObjectInterfaces, s *snapshot) error {
@@ -49,7 +23,7 @@ func (p *Plugin) decide(ctx context.Context, a admission.Attributes, o admission
 	if err == nil && plan.Empty {
 		return nil
 	}
-	m := matching{ctx: ctx, versions: versions{attributes: a, objects: o}, hooks: s.hooks, metrics: &s.metrics}
+	m := matching{ctx: ctx, request: dispatch.NewRequest(a, o), hooks: s.hooks, metrics: &s.metrics}
 	if err == nil {
 		err = p.match(&m, plan)
 	}
@@ -68,10 +42,10 @@ func (p *Plugin) decide(ctx context.Context, a admission.Attributes, o admission
 
 // matching is a request with the result of its matching.
 type matching struct {
-	ctx      context.Context
-	versions versions
-	hooks    []webhook.WebhookAccessor
-	metrics  *dispatch.ConditionMetrics
+	ctx     context.Context
+	request dispatch.Request
+	hooks   []webhook.WebhookAccessor
+	metrics *dispatch.ConditionMetrics
 	// calls are the webhooks to call, in order. The versions that they need have been converted.
 	calls []*generic.WebhookInvocation
 }
@@ -92,13 +66,14 @@ func (p *Plugin) match(m *matching, plan *dispatch.Plan) error {
 	if err := w.Begin(plan); err != nil {
 		return err
 	}
-	a := m.versions.attributes
-	e := plan.Encoder()
-	defer e.Put()
-	plan.Encode(e, &p.evaluator.Namespaces, a, m.versions.objects)
-	report, evaluations, err := p.evaluator.Evaluate(m.ctx, w, plan, a, e.Bytes(), nil)
+	defer m.request.Release()
+	m.request.Encode(plan, &p.evaluator.Namespaces, nil)
+	report, evaluations, err := p.evaluator.Evaluate(m.ctx, w, plan, &m.request, nil)
 	if err != nil {
 		return &coreError{err}
+	}
+	if len(w.Incidents) > 0 && w.ReportIncidents(m.request.Attributes, PluginName, m.metrics.Labels) > 0 {
+		return internalError("match conditions panicked")
 	}
 	elapsed := time.Since(start)
 	matchingSeconds.Observe(elapsed.Seconds())
@@ -108,7 +83,7 @@ func (p *Plugin) match(m *matching, plan *dispatch.Plan) error {
 // replay turns the core's report into calls and metrics, in upstream's order. elapsed is the time per evaluated
 // webhook.
 func (m *matching) replay(report []byte, plan *dispatch.Plan, w *dispatch.Work, elapsed time.Duration) error {
-	a := m.versions.attributes
+	a := m.request.Attributes
 	observer := m.metrics.Observer(m.ctx, w, a.GetOperation(), elapsed)
 	defer func() {
 		if observer.Excluded > 0 {
@@ -140,7 +115,10 @@ func (m *matching) replay(report []byte, plan *dispatch.Plan, w *dispatch.Work, 
 				return internalError("report about match %d", entry.Match)
 			}
 			match := plan.Matches[entry.Match]
-			if _, err := m.versions.VersionedAttribute(match.Kind); err != nil {
+			if entry.Kind == wire.EntryNotConverted && w.ConversionError != nil {
+				return apierrors.NewInternalError(w.ConversionError)
+			}
+			if _, err := m.request.VersionedAttribute(match.Kind); err != nil {
 				return apierrors.NewInternalError(err)
 			}
 			if entry.Kind == wire.EntryNotConverted {
@@ -159,7 +137,7 @@ func (m *matching) replay(report []byte, plan *dispatch.Plan, w *dispatch.Work, 
 
 // matchAsUpstream matches the webhooks with upstream's code.
 func (p *Plugin) matchAsUpstream(m *matching, s *snapshot) error {
-	a := m.versions.attributes
+	a := m.request.Attributes
 	m.calls = nil
 	hooks := s.hooks
 	switch p.exemption(a) {
@@ -169,14 +147,14 @@ func (p *Plugin) matchAsUpstream(m *matching, s *snapshot) error {
 		hooks = s.static
 	}
 	for _, hook := range hooks {
-		call, refused := p.ShouldCallHook(m.ctx, hook, a, m.versions.objects, &m.versions)
+		call, refused := p.ShouldCallHook(m.ctx, hook, a, m.request.Interfaces, &m.request.Versions)
 		switch {
 		case refused != nil:
 			return refused
 		case call == nil:
 			continue
 		}
-		if _, err := m.versions.VersionedAttribute(call.Kind); err != nil {
+		if _, err := m.request.VersionedAttribute(call.Kind); err != nil {
 			return apierrors.NewInternalError(err)
 		}
 		m.calls = append(m.calls, call)

@@ -5,6 +5,8 @@ import (
 
 	"k8s.io/component-base/metrics"
 	"k8s.io/component-base/metrics/legacyregistry"
+
+	"github.com/celgate/celgate/go/internal/dispatch"
 )
 
 var (
@@ -35,4 +37,5 @@ var (
 // registerMetrics registers the process's metrics, once.
 var registerMetrics = sync.OnceFunc(func() {
 	legacyregistry.MustRegister(skipped, coreFailures, matchingSeconds, callSeconds)
+	dispatch.RegisterMetrics()
 })

@@ -105,6 +105,10 @@ impl<'a> EvalContext<'a> {
         total <= self.budget.cost_limit
     }
 
+    pub(super) fn is_past_cost_limit(&self) -> bool {
+        self.budget.cost.get() > self.budget.cost_limit
+    }
+
     #[cold]
     fn past_limit(&self) -> bool {
         self.set_halt(Halt::CostLimit);

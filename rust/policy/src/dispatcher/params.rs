@@ -45,14 +45,15 @@ impl<'a> ParamCollector<'a> {
         }
         // If the set has not synced, upstream waits a second for its informer and then denies. Here the caller reads a
         // named param from the API server instead.
-        let named = !param_ref.name.is_empty() && param_ref.selector.is_none();
+        let has_wrong_scope = !planned.namespaced_params && !param_ref.namespace.is_empty();
+        let named = !param_ref.name.is_empty() && param_ref.selector.is_none() && !has_wrong_scope;
         let set = if named { self.set } else { self.synced(number)? };
         if set.is_none() && !named {
             let error =
                 bumpalo::format!(in self.arena, "paramKind kind `{}` not yet synced to use for admission", kind);
             return Ok(Err(error.into_bump_str()));
         }
-        if !planned.namespaced_params && !param_ref.namespace.is_empty() {
+        if has_wrong_scope {
             return Ok(Err("paramRef.namespace must not be provided for a cluster-scoped `paramKind`"));
         }
         let found: &'a [Option<&'a Param>] = match (&*param_ref.name, &param_ref.selector) {

@@ -10,7 +10,7 @@ use crate::matching::constraints::{Match, Verdict};
 use crate::params::{Param, ParamSet};
 use crate::plan::policies::{PlannedBinding, PlannedPolicy};
 use crate::plan::prefilter::Undecided;
-use crate::report::{Evaluation, Report, Subject};
+use crate::report::{Incident, Report, Subject};
 use crate::request::Unanswered;
 use crate::validator::results::Results;
 use crate::validator::{self, Extent, Invocation};
@@ -79,7 +79,7 @@ impl<'a> Dispatcher<'_, 'a> {
             }
         }
         let mutates = !planned.policy.program().mutations.is_empty();
-        if mutates && let Err(error) = self.request.objects(matched.version) {
+        if mutates && let Err(error) = self.convert(matched, subject)? {
             self.policy_error(planned, error.strip_prefix(CONVERSION_FAILED).unwrap_or(error));
             return Ok(None);
         }
@@ -96,8 +96,9 @@ impl<'a> Dispatcher<'_, 'a> {
             self.trace_skipped(subject, "");
             return Ok(None);
         }
-        if !params.is_empty()
-            && let Err(error) = self.request.objects(matched.version)
+        if !mutates
+            && !params.is_empty()
+            && let Err(error) = self.convert(matched, subject)?
         {
             return Ok(self.binding_error(planned, subject, error));
         }
@@ -258,6 +259,9 @@ impl<'a> Dispatcher<'_, 'a> {
         }));
         match evaluated {
             Ok(Ok(cost)) => {
+                if self.ctx.has_hit_own_limit() {
+                    self.findings.incident(Some(planned.index), Incident::Limit);
+                }
                 if self.plan.traces_costs {
                     unfinished.costs(self.ctx.highest_cost(), cost);
                 }
@@ -268,8 +272,8 @@ impl<'a> Dispatcher<'_, 'a> {
             Ok(Err(unanswered)) => Err(unanswered),
             Err(payload) => {
                 discard(payload);
-                unfinished.restart();
-                unfinished.decision(0, on_error, Evaluation::Error, "", PANICKED);
+                self.findings.incident(Some(planned.index), Incident::Panic);
+                validator::report_failure(&invocation, PANICKED, &mut unfinished);
                 Ok(unfinished.finish(param))
             }
         }

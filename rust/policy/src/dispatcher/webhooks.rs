@@ -7,7 +7,7 @@ use super::{Dispatcher, PANICKED, Pause, discard};
 use crate::compile::Program;
 use crate::matching::constraints::{Match, Verdict};
 use crate::plan::webhooks::PlannedWebhook;
-use crate::report::{Action, Conditions, Evaluation, Report, Subject};
+use crate::report::{Action, Conditions, Evaluation, Incident, Report, Subject};
 use crate::request::Unanswered;
 use crate::validator::match_conditions::Outcome;
 use crate::validator::{self, Extent, Invocation};
@@ -29,18 +29,20 @@ impl<'a> Dispatcher<'_, 'a> {
             }
         };
         let Some(matched) = self.plan.kind.matches.get(number as usize) else { return Ok(()) };
+        // Other callers convert the objects for a call when they read the report.
+        let converts = self.plan.asks_for_conversions || planned.program().is_some();
+        if converts && self.convert(matched, subject)?.is_err() {
+            Report(&mut self.findings.report).not_converted(subject, number);
+            return Err(Pause::End);
+        }
         let Some(program) = planned.program() else {
             Report(&mut self.findings.report).call(subject, number);
             return Ok(());
         };
-        if self.request.objects(matched.version).is_err() {
-            Report(&mut self.findings.report).not_converted(subject, number);
-            return Err(Pause::End);
-        }
         let outcome = match self.prefiltered_conditions() {
             Some(true) => Outcome::Match,
             Some(false) => Outcome::Excluded { index: 0, errors: 0 },
-            None => self.evaluate_conditions(program, matched)?,
+            None => self.evaluate_conditions(planned.index, program, matched)?,
         };
         let mut report = Report(&mut self.findings.report);
         match (outcome, planned.webhook.on_error()) {
@@ -67,7 +69,12 @@ impl<'a> Dispatcher<'_, 'a> {
     }
 
     /// Evaluates match conditions. A panic becomes an error of the evaluation.
-    fn evaluate_conditions(&mut self, program: &'a Program, matched: &'a Match) -> Result<Outcome<'a>, Unanswered> {
+    fn evaluate_conditions(
+        &mut self,
+        hook: u32,
+        program: &'a Program,
+        matched: &'a Match,
+    ) -> Result<Outcome<'a>, Unanswered> {
         self.findings.evaluations += 1;
         let matched = self.matched(matched)?;
         let invocation = Invocation {
@@ -83,12 +90,16 @@ impl<'a> Dispatcher<'_, 'a> {
         match catch_unwind(AssertUnwindSafe(|| validator::evaluate_conditions(&self.ctx, &invocation))) {
             Ok(evaluated) => {
                 let (outcome, cost) = evaluated?;
+                if self.ctx.has_hit_own_limit() {
+                    self.findings.incident(Some(hook), Incident::Limit);
+                }
                 // Evaluations without any cost count, too, so that a long plan yields.
                 *self.cost = self.cost.saturating_add(cost).saturating_add(1);
                 Ok(outcome)
             }
             Err(payload) => {
                 discard(payload);
+                self.findings.incident(Some(hook), Incident::Panic);
                 Ok(Outcome::Failed { errors: 0, message: PANICKED })
             }
         }

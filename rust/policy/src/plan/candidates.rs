@@ -37,6 +37,14 @@ impl Candidates {
         self.policies().len() + self.webhooks().len()
     }
 
+    /// The index in the engine of the candidate at this position.
+    pub(crate) fn hook(&self, position: u32) -> Option<u32> {
+        match self {
+            Candidates::Policies(policies) => policies.get(position as usize).map(|planned| planned.index),
+            Candidates::Webhooks(webhooks) => webhooks.get(position as usize).map(|planned| planned.index),
+        }
+    }
+
     pub(super) fn policies(&self) -> &[PlannedPolicy] {
         match self {
             Candidates::Policies(policies) => policies,

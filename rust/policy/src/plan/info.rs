@@ -10,6 +10,7 @@ use crate::compile::projection::Projections;
 use crate::compile::reads::Reads;
 use crate::matching::constraints::{Match, PlannedConstraints};
 use crate::matching::rules::{Kind, Resource};
+use crate::request::answers::QuestionKind;
 
 #[derive(Debug, Serialize)]
 pub(super) struct Info {
@@ -53,10 +54,11 @@ impl Info {
         projections: Projections,
         caller: &Caller,
     ) -> Info {
-        // The record must show whether the objects can be converted. Conversion to the requested version is not
-        // expected to fail.
-        let converts =
-            candidates.programs().next().is_some() && versions.iter().any(|version| *version != kind.key.kind);
+        // Unless an answer tells, the record must show whether the objects can be converted. Conversion to the requested
+        // version is not expected to fail.
+        let converts = !QuestionKind::Convert.is_among(&caller.answers)
+            && candidates.programs().next().is_some()
+            && versions.iter().any(|version| *version != kind.key.kind);
         let mutates = candidates.programs().any(|program| !program.mutations.is_empty());
         let called_for =
             |Match { resource, kind, .. }: &Match| CalledFor { resource: resource.clone(), kind: kind.clone() };

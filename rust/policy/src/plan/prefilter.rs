@@ -10,7 +10,7 @@ mod predicates;
 mod webhooks;
 
 use crate::findings::Exclusion;
-pub(crate) use policies::PolicyPrefilter;
+pub(crate) use policies::{PolicyPrefilter, Tested, version_bit};
 pub(crate) use webhooks::{WebhookPrefilter, WebhookSession};
 
 /// A bit for each of a policy's validations, from the lowest one on.

@@ -25,6 +25,8 @@ pub(crate) enum Answer {
     ParamSync,
     /// The Namespace object and its labels, or the error of fetching them.
     Namespace(Result<OwnedRecord, String>),
+    /// The objects have been converted and are in the record from now on, or the error of their conversion.
+    Convert(Result<(), String>),
 }
 
 /// The decision of an authorizer.
@@ -52,6 +54,7 @@ pub(crate) enum QuestionKind {
     ParamSync,
     Namespace,
     TimeZone,
+    Convert,
 }
 
 impl QuestionKind {
@@ -62,14 +65,15 @@ impl QuestionKind {
             QuestionKind::ParamSync => "paramSync",
             QuestionKind::Namespace => "namespace",
             QuestionKind::TimeZone => "timeZone",
+            QuestionKind::Convert => "convert",
         }
     }
-}
 
-/// Whether the caller answers questions about time zones. `kinds` are the kinds of questions that it answers besides
-/// those that every caller must answer (docs/abi.md, "Plan").
-pub(crate) fn has_time_zones(kinds: &[String]) -> bool {
-    kinds.iter().any(|kind| kind == QuestionKind::TimeZone.name())
+    /// Whether a caller answers these questions. `kinds` are the kinds of questions that it answers besides those that
+    /// every caller must answer (docs/abi.md, "Plan").
+    pub(crate) fn is_among(self, kinds: &[String]) -> bool {
+        kinds.iter().any(|kind| kind == self.name())
+    }
 }
 
 #[derive(Debug)]
@@ -106,6 +110,10 @@ impl Answers {
             .iter()
             .find(|(question, _)| question.kind == kind && question.fields == fields)
             .map(|(_, answer)| answer)
+    }
+
+    pub(crate) fn has_failed_conversion(&self) -> bool {
+        self.answered.iter().any(|(_, answer)| matches!(answer, Answer::Convert(Err(_))))
     }
 
     pub(crate) fn clear(&mut self) {
@@ -208,6 +216,8 @@ fn decode(kind: QuestionKind, status: u32, content: &[u8]) -> Result<Answer, Str
             Answer::Namespace(Ok(record))
         }
         (QuestionKind::Namespace, 2) => Answer::Namespace(Err(text())),
+        (QuestionKind::Convert, 0) => Answer::Convert(Ok(())),
+        (QuestionKind::Convert, 2) => Answer::Convert(Err(text())),
         (_, status) => return Err(format!("unknown status {status}")),
     })
 }

@@ -25,10 +25,10 @@ impl<'a> Evaluator<'_, 'a> {
         let reads_plain = self.invocation.reads_plain;
         let kind = if reads_plain { ExpressionKind::PlainMutations } else { ExpressionKind::Mutations };
         let Invocation { program, first_mutation, extent, omits_mutations, .. } = *self.invocation;
-        let count = if extent == Extent::One { 1 } else { usize::MAX };
         let limit = self.invocation.limits().expression;
         let mut cost = 0u64;
-        for (number, mutation) in program.mutations.iter().enumerate().skip(first_mutation).take(count) {
+        for (number, mutation) in self.invocation.mutation_numbers().zip(program.mutations.iter().skip(first_mutation))
+        {
             if extent == Extent::UntilChange && results.may_change() {
                 break;
             }

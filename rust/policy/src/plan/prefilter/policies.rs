@@ -1,5 +1,7 @@
 //! Finds the policies that allow a request, without evaluating them.
 
+use std::ops::Range;
+
 use celgate_cel::prefilter::{Builder, CompiledPredicate, Prefilter, Session, SlotCache};
 use celgate_cel::record::Record;
 use celgate_cel::regex::Patterns;
@@ -22,6 +24,22 @@ pub(crate) struct PolicyPrefilter {
     policies: Box<[Option<Predicates>]>,
     /// The match conditions of the policies, also by position. Empty if no policy has any.
     conditions: Box<[Option<Conditions>]>,
+}
+
+/// What one run of the prefilter tests.
+pub(crate) struct Tested<'t> {
+    /// The positions of the policies in the plan.
+    pub(crate) positions: Range<u32>,
+    pub(crate) record: &'t Record<'t>,
+    pub(crate) params: &'t [Option<&'t ParamSet>],
+    /// The versions that the record lacks, each as its [`version_bit`]. Their policies stay undecided: even one that does not
+    /// read the objects fails if these cannot be converted.
+    pub(crate) unconverted: u32,
+}
+
+/// The bit of a version of the plan. Late versions share theirs, which only leaves more policies undecided.
+pub(crate) fn version_bit(version: u32) -> u32 {
+    1 << version.min(u32::BITS - 1)
 }
 
 /// The match conditions of a policy that has one evaluation.
@@ -48,6 +66,8 @@ pub(super) struct Predicates<P = CompiledPredicate> {
     /// request.
     pub(super) mutates: bool,
     pub(super) counter: PolicyNumber,
+    /// The [`version_bit`] of the version in which the policy reads the objects.
+    pub(super) version: u32,
 }
 
 /// The params that the bindings name, without duplicates.
@@ -109,17 +129,17 @@ impl PolicyPrefilter {
     /// all such policies after it are added to `undecided`. Returns the approximate number of steps.
     pub(crate) fn run(
         &self,
-        record: &Record<'_>,
-        params: &[Option<&ParamSet>],
+        Tested { positions, record, params, unconverted }: Tested<'_>,
         cache: &mut SlotCache,
         patterns: &Patterns,
         findings: &mut Findings,
         undecided: &mut Vec<Undecided>,
     ) -> u64 {
         let mut session = self.prefilter.session(record, cache).keeping(patterns);
-        // Without an end, the range would check for an overflow at each policy.
-        for (position, predicates) in (0..self.policies.len() as u32).zip(&self.policies) {
+        let policies = self.policies.get(positions.start as usize..).unwrap_or_default();
+        for (position, predicates) in positions.zip(policies) {
             let (exclusion, violations) = match predicates {
+                Some(predicates) if predicates.version & unconverted != 0 => (None, None),
                 Some(predicates) if predicates.mutates => match session.eval(&predicates.matches) {
                     Some(false) => continue,
                     Some(true) => (self.exclusion(position, &mut session), None),
@@ -201,6 +221,7 @@ impl Predicates<usize> {
             params,
             mutates: self.mutates,
             counter: self.counter,
+            version: self.version,
         })
     }
 }

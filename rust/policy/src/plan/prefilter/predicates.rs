@@ -6,7 +6,7 @@ use celgate_cel::plan;
 use celgate_cel::prefilter::{self, Builder, ComputedVariables, CostFormula, PredicateId};
 
 use super::inputs::{ExpressionInputs, VARIABLES};
-use super::policies::{NamedParam, NamedParams, Predicates};
+use super::policies::{NamedParam, NamedParams, Predicates, version_bit};
 use crate::compile::{Expression, Program};
 use crate::matching::constraints::PlannedConstraints;
 use crate::plan::policies::{PlannedBinding, PlannedPolicy};
@@ -44,6 +44,7 @@ impl Predicates<usize> {
             params,
             mutates: !planned.policy.program().mutations.is_empty(),
             counter: planned.policy.counter().number(),
+            version: version_bit(kind.matches.get(planned.constraints.as_ref()?.only_match()? as usize)?.version),
         })
     }
 }

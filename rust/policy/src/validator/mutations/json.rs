@@ -49,13 +49,15 @@ pub(super) fn write<'a>(ctx: &EvalContext<'a>, value: Value<'a>, mutation: &Muta
         }
         _ => unsupported(),
     };
+    let at_limit = |error| {
+        ctx.note_limit();
+        Patch::Failed(error)
+    };
     match written.map(|()| String::from_utf8(text.0)) {
         Ok(Ok(json)) if writer.has_placeholders.get() => Patch::Invalid(json),
         Ok(Ok(json)) => Patch::Json(json),
-        Err(error) if error.is_io() => Patch::Failed(format!("the patch is larger than {MAX_MIB} MiB")),
-        _ if writer.depth.get() > MAX_DEPTH => {
-            Patch::Failed(format!("the patch is nested deeper than {MAX_DEPTH} levels"))
-        }
+        Err(error) if error.is_io() => at_limit(format!("the patch is larger than {MAX_MIB} MiB")),
+        _ if writer.depth.get() > MAX_DEPTH => at_limit(format!("the patch is nested deeper than {MAX_DEPTH} levels")),
         _ => Patch::Fallback(Fallback::Value),
     }
 }
