@@ -36,6 +36,8 @@ type Generator struct {
 	// scripted clusters may have manifests, as these can change only between requests. static means that the present
 	// cluster has some.
 	scripted, static bool
+	// converting says that most rules of the present cluster name one version of Widgets, and most requests another.
+	converting bool
 	// objects has examples for the policies that came from the corpus.
 	objects []runtime.Object
 }
@@ -76,11 +78,14 @@ func (g *Generator) Script(requests int) *harness.Script {
 				step.Changes = append(step.Changes, g.Change())
 			}
 		}
-		step.Request = g.Request()
+		step.Request = g.withOutage(g.Request())
 		script.Steps = append(script.Steps, step)
 	}
 	return script
 }
+
+// convertingOneIn is the share of clusters that convert much.
+const convertingOneIn = 8
 
 // namespaces has the labels of a new cluster's namespaces, by name. Requests also name "late", which only changes
 // create, and "missing", which never exists.
@@ -93,7 +98,7 @@ var namespaces = map[string]map[string]string{
 // Cluster returns a new cluster. Later changes apply to it.
 func (g *Generator) Cluster() *harness.ClusterSpec {
 	g.policies, g.bindings, g.objects = map[string]*v1.ValidatingAdmissionPolicy{}, map[string]*v1.ValidatingAdmissionPolicyBinding{}, nil
-	g.kinds = g.someKinds()
+	g.kinds, g.converting = g.someKinds(), g.oneIn(convertingOneIn)
 	cluster := &harness.ClusterSpec{Kinds: g.kinds, Authorize: harness.AuthorizeByVerb}
 	if g.static = g.scripted && g.oneIn(4); g.static {
 		cluster.Static = g.manifests()

@@ -74,6 +74,9 @@ func (g *Generator) rule() v1.NamedRuleWithOperations {
 				[]string{"pods/*", "*/status"}, []string{"*/scale", "deployments/status"}, []string{"pods/exec", "pods/eviction", "serviceaccounts/token"}),
 		},
 	}}
+	if g.converting && !g.oneIn(4) {
+		rule.Rule = v1.Rule{APIGroups: []string{"example.com"}, APIVersions: []string{pick(g, "v1", "v2", "v2", "v3")}, Resources: []string{"widgets"}}
+	}
 	rule.Scope = pointer(pick(g, v1.AllScopes, v1.AllScopes, v1.AllScopes, v1.AllScopes, v1.AllScopes, v1.NamespacedScope, v1.ClusterScope))
 	if g.oneIn(40) {
 		rule.Scope = nil

@@ -44,7 +44,7 @@ func (g *MutatingGenerator) Script(requests int) *harness.Script {
 		if g.oneIn(8) {
 			step.Changes = []harness.Change{g.Change()}
 		}
-		step.Request = g.Request()
+		step.Request = g.withOutage(g.Request())
 		step.Request.Reinvocation = pick(g.Generator, harness.ReinvokedNever, harness.ReinvokedIfAsked, harness.ReinvokedIfAsked, harness.ReinvokedAfterChange)
 		script.Steps = append(script.Steps, step)
 	}
@@ -62,6 +62,9 @@ func (g *MutatingGenerator) Mutating(cluster *harness.ClusterSpec) *harness.Clus
 	g.focus, g.fixed = nil, g.oneIn(5)
 	for range 2 {
 		g.focus = append(g.focus, pick(g.Generator, pick(g.Generator, mutableTargets, builtinTargets())...))
+	}
+	if g.converting {
+		g.focus = slices.DeleteFunc(slices.Clone(mutableTargets), func(t *target) bool { return t.kind != harness.WidgetKind })
 	}
 	converted := *cluster
 	for _, policy := range cluster.Policies {

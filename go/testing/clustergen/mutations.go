@@ -243,6 +243,7 @@ var mutationPool = []string{
 	"Object{metadata: Object.metadata{labels: namespaceObject.metadata.labels}}",
 	"Object{metadata: Object.metadata{annotations: {'old': oldObject == null ? 'none' : string(oldObject.metadata.?labels.app.orValue('none'))}}}",
 	"Object{metadata: Object.metadata{annotations: {'allowed': string(authorizer.group('').resource('secrets').check('allow').allowed())}}}",
+	"Object{metadata: Object.metadata{annotations: {'checked': authorizer.path('/' + string(size(object.metadata.?annotations.orValue({})))).check('get').reason()}}}",
 	"Object{spec: Object.spec{containers: object.spec.containers.map(c, Object.spec.containers{name: c.name, imagePullPolicy: 'Always'})}}",
 	"Object{spec: Object.spec{containers: object.spec.containers.map(c, " +
 		"Object.spec.containers{name: c.name, env: [Object.spec.containers.env{name: 'REGION', value: 'eu'}]})}}",

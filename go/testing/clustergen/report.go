@@ -23,9 +23,11 @@ type Report struct {
 	kinds  []share
 	shares map[share]int
 	// mutations counts the mutations that succeed, and fallbacks those of them that fall back, by reason.
-	mutations   int
-	fallbacks   map[trace.Fallback]int
-	differences []*Found
+	mutations int
+	fallbacks map[trace.Fallback]int
+	// calls counts upstream's calls by service, and failedCalls those that an outage has hit.
+	calls, failedCalls map[harness.Service]int
+	differences        []*Found
 }
 
 // Found is a cluster with a difference.
@@ -37,7 +39,10 @@ type Found struct {
 }
 
 func newReport(kinds ...share) *Report {
-	return &Report{start: time.Now(), kinds: kinds, shares: map[share]int{}, fallbacks: map[trace.Fallback]int{}}
+	return &Report{
+		start: time.Now(), kinds: kinds, shares: map[share]int{}, fallbacks: map[trace.Fallback]int{},
+		calls: map[harness.Service]int{}, failedCalls: map[harness.Service]int{},
+	}
 }
 
 // save saves the script of a difference as a case.
@@ -75,6 +80,9 @@ func (s share) String() string {
 // minShare is the share that each kind of outcome must have. With less, the clusters test too little.
 const minShare = 0.05
 
+// minRequestsForOutages is the size of a run in which outages must have hit each service.
+const minRequestsForOutages = 20_000
+
 // errorTexts are parts of messages by which errors differ from failed validations.
 var errorTexts = []string{"resulted in error", "compilation error", "failed to configure", "cost budget", "failed messageExpression", "not found"}
 
@@ -107,6 +115,17 @@ func (r *Report) add(played *harness.Played) {
 	r.requests += len(played.Outcomes)
 	for i := range played.Outcomes {
 		r.shares[shareOf(&played.Outcomes[i], played.Matched[i])]++
+		r.addCalls(&played.Outcomes[i])
+	}
+}
+
+// addCalls counts the calls of a request. The caller holds the lock.
+func (r *Report) addCalls(outcome *harness.Outcome) {
+	for _, call := range outcome.ServiceCalls {
+		r.calls[call.Service]++
+		if call.Failed {
+			r.failedCalls[call.Service]++
+		}
 	}
 }
 
@@ -115,6 +134,7 @@ func (r *Report) addWebhooks(outcome *harness.WebhookOutcome) {
 	r.lock.Lock()
 	defer r.lock.Unlock()
 	r.requests++
+	r.addCalls(&outcome.Outcome)
 	switch {
 	case outcome.Status == "" && len(outcome.Calls) == 0 && len(outcome.Annotations) == 0:
 		r.shares[notMatched]++
@@ -132,6 +152,7 @@ func (r *Report) addMutated(seen *harness.Mutated) {
 	r.lock.Lock()
 	defer r.lock.Unlock()
 	r.requests++
+	r.addCalls(&seen.Outcome)
 	for _, evaluation := range seen.Trace.Evaluations {
 		for i, mutation := range evaluation.Mutations {
 			if slices.ContainsFunc(evaluation.Failures, func(failure trace.Failure) bool { return failure.Index == i }) {
@@ -178,6 +199,11 @@ func (r *Report) summary() string {
 	if r.mutations > 0 {
 		fmt.Fprintf(&text, " %.1f %% of %d successful mutations fall back %v,", 100*r.fallbackShare(), r.mutations, r.fallbacks)
 	}
+	for _, service := range harness.Services {
+		if r.calls[service] > 0 {
+			fmt.Fprintf(&text, " %d calls of the %s (%d fail),", r.calls[service], service, r.failedCalls[service])
+		}
+	}
 	fmt.Fprintf(&text, " %d differences", len(r.differences))
 	return text.String()
 }
@@ -216,6 +242,11 @@ func (r *Report) Err() error {
 	total := 0
 	for _, count := range r.shares {
 		total += count
+	}
+	for _, service := range harness.Services {
+		if total >= minRequestsForOutages && r.failedCalls[service] == 0 {
+			return fmt.Errorf("the clusters test too little: no call of the %s has failed in %d requests", service, total)
+		}
 	}
 	for _, s := range r.kinds {
 		if float64(r.shares[s]) < minShare*float64(total) {

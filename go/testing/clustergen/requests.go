@@ -38,6 +38,9 @@ func (g *Generator) Request() *harness.Request {
 	if target.weight > 1 && g.oneIn(target.weight) {
 		target = targets[0]
 	}
+	if g.converting && !g.oneIn(4) {
+		target = pick(g, widgetTargets...)
+	}
 	target.about(g, r)
 	g.objectsOf(r, target)
 	g.options(r)

@@ -92,7 +92,7 @@ func compareWebhooks(ctx context.Context, options Options, cluster int, prefix s
 				}
 			}
 		}
-		requests = append(requests, g.Request())
+		requests = append(requests, g.withOutage(g.Request()))
 	}
 	_, err = run.send(ctx, cluster, first, requests)
 	return err
@@ -127,6 +127,13 @@ func (r *webhookRun) send(ctx context.Context, cluster, first int, requests []*h
 	}
 	for i := range requests {
 		r.report.addWebhooks(&theirs[i])
+		if theirs[i].Status == harness.TimedOut {
+			metrics = nil
+		}
+		if extra := harness.ExtraCalls(&theirs[i].Outcome, &ours[i].Outcome); extra != "" {
+			r.report.found(&Found{Cluster: cluster, Difference: harness.Difference{Step: first + i, What: "calls", Text: extra}})
+			return true, nil
+		}
 		same, err := r.same(ctx, requests[i], &theirs[i], &ours[i])
 		if err != nil {
 			return false, err

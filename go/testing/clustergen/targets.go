@@ -1,6 +1,8 @@
 package clustergen
 
 import (
+	"slices"
+
 	appsv1 "k8s.io/api/apps/v1"
 	appsv1beta1 "k8s.io/api/apps/v1beta1"
 	authenticationv1 "k8s.io/api/authentication/v1"
@@ -18,6 +20,9 @@ import (
 
 	"github.com/celgate/celgate/go/testing/harness"
 )
+
+// widgetTargets are the versions of Widgets that requests can have.
+var widgetTargets = slices.DeleteFunc(slices.Clone(targets), func(t *target) bool { return t.resource != "widgets" || t.subresource != "" })
 
 // targets are the resources that requests are about. Pods are the first one.
 var targets = []*target{

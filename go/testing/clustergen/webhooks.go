@@ -31,7 +31,7 @@ func NewWebhookGenerator(seed, stream uint64, prefix string, server *harness.Web
 
 // Cluster returns a cluster with webhooks and without policies.
 func (g *WebhookGenerator) Cluster() *harness.ClusterSpec {
-	g.kinds = g.someKinds()
+	g.kinds, g.converting = g.someKinds(), g.oneIn(convertingOneIn)
 	cluster := &harness.ClusterSpec{Kinds: g.kinds, Authorize: harness.AuthorizeByVerb}
 	for _, name := range []string{"prod", "dev", "plain"} {
 		cluster.Namespaces = append(cluster.Namespaces, namespace(name, namespaces[name]))

@@ -92,6 +92,8 @@ type CaseRequest struct {
 	// Reinvocation is for requests that MutatingAdmissionPolicies may change.
 	Reinvocation Reinvocation      `json:"reinvocation,omitempty"`
 	User         *user.DefaultInfo `json:"user,omitempty"`
+	// Outage makes a service fail during the request.
+	Outage *Outage `json:"outage,omitempty"`
 	CaseAnswer
 	// Since has the answers of newer versions of Kubernetes, by the minor version that first gave them.
 	Since map[uint32]CaseAnswer `json:"since,omitempty"`
@@ -309,6 +311,7 @@ func (r *CaseRequest) override(request *Request) {
 		request.Name = *r.ObjectName
 	}
 	request.Subresource, request.DryRun, request.Ended, request.Reinvocation = r.Subresource, r.DryRun, r.Ended, r.Reinvocation
+	request.Outage = r.Outage
 	if r.User != nil {
 		request.User = r.User
 	}

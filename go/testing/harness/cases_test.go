@@ -16,7 +16,7 @@ import (
 // Both engines give the expected answer in each case, unless the case has another answer of upstream's.
 func TestCases(t *testing.T) {
 	for path, c := range cases(t) {
-		if slices.ContainsFunc(c.Requests, func(r CaseRequest) bool { return len(r.Changes) > 0 }) {
+		if slices.ContainsFunc(c.Requests, func(r CaseRequest) bool { return len(r.Changes) > 0 || r.Outage != nil }) {
 			continue // TestScripts runs it
 		}
 		t.Run(name(path), func(t *testing.T) {
@@ -32,7 +32,7 @@ func TestCasesWithWarnings(t *testing.T) {
 		t.Skip("TestCases compares all failures in this version of Kubernetes")
 	}
 	for path, c := range cases(t) {
-		if slices.ContainsFunc(c.Requests, func(r CaseRequest) bool { return len(r.Changes) > 0 || r.Differs != nil }) {
+		if slices.ContainsFunc(c.Requests, func(r CaseRequest) bool { return len(r.Changes) > 0 || r.Outage != nil || r.Differs != nil }) {
 			continue
 		}
 		audits := false

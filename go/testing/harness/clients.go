@@ -43,6 +43,9 @@ type stateNamespaces struct {
 
 // Get implements typedcorev1.NamespaceInterface.
 func (c stateNamespaces) Get(_ context.Context, name string, _ metav1.GetOptions) (*corev1.Namespace, error) {
+	if err := c.state.call(APIServer, "get namespace %s", name); err != nil {
+		return nil, err
+	}
 	if namespace, ok := c.state.get(namespacesResource, name).(*corev1.Namespace); ok {
 		return namespace, nil
 	}
@@ -78,6 +81,9 @@ func (c stateResource) Get(_ context.Context, name string, _ metav1.GetOptions, 
 	key := name
 	if c.namespace != "" {
 		key = c.namespace + "/" + name
+	}
+	if err := c.state.call(APIServer, "get %s %s", c.resource, key); err != nil {
+		return nil, err
 	}
 	object := c.state.get(c.resource, key)
 	if object == nil {

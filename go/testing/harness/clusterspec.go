@@ -58,6 +58,8 @@ type Request struct {
 	Ended bool
 	// Reinvocation is only for plugins that change requests.
 	Reinvocation Reinvocation
+	// Outage may be nil. It takes effect only in State.Record.
+	Outage *Outage
 }
 
 // attributes returns new attributes for the request. Attributes collect annotations, so each attempt needs its own.

@@ -88,7 +88,7 @@ type MutatingOracle struct {
 // NewMutatingOracleOf returns the oracle of a state. Requests may run concurrently, but not during a change or a refresh.
 func NewMutatingOracleOf(state *State) (*MutatingOracle, error) {
 	o := &MutatingOracle{source: newOrderedSource(state, mutatingKind)}
-	o.dispatcher = upstream.NewDispatcher(specAuthorizer{state.spec}, state.objectMatcher(), typeConverters{})
+	o.dispatcher = upstream.NewDispatcher(state.authorizer(), state.objectMatcher(), typeConverters{})
 	return o, o.Refresh(context.Background())
 }
 

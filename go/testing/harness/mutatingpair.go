@@ -6,8 +6,10 @@ import (
 	"errors"
 
 	"k8s.io/apimachinery/pkg/api/equality"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apiserver/pkg/admission"
 
+	"github.com/celgate/celgate/go/internal/plainmode"
 	"github.com/celgate/celgate/go/internal/trace"
 )
 
@@ -91,8 +93,8 @@ func (p *MutatingPair) compare(ctx context.Context, steps []Step, prefix string,
 	for i := range steps {
 		requests[i] = steps[i].Request
 	}
-	upstream := func(request *Request) Outcome { return Mutate(ctx, p.Upstream, request.Copy(), p.State.Objects()) }
-	celgate := func(request *Request) Outcome { return Mutate(ctx, p.Celgate, request.Copy(), p.State.Objects()) }
+	upstream := func(request *Request) Outcome { return p.mutate(ctx, p.Upstream, request) }
+	celgate := func(request *Request) Outcome { return p.mutate(ctx, p.Celgate, request) }
 	theirs, ours, metrics, err := InTurn(prefix, requests, upstream, celgate)
 	if err != nil {
 		return nil, err
@@ -114,7 +116,39 @@ func (p *MutatingPair) compare(ctx context.Context, steps []Step, prefix string,
 	if difference := Compare(&Played{Outcomes: theirs}, &Played{Outcomes: ours}); difference != nil {
 		return difference, nil
 	}
+	if anyTimedOut(theirs, ours) {
+		return nil, nil
+	}
 	return metrics, nil
+}
+
+// mutate is Mutate with the request's calls and its outage.
+func (p *MutatingPair) mutate(ctx context.Context, mutator Mutator, request *Request) Outcome {
+	return p.State.Record(ctx, request, func(ctx context.Context, request *Request, objects admission.ObjectInterfaces) Outcome {
+		return Mutate(ctx, checkingAhead{mutator, p.State}, request, objects)
+	})
+}
+
+// checkingAhead is a Mutator that marks the passes in which celgate may make more authorization checks than upstream
+// (docs/differences.md).
+type checkingAhead struct {
+	Mutator
+	state *State
+}
+
+// Admit implements Mutator.
+func (c checkingAhead) Admit(ctx context.Context, a admission.Attributes, o admission.ObjectInterfaces) error {
+	isPlain, _ := plainmode.Enabled() // the plugin has started, so the setting is valid
+	log := c.state.log.Load()
+	log.checksAhead = isPlain || len(c.state.static.Mutating) > 0 || a.GetReinvocationContext().IsReinvoke()
+	err := c.Mutator.Admit(ctx, a, o)
+	if err != nil && !apierrors.IsForbidden(err) && !apierrors.IsInvalid(err) {
+		// The error has ended the pass before later mutations.
+		for i := range log.calls {
+			log.calls[i].mayBeExtra = log.calls[i].Service == Authorizer
+		}
+	}
+	return err
 }
 
 // tracing is a Mutator that has another one record a trace.

@@ -41,7 +41,7 @@ func NewOracle(spec *ClusterSpec) (*Oracle, error) {
 // NewOracleOf returns the oracle of a state. Requests may run concurrently, but not during a change or a refresh.
 func NewOracleOf(state *State) (*Oracle, error) {
 	o := &Oracle{state: state, source: newOrderedSource(state, validatingKind)}
-	o.dispatcher = upstream.NewDispatcher(specAuthorizer{state.spec}, countingMatcher{PolicyMatcher: state.matcher(), count: &o.matched})
+	o.dispatcher = upstream.NewDispatcher(state.authorizer(), countingMatcher{PolicyMatcher: state.matcher(), count: &o.matched})
 	return o, o.Refresh(context.Background())
 }
 

@@ -26,6 +26,8 @@ type Outcome struct {
 	// Object is the request's object after a plugin has changed it. It is nil for denied requests, and for plugins that change
 	// nothing. Later stages of a server tell nil from empty, so outcomes are only equal if the Go values are.
 	Object runtime.Object `json:",omitempty"`
+	// ServiceCalls are set by State.Record. Equal outcomes may differ in them, as celgate can do with fewer.
+	ServiceCalls []Call `json:"-"`
 }
 
 func (o Outcome) String() string {

@@ -56,7 +56,7 @@ func (i *countingIndexer) count() int {
 func newOwnOrder(ctx context.Context, state *State) (*ownOrder, *countingIndexer) {
 	bindings := state.informer(bindingsResource)
 	counter := &countingIndexer{Indexer: bindings.store}
-	o := &ownOrder{state: state, dispatcher: upstream.NewDispatcher(specAuthorizer{state.spec}, state.matcher())}
+	o := &ownOrder{state: state, dispatcher: upstream.NewDispatcher(state.authorizer(), state.matcher())}
 	compile := func(policy *v1.ValidatingAdmissionPolicy) upstream.Validator {
 		evaluator, err := compileUpstream(policy)
 		if err != nil {
@@ -130,7 +130,7 @@ func CompareOwnOrder(ctx context.Context, script *Script, prefix string) (*Diffe
 		}
 		var difference string
 		for range refreshTries {
-			if _, difference = compare(Observe(ctx, o, step.Request.Copy(), state.Objects()), played.Outcomes[i]); difference == "" {
+			if _, difference = compare(state.observe(ctx, o, step.Request), played.Outcomes[i]); difference == "" {
 				break
 			}
 			if err := o.refresh(ctx, counter); err != nil {

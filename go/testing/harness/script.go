@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/apiserver/pkg/admission"
 
 	"github.com/celgate/celgate/go/admission/policy/validating"
 	"github.com/celgate/celgate/go/internal/objecttest"
@@ -97,11 +98,18 @@ func (p *Played) step(ctx context.Context, state *State, e Engine, step *Step) e
 	if oracle != nil {
 		oracle.matched.Store(0)
 	}
-	p.Outcomes = append(p.Outcomes, Observe(ctx, e, step.Request.Copy(), state.Objects()))
+	p.Outcomes = append(p.Outcomes, state.observe(ctx, e, step.Request))
 	if oracle != nil {
 		p.Matched = append(p.Matched, oracle.matched.Load() > 0)
 	}
 	return nil
+}
+
+// observe is Observe with the request's calls and its outage.
+func (s *State) observe(ctx context.Context, validator Validator, request *Request) Outcome {
+	return s.Record(ctx, request, func(ctx context.Context, request *Request, objects admission.ObjectInterfaces) Outcome {
+		return Observe(ctx, validator, request, objects)
+	})
 }
 
 // Copy returns a deep copy of the request's objects, as an engine may change them, for example by filling caches.
@@ -150,7 +158,7 @@ func (s *State) attach(ctx context.Context, plugin policyPlugin) {
 	plugin.SetRESTMapper(s.restMapper())
 	plugin.SetDynamicClient(s.dynamicClient())
 	plugin.SetDrainedNotification(ctx.Done())
-	plugin.SetUnconditionalAuthorizer(specAuthorizer{s.spec})
+	plugin.SetUnconditionalAuthorizer(s.authorizer())
 	plugin.SetExcludedAdmissionResources(excluded)
 }
 
@@ -158,7 +166,7 @@ func (s *State) attach(ctx context.Context, plugin policyPlugin) {
 type Difference struct {
 	// Step is the index of the request, -1 if only the metrics differ.
 	Step int
-	// What names the parts that differ: status, warnings, annotations or metrics.
+	// What names the parts that differ: status, warnings, annotations, object, calls or metrics.
 	What string
 	Text string
 }
@@ -167,6 +175,12 @@ type Difference struct {
 func Compare(want, got *Played) *Difference {
 	for i := range want.Outcomes {
 		a, b := &want.Outcomes[i], &got.Outcomes[i]
+		if extra := ExtraCalls(a, b); extra != "" {
+			return &Difference{Step: i, What: "calls", Text: extra}
+		}
+		if timesOutAlone(a, b) {
+			continue
+		}
 		var what []string
 		if a.Status != b.Status {
 			what = append(what, "status")
@@ -186,7 +200,16 @@ func Compare(want, got *Played) *Difference {
 			return &Difference{Step: i, What: strings.Join(what, " "), Text: strings.TrimSpace(objects + "\n" + text)}
 		}
 	}
+	if anyTimedOut(want.Outcomes, got.Outcomes) {
+		return nil
+	}
 	return CompareCounts(want.Counts, got.Counts)
+}
+
+// anyTimedOut reports whether a request has hung. Its evaluations are then interrupted at other points, so that metrics cannot
+// be compared.
+func anyTimedOut(theirs, ours []Outcome) bool {
+	return slices.ContainsFunc(slices.Concat(theirs, ours), func(outcome Outcome) bool { return outcome.Status == TimedOut })
 }
 
 // CompareCounts returns the difference between metrics, nil if there is none.

@@ -4,6 +4,7 @@ import (
 	"maps"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	v1 "k8s.io/api/admissionregistration/v1"
@@ -48,6 +49,8 @@ type State struct {
 	manifests *manifests
 	// reading, if set, is called for each object that a request reads from the API server.
 	reading func()
+	// log is nil unless a request is being recorded.
+	log atomic.Pointer[callLog]
 }
 
 // Change is a change of a State.

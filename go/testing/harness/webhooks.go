@@ -125,7 +125,7 @@ func (s *State) attachWebhooks(factory informers.SharedInformerFactory, plugin w
 	}
 	plugin.SetExternalKubeInformerFactory(factory)
 	plugin.SetExternalKubeClientSet(s.client())
-	plugin.SetUnconditionalAuthorizer(specAuthorizer{s.spec})
+	plugin.SetUnconditionalAuthorizer(s.authorizer())
 	plugin.SetServiceResolver(webhooktesting.NewServiceResolver(*base))
 	// Upstream's plugin has neither method in Kubernetes 1.36.
 	if wants, ok := plugin.(initializer.WantsExcludedAdmissionResources); ok {
@@ -146,7 +146,7 @@ type WebhookOutcome struct {
 // Do sends a request to one of the plugins.
 func (p *WebhookPair) Do(ctx context.Context, plugin Validator, request *Request) WebhookOutcome {
 	p.Server.Calls()
-	outcome := WebhookOutcome{Outcome: Observe(ctx, plugin, request.Copy(), p.State.Objects())}
+	outcome := WebhookOutcome{Outcome: p.State.observe(ctx, plugin, request)}
 	outcome.Calls = p.Server.Calls()
 	outcome.Status = WithoutIDs(outcome.Status)
 	// Parallel webhooks warn in random order.
@@ -231,9 +231,9 @@ var uuids = regexp.MustCompile(`[0-9a-f]{8}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{4}-
 // WithoutIDs replaces the UIDs of AdmissionReviews in a text.
 func WithoutIDs(text string) string { return uuids.ReplaceAllString(text, "UID") }
 
-// Equal reports whether outcomes and received requests are the same.
-func (o *WebhookOutcome) Equal(other *WebhookOutcome) bool {
-	return o.Outcome.Equal(&other.Outcome) && slices.Equal(o.Calls, other.Calls)
+// Equal reports whether upstream's outcome and received requests are the same as celgate's, as far as upstream has an answer.
+func (o *WebhookOutcome) Equal(celgate *WebhookOutcome) bool {
+	return o.Outcome.Equal(&celgate.Outcome) && slices.Equal(o.Calls, celgate.Calls) || timesOutAlone(&o.Outcome, &celgate.Outcome)
 }
 
 // OnlyStatus reports whether both are denials that differ only in the error.
