@@ -1,0 +1,38 @@
+package signals
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+)
+
+// The costly policy takes hundreds of times as much CPU time as the others, so a busy machine does not change the order.
+func TestTimeIsAttributedToTheCostlyPolicy(t *testing.T) {
+	const policies, costly = 9, 4
+	for _, kind := range []string{"ValidatingAdmissionPolicy", "MutatingAdmissionPolicy"} {
+		for name, expression := range map[string]string{
+			"loops":   "object.data.text.split('').all(a, object.data.text.split('').all(b, a == b))",
+			"pattern": `!object.data.text.matches(r'\pL{200}1')`,
+		} {
+			t.Run(kind+"/"+name, func(t *testing.T) {
+				conditions := slices.Repeat([]string{"object.data.text.startsWith('b')"}, policies)
+				conditions[costly] = expression
+				send := plugins[kind](t, conditions...)
+				for range 200 {
+					if outcome := send(strings.Repeat("b", 250)); outcome.Status != "" {
+						t.Fatal(outcome.Status)
+					}
+				}
+				seconds := make([]float64, policies)
+				for i := range seconds {
+					seconds[i] = counter(t, "celgate_policy_seconds_total", map[string]string{"kind": kind, "policy": fmt.Sprint("p", i)})
+				}
+				if slices.Index(seconds, slices.Max(seconds)) != costly {
+					t.Errorf("p%d is not the costliest: %v", costly, seconds)
+				}
+				t.Log(seconds)
+			})
+		}
+	}
+}
