@@ -9,23 +9,27 @@ import (
 	"k8s.io/apiserver/pkg/admission"
 )
 
-// Upstream iterates over this map in random order, and celgate by key. Upstream seldom or never has celgate's order.
+// Upstream iterates over this map in random order, and celgate from 'a' to 'j'. With more than eight entries, Go hardly ever has that order.
 const (
-	keys       = "{'d': 1, 'a': 1, 'c': 1, 'e': 1, 'b': 1}.map(key, key)"
+	keys       = "{'a': 1, 'b': 1, 'c': 1, 'd': 1, 'e': 1, 'f': 1, 'g': 1, 'h': 1, 'i': 1, 'j': 1}.map(key, key)"
 	joinedKeys = keys + ".join('')"
 	firstKey   = keys + "[0]"
 )
 
-// fault is a value that is 'wrong' for celgate, and 'right' for upstream. faulty shows celgate another name of the object.
-const fault = "(request.name == 'faulty' ? 'wrong' : 'right')"
+// fault is a value that is 'wrong' for celgate, and 'right' for upstream. faulty shows celgate a dry run.
+const fault = "(request.dryRun ? 'wrong' : 'right')"
+
+type dryRun struct{ admission.Attributes }
+
+func (dryRun) IsDryRun() bool { return true }
 
 func faulty(engine decide) decide {
 	return func(ctx context.Context, a admission.Attributes, o admission.ObjectInterfaces) error {
 		switch request := a.(type) {
 		case witness:
-			request.Attributes = named{request.Attributes, "faulty"}
+			request.Attributes = dryRun{request.Attributes}
 		case *pass:
-			request.Attributes = named{request.Attributes, "faulty"}
+			request.Attributes = dryRun{request.Attributes}
 		}
 		return engine(ctx, a, o)
 	}
@@ -34,17 +38,19 @@ func faulty(engine decide) decide {
 // checkFaultIsFound sends requests without the fault and with it. send returns once its request is compared.
 func checkFaultIsFound(t *testing.T, metric string, celgate *decide, send func()) {
 	t.Helper()
-	const requests = 10
-	for range requests {
+	for sent := 0; sent < 5 || sent < 200 && counted(t, metric, order) == 0; sent++ {
 		send()
 	}
 	if n, m := counted(t, metric, order), counted(t, metric, different); n == 0 || m != 0 {
 		t.Fatalf("without a fault, %d differ by their order, and %d otherwise", n, m)
 	}
 	*celgate = faulty(*celgate)
-	send()
-	if counted(t, metric, different) == 0 {
-		t.Error("the fault is not counted as different")
+	for range 3 {
+		before := counted(t, metric, different)
+		send()
+		if counted(t, metric, different) == before {
+			t.Fatal("the fault is not counted as different")
+		}
 	}
 }
 
@@ -68,7 +74,7 @@ func TestOrderHidesNoFaultOfMutations(t *testing.T) {
 			"lists.range(40).transformMapEntry(i, n, {string(n): n}).map(key, key == '7' ? {'name': key, 'image': "+fault+"} : {'name': key})")},
 		"the same text":     {add("'/spec/hostname'", joinedKeys+" + "+fault)},
 		"another error":     {add("'/spec/hostname'", "{'': ''}["+joinedKeys+"]"), add("'/spec/hostname'", "{'': ''}["+fault+"]")},
-		"a varying verdict": {add("'/spec/hostname'", firstKey+" in ['a', 'c'] ? "+fault+" : {'': ''}['denied']")},
+		"a varying verdict": {add("'/spec/hostname'", firstKey+" < 'f' ? "+fault+" : {'': ''}['denied']")},
 	} {
 		t.Run(name, func(t *testing.T) {
 			policy := mutation("a", "")
