@@ -6,6 +6,7 @@
 #   make test-server     tests the server's own packages and the built binary
 #   make test-restarts   kills etcd and the server under load; both engines must answer as before
 #   make test-two-servers   sends SERVER_REQUESTS requests to a server with each engine, under mutating policies
+#   make test-histories   takes a server with each engine through HISTORIES sequences of changes, each of ROUNDS rounds
 #   make test-verify-mode   runs verify mode under load for TIME while policies and params change
 #   make test-server-nocgo   builds without cgo; that server must refuse to start without an engine
 #   make test-upstream   runs upstream's integration tests with celgate's plugin; SUITE_FLAGS adds flags
@@ -53,7 +54,7 @@ compile_imports = $(call compile_imports_of,$(1),$(server_dir),$(server_build_fl
 
 .PHONY: server server-packages kubectl etcd run patched-apiserver static-libc \
 	demo-program demo-packages first-verdicts progress \
-	test-server test-restarts test-two-servers test-verify-mode test-server-nocgo test-upstream test-upstream-sabotage
+	test-server test-restarts test-two-servers test-histories test-verify-mode test-server-nocgo test-upstream test-upstream-sabotage
 
 # The committed go.mod files name the released k8s.io/apiserver, so that a fresh checkout opens in an editor. Builds use
 # these copies, in which the patched module replaces it. Go resolves relative paths from the committed file's directory.
@@ -125,6 +126,12 @@ test-restarts: server etcd
 SERVER_REQUESTS ?= 5000
 test-two-servers: server etcd
 	$(call test_with_etcd,TestTwoServers,-requests=$(SERVER_REQUESTS) -seed=$(SEED))
+
+# Each round waits for upstream to read discovery, which it does every 30 seconds. HISTORY=N repeats one history of a failed run.
+HISTORIES ?= 200
+ROUNDS ?= 3
+test-histories: server etcd
+	$(call test_with_etcd,TestHistories,-histories=$(HISTORIES) -rounds=$(ROUNDS) -seed=$(SEED) $(if $(HISTORY),-history=$(HISTORY)))
 
 test-verify-mode: server etcd
 	$(call test_with_etcd,TestVerifyModeWhilePoliciesChange,-verify-time=$(or $(TIME),30s) -seed=$(SEED))
