@@ -170,8 +170,12 @@ func (r *historyRun) compareAnswers(h *history, probe historyProbe, attempt int)
 		slices.Sort(answers[i].warnings) // those of several params come in random order
 	})
 	if !reflect.DeepEqual(answers[0].comparable(), answers[1].comparable()) || answers[1].code == 0 {
-		if attempt == maxAttempts {
-			r.differ(h, "the answers differ: %v\nupstream: %v\ncelgate:  %v", probe, answers[1], answers[0])
+		text := fmt.Sprintf("%v\nupstream: %v\ncelgate:  %v", probe, answers[1], answers[0])
+		switch attempt {
+		case 1:
+			r.t.Logf("step %d: repeating %s", r.step, text)
+		case maxAttempts:
+			r.differ(h, "the answers differ: %s", text)
 		}
 		return false
 	}

@@ -157,10 +157,16 @@ func (s *objectStep) generate() {
 	}
 	for _, plugin := range policyPlugins {
 		for _, slot := range policySlots {
-			s.vary(plugin+slot, 6, func() *historyObject { return s.policy(plugin, slot) })
+			s.vary(plugin+slot, 8, func() *historyObject { return s.policy(plugin, slot) })
 		}
+		// An operator who has changed a CRD is likely to install its policies again.
+		unbinds := s.isStale() && !s.oneIn(3)
 		for _, slot := range bindingSlots {
-			s.vary(plugin+slot, 3, func() *historyObject { return s.binding(plugin, slot) })
+			if !unbinds {
+				s.vary(plugin+slot, 4, func() *historyObject { return s.binding(plugin, slot) })
+			} else if binding := s.objects[plugin+slot]; binding != nil {
+				s.record(plugin+slot, historyChange{remove: binding})
+			}
 		}
 	}
 	s.vary("webhook", 3, func() *historyObject { return s.webhook(false) })
@@ -189,6 +195,10 @@ func (s *objectStep) vary(slot string, rarity int, generate func() *historyObjec
 			change.remove = s.asServed(before, crd)
 		}
 	}
+	s.record(slot, change)
+}
+
+func (s *objectStep) record(slot string, change historyChange) {
 	delete(s.untouched, slot)
 	delete(s.objects, slot)
 	if change.put != nil {

@@ -53,8 +53,17 @@ func (h *history) selecting(slot string) fields {
 	return labels
 }
 
+// someNamespace prefers a namespace that exists.
+func (h *history) someNamespace() string {
+	slot := h.pick(namespaceSlots...)
+	for try := 0; try < 3 && h.objects[slot] == nil; try++ {
+		slot = h.pick(namespaceSlots...)
+	}
+	return h.name + "-" + slot
+}
+
 func (h *history) builtInProbe(labels fields) historyProbe {
-	namespace := h.name + "-" + h.pick(namespaceSlots...)
+	namespace := h.someNamespace()
 	object := newObject("v1", "ConfigMap", "configmaps", namespace, "probe", fields{"data": fields{"key": "value"}})
 	if h.oneIn(3) {
 		object = newObject("autoscaling/"+h.pick("v1", "v2"), "HorizontalPodAutoscaler", "horizontalpodautoscalers", namespace, "probe", fields{
@@ -66,7 +75,7 @@ func (h *history) builtInProbe(labels fields) historyProbe {
 
 // widgetProbe creates a Widget, or updates one that may have been stored under an earlier version of the CRD.
 func (h *history) widgetProbe(crd *crdSpec, labels fields) historyProbe {
-	namespace := h.pick(crd.scopeOf([]string{h.name + "-" + h.pick(namespaceSlots...)})...)
+	namespace := h.pick(crd.scopeOf([]string{h.someNamespace()})...)
 	if h.objects[widgetKind+" "+namespace+"/stored"] != nil && h.oneIn(2) {
 		patch := h.customObject(crd, namespace, "stored")
 		if h.oneIn(2) {
