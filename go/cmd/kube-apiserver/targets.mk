@@ -112,7 +112,8 @@ run: progress
 	$(call with_progress,kubectl,k8s.io/kubernetes/cmd/kubectl)
 	bin/kube-apiserver --embedded-etcd --data-dir=build/run $(RUN_FLAGS)
 
-server_test = cd $(server_dir) && CELGATE_KUBE_APISERVER="$(CURDIR)/bin/kube-apiserver" $(call go_test,bin/kube-apiserver) $(server_build_flags)
+server_test = cd $(server_dir) && CELGATE_KUBE_APISERVER="$(CURDIR)/bin/kube-apiserver" \
+	$(call go_test,bin/kube-apiserver docs/operations.md docs/clusters.md packaging/prometheus) $(server_build_flags)
 test-server: server
 	$(server_test) ./...
 

@@ -88,7 +88,7 @@ func (p *controlPlane) populate(t *testing.T) (teams []*team) {
 	for _, w := range witnesses {
 		p.mustPut(t, w.objects()...)
 	}
-	validating, mutating := p.installValidatingPolicies(t), p.installMutatingPolicies(t)
+	validating, mutating := p.installValidatingPolicies(t, validatingPolicyFiles()), p.installMutatingPolicies(t)
 	if validating == 0 || mutating == 0 {
 		t.Fatal("CELGATE_CORPUS must have public policies of both kinds: see CONTRIBUTING.md")
 	}

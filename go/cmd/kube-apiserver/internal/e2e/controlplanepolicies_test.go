@@ -19,11 +19,16 @@ import (
 // teamLabel is on the namespaces of teams. Its value is the team's number.
 const teamLabel = "team"
 
-// installValidatingPolicies puts the public validating policies in force. The Pod Security Standards have their own bindings,
-// which select namespaces by label. Kubescape's policies warn all teams, as no workload satisfies all of them.
-func (c *cluster) installValidatingPolicies(t *testing.T) (count int) {
-	t.Helper()
+// validatingPolicyFiles returns the files of the public validating policies.
+func validatingPolicyFiles() []string {
 	paths, _ := filepath.Glob(filepath.Join(os.Getenv("CELGATE_CORPUS"), "*", "*.json"))
+	return paths
+}
+
+// installValidatingPolicies puts public validating policies in force. The Pod Security Standards have their own bindings,
+// which select namespaces by label. Kubescape's policies warn all teams, as no workload satisfies all of them.
+func (c *cluster) installValidatingPolicies(t *testing.T, paths []string) (count int) {
+	t.Helper()
 	for _, path := range paths {
 		var file struct {
 			Policy   *v1.ValidatingAdmissionPolicy
