@@ -11,6 +11,7 @@ import (
 	"k8s.io/apimachinery/pkg/api/meta"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apimachinery/pkg/types"
 	utilruntime "k8s.io/apimachinery/pkg/util/runtime"
 	"k8s.io/client-go/dynamic"
 	"k8s.io/client-go/informers"
@@ -131,12 +132,19 @@ func (s *paramSet) changeOf(object any) (paramChange, error) {
 	if err != nil {
 		return paramChange{}, fmt.Errorf("param of %v: %w", s.kind, err)
 	}
+	change := s.keyOf(types.NamespacedName{Namespace: accessor.GetNamespace(), Name: accessor.GetName()})
+	change.object = param
+	return change, nil
+}
+
+// keyOf returns the key under which the set has a param.
+func (s *paramSet) keyOf(param types.NamespacedName) paramChange {
 	if s.namespaced() {
-		return paramChange{namespace: accessor.GetNamespace(), name: accessor.GetName(), object: param}, nil
+		return paramChange{namespace: param.Namespace, name: param.Name}
 	}
 	// The CRD may have been created again as namespaced. Upstream's selectors then see the params of all namespaces, and
 	// names find none, as its store has the keys "namespace/name".
-	return paramChange{name: cache.MetaObjectToName(accessor).String(), object: param}, nil
+	return paramChange{name: cache.NamespacedNameAsObjectName(param).String()}
 }
 
 func (s *paramSet) changed(object any, deleted bool) {

@@ -69,7 +69,7 @@ func (w *Work) take(set uint32, version *paramVersion) {
 // param returns a param that the core has read, as upstream's expressions read it.
 func (w *Work) param(set uint32, param types.NamespacedName) (runtime.Object, error) {
 	if version := w.versions[set]; version != nil {
-		if found, ok := version.objects.Get(paramChange{namespace: param.Namespace, name: param.Name}); ok {
+		if found, ok := version.objects.Get(w.sets[set].keyOf(param)); ok {
 			return found.object, nil
 		}
 	}

@@ -38,8 +38,8 @@ pub use policy::{
     celgate_policy_evaluations, celgate_policy_free, celgate_policy_new, celgate_policy_new_for,
 };
 pub use scratch::{
-    celgate_scratch, celgate_scratch_begin_steps, celgate_scratch_free, celgate_scratch_new, celgate_scratch_reset,
-    celgate_scratch_result, celgate_scratch_rewind, celgate_scratch_stepped_hook,
+    celgate_scratch, celgate_scratch_free, celgate_scratch_new, celgate_scratch_reset, celgate_scratch_result,
+    celgate_scratch_rewind,
 };
 pub use status::celgate_status;
 pub use typecheck::celgate_type_check;

@@ -2,7 +2,6 @@
 
 use ::celgate_policy::{ParamSet, Scratch};
 
-use crate::CELGATE_NONE;
 use crate::guard::{guard, guard_request};
 use crate::params::ParamRefs;
 use crate::raw::{self, Buffer};
@@ -65,39 +64,6 @@ pub unsafe extern "C" fn celgate_scratch_reset(scratch: *mut celgate_scratch) {
         }
         celgate_status::Ok
     });
-}
-
-/// Ends the scratch's request as `celgate_scratch_reset` does, and has the next request go step by step: each call of
-/// `celgate_plan_evaluate` works on one policy or webhook at most, so that the caller can measure its time.
-///
-/// # Safety
-/// `scratch` is NULL or live and used by no other call.
-#[unsafe(no_mangle)]
-pub unsafe extern "C" fn celgate_scratch_begin_steps(scratch: *mut celgate_scratch) {
-    guard_request(move || {
-        // SAFETY: by this function's contract.
-        if let Some(scratch) = unsafe { raw::exclusive(scratch) } {
-            scratch.scratch.begin_steps();
-            scratch.parked = None;
-        }
-        celgate_status::Ok
-    });
-}
-
-/// Returns the index of the hook that the last `celgate_plan_evaluate` has worked on. Returns `CELGATE_NONE` if there is
-/// none, or if the request does not go step by step.
-///
-/// # Safety
-/// `scratch` is NULL or live and used by no other call.
-#[unsafe(no_mangle)]
-pub unsafe extern "C" fn celgate_scratch_stepped_hook(scratch: *const celgate_scratch) -> u32 {
-    let mut hook = None;
-    guard_request(|| {
-        // SAFETY: by this function's contract.
-        hook = unsafe { raw::handle(scratch) }.and_then(|scratch| scratch.scratch.stepped_hook());
-        celgate_status::Ok
-    });
-    hook.unwrap_or(CELGATE_NONE)
 }
 
 /// Has the next `celgate_plan_evaluate` continue the request after a mutation, with the same plan and params and a record

@@ -1,7 +1,6 @@
 //! Decides one request against a plan, in upstream's order of events (`Dispatch` in `policy/validating` and in
 //! `webhook/validating`).
 
-mod conversion;
 mod params;
 mod policies;
 mod prefilter;
@@ -49,7 +48,7 @@ pub enum Outcome {
     Done,
     /// The output is a list of questions. Call again with the answers.
     NeedsInput,
-    /// The call has used up its step budget, or has made one step ([`Scratch::begin_steps`]). Call again.
+    /// The call has used up its step budget. Call again.
     Yield,
 }
 
@@ -73,7 +72,7 @@ impl Plan {
     /// Decides a request, or continues to decide it.
     ///
     /// `request` is the request's record: the same bytes in every call until [`Scratch::reset`] or
-    /// [`Scratch::rewind`], except that it gets the objects which the caller is asked to convert. `params` are the current param sets by index; a set that has not synced is `None`. `answers`
+    /// [`Scratch::rewind`]. `params` are the current param sets by index; a set that has not synced is `None`. `answers`
     /// are empty in the first call, except if they report that the request's context has already ended.
     ///
     /// The error says what is malformed. After an error the request cannot be continued.
@@ -87,17 +86,14 @@ impl Plan {
         if scratch.output == Output::Report {
             scratch.reset();
         }
-        let is_first_call = scratch.prefiltered == 0;
+        let is_first_call = !scratch.prefiltered;
         let outcome = self.resume(scratch, request, params, answers);
-        if self.reports_incidents && outcome == Ok(Outcome::Done) {
-            scratch.findings.report_incidents();
-        }
         if let Candidates::Policies(_) = self.candidates {
             scratch.findings.counter.add_totals(Totals {
                 requests: is_first_call.into(),
                 evaluations: scratch.findings.evaluations,
                 questions: (outcome == Ok(Outcome::NeedsInput)).into(),
-                yields: (outcome == Ok(Outcome::Yield) && scratch.step.is_none()).into(),
+                yields: (outcome == Ok(Outcome::Yield)).into(),
                 bytes: if is_first_call { request.len() as u64 } else { 0 },
             });
         }
@@ -117,16 +113,9 @@ impl Plan {
         let record = Record::parse_shaped(request, &self.shapes)
             .map_err(|error| InvalidRequest::new(format!("request record: {error:?}")))?;
         let mut cost = 0;
-        if let Some(step) = &mut scratch.step {
-            let next = scratch.undecided.get(scratch.progress.candidate);
-            step.hook = next.and_then(|undecided| self.candidates.hook(undecided.position));
-        }
-        if (scratch.prefiltered as usize) < self.candidates.len() {
+        if !scratch.prefiltered {
             cost = self.prefilter(scratch, &record, params);
-            if scratch.step.is_some() {
-                scratch.pin(params);
-                return Ok(Outcome::Yield);
-            }
+            scratch.prefiltered = true;
         }
         if scratch.undecided.is_empty() {
             scratch.output = Output::Report;
@@ -184,7 +173,6 @@ impl Plan {
             findings: &mut scratch.findings,
             ctx: validator::context(arena, &scratch.caches, self, request),
             cost,
-            yields_after_each: scratch.step.is_some(),
         };
         Ok(dispatcher.run())
     }
@@ -222,8 +210,6 @@ struct Dispatcher<'s, 'a> {
     ctx: EvalContext<'a>,
     /// The cost of this call so far.
     cost: &'s mut u64,
-    /// Whether the request goes step by step.
-    yields_after_each: bool,
 }
 
 impl<'a> Dispatcher<'_, 'a> {
@@ -245,7 +231,7 @@ impl<'a> Dispatcher<'_, 'a> {
             decide(&mut self, candidate)?;
             self.results.clear();
             *self.progress = Progress { candidate: self.progress.candidate + 1, ..Progress::default() };
-            if *self.cost >= STEP_BUDGET || self.yields_after_each {
+            if *self.cost >= STEP_BUDGET {
                 return Err(Pause::Yield);
             }
             if used(self.arena) > CACHED_ARENA_BYTES {

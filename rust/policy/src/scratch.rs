@@ -24,10 +24,8 @@ pub struct Scratch {
     pub(crate) pending: RefCell<Pending>,
     /// The param sets of the first call that had them: a request sees one version of its params.
     pub(crate) pinned: Vec<Option<ParamSet>>,
-    /// For how many of the plan's policies or webhooks the prefilter has run. It is 0 only before a request's first call.
-    pub(crate) prefiltered: u32,
-    /// `None` unless the request goes step by step.
-    pub(crate) step: Option<Step>,
+    /// Whether the prefilter has run for this request.
+    pub(crate) prefiltered: bool,
     /// The policies or webhooks that the prefilter has not decided.
     pub(crate) undecided: Vec<Undecided>,
     /// Whether all policies and webhooks are evaluated in full.
@@ -40,13 +38,6 @@ pub struct Scratch {
     pub(crate) output: Output,
     pub(crate) caches: Caches,
     pub(crate) prefilter_cache: SlotCache,
-}
-
-/// The last call of a request that goes step by step.
-#[derive(Debug, Default)]
-pub(crate) struct Step {
-    /// The index in the engine of the policy or webhook that the call has worked on.
-    pub(crate) hook: Option<u32>,
 }
 
 /// Where the next call continues.
@@ -116,9 +107,7 @@ impl Scratch {
         self.answers.clear();
         self.pending.get_mut().clear();
         self.pinned.clear();
-        self.prefiltered = 0;
-        self.step = None;
-        self.undecided.clear();
+        self.prefiltered = false;
         self.progress = Progress::default();
         self.checkpoints.clear();
         self.results.clear();
@@ -127,18 +116,6 @@ impl Scratch {
         self.questions.clear();
         self.questions.shrink_to(KEPT_TEXT);
         self.output = Output::Nothing;
-    }
-
-    /// Begins a request that goes step by step: each call works on one policy or webhook at most, and then yields. The caller
-    /// can so measure the time of each. The report is the same.
-    pub fn begin_steps(&mut self) {
-        self.reset();
-        self.step = Some(Step::default());
-    }
-
-    /// The index in the engine of the policy or webhook that the last call has worked on, if the request goes step by step.
-    pub fn stepped_hook(&self) -> Option<u32> {
-        self.step.as_ref()?.hook
     }
 
     /// The report or the questions of the last call; empty after a call that yielded or failed.

@@ -7,50 +7,32 @@ use celgate_cel::record::{Record, Tag};
 use super::discard;
 use crate::params::ParamSet;
 use crate::plan::Plan;
-use crate::plan::prefilter::{Tested, Undecided, version_bit};
-use crate::report::Incident;
-use crate::request::{ATTRIBUTES, NAMESPACE, VERSIONS, lacks_version};
+use crate::plan::prefilter::Undecided;
+use crate::request::{ATTRIBUTES, NAMESPACE, VERSIONS};
 use crate::scratch::Scratch;
 
 impl Plan {
     /// Fills `undecided` with the policies or webhooks that need an evaluation: all of them if the prefilter panics. What
-    /// comes before them is reported. A request that goes step by step has one policy tested in each call.
-    /// Returns the approximate number of the prefilter's steps.
+    /// comes before them is reported.
+    /// Returns the approximate number of its steps.
     pub(super) fn prefilter(&self, scratch: &mut Scratch, record: &Record<'_>, params: &[Option<&ParamSet>]) -> u64 {
-        let (first, all) = (scratch.prefiltered, self.candidates.len() as u32);
+        scratch.undecided.clear();
         if let Some(prefilter) = &self.policy_prefilter
             && scratch.uses_prefilter()
             && self.has_no_errors(record)
         {
-            scratch.prefiltered = all;
-            if let Some(step) = &mut scratch.step {
-                step.hook = self.candidates.hook(first);
-                scratch.prefiltered = first + 1;
-            }
-            let positions = first..scratch.prefiltered;
-            let tested = Tested { positions, record, params, unconverted: self.unconverted(record) };
             let Scratch { prefilter_cache, caches, findings, undecided, .. } = scratch;
-            let run = || prefilter.run(tested, prefilter_cache, &caches.patterns, findings, undecided);
+            let run = || prefilter.run(record, params, prefilter_cache, &caches.patterns, findings, undecided);
             match catch_unwind(AssertUnwindSafe(run)) {
                 Ok(steps) => return steps,
                 Err(payload) => discard(payload),
             }
             scratch.findings.clear();
-            scratch.findings.incident(None, Incident::Panic);
-        } else {
-            scratch.findings.clear();
+            scratch.undecided.clear();
         }
-        scratch.prefiltered = all;
-        scratch.undecided.clear();
-        scratch.undecided.extend((0..all).map(|position| Undecided { position, exclusion: None, violations: None }));
+        let all = 0..self.candidates.len() as u32;
+        scratch.undecided.extend(all.map(|position| Undecided { position, exclusion: None, violations: None }));
         0
-    }
-
-    /// The versions that the caller has not converted the objects to, as bits.
-    fn unconverted(&self, record: &Record<'_>) -> u32 {
-        let versions = self.kind.matches.iter().map(|matched| matched.version);
-        let lacking = versions.filter(|version| self.asks_for_conversions && lacks_version(record, *version));
-        lacking.fold(0, |bits, version| bits | version_bit(version))
     }
 
     /// Whether the record has no error that every policy would report. The prefilter does not know such errors.

@@ -123,21 +123,18 @@ impl Run {
         }
     }
 
-    /// The report as lines. A full evaluation of all policies must give the same report, and so must one step by step.
+    /// The report as lines. A full evaluation of all policies must give the same report.
     pub(crate) fn decided(&self) -> Vec<String> {
         let params: Vec<Option<&ParamSet>> = self.params.iter().map(Option::as_ref).collect();
-        let mut in_steps = Scratch::new();
-        in_steps.begin_steps();
-        for (mut other, cause) in [(Scratch::without_prefilter(), "the prefilter"), (in_steps, "going step by step")] {
-            let decided = loop {
-                match self.plan.evaluate(&mut other, &self.request, &params, &[]).unwrap() {
-                    Outcome::Yield => {}
-                    outcome => break outcome == Outcome::Done,
-                }
-            };
-            if decided {
-                assert_eq!(lines(other.output()), self.lines(), "{cause} changes the decision");
+        let mut full = Scratch::without_prefilter();
+        let decided = loop {
+            match self.plan.evaluate(&mut full, &self.request, &params, &[]).unwrap() {
+                Outcome::Yield => {}
+                outcome => break outcome == Outcome::Done,
             }
+        };
+        if decided {
+            assert_eq!(lines(full.output()), self.lines(), "the prefilter changes the decision");
         }
         self.lines()
     }
