@@ -106,9 +106,6 @@ func (s *State) call(service Service, format string, args ...any) error {
 // ExtraCalls lists the calls that celgate has made more often than upstream, "" if there are none. Calls after one that hangs
 // do not count: nobody waits for them.
 func ExtraCalls(upstream, celgate *Outcome) string {
-	if upstream.Status == TimedOut && celgate.Status == TimedOut {
-		return ""
-	}
 	made := slices.Clone(upstream.ServiceCalls)
 	var extra strings.Builder
 	for _, call := range celgate.ServiceCalls {
@@ -116,6 +113,9 @@ func ExtraCalls(upstream, celgate *Outcome) string {
 			made = slices.Delete(made, i, i+1)
 		} else if !call.mayBeExtra {
 			fmt.Fprintf(&extra, "celgate alone calls the %s: %s\n", call.Service, call.What)
+		}
+		if call.Failed && celgate.Status == TimedOut {
+			break
 		}
 	}
 	return extra.String()

@@ -4,7 +4,9 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"slices"
 
+	v1 "k8s.io/api/admissionregistration/v1"
 	"k8s.io/apimachinery/pkg/api/equality"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apiserver/pkg/admission"
@@ -140,7 +142,8 @@ type checkingAhead struct {
 func (c checkingAhead) Admit(ctx context.Context, a admission.Attributes, o admission.ObjectInterfaces) error {
 	isPlain, _ := plainmode.Enabled() // the plugin has started, so the setting is valid
 	log := c.state.log.Load()
-	log.checksAhead = isPlain || len(c.state.static.Mutating) > 0 || a.GetReinvocationContext().IsReinvoke()
+	hasNoConditions := func(policy *v1.MutatingAdmissionPolicy) bool { return len(policy.Spec.MatchConditions) == 0 }
+	log.checksAhead = isPlain || slices.ContainsFunc(c.state.static.Mutating, hasNoConditions) || a.GetReinvocationContext().IsReinvoke()
 	err := c.Mutator.Admit(ctx, a, o)
 	if err != nil && !apierrors.IsForbidden(err) && !apierrors.IsInvalid(err) {
 		// The error has ended the pass before later mutations.
