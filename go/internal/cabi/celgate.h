@@ -119,6 +119,14 @@ typedef struct celgate_result {
   uint64_t evaluations;
 } celgate_result;
 
+// CPU time that a profiled request has spent on a policy or webhook.
+typedef struct celgate_lap {
+  // It includes one reading of the clock.
+  uint64_t nanoseconds;
+  // Index of the hook. `CELGATE_NONE` stands for no work at all, and so shows what reading the clock takes.
+  uint32_t hook;
+} celgate_lap;
+
 #ifdef __cplusplus
 extern "C" {
 #endif // __cplusplus
@@ -407,6 +415,22 @@ celgate_status celgate_binding_new(const uint8_t *json,
 // `binding` came from `celgate_binding_new`, no call on it is in progress, and it is not used again.
 void celgate_binding_free(struct celgate_binding *binding);
 
+// Ends the scratch's request as `celgate_scratch_reset` does, and has the next request measure its CPU time for each policy
+// or webhook. Its report is the same.
+//
+// # Safety
+// `scratch` is NULL or live and used by no other call.
+void celgate_scratch_profile(struct celgate_scratch *scratch);
+
+// Moves what a profiled request has measured so far to `out`, and returns the number of laps. If that is `out_cap`, more may
+// be waiting. A hook can have several laps.
+//
+// # Safety
+// `scratch` is NULL or live and used by no other call; `out` points to `out_cap` writable laps.
+size_t celgate_scratch_take_laps(struct celgate_scratch *scratch,
+                                 struct celgate_lap *out,
+                                 size_t out_cap);
+
 // Creates a scratch, to be freed with `celgate_scratch_free`. Returns `CELGATE_STATUS_OK`.
 //
 // # Safety
@@ -418,20 +442,6 @@ celgate_status celgate_scratch_new(struct celgate_scratch **scratch_out);
 // # Safety
 // `scratch` is NULL or live and used by no other call.
 void celgate_scratch_reset(struct celgate_scratch *scratch);
-
-// Ends the scratch's request as `celgate_scratch_reset` does, and has the next request go step by step: each call of
-// `celgate_plan_evaluate` works on one policy or webhook at most, so that the caller can measure its time.
-//
-// # Safety
-// `scratch` is NULL or live and used by no other call.
-void celgate_scratch_begin_steps(struct celgate_scratch *scratch);
-
-// Returns the index of the hook that the last `celgate_plan_evaluate` has worked on. Returns `CELGATE_NONE` if there is
-// none, or if the request does not go step by step.
-//
-// # Safety
-// `scratch` is NULL or live and used by no other call.
-uint32_t celgate_scratch_stepped_hook(const struct celgate_scratch *scratch);
 
 // Has the next `celgate_plan_evaluate` continue the request after a mutation, with the same plan and params and a record
 // of the changed object. `mutation` is its index among the mutations of the last report. The next report ends with the

@@ -93,11 +93,11 @@ func (*Scratch) Reset() {}
 // Rewind fails.
 func (*Scratch) Rewind(int) error { return Available() }
 
-// BeginSteps does nothing.
-func (*Scratch) BeginSteps() {}
+// Profile does nothing.
+func (*Scratch) Profile() {}
 
-// SteppedHook returns None.
-func (*Scratch) SteppedHook() uint32 { return None }
+// AppendLaps adds none.
+func (*Scratch) AppendLaps(laps []Lap) []Lap { return laps }
 
 // ThreadTime returns 0.
 func ThreadTime() time.Duration { return 0 }

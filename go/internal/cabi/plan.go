@@ -61,6 +61,7 @@ type Scratch struct {
 	request     *requestEpoch
 	out         []byte
 	params      []*C.celgate_params
+	laps        []C.celgate_lap
 	evaluations uint64
 	// undecided is whether the next call continues a request: after NeedsInput, Yield or Rewind.
 	undecided bool
@@ -116,19 +117,6 @@ func (s *Scratch) Rewind(mutation int) error {
 	}
 	s.undecided = true
 	return nil
-}
-
-// BeginSteps has the request go step by step: each call of Evaluate works on one policy at most. It must precede the first.
-func (s *Scratch) BeginSteps() {
-	s.clean = false
-	C.celgate_scratch_begin_steps(s.ptr)
-	runtime.KeepAlive(s)
-}
-
-// SteppedHook returns the index of the policy that the last step has worked on, or [None].
-func (s *Scratch) SteppedHook() uint32 {
-	defer runtime.KeepAlive(s)
-	return uint32(C.celgate_scratch_stepped_hook(s.ptr))
 }
 
 // Evaluations returns the number of policies that the last call evaluated. A policy counts once for each distinct

@@ -1,6 +1,9 @@
 package cabi
 
-import "fmt"
+import (
+	"fmt"
+	"time"
+)
 
 // Status is the outcome of a call. The values are those of celgate_status in the C header.
 type Status int32
@@ -61,6 +64,13 @@ type Hook struct {
 	Error string
 	// NamespacedParams is whether the paramKind is namespaced.
 	NamespacedParams bool
+}
+
+// Lap is CPU time that a profiled request has spent on a policy. It includes one reading of the clock.
+type Lap struct {
+	// Hook is the index of the policy, or None for a lap without any work.
+	Hook uint32
+	Time time.Duration
 }
 
 // Totals are sums over all requests of this process that at least one policy could match.

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"time"
 
 	admissionauthorizer "k8s.io/apiserver/pkg/admission/plugin/authorizer"
 	"k8s.io/apiserver/pkg/authorization/authorizer"
@@ -13,9 +14,9 @@ import (
 	"github.com/celgate/celgate/go/internal/wire"
 )
 
-// maxRounds bounds the calls that evaluate one request. Each call answers questions, spends a step budget or is a step of a
-// profile, and expressions have cost limits, so only a bug can reach it.
-const maxRounds = 1_000_000
+// maxRounds bounds the calls that evaluate one request. Each call answers questions or spends a step budget, and
+// expressions have cost limits, so only a bug can reach it.
+const maxRounds = 100_000
 
 // Evaluator has the core evaluate requests, and answers the core's questions.
 type Evaluator struct {
@@ -46,16 +47,14 @@ func (v *Evaluator) Evaluate(
 		w.Answers.Reset()
 		switch status {
 		case cabi.OK:
-			w.endStep()
+			w.takeLaps()
 			w.Incidents, report = wire.CutIncidents(w.Incidents, out)
 			return report, evaluations, nil
 		case cabi.NeedsInput:
 			if err := v.answer(ctx, w, plan, r, params, out); err != nil {
 				return nil, 0, err
 			}
-			w.endStep()
 		case cabi.Yield:
-			w.endStep()
 		case cabi.Invalid:
 			return nil, 0, fmt.Errorf("celgate: internal error: %s: %s", status, out)
 		default:
@@ -76,6 +75,8 @@ func (v *Evaluator) AuthorizerOf(w *Work) authorizer.UnconditionalAuthorizer {
 // answer answers all questions of one call into w.Answers.
 func (v *Evaluator) answer(ctx context.Context, w *Work, plan *Plan, r *Request, params ParamAnswerer, data []byte) error {
 	a := r.Attributes
+	start := time.Now()
+	defer func() { w.profile.waited += time.Since(start) }()
 	questions, err := parseQuestions(data)
 	if err != nil {
 		return err

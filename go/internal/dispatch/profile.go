@@ -7,99 +7,86 @@ import (
 	"github.com/celgate/celgate/go/internal/cabi"
 )
 
-// profile has the CPU time of each step of one request. The core reads no clock, so it returns after each policy. CPU time leaves
-// out waits for webhooks and for a processor, which a sample's weight would multiply.
+// profile has the CPU time that one request spends on each policy. CPU time leaves out waits for a processor, which a sample's
+// weight would multiply.
 type profile struct {
 	// weight is the number of requests that this one stands for. It is 0 unless the request is profiled.
 	weight int64
-	// last is the thread's CPU time at the end of the last step.
-	last  time.Duration
-	steps []step
+	laps   []cabi.Lap
+	// evaluation are the laps of the core's last report.
+	evaluation []cabi.Lap
+	// waited is how long the request has waited for answers to the core's questions, whether it is profiled or not.
+	waited time.Duration
 }
 
-type step struct {
-	// hook is the index of the policy, or cabi.None.
-	hook uint32
-	time time.Duration
-}
+const (
+	// setupLaps is the overhead of beginning and ending a profile, in readings of the clock.
+	setupLaps = 4
+	// minReading is assumed for a reading of the clock if that is too coarse to show it.
+	minReading = 100 * time.Nanosecond
+)
 
-// setupSteps is the overhead of beginning and ending a profile, in empty steps.
-const setupSteps = 4
+func (p *profile) reset() { *p = profile{laps: p.laps[:0]} }
 
-// BeginProfile profiles the request if the plan's sampler chooses it. It must precede the first evaluation, and EndProfile must
-// follow in the same goroutine.
+// BeginProfile profiles the request if the plan's sampler chooses it. It must precede the first evaluation.
 func (w *Work) BeginProfile(plan *Plan) {
-	if weight := plan.Sampler.draw(); weight > 0 {
-		runtime.LockOSThread()
-		w.Scratch.BeginSteps()
-		w.profile.weight = weight
-		w.profile.last = cabi.ThreadTime()
+	if w.profile.weight = plan.Sampler.draw(); w.profile.weight > 0 {
+		w.Scratch.Profile()
 	}
 }
 
-// Attribute gives the time since the last step to a policy, if the request is profiled.
-func (w *Work) Attribute(hook uint32) {
-	if w.profile.weight > 0 {
-		w.profile.add(hook)
+// takeLaps adds the laps of a finished report.
+func (w *Work) takeLaps() {
+	if p := &w.profile; p.weight > 0 {
+		before := len(p.laps)
+		p.laps = w.Scratch.AppendLaps(p.laps)
+		p.evaluation = p.laps[before:]
 	}
 }
 
-// endStep gives the time since the last step to the policy that the core has just worked on.
-func (w *Work) endStep() {
-	if w.profile.weight > 0 {
-		w.profile.add(w.Scratch.SteppedHook())
-	}
-}
-
-func (p *profile) add(hook uint32) {
-	now := cabi.ThreadTime()
-	p.steps = append(p.steps, step{hook: hook, time: now - p.last})
-	p.last = now
-}
-
-// EndProfile notes how long a request has taken. If it was profiled, add gets the time of each step, times the request's weight.
-func (w *Work) EndProfile(plan *Plan, elapsed time.Duration, add func(hook uint32, time time.Duration)) {
-	plan.Sampler.observe(elapsed)
-	p := &w.profile
-	if p.weight == 0 {
+// Measure runs work that Go does for a policy, and adds its time to the profile if there is one.
+func (w *Work) Measure(hook uint32, work func()) {
+	if w.profile.weight == 0 {
+		work()
 		return
 	}
-	defer w.stopProfile()
-	if len(p.steps) == 0 {
-		return
-	}
-	// The shortest step did next to nothing, and so shows the cost of measuring.
-	empty := p.steps[0].time
-	for _, step := range p.steps {
-		empty = min(empty, step.time)
-	}
-	plan.Sampler.observeOverhead(empty * time.Duration(len(p.steps)+setupSteps))
-	for _, step := range p.steps {
-		if step.hook != cabi.None {
-			add(step.hook, (step.time-empty)*time.Duration(p.weight))
-		}
-	}
+	runtime.LockOSThread()
+	defer runtime.UnlockOSThread()
+	start := cabi.ThreadTime()
+	work()
+	w.profile.laps = append(w.profile.laps, cabi.Lap{Hook: hook, Time: cabi.ThreadTime() - start})
 }
 
-// TimeOf returns the time of a policy's longest step so far. It returns mean unless the request is profiled, which most are if a
-// policy is costly.
+// TimeOf returns the time of a policy in the last report, for upstream's metrics. It returns mean unless the request is profiled,
+// which most are if a policy is costly. A profile does not tell which policy has waited, so it returns mean then, too.
 func (w *Work) TimeOf(hook uint32, mean time.Duration) time.Duration {
-	if len(w.profile.steps) == 0 {
+	if w.profile.weight == 0 || w.profile.waited > 0 {
 		return mean
 	}
-	var longest time.Duration
-	for _, step := range w.profile.steps {
-		if step.hook == hook {
-			longest = max(longest, step.time)
+	var sum time.Duration
+	for _, lap := range w.profile.evaluation {
+		if lap.Hook == hook {
+			sum += lap.Time
 		}
 	}
-	return longest
+	return sum
 }
 
-// stopProfile ends the measuring. The steps stay until the work is reset.
-func (w *Work) stopProfile() {
-	if w.profile.weight > 0 {
-		w.profile.weight = 0
-		runtime.UnlockOSThread()
+// EndProfile notes how long a request has taken. If it was profiled, add gets the time of each lap, times the request's weight.
+func (w *Work) EndProfile(plan *Plan, elapsed time.Duration, add func(hook uint32, time time.Duration)) {
+	p := &w.profile
+	plan.Sampler.observe(max(elapsed-p.waited, 0))
+	if len(p.laps) == 0 {
+		return
+	}
+	reading := p.laps[0].Time
+	for _, lap := range p.laps {
+		reading = min(reading, lap.Time)
+	}
+	plan.Sampler.observeOverhead(max(reading, minReading) * time.Duration(len(p.laps)+setupLaps))
+	for _, lap := range p.laps {
+		if lap.Hook != cabi.None {
+			add(lap.Hook, (lap.Time-reading)*time.Duration(p.weight))
+		}
 	}
 }

@@ -16,7 +16,7 @@ const (
 	outlierFactor = 16
 	// meanOver is the number of requests that the moving mean spans.
 	meanOver = 64
-	// firstPeriod and firstOverhead hold until they have been measured. The overhead is that of some 20 policies.
+	// firstPeriod and firstOverhead hold until they have been measured. The overhead is that of some 30 policies.
 	firstPeriod   = 4
 	firstOverhead = 10 * time.Microsecond
 )

@@ -60,8 +60,7 @@ func (w *Work) Reset() {
 	clear(w.Params)
 	w.Params = w.Params[:0]
 	w.authorizer, w.NamespaceError, w.ConversionError, w.Incidents = nil, nil, nil, nil
-	w.stopProfile()
-	w.profile.steps = w.profile.steps[:0]
+	w.profile.reset()
 }
 
 // SameSlice reports whether two slices are the same memory. Sources give another slice whenever something has changed.

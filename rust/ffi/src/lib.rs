@@ -16,6 +16,7 @@ mod object;
 mod params;
 mod plan;
 mod policy;
+mod profile;
 mod raw;
 mod scratch;
 mod status;
@@ -37,6 +38,7 @@ pub use policy::{
     celgate_binding, celgate_binding_free, celgate_binding_new, celgate_policy, celgate_policy_compile_errors,
     celgate_policy_evaluations, celgate_policy_free, celgate_policy_new, celgate_policy_new_for,
 };
+pub use profile::{celgate_lap, celgate_scratch_profile, celgate_scratch_take_laps};
 pub use scratch::{
     celgate_scratch, celgate_scratch_free, celgate_scratch_new, celgate_scratch_reset, celgate_scratch_result,
     celgate_scratch_rewind,

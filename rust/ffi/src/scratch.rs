@@ -10,7 +10,7 @@ use crate::status::celgate_status;
 /// The arena, answers and results of one request, reused for later requests. Used by one call at a time.
 pub struct celgate_scratch {
     pub(crate) scratch: Scratch,
-    parked: Option<celgate_status>,
+    pub(crate) parked: Option<celgate_status>,
     // Empty between calls. It keeps its capacity, so that a call does not allocate.
     params: ParamRefs<'static>,
 }

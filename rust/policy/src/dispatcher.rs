@@ -1,6 +1,7 @@
 //! Decides one request against a plan, in upstream's order of events (`Dispatch` in `policy/validating` and in
 //! `webhook/validating`).
 
+mod conversion;
 mod params;
 mod policies;
 mod prefilter;
@@ -21,6 +22,7 @@ use crate::params::ParamSet;
 use crate::plan::Plan;
 use crate::plan::candidates::Candidates;
 use crate::plan::prefilter::{Undecided, WebhookSession};
+use crate::request::answers::QuestionKind;
 use crate::request::{RequestView, Unanswered};
 use crate::scratch::{Checkpoints, Output, Progress, Scratch, reset_arena};
 use crate::validator;
@@ -72,8 +74,9 @@ impl Plan {
     /// Decides a request, or continues to decide it.
     ///
     /// `request` is the request's record: the same bytes in every call until [`Scratch::reset`] or
-    /// [`Scratch::rewind`]. `params` are the current param sets by index; a set that has not synced is `None`. `answers`
-    /// are empty in the first call, except if they report that the request's context has already ended.
+    /// [`Scratch::rewind`], except that it gets the objects which the caller is asked to convert. `params` are the current
+    /// param sets by index; a set that has not synced is `None`. `answers` are empty in the first call, except if they
+    /// report that the request's context has already ended.
     ///
     /// The error says what is malformed. After an error the request cannot be continued.
     pub fn evaluate(
@@ -87,14 +90,18 @@ impl Plan {
             scratch.reset();
         }
         let is_first_call = !scratch.prefiltered;
+        let is_new_record = is_first_call || scratch.pending.get_mut().has(QuestionKind::Convert);
         let outcome = self.resume(scratch, request, params, answers);
+        if self.reports_incidents && outcome == Ok(Outcome::Done) {
+            scratch.findings.report_incidents();
+        }
         if let Candidates::Policies(_) = self.candidates {
             scratch.findings.counter.add_totals(Totals {
                 requests: is_first_call.into(),
                 evaluations: scratch.findings.evaluations,
                 questions: (outcome == Ok(Outcome::NeedsInput)).into(),
                 yields: (outcome == Ok(Outcome::Yield)).into(),
-                bytes: if is_first_call { request.len() as u64 } else { 0 },
+                bytes: if is_new_record { request.len() as u64 } else { 0 },
             });
         }
         outcome
@@ -226,9 +233,14 @@ impl<'a> Dispatcher<'_, 'a> {
         candidates: &'a [C],
         decide: impl Fn(&mut Self, &'a C) -> Result<(), Pause>,
     ) -> Result<(), Pause> {
+        self.findings.profile.start();
         while let Some(&Undecided { position, .. }) = self.undecided.get(self.progress.candidate) {
             let Some(candidate) = candidates.get(position as usize) else { break };
-            decide(&mut self, candidate)?;
+            let decided = decide(&mut self, candidate);
+            if self.findings.profile.is_on() {
+                self.findings.profile.lap(self.plan.candidates.hook(position));
+            }
+            decided?;
             self.results.clear();
             *self.progress = Progress { candidate: self.progress.candidate + 1, ..Progress::default() };
             if *self.cost >= STEP_BUDGET {

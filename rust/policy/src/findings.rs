@@ -1,6 +1,7 @@
 //! What the evaluations of one request have found.
 
 use crate::metrics::{PolicyNumber, ShardCounter};
+use crate::profile::Profile;
 use crate::report::{Conditions, Incident, Report, Subject};
 
 /// What the evaluations of one request have found, and how many there were.
@@ -14,6 +15,7 @@ pub(crate) struct Findings {
     /// The versions of the plan, as bits, in which match conditions of mutating policies have read the object.
     pub(crate) read_by_conditions: u64,
     pub(crate) counter: ShardCounter,
+    pub(crate) profile: Profile,
 }
 
 /// A policy with one binding and one match, as its match conditions exclude it.

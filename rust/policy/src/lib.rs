@@ -60,6 +60,7 @@ mod encoding;
 mod error;
 mod limits;
 mod metrics;
+mod profile;
 mod report;
 pub mod selector;
 
@@ -95,5 +96,6 @@ pub use metrics::Totals;
 pub use params::{Param, ParamSet};
 pub use plan::Plan;
 pub use policy::{Binding, Policy};
+pub use profile::Lap;
 pub use scratch::Scratch;
 pub use webhook::Webhook;

@@ -10,6 +10,7 @@ use celgate_cel::prefilter::SlotCache;
 use crate::findings::Findings;
 use crate::params::ParamSet;
 use crate::plan::prefilter::Undecided;
+use crate::profile::Lap;
 use crate::request::answers::{Answers, Pending};
 use crate::validator::Caches;
 use crate::validator::results::Results;
@@ -112,10 +113,22 @@ impl Scratch {
         self.checkpoints.clear();
         self.results.clear();
         self.findings.clear();
+        self.findings.profile.reset(None);
         self.findings.report.shrink_to(KEPT_TEXT);
         self.questions.clear();
         self.questions.shrink_to(KEPT_TEXT);
         self.output = Output::Nothing;
+    }
+
+    /// As [`Self::reset`], and has the next request measure its time for each policy or webhook. `clock` returns nanoseconds.
+    pub fn profile(&mut self, clock: fn() -> u64) {
+        self.reset();
+        self.findings.profile.reset(Some(clock));
+    }
+
+    /// Removes and returns what a profiled request has measured so far, at most `most` laps. A policy can have several.
+    pub fn take_laps(&mut self, most: usize) -> impl Iterator<Item = Lap> {
+        self.findings.profile.take(most)
     }
 
     /// The report or the questions of the last call; empty after a call that yielded or failed.

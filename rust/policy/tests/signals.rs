@@ -1,8 +1,9 @@
-//! What the core tells a caller besides decisions: incidents, and the policy of each step.
+//! What the core tells a caller besides decisions: incidents, and the time of each policy.
 
 mod common;
 
-use celgate_policy::Outcome;
+use std::sync::atomic::{AtomicU64, Ordering::Relaxed};
+
 use common::{Run, Snapshot, pod, pod_key, validation};
 use serde_json::json;
 
@@ -25,20 +26,19 @@ fn only_own_limits_are_incidents_and_only_for_callers_that_ask() {
 }
 
 #[test]
-fn each_step_names_its_policy() {
+fn a_profile_has_a_lap_for_each_test_and_evaluation() {
+    static TICKS: AtomicU64 = AtomicU64::new(0);
     let plan = Snapshot::default()
         .policy("allows", validation("object.spec.replicas < 5"), vec![json!({})])
         .policy("unbound", validation("false"), vec![])
         .policy("denies", validation("object.spec.replicas < 2"), vec![json!({}), json!({})])
         .plan();
     let mut run = Run::new(plan, &pod());
-    run.scratch.begin_steps();
-    let mut hooks = Vec::new();
-    while run.step(&[]) == Outcome::Yield {
-        hooks.push(run.scratch.stepped_hook());
-    }
-    // The prefilter tests both policies, and the evaluator reports the second.
-    assert_eq!(hooks, [Some(0), Some(2), Some(2)]);
-    assert_eq!((run.decided().len(), run.scratch.stepped_hook()), (2, None));
-    assert_eq!(run.step(&[]), Outcome::Done, "the next request goes at once");
+    run.scratch.profile(|| TICKS.fetch_add(7, Relaxed));
+    assert_eq!(run.finish().len(), 2);
+    let mut take = |most| run.scratch.take_laps(most).map(|lap| (lap.hook, lap.nanoseconds)).collect::<Vec<_>>();
+    assert_eq!(take(3), [(None, 7), (Some(0), 7), (Some(2), 7)], "the prefilter tests both policies");
+    assert_eq!(take(3), [(None, 7), (Some(2), 7)], "the evaluator reports the second");
+    run.finish();
+    assert_eq!(run.scratch.take_laps(1).count(), 0, "the next request is not profiled");
 }

@@ -187,11 +187,12 @@ func (p *pass) mutateAll(step *wire.Entry, object *object) (err error) {
 		}
 		start := time.Now()
 		p.fallback = ""
-		changed, err := p.mutate(step, object)
+		var changed bool
+		var err error
+		p.work.Measure(step.Hook, func() { changed, err = p.mutate(step, object) })
 		elapsed := time.Since(start)
 		p.spent += elapsed
 		p.observe(step, elapsed+p.work.TimeOf(step.Hook, p.elapsed), err)
-		p.work.Attribute(step.Hook)
 		if p.trace != nil {
 			p.traceMutation(step, object, err)
 		}

@@ -79,9 +79,9 @@ func (p *pass) updateRecord() bool {
 		return false
 	}
 	p.stale = false
-	differs := p.encode()
+	var differs bool
 	// The time belongs to the policy that has changed the object.
-	p.work.Attribute(p.parsed.steps[p.consumed-1].Hook)
+	p.work.Measure(p.parsed.steps[p.consumed-1].Hook, func() { differs = p.encode() })
 	return p.plan.PlainMode || differs
 }
 

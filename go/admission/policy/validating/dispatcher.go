@@ -74,7 +74,7 @@ func (d *dispatcher) decide(ctx context.Context, a admission.Attributes, o admis
 // evaluate has the core decide a request, and turns its report into the outcome.
 func (d *dispatcher) evaluate(ctx context.Context, request *dispatch.Request, p *plan, w *policies.Work) error {
 	a, o := request.Attributes, request.Interfaces
-	start := time.Since(epoch) // the core reads no clock; upstream's metrics get the average per evaluated policy
+	start := time.Since(epoch) // upstream's metrics get the average per evaluated policy, unless the request is profiled
 	p.LoadParams(w)
 	w.BeginProfile(&p.Plan)
 	report, evaluations, err := d.evaluator.Evaluate(ctx, &w.Work, &p.Plan, request, w)

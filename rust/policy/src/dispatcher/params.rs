@@ -43,8 +43,8 @@ impl<'a> ParamCollector<'a> {
         if planned.namespaced_params && namespace.is_empty() {
             return Ok(Err("cannot use namespaced paramRef in policy binding that matches cluster-scoped resources"));
         }
-        // If the set has not synced, upstream waits a second for its informer and then denies. Here the caller reads a
-        // named param from the API server instead.
+        // If the set has not synced, upstream waits a second for its informer and then denies. For a named param the
+        // caller waits, too, and may then read it from the API server.
         let has_wrong_scope = !planned.namespaced_params && !param_ref.namespace.is_empty();
         let named = !param_ref.name.is_empty() && param_ref.selector.is_none() && !has_wrong_scope;
         let set = if named { self.set } else { self.synced(number)? };

@@ -7,8 +7,9 @@ use celgate_cel::record::{Record, Tag};
 use super::discard;
 use crate::params::ParamSet;
 use crate::plan::Plan;
-use crate::plan::prefilter::Undecided;
-use crate::request::{ATTRIBUTES, NAMESPACE, VERSIONS};
+use crate::plan::prefilter::{Tested, Undecided, version_bit};
+use crate::report::Incident;
+use crate::request::{ATTRIBUTES, NAMESPACE, VERSIONS, lacks_version};
 use crate::scratch::Scratch;
 
 impl Plan {
@@ -21,18 +22,27 @@ impl Plan {
             && scratch.uses_prefilter()
             && self.has_no_errors(record)
         {
+            let tested = Tested { candidates: &self.candidates, record, params, unconverted: self.unconverted(record) };
             let Scratch { prefilter_cache, caches, findings, undecided, .. } = scratch;
-            let run = || prefilter.run(record, params, prefilter_cache, &caches.patterns, findings, undecided);
+            let run = || prefilter.run(tested, prefilter_cache, &caches.patterns, findings, undecided);
             match catch_unwind(AssertUnwindSafe(run)) {
                 Ok(steps) => return steps,
                 Err(payload) => discard(payload),
             }
             scratch.findings.clear();
+            scratch.findings.incident(None, Incident::Panic);
             scratch.undecided.clear();
         }
         let all = 0..self.candidates.len() as u32;
         scratch.undecided.extend(all.map(|position| Undecided { position, exclusion: None, violations: None }));
         0
+    }
+
+    /// The versions that the caller has not converted the objects to, as bits.
+    fn unconverted(&self, record: &Record<'_>) -> u32 {
+        let versions = self.kind.matches.iter().map(|matched| matched.version);
+        let lacking = versions.filter(|version| self.asks_for_conversions && lacks_version(record, *version));
+        lacking.fold(0, |bits, version| bits | version_bit(version))
     }
 
     /// Whether the record has no error that every policy would report. The prefilter does not know such errors.

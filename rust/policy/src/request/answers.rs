@@ -176,6 +176,10 @@ impl Pending {
         self.next += 1;
     }
 
+    pub(crate) fn has(&self, kind: QuestionKind) -> bool {
+        self.questions.iter().any(|question| question.kind == kind)
+    }
+
     pub(crate) fn clear(&mut self) {
         *self = Pending::default();
     }

@@ -1,7 +1,5 @@
 //! Finds the policies that allow a request, without evaluating them.
 
-use std::ops::Range;
-
 use celgate_cel::prefilter::{Builder, CompiledPredicate, Prefilter, Session, SlotCache};
 use celgate_cel::record::Record;
 use celgate_cel::regex::Patterns;
@@ -11,6 +9,7 @@ use super::{Undecided, Violations};
 use crate::findings::{Exclusion, Findings};
 use crate::metrics::PolicyNumber;
 use crate::params::ParamSet;
+use crate::plan::candidates::Candidates;
 use crate::plan::policies::PlannedPolicy;
 use crate::plan::request_kind::RequestKind;
 use crate::report::Subject;
@@ -28,8 +27,7 @@ pub(crate) struct PolicyPrefilter {
 
 /// What one run of the prefilter tests.
 pub(crate) struct Tested<'t> {
-    /// The positions of the policies in the plan.
-    pub(crate) positions: Range<u32>,
+    pub(crate) candidates: &'t Candidates,
     pub(crate) record: &'t Record<'t>,
     pub(crate) params: &'t [Option<&'t ParamSet>],
     /// The versions that the record lacks, each as its [`version_bit`]. Their policies stay undecided: even one that does not
@@ -129,35 +127,43 @@ impl PolicyPrefilter {
     /// all such policies after it are added to `undecided`. Returns the approximate number of steps.
     pub(crate) fn run(
         &self,
-        Tested { positions, record, params, unconverted }: Tested<'_>,
+        Tested { candidates, record, params, unconverted }: Tested<'_>,
         cache: &mut SlotCache,
         patterns: &Patterns,
         findings: &mut Findings,
         undecided: &mut Vec<Undecided>,
     ) -> u64 {
         let mut session = self.prefilter.session(record, cache).keeping(patterns);
-        let policies = self.policies.get(positions.start as usize..).unwrap_or_default();
-        for (position, predicates) in positions.zip(policies) {
-            let (exclusion, violations) = match predicates {
-                Some(predicates) if predicates.version & unconverted != 0 => (None, None),
+        let is_profiled = findings.profile.is_on();
+        findings.profile.start();
+        // Without an end, the range would check for an overflow at each policy.
+        for (position, predicates) in (0..self.policies.len() as u32).zip(&self.policies) {
+            let left = match predicates {
+                Some(predicates) if predicates.version & unconverted != 0 => Some((None, None)),
                 Some(predicates) if predicates.mutates => match session.eval(&predicates.matches) {
-                    Some(false) => continue,
-                    Some(true) => (self.exclusion(position, &mut session), None),
-                    None => (None, None),
+                    Some(false) => None,
+                    Some(true) => Some((self.exclusion(position, &mut session), None)),
+                    None => Some((None, None)),
                 },
                 Some(predicates) => match predicates.verdict(&mut session, record, params) {
                     Some(Verdict::Allows(evaluations)) => {
                         findings.count(predicates.counter, evaluations);
-                        continue;
+                        None
                     }
-                    Some(Verdict::Violates(violations)) => (None, Some(violations)),
-                    None => (self.excludes(position, &mut session), None),
+                    Some(Verdict::Violates(violations)) => Some((None, Some(violations))),
+                    None => Some((self.excludes(position, &mut session), None)),
                 },
-                None => (None, None),
+                None => Some((None, None)),
             };
-            match exclusion {
-                Some(exclusion) if undecided.is_empty() => findings.exclude(exclusion),
-                exclusion => undecided.push(Undecided { position, exclusion: exclusion.copied(), violations }),
+            match left {
+                None => {}
+                Some((Some(exclusion), _)) if undecided.is_empty() => findings.exclude(exclusion),
+                Some((exclusion, violations)) => {
+                    undecided.push(Undecided { position, exclusion: exclusion.copied(), violations });
+                }
+            }
+            if is_profiled {
+                findings.profile.lap(candidates.hook(position));
             }
         }
         session.iterations()
