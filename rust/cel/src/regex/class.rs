@@ -3,7 +3,7 @@
 use regex_syntax::hir::ClassUnicode;
 
 use super::error::{Code, message};
-use super::unicode::{MAX, class, fold, of_ranges, push_range};
+use super::unicode::{MAX, class, fold, negate, of_ranges, push_range};
 
 fn rest(pattern: &str, at: usize) -> &str {
     pattern.get(at..).unwrap_or("")
@@ -53,7 +53,7 @@ pub(super) fn bracketed(pattern: &str, at: &mut usize, fold_case: bool) -> Resul
     }
     class.union(&ranges);
     if negated {
-        class.negate();
+        negate(&mut class);
     }
     Ok(class)
 }
@@ -148,7 +148,7 @@ fn named(pattern: &str, at: &mut usize, negated: bool, fold_case: bool) -> Resul
     let mut class = class.clone();
     *at += len;
     if negated {
-        class.negate();
+        negate(&mut class);
     }
     Ok(class)
 }

@@ -65,6 +65,14 @@ pub(super) fn push_range(class: &mut ClassUnicode, low: u32, high: u32) {
     }
 }
 
+/// Replaces a class by all other characters. `ClassUnicode::negate` takes the surrogates between a range that ends at
+/// U+D7FF and one that begins at U+E000 for a gap, and adds these two characters.
+pub(super) fn negate(class: &mut ClassUnicode) {
+    let mut others = ClassUnicode::new([ClassUnicodeRange::new('\0', char::MAX)]);
+    others.difference(class);
+    *class = others;
+}
+
 /// A class with these ranges. Folds the case first, then negates.
 pub(super) fn of_ranges(ranges: &[(u32, u32)], negated: bool, fold_case: bool) -> ClassUnicode {
     let mut class = ClassUnicode::empty();
@@ -75,7 +83,7 @@ pub(super) fn of_ranges(ranges: &[(u32, u32)], negated: bool, fold_case: bool) -
         fold(&mut class);
     }
     if negated {
-        class.negate();
+        negate(&mut class);
     }
     class
 }
@@ -132,7 +140,7 @@ fn assigned(name: &str) -> ClassUnicode {
 
 fn unassigned() -> ClassUnicode {
     let mut class = ASSIGNED.clone();
-    class.negate();
+    negate(&mut class);
     class
 }
 
