@@ -51,6 +51,9 @@ func (e *Encoder) converted(n *node, p unsafe.Pointer, at int, depth uint16) cel
 	if !ok {
 		c = e.convertedByUpstream(n, p, at, depth)
 	}
+	if n.op == opConverter && e.typed != 0 {
+		raw = identityOf(reflect.NewAt(n.typ, p).Elem())
+	}
 	return c.withNumber(e.numberOfRaw(raw))
 }
 
