@@ -49,6 +49,9 @@ type Encoder struct {
 	// raws has the numbers of raw JSON. Its keys share their memory with the objects.
 	raws map[string]uint16
 
+	// unsorted has the maps that Bytes must sort.
+	unsorted []entries
+
 	json    jsonParser
 	digits  [64]byte
 	scratch map[*node]*mapScratch
@@ -118,6 +121,7 @@ func (e *Encoder) Reset(roots int) {
 // release drops the references to the objects encoded last.
 func (e *Encoder) release() {
 	e.todo = e.todo[:0]
+	e.unsorted = e.unsorted[:0]
 	e.json.reset()
 	if len(e.raws) > 0 {
 		clear(e.raws)
@@ -163,6 +167,7 @@ func (e *Encoder) Bytes() []byte {
 		return e.out
 	}
 	e.repairUTF8()
+	e.sortMaps()
 	e.appendRawHashes()
 	if uint64(len(e.cells)) > math.MaxUint32 || uint64(len(e.heap)) > math.MaxUint32 {
 		e.tooLarge()

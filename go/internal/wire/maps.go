@@ -58,11 +58,7 @@ func (e *Encoder) mapEntries(it *item) {
 		e.otherMap(it)
 	}
 	n := (len(e.cells) - first) / 2
-	flags := it.flags
-	if n == 1 {
-		flags |= flagSorted
-	}
-	e.close(it, tagMap, flags, n, first)
+	e.close(it, tagMap, it.flags|e.orderOf(first, n), n, first)
 }
 
 // mapScratch is what reading a map of some other type by reflection needs, kept from one map of the type to the next.

@@ -51,11 +51,8 @@ func (e *Encoder) plainMap(it *item) {
 		key := e.stringCell(k)
 		e.cells = append(e.cells, key, e.plain(v, len(e.cells)+1, it.depth+1))
 	}
-	n, flags := (len(e.cells)-first)/2, uint8(0)
-	if n == 1 {
-		flags = flagSorted
-	}
-	e.closePlain(it, tagMap, flags, n, first)
+	n := (len(e.cells) - first) / 2
+	e.closePlain(it, tagMap, e.orderOf(first, n), n, first)
 }
 
 func (e *Encoder) plainList(it *item) {

@@ -17,6 +17,7 @@ use budget::Budget;
 use caches::Caches;
 use interrupt::Interrupt;
 
+pub(crate) use budget::SCANNED_PER_STEP;
 pub use budget::{MEMORY_LIMIT, STEP_LIMIT, used};
 pub(crate) use caches::Traversal;
 

@@ -28,6 +28,9 @@ pub const CELL: usize = 16;
 /// The first word of a record: the format and its version.
 pub const MAGIC: u32 = 0x3152_4743; // "CGR1", little-endian
 
+/// The most entries of a map that its writer need not sort.
+const MAX_UNSORTED: u32 = 256;
+
 /// The kind of a cell (byte 0).
 #[repr(u8)]
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -393,6 +396,13 @@ impl<'a> RecordRef<'a> {
         self.header().len as usize
     }
 
+    /// The entries that the search for a key reads one by one, if there can be many. Writers should sort large maps.
+    pub(crate) fn searched_entries(&self) -> usize {
+        let header = self.header();
+        let is_short = header.flags & (flags::SORTED | flags::SHAPED) != 0 || header.len <= MAX_UNSORTED;
+        if is_short { 0 } else { header.len as usize }
+    }
+
     /// Whether it has no elements or entries.
     pub fn is_empty(&self) -> bool {
         self.len() == 0
@@ -428,13 +438,13 @@ impl<'a> RecordRef<'a> {
         }
     }
 
-    /// Whether a string is an element of the list.
+    /// The first position of a string in the list.
     #[inline]
-    pub(crate) fn has_element(&self, text: &str) -> bool {
+    pub(crate) fn position_of(&self, text: &str) -> Option<usize> {
         let header = self.header();
         let first = header.payload as usize;
         let cells = self.record.cells.get(first..first.wrapping_add(header.len as usize)).unwrap_or_default();
-        cells.iter().any(|cell| Cell::decode(cell).tag == Tag::STRING && self.record.text_is(cell, text))
+        cells.iter().position(|cell| Cell::decode(cell).tag == Tag::STRING && self.record.text_is(cell, text))
     }
 
     /// The elements of the list.

@@ -118,6 +118,9 @@ fn is_comparable(value: &Value<'_>) -> bool {
 
 fn is_sorted<'a>(ctx: &EvalContext<'a>, args: &[Value<'a>]) -> Value<'a> {
     let Some(list) = only_list(args) else { return mismatch(ctx, "isSorted", args) };
+    if !ctx.traverse(list) {
+        return Value::Halt;
+    }
     let mut previous = None;
     for next in list.iter() {
         if !is_comparable(&next) {
@@ -133,6 +136,9 @@ fn is_sorted<'a>(ctx: &EvalContext<'a>, args: &[Value<'a>]) -> Value<'a> {
 
 fn sum<'a>(ctx: &EvalContext<'a>, args: &[Value<'a>], zero: Value<'a>) -> Value<'a> {
     let Some(list) = only_list(args) else { return mismatch(ctx, "sum", args) };
+    if !ctx.traverse(list) {
+        return Value::Halt;
+    }
     let mut total = zero;
     for next in list.iter() {
         if next.traits() & Traits::ADDER == 0 {
@@ -150,6 +156,9 @@ fn sum<'a>(ctx: &EvalContext<'a>, args: &[Value<'a>], zero: Value<'a>) -> Value<
 /// as `replaced_when`.
 fn extreme<'a>(ctx: &EvalContext<'a>, args: &[Value<'a>], function: &str, replaced_when: Ordering) -> Value<'a> {
     let Some(list) = only_list(args) else { return mismatch(ctx, function, args) };
+    if !ctx.traverse(list) {
+        return Value::Halt;
+    }
     let mut best = None;
     for next in list.iter() {
         if !is_comparable(&next) {
@@ -182,30 +191,34 @@ fn index_value<'a>(index: Option<usize>) -> Value<'a> {
 }
 
 fn index_of<'a>(ctx: &EvalContext<'a>, args: &[Value<'a>]) -> Value<'a> {
-    match args {
-        [list, item] => ListView::of(*list).map(|list| index_value(list.iter().position(|e| is_equal(ctx, e, *item)))),
-        _ => None,
-    }
-    .unwrap_or_else(|| mismatch(ctx, "indexOf", args))
+    search(ctx, args, |list, item| index_value(list.iter().position(|e| is_equal(ctx, e, item))))
+        .unwrap_or_else(|| mismatch(ctx, "indexOf", args))
 }
 
 fn last_index_of<'a>(ctx: &EvalContext<'a>, args: &[Value<'a>]) -> Value<'a> {
-    match args {
-        [list, item] => ListView::of(*list).map(|list| {
-            let found = |i: &usize| list.get(*i).is_some_and(|e| is_equal(ctx, e, *item));
-            index_value((0..list.len()).rev().find(found))
-        }),
-        _ => None,
-    }
+    search(ctx, args, |list, item| {
+        let found = |i: &usize| list.get(*i).is_some_and(|e| is_equal(ctx, e, item));
+        index_value((0..list.len()).rev().find(found))
+    })
     .unwrap_or_else(|| mismatch(ctx, "lastIndexOf", args))
 }
 
 fn includes<'a>(ctx: &EvalContext<'a>, args: &[Value<'a>]) -> Value<'a> {
     let [target, item] = args else { return mismatch(ctx, "includes", args) };
-    Value::Bool(match ListView::of(*target) {
-        Some(list) => list.iter().any(|e| is_equal(ctx, e, *item)),
-        None => is_equal(ctx, *target, *item),
-    })
+    search(ctx, args, |list, item| Value::Bool(list.iter().any(|e| is_equal(ctx, e, item))))
+        .unwrap_or_else(|| Value::Bool(is_equal(ctx, *target, *item)))
+}
+
+/// Searches a list for an item. `None` for other arguments. The whole list counts as steps, since upstream traverses
+/// it for the cost.
+fn search<'a>(
+    ctx: &EvalContext<'a>,
+    args: &[Value<'a>],
+    find: impl FnOnce(ListView<'a>, Value<'a>) -> Value<'a>,
+) -> Option<Value<'a>> {
+    let [list, item] = args else { return None };
+    let list = ListView::of(*list)?;
+    Some(if ctx.traverse(list) { find(list, *item) } else { Value::Halt })
 }
 
 #[cfg(test)]

@@ -5,7 +5,7 @@ use std::cell::Cell;
 use bumpalo::Bump;
 
 use super::{EvalContext, Halt};
-use crate::value::Value;
+use crate::value::{ListView, Value};
 
 /// Maximum bytes of the arena for the evaluations of one context. cel-go has no such limit: results without cost, such
 /// as those of `replace` and `format` and error texts, can fill its memory.
@@ -14,6 +14,10 @@ pub const MEMORY_LIMIT: usize = 128 << 20;
 /// Maximum steps without cost for the evaluations of one context. Comparing, formatting or traversing lists that share
 /// their elements can take practically forever, and does in cel-go.
 pub const STEP_LIMIT: u64 = 1 << 26;
+
+/// Elements that count as one step if each takes only a few instructions. cel-go scans some hundred millions of them in
+/// a second, which must not exceed [`STEP_LIMIT`].
+pub(crate) const SCANNED_PER_STEP: u64 = 8;
 
 /// What the evaluations of one context have used.
 pub(super) struct Budget {
@@ -79,6 +83,18 @@ impl<'a> EvalContext<'a> {
         }
     }
 
+    /// As [`Self::step`], for elements that take only a few instructions each.
+    #[inline]
+    pub(crate) fn scan(&self, elements: usize) -> bool {
+        self.step(1 + elements as u64 / SCANNED_PER_STEP)
+    }
+
+    /// Counts the steps of reading all elements of a list. Call this first: `+` makes huge lists in no time.
+    #[inline]
+    pub fn traverse(&self, list: ListView<'a>) -> bool {
+        self.scan(list.len().saturating_mul(list.reading_effort()))
+    }
+
     /// The cost of the expression so far (cel-go `ActualCost`).
     pub fn cost(&self) -> u64 {
         self.budget.cost.get()
@@ -137,13 +153,13 @@ impl<'a> EvalContext<'a> {
         self.charge(0)
     }
 
-    /// Begins an iteration of a comprehension. Halts and returns false if no memory is left.
+    /// Begins an iteration of a comprehension. Halts and returns false if no memory or no steps are left.
     #[inline]
     pub(crate) fn round(&self) -> bool {
         let rounds = self.budget.rounds.get().wrapping_add(1);
         self.budget.rounds.set(rounds);
-        // Calls and literals check the memory themselves. Without them, an iteration takes little.
-        rounds & 63 != 0 || self.no_room(0).is_none()
+        // Calls and literals check the memory themselves. Without them, an iteration takes little, and can be free.
+        rounds & 63 != 0 || self.no_room(0).is_none() && self.scan(64)
     }
 
     /// Starts a nested evaluation, such as that of a lazy variable, at cost 0. Returns the outer cost for

@@ -20,6 +20,8 @@ pub(crate) struct Caches<'a> {
     pub(crate) paths: Option<RecordPaths<'a>>,
     /// Mutations often call `list.indexOf(element)` for each element, and each call is charged for a traversal.
     pub(crate) last_traversal: Cell<Option<Traversal<'a>>>,
+    /// Loops often iterate over the same map in each round.
+    last_order: Cell<Option<(RecordRef<'a>, &'a [u32])>>,
 }
 
 /// A finished traversal of a list or map.
@@ -43,6 +45,16 @@ impl<'a> EvalContext<'a> {
     pub fn caching_paths(mut self, cache: &'a PathCache, record: &'a Record<'a>) -> Self {
         self.caches.paths = Some(RecordPaths { cache, record });
         self
+    }
+
+    /// [`RecordRef::order`], which sorts the keys of a map if its writer has not.
+    pub(crate) fn order_of(&self, map: RecordRef<'a>) -> Option<&'a [u32]> {
+        if let Some((_, order)) = self.caches.last_order.get().filter(|(last, _)| last.same(&map)) {
+            return Some(order);
+        }
+        let order = map.order(self.arena)?;
+        self.caches.last_order.set(Some((map, order)));
+        Some(order)
     }
 
     pub(crate) fn patterns(&self) -> &Patterns {

@@ -245,10 +245,11 @@ impl<'a, R: Rules> Machine<'a, '_, R> {
         };
         if let (Value::String(text), Value::Record(record)) = (element, container) {
             let found = if record.is_list() {
-                if !self.ctx.step(record.len() as u64) {
+                let position = record.position_of(text);
+                if !self.ctx.scan(position.map_or_else(|| record.len(), |position| position + 1)) {
                     return self.other(Value::Halt);
                 }
-                Some(record.has_element(text))
+                Some(position.is_some())
             } else {
                 record.has_key(text)
             };

@@ -54,7 +54,7 @@ fn round_trip<'a>(ctx: &EvalContext<'a>, mut value: Value<'a>, is_element: bool)
 }
 
 fn elements<'a>(ctx: &EvalContext<'a>, list: ListView<'a>) -> Value<'a> {
-    if !ctx.step(list.len() as u64) {
+    if !ctx.traverse(list) {
         return Value::Halt;
     }
     ctx.no_room(list.len().saturating_mul(size_of::<Value<'a>>())).unwrap_or_else(|| {

@@ -233,6 +233,9 @@ fn flatten<'a>(ctx: &EvalContext<'a>, args: &[Value<'a>]) -> Value<'a> {
     if let Some(halt) = ctx.unaffordable(cost::flatten(list, depth)) {
         return halt;
     }
+    if !ctx.traverse(list) {
+        return Value::Halt;
+    }
     let mut flat = ArenaVec::new_in(ctx.arena);
     // The enclosing lists, innermost last. Recursion could exhaust the stack.
     let mut open = vec![list.iter()];
@@ -241,11 +244,13 @@ fn flatten<'a>(ctx: &EvalContext<'a>, args: &[Value<'a>]) -> Value<'a> {
             open.pop();
             continue;
         };
-        if !ctx.step(1) {
-            return Value::Halt;
-        }
         match ListView::of(element) {
-            Some(nested) if open.len() as u64 <= depth.unsigned_abs() => open.push(nested.iter()),
+            Some(nested) if open.len() as u64 <= depth.unsigned_abs() => {
+                if !ctx.step(1) || !ctx.traverse(nested) {
+                    return Value::Halt;
+                }
+                open.push(nested.iter());
+            }
             _ => {
                 if flat.len() == flat.capacity()
                     && let Some(halt) = no_room(ctx, flat.len() * 2)
@@ -321,31 +326,38 @@ fn sort_list<'a>(ctx: &EvalContext<'a>, list: ListView<'a>, keys: ListView<'a>) 
     if first.traits() & Traits::COMPARER == 0 {
         return ctx.error("list elements must be comparable");
     }
+    if !ctx.traverse(keys) {
+        return Value::Halt;
+    }
     if keys.iter().any(|key| key.type_name() != first.type_name()) {
         return ctx.error("list elements must have the same type");
     }
-    let refusal = match ctx.call_costs_one.get() {
-        true => (!ctx.step(sorting_steps(keys))).then_some(Value::Halt),
-        false => ctx.unaffordable(cost::self_compare(keys)),
-    };
+    let refusal = if ctx.call_costs_one.get() { None } else { ctx.unaffordable(cost::self_compare(keys)) };
     if let Some(halt) = refusal.or_else(|| no_room(ctx, list.len() * 3)) {
         return halt;
     }
-    let mut order = ArenaVec::with_capacity_in(list.len(), ctx.arena);
-    order.extend(keys.iter().enumerate().map(|(index, key)| (key, index)));
-    pdqsort::sort_by(&mut order, |(a, _), (b, _)| matches!(compare(ctx, *a, *b), Ok(std::cmp::Ordering::Less)));
+    let mut order: Vec<_> = keys.iter().enumerate().map(|(index, key)| (key, index)).collect();
+    // Past the limit of steps, all keys are equal, which ends the sort soon.
+    pdqsort::sort_by(&mut order, |(a, _), (b, _)| is_less(ctx, *a, *b));
     let mut sorted = ArenaVec::with_capacity_in(list.len(), ctx.arena);
     sorted.extend(order.iter().filter_map(|(_, index)| list.get(*index)));
     Value::List(sorted.into_bump_slice())
 }
 
-/// Each key takes part in about log n comparisons.
-fn sorting_steps(keys: ListView<'_>) -> u64 {
-    const BYTES_PER_STEP: usize = 256;
-    let steps = keys.iter().map(|key| match key {
-        Value::String(text) => 1 + text.len() / BYTES_PER_STEP,
-        Value::Bytes(bytes) => 1 + bytes.len() / BYTES_PER_STEP,
-        _ => 1,
-    });
-    (steps.fold(0, usize::saturating_add) as u64).saturating_mul(u64::from(keys.len().max(2).ilog2()))
+/// Compares two keys. That takes a step, and another one for each block with which two texts both begin.
+fn is_less<'a>(ctx: &EvalContext<'a>, a: Value<'a>, b: Value<'a>) -> bool {
+    const BLOCK: usize = 1024;
+    let (a, b) = match (a, b) {
+        (Value::String(a), Value::String(b)) => (a.as_bytes(), b.as_bytes()),
+        (Value::Bytes(a), Value::Bytes(b)) => (a, b),
+        _ => return ctx.step(1) && matches!(compare(ctx, a, b), Ok(std::cmp::Ordering::Less)),
+    };
+    if !ctx.step(1) || std::ptr::eq(a, b) {
+        return false;
+    }
+    if a.len().min(b.len()) < BLOCK {
+        return a < b;
+    }
+    let same = a.chunks_exact(BLOCK).zip(b.chunks_exact(BLOCK)).take_while(|(a, b)| a == b).count();
+    ctx.step(same as u64) && a.get(same * BLOCK..) < b.get(same * BLOCK..)
 }

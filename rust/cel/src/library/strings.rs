@@ -168,7 +168,7 @@ fn replace<'a>(ctx: &EvalContext<'a>, args: &[Value<'a>]) -> Value<'a> {
         }
         _ => return no_such_overload(ctx),
     };
-    let count = text.matches(old).take(limit).count();
+    let count = search::can_contain(text, old).map_or(0, |text| text.matches(old).take(limit).count());
     let len = text.len().checked_add(count.saturating_mul(new.len())).map(|len| len - count * old.len());
     let Some(len) = len.filter(|len| *len <= MAX_RESULT_BYTES) else {
         return too_long(ctx, "replace");
@@ -203,6 +203,9 @@ fn split<'a>(ctx: &EvalContext<'a>, args: &[Value<'a>]) -> Value<'a> {
         }
         _ => return no_such_overload(ctx),
     };
+    if limit > 0 && search::can_contain(text, separator).is_none() {
+        return Value::List(ctx.arena.alloc([Value::String(text)]));
+    }
     let mut chars = separator.chars();
     let single = match (chars.next(), chars.next()) {
         (Some(one), None) => Some(one),
@@ -243,6 +246,9 @@ fn join<'a>(ctx: &EvalContext<'a>, args: &[Value<'a>]) -> Value<'a> {
     let Some(list) = list else {
         return no_such_overload(ctx);
     };
+    if !ctx.traverse(list) {
+        return Value::Halt;
+    }
     let (mut bytes, mut chars) = (0usize, 0u64);
     let (separator_bytes, separator_chars) = (separator.len(), code_points(separator));
     for (index, element) in list.iter().enumerate() {

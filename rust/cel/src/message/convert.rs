@@ -150,6 +150,9 @@ pub(super) fn is_typed(value: Value<'_>) -> bool {
 
 /// Converts a list of small uints to bytes, as Go does.
 fn bytes<'a>(ctx: &EvalContext<'a>, json: &mut Json<'a, '_>, list: ListView<'a>) -> Result<Value<'a>, Value<'a>> {
+    if let Some(halt) = ctx.no_room(list.len()) {
+        return Err(halt);
+    }
     let mut bytes = bumpalo::collections::Vec::new_in(ctx.arena);
     for element in list.iter() {
         if let Value::Uint(byte) = convert(ctx, json, element, Target::Byte)? {

@@ -5,8 +5,8 @@ use crate::context::{EvalContext, Halt};
 use crate::time::{MAX_SECONDS, MIN_SECONDS, location};
 use crate::value::{ConcatList, Duration, ListView, Timestamp, Value};
 
-/// The maximum length of a joined list. Some functions traverse a list without cost.
-const MAX_ELEMENTS: usize = 1 << 24;
+/// The maximum length of a joined list, so that the bytes of a few copies can be computed. cel-go's overflows at 2^63.
+const MAX_ELEMENTS: usize = 1 << 56;
 
 const INT_OVERFLOW: &str = "integer overflow";
 const UINT_OVERFLOW: &str = "unsigned integer overflow";
@@ -70,7 +70,7 @@ pub(crate) fn join_texts<'a>(ctx: &EvalContext<'a>, parts: &[&'a str]) -> Value<
 
 /// Joins two lists. cel-go's own lists are joined lazily. Lists that upstream reads by reflection are copied.
 pub fn join_lists<'a>(ctx: &EvalContext<'a>, a: ListView<'a>, b: ListView<'a>) -> Value<'a> {
-    // A chain of variables can double a list again and again. Upstream then runs out of time or memory.
+    // A chain of variables can double a list again and again.
     let len = a.len().saturating_add(b.len());
     if len > MAX_ELEMENTS {
         return ctx.set_halt(Halt::CostLimit);

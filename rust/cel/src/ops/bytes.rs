@@ -15,7 +15,8 @@ pub(crate) fn same_bytes(a: &[u8], b: &[u8]) -> bool {
             (Some(a_first), Some(b_first), Some(a_last), Some(b_last)) => a_first == b_first && a_last == b_last,
             _ => a.iter().eq(b),
         },
-        _ => a == b,
+        // Long strings can be the same memory, which Go does not read either.
+        _ => std::ptr::eq(a, b) || a == b,
     }
 }
 

@@ -1,7 +1,7 @@
-//! Equality of values, as cel-go's value types define it. There is no recursion, so deeply nested values cannot exhaust
-//! the stack.
+//! Equality of values, as cel-go's value types define it. There is no recursion into elements, so deeply nested values
+//! cannot exhaust the stack.
 
-use crate::context::EvalContext;
+use crate::context::{EvalContext, SCANNED_PER_STEP};
 use crate::ops::{number, same_bytes, semantic};
 use crate::value::{ListView, MapOrder, MapView, Value};
 
@@ -30,19 +30,34 @@ pub fn equal_values<'a>(ctx: &EvalContext<'a>, left: Value<'a>, right: Value<'a>
 
 /// `element in list`: `traits.Container.Contains` of cel-go's lists, and of upstream's lists read by reflection.
 pub fn contains<'a>(ctx: &EvalContext<'a>, list: ListView<'a>, element: Value<'a>) -> Value<'a> {
-    if !ctx.step(list.len() as u64) {
-        return Value::Halt;
+    if let ListView::Concat(joined) = list {
+        // The depth of joined lists is limited.
+        let [first, second] = joined.halves();
+        return match contains(ctx, first, element) {
+            Value::Bool(false) => contains(ctx, second, element),
+            found => found,
+        };
     }
     let typed = list.is_typed();
-    for item in list.iter() {
+    let position = list.iter().position(|item| {
         let (left, right) = if typed { (item, element) } else { (element, item) };
-        match equal_values(ctx, left, right) {
-            Value::Bool(true) => return Value::Bool(true),
-            Value::Halt => return Value::Halt,
-            _ => {}
-        }
+        equal_scalars(left, right)
+            .unwrap_or_else(|| matches!(equal_values(ctx, left, right), Value::Bool(true) | Value::Halt))
+    });
+    if !ctx.scan(position.map_or_else(|| list.len(), |position| position + 1)) || ctx.halted() {
+        return Value::Halt;
     }
-    Value::Bool(false)
+    Value::Bool(position.is_some())
+}
+
+/// Compares the most frequent elements of long lists. `None` for others.
+#[inline(always)]
+fn equal_scalars(left: Value<'_>, right: Value<'_>) -> Option<bool> {
+    match (left, right) {
+        (Value::String(a), Value::String(b)) => Some(same_bytes(a.as_bytes(), b.as_bytes())),
+        (Value::Int(a), Value::Int(b)) => Some(a == b),
+        _ => None,
+    }
 }
 
 /// How the results for the parts of a container are combined.
@@ -66,6 +81,8 @@ enum Parts<'a> {
 struct Frame<'a> {
     rule: Rule,
     parts: Parts<'a>,
+    /// The steps that one pair of parts takes.
+    steps: u64,
     next: usize,
     error: Option<Value<'a>>,
 }
@@ -88,7 +105,7 @@ fn start<'a>(ctx: &EvalContext<'a>, left: Value<'a>, right: Value<'a>) -> Step<'
             (Value::Null, _) => done(matches!(right, Value::Null)),
             (Value::Bool(a), Value::Bool(b)) => done(a == b),
             (Value::Int(_) | Value::Uint(_) | Value::Double(_), _) => done(numbers_equal(left, right)),
-            (Value::String(a), Value::String(b)) => done(a == b),
+            (Value::String(a), Value::String(b)) => done(same_bytes(a.as_bytes(), b.as_bytes())),
             (Value::Bytes(a), Value::Bytes(b)) => done(a == b),
             (Value::Duration(a), Value::Duration(b)) => done(a == b),
             (Value::Timestamp(a), Value::Timestamp(b)) => done(a == b),
@@ -148,7 +165,12 @@ fn containers<'a>(ctx: &EvalContext<'a>, left: Value<'a>, right: Value<'a>) -> S
         }
         Parts::Maps(map, map.order(ctx), other)
     };
-    Step::Open(Frame { rule, parts, next: 0, error: None })
+    let effort = match parts {
+        Parts::Lists(a, b, _) => a.reading_effort() + b.reading_effort(),
+        Parts::Maps(_, _, MapView::Record(other)) => other.searched_entries(),
+        Parts::Maps(..) => 0,
+    };
+    Step::Open(Frame { rule, parts, steps: 1 + effort as u64 / SCANNED_PER_STEP, next: 0, error: None })
 }
 
 enum Pair<'a> {
@@ -167,10 +189,12 @@ impl<'a> Frame<'a> {
                 _ => Pair::Differ,
             },
             Parts::Maps(map, order, other) if index < order.len() => {
-                let Some(key) = order.key(index) else {
+                let Some((key, value)) = order.entry(ctx, index) else {
                     return Pair::Differ;
                 };
-                match (map.find(ctx, key), other.find(ctx, key)) {
+                // cel-go looks up the key in both maps, and so does not find NaN.
+                let own = if let Value::String(_) = key { Some(value) } else { map.find(ctx, key) };
+                match (own, other.find(ctx, key)) {
                     _ if other.refuses(key) => Pair::Differ,
                     (Some(a), Some(b)) => Pair::Next(a, b),
                     _ => Pair::Differ,
@@ -202,7 +226,7 @@ impl<'a> Frame<'a> {
 fn run<'a>(ctx: &EvalContext<'a>, first: Frame<'a>) -> Value<'a> {
     let mut outer: bumpalo::collections::Vec<'a, Frame<'a>> = bumpalo::collections::Vec::new_in(ctx.arena);
     let mut frame = first;
-    while ctx.step(1) {
+    while ctx.step(frame.steps) {
         // The result of `frame`, if known. It is then a part of the enclosing frame.
         let mut result = match frame.pair(ctx) {
             Pair::End => Some(frame.error.unwrap_or(Value::Bool(true))),

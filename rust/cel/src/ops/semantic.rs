@@ -1,7 +1,9 @@
 //! Equality of two Go structs. Upstream compares the Go values with `apiequality.Semantic.DeepEqual`, not the CEL
 //! values.
 
-use crate::context::EvalContext;
+use std::collections::VecDeque;
+
+use crate::context::{EvalContext, SCANNED_PER_STEP};
 use crate::record::{Child, RecordRef, Tag, flags};
 use crate::time;
 use crate::value::Value;
@@ -13,47 +15,50 @@ pub(crate) fn deep_equal<'a>(ctx: &EvalContext<'a>, left: RecordRef<'a>, right: 
     if left_type != right_type && left_type != 0 && right_type != 0 {
         return false;
     }
-    let mut pending = bumpalo::collections::Vec::new_in(ctx.arena);
-    pending.push((left, right));
-    while let Some((a, b)) = pending.pop() {
-        if !ctx.step(a.stored_len() as u64 + 1) {
+    let mut pending = Pending::new();
+    let mut next = Some(Containers { a: left, b: right, from: 0 });
+    while let Some(containers) = next {
+        if !containers.a.same(&containers.b) && !compare_some(ctx, &mut pending, containers) {
             return false;
         }
-        if a.same(&b) {
-            continue;
-        }
-        let matched = if a.is_list() {
-            b.is_list() && lists(&mut pending, a, b)
-        } else {
-            !b.is_list() && maps(&mut pending, a, b)
-        };
-        if !matched {
-            return false;
-        }
+        next = pending.pop_front();
     }
     true
 }
 
-type Pending<'a> = bumpalo::collections::Vec<'a, (RecordRef<'a>, RecordRef<'a>)>;
-
-fn lists<'a>(pending: &mut Pending<'a>, a: RecordRef<'a>, b: RecordRef<'a>) -> bool {
-    let len = a.len();
-    len == b.len() && (0..len).all(|i| part(pending, a.child(i), b.child(i)))
+/// Two lists, maps or structs whose children are equal before the position `from`.
+struct Containers<'a> {
+    a: RecordRef<'a>,
+    b: RecordRef<'a>,
+    from: usize,
 }
 
-fn maps<'a>(pending: &mut Pending<'a>, a: RecordRef<'a>, b: RecordRef<'a>) -> bool {
-    let stored = a.stored_len();
-    let mut present = 0;
-    for i in 0..stored {
-        let Some((key, _)) = a.entry(i) else {
-            continue;
-        };
-        present += 1;
-        if !part(pending, a.child(i), b.child_named(key)) {
-            return false;
-        }
+/// Containers take turns. Upstream stops at the first field that differs, in an order that records do not have. So a
+/// large equal part must not delay the search in the others.
+type Pending<'a> = VecDeque<Containers<'a>>;
+
+/// The children that are compared in one turn.
+const TURN: usize = 16;
+
+/// Compares the next children. The others are added to `pending`.
+fn compare_some<'a>(ctx: &EvalContext<'a>, pending: &mut Pending<'a>, containers: Containers<'a>) -> bool {
+    let Containers { a, b, from } = containers;
+    if from == 0 && (a.is_list() != b.is_list() || a.len() != b.len()) {
+        return false;
     }
-    present == b.len()
+    let to = a.stored_len().min(from + TURN);
+    let steps_of_child = if a.is_list() { 1 } else { 1 + b.searched_entries() as u64 / SCANNED_PER_STEP };
+    let equal = ctx.step(1 + (to - from) as u64 * steps_of_child)
+        && (from..to).all(|i| {
+            if a.is_list() {
+                return part(pending, a.child(i), b.child(i));
+            }
+            a.entry(i).is_none_or(|(key, _)| part(pending, a.child(i), b.child_named(key, i)))
+        });
+    if to < a.stored_len() {
+        pending.push_back(Containers { a, b, from: to });
+    }
+    equal
 }
 
 /// Compares two parts. Containers are added to `pending`.
@@ -67,12 +72,13 @@ fn part<'a>(pending: &mut Pending<'a>, a: Option<Child<'a>>, b: Option<Child<'a>
     let mark = a.flags();
     match (a.value(), b.value()) {
         (Value::Record(a), Value::Record(b)) => {
-            pending.push((a, b));
+            pending.push_back(Containers { a, b, from: 0 });
             true
         }
-        // A nil slice or map is null and equals an empty one. A nil pointer to a struct equals only nil.
+        // A nil slice or map is null and equals an empty one. A nil pointer to a struct equals only nil. So does
+        // the null of JSON, whose lists and maps are not typed.
         (Value::Null, Value::Record(other)) | (Value::Record(other), Value::Null) => {
-            other.tag() != Tag::Struct && other.is_empty()
+            other.is_typed() && other.tag() != Tag::Struct && other.is_empty()
         }
         (Value::Null, Value::String("")) | (Value::String(""), Value::Null) => mark & flags::BYTES != 0,
         (Value::Null, Value::Null) => true,

@@ -1,6 +1,6 @@
 //! Sizes of values, for `size()` and for costs.
 
-use crate::context::{EvalContext, Traversal};
+use crate::context::{EvalContext, SCANNED_PER_STEP, Traversal};
 use crate::record::RecordEntries;
 use crate::value::{ListIter, ListView, MapOrder, MapView, Value};
 
@@ -75,13 +75,6 @@ struct Walk<'c, 'a> {
     steps: u64,
 }
 
-/// Why a traversal does not go on with the next part of a list or map.
-enum Pause<'a> {
-    /// The parts of this list or map come first.
-    Collection(Value<'a>),
-    Limit,
-}
-
 impl<'c, 'a> Walk<'c, 'a> {
     /// Traverses a value. `None` if that exceeds the limit of steps.
     fn through(ctx: &'c EvalContext<'a>, value: Value<'a>) -> Option<Self> {
@@ -91,25 +84,32 @@ impl<'c, 'a> Walk<'c, 'a> {
         loop {
             match next {
                 Ok(()) => drop(open.pop()),
-                Err(Pause::Collection(value)) => open.extend(Open::of(ctx, value)),
-                Err(Pause::Limit) => return None,
+                Err(collection) => {
+                    walk.count_steps(collection)?;
+                    open.extend(Open::of(ctx, collection));
+                }
             }
             let Some(innermost) = open.last_mut() else { return Some(walk) };
             next = walk.add_parts(innermost);
         }
     }
 
+    /// Counts the steps for the parts of a list or map. `None` if that exceeds the limit.
+    fn count_steps(&mut self, collection: Value<'a>) -> Option<()> {
+        let effort = ListView::of(collection).map_or(2, |list| list.reading_effort());
+        let steps = 1 + size(collection)?.saturating_mul(effort as u64) / SCANNED_PER_STEP;
+        self.steps = self.steps.saturating_add(steps);
+        self.ctx.step(steps).then_some(())
+    }
+
+    /// Adds a value. Returns a list or map instead, whose parts come next.
     #[inline(always)]
-    fn add(&mut self, value: Value<'a>) -> Result<(), Pause<'a>> {
-        if !self.ctx.step(1) {
-            return Err(Pause::Limit);
-        }
-        self.steps += 1;
+    fn add(&mut self, value: Value<'a>) -> Result<(), Value<'a>> {
         let tenth = |bytes: usize| (bytes as f64 * 0.1) as u64;
         let cost = match value {
             Value::String(text) => tenth(text.len()),
             Value::Bytes(bytes) => tenth(bytes.len()),
-            _ if ListView::of(value).is_some() || MapView::of(value).is_some() => return Err(Pause::Collection(value)),
+            _ if ListView::of(value).is_some() || MapView::of(value).is_some() => return Err(value),
             _ => 1,
         };
         self.total = self.total.saturating_add(cost);
@@ -117,11 +117,11 @@ impl<'c, 'a> Walk<'c, 'a> {
     }
 
     /// Adds the remaining parts of a list or map.
-    fn add_parts(&mut self, open: &mut Open<'a>) -> Result<(), Pause<'a>> {
+    fn add_parts(&mut self, open: &mut Open<'a>) -> Result<(), Value<'a>> {
         match open {
             Open::List(elements) => elements.try_for_each(|element| self.add(element)),
             Open::Record(entries) => entries.try_for_each(|(key, value)| {
-                self.add(Value::String(key))?; // a string pauses only at the limit
+                self.add(Value::String(key))?;
                 self.add(value)
             }),
             Open::Map(order, met) => {

@@ -14,6 +14,7 @@ use super::codegen::{EntryPoint, FALSE, Instruction, Operation, TRUE};
 use super::cost_bound::Measurements;
 use super::slots::{LEVELS, Slot, SlotSource};
 use super::{CompiledPredicate, Prefilter};
+use crate::context::SCANNED_PER_STEP;
 use crate::record::{Record, Tag};
 use crate::regex::Patterns;
 use computed::Computed;
@@ -280,6 +281,12 @@ impl<'s> Session<'s> {
     fn spend(&mut self, iterations: u64) -> Option<()> {
         self.iterations = self.iterations.saturating_add(iterations);
         (self.iterations <= MAX_ITERATIONS).then_some(())
+    }
+
+    /// Counts the search in a list of `len` elements, and returns whether it has found a position.
+    #[inline]
+    fn spend_on_search(&mut self, position: Option<usize>, len: usize) -> Option<bool> {
+        self.spend(position.unwrap_or(len) as u64 / SCANNED_PER_STEP).map(|()| position.is_some())
     }
 
     /// Returns false if there is no further element.

@@ -21,10 +21,10 @@ impl<'a> RecordRef<'a> {
         })
     }
 
-    /// The child under a key of a map or struct.
-    pub(crate) fn child_named(&self, name: &str) -> Option<Child<'a>> {
+    /// The child under a key of a map or struct. `hint` is the position to try first.
+    pub(crate) fn child_named(&self, name: &str, hint: usize) -> Option<Child<'a>> {
         let mut place = Place::of(*self);
-        if place.enter(name, &mut 0) { self.child_in(place.index()) } else { None }
+        if place.enter(name, &mut (hint as u32)) { self.child_in(place.index()) } else { None }
     }
 
     fn child_in(&self, index: u32) -> Option<Child<'a>> {

@@ -24,6 +24,11 @@ impl<'a> ConcatList<'a> {
         (depth <= MAX_CONCAT_DEPTH).then_some(ConcatList { left, right, len, depth })
     }
 
+    /// The two lists.
+    pub(crate) fn halves(&self) -> [ListView<'a>; 2] {
+        [self.left, self.right]
+    }
+
     fn get(&self, index: usize) -> Option<Value<'a>> {
         let mut list = self;
         let mut index = index;
@@ -133,6 +138,11 @@ impl<'a> ListView<'a> {
     /// Whether upstream reads the list by reflection. Such a list is strict about the types of operands.
     pub fn is_typed(&self) -> bool {
         matches!(self, ListView::Record(record) if record.is_typed())
+    }
+
+    /// How many elements of other lists can be read in the time that one of this list takes.
+    pub(crate) fn reading_effort(&self) -> usize {
+        1 + self.depth() as usize / 2
     }
 
     fn depth(&self) -> u32 {

@@ -307,7 +307,7 @@ impl<'a> MapView<'a> {
     /// the order of their entries.
     pub fn order(&self, ctx: &EvalContext<'a>) -> MapOrder<'a> {
         let positions = match self {
-            MapView::Record(record) => record.order(ctx.arena),
+            MapView::Record(record) => ctx.order_of(*record),
             MapView::Entries(_) | MapView::Lazy(_) => None,
         };
         MapOrder { map: *self, positions, len: positions.map_or_else(|| self.len(), <[u32]>::len) }

@@ -54,6 +54,11 @@ pub(super) fn substring<'a>(ctx: &EvalContext<'a>, args: &[Value<'a>]) -> Value<
     Value::String(text.get(from..to).unwrap_or(""))
 }
 
+/// The text, unless the part is longer. Rust's search would first read all of the part.
+pub(super) fn can_contain<'t>(text: &'t str, part: &str) -> Option<&'t str> {
+    (part.len() <= text.len()).then_some(text)
+}
+
 fn position(text: &str, offset: Option<usize>) -> Value<'_> {
     let before = offset.and_then(|offset| text.get(..offset));
     Value::Int(before.and_then(|before| i64::try_from(code_points(before)).ok()).unwrap_or(-1))
@@ -75,14 +80,14 @@ pub(super) fn index_of<'a>(ctx: &EvalContext<'a>, args: &[Value<'a>]) -> Value<'
     if part.is_empty() {
         return if start.is_some() { Value::Int(from) } else { position(text, Some(text.len())) };
     }
-    let found = start.and_then(|start| text.get(start..)?.find(part).map(|at| start + at));
+    let found = start.and_then(|start| can_contain(text.get(start..)?, part)?.find(part).map(|at| start + at));
     position(text, found)
 }
 
 pub(super) fn last_index_of<'a>(ctx: &EvalContext<'a>, args: &[Value<'a>]) -> Value<'a> {
     let (text, part, from) = match args {
         [Value::String(text), Value::String(part)] => {
-            return position(text, text.rfind(part));
+            return position(text, can_contain(text, part).and_then(|text| text.rfind(part)));
         }
         [Value::String(text), Value::String(part), Value::Int(from)] => (*text, *part, *from),
         _ => return no_such_overload(ctx),
@@ -101,6 +106,9 @@ pub(super) fn last_index_of<'a>(ctx: &EvalContext<'a>, args: &[Value<'a>]) -> Va
     let Some(start) = start.filter(|start| *start < text.len()) else {
         return Value::Int(-1);
     };
+    if can_contain(text, part).is_none() {
+        return Value::Int(-1);
+    }
     let length = i64::try_from(code_points(part)).unwrap_or(i64::MAX);
     let rest = text.get(start..).unwrap_or("");
     let end = offset_of(rest, length).map_or(text.len(), |end| start + end);

@@ -85,11 +85,15 @@ impl<'s> Session<'s> {
     }
 
     /// Whether a computed list of strings has this element.
-    pub(super) fn computed_contains(&self, state: u32, string: &str) -> Option<bool> {
-        ListView::of(self.computed_value(state)?)?.iter().try_fold(false, |found, element| match element {
-            Value::String(element) => Some(found || element == string),
-            _ => None,
-        })
+    pub(super) fn computed_contains(&mut self, state: u32, string: &str) -> Option<bool> {
+        let list = ListView::of(self.computed_value(state)?)?;
+        for (position, element) in list.iter().enumerate() {
+            let Value::String(element) = element else { return None };
+            if element == string {
+                return self.spend_on_search(Some(position), list.len());
+            }
+        }
+        self.spend_on_search(None, list.len())
     }
 
     /// Puts the elements of a computed list into the slots at these indexes.

@@ -145,7 +145,10 @@ impl<'s> Session<'s> {
         let Some((record, index)) = self.locate(state) else { return self.computed_contains(state, string) };
         let container = RecordRef::new(record, index);
         match record.tag(index)? {
-            Tag::List => Some(container.has_element(string)),
+            Tag::List => {
+                let (position, len) = (container.position_of(string), container.stored_len());
+                self.spend_on_search(position, len)
+            }
             Tag::Map | Tag::Struct => container.has_key(string),
             _ => None,
         }
