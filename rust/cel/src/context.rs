@@ -2,7 +2,10 @@
 
 mod budget;
 mod caches;
+mod copy;
 mod interrupt;
+mod memory;
+mod temporary;
 
 use std::cell::Cell;
 use std::fmt::Write as _;
@@ -16,10 +19,13 @@ use crate::value::{EvalError, Value};
 use budget::Budget;
 use caches::Caches;
 use interrupt::Interrupt;
+use memory::Memory;
 
 pub(crate) use budget::SCANNED_PER_STEP;
-pub use budget::{MEMORY_LIMIT, STEP_LIMIT, used};
+pub use budget::STEP_LIMIT;
 pub(crate) use caches::Traversal;
+pub use memory::{MEMORY_LIMIT, used};
+pub(crate) use temporary::Bridge;
 
 /// Why an evaluation stopped. No operator absorbs a halt.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -63,6 +69,7 @@ pub struct EvalContext<'a> {
     /// Answers questions.
     pub host: &'a dyn Host<'a>,
     budget: Budget,
+    memory: Memory,
     halt: Cell<Option<Halt>>,
     /// Whether a limit has ended a part of the evaluation.
     limited: Cell<bool>,
@@ -95,7 +102,8 @@ impl<'a> EvalContext<'a> {
         EvalContext {
             arena,
             host,
-            budget: Budget::new(arena, cost_limit),
+            budget: Budget::new(cost_limit),
+            memory: Memory::new(arena),
             halt: Cell::new(None),
             limited: Cell::new(false),
             hit_own_limit: Cell::new(false),
@@ -118,7 +126,8 @@ impl<'a> EvalContext<'a> {
 
     /// Resets cost, halt and budgets, for expressions that share no budget with the earlier ones.
     pub fn renew(&self) {
-        self.budget.renew(self.arena);
+        self.budget.renew();
+        self.memory.renew(self.arena);
         self.halt.set(None);
         self.hit_own_limit.set(false);
         self.caches.prepared.set(None);

@@ -5,6 +5,7 @@
 
 mod aggregate;
 mod attribute;
+mod batches;
 mod call;
 mod concat;
 mod fold;
@@ -31,21 +32,26 @@ impl Program {
     /// Variables are in the order of [`crate::plan::PlanOptions::variables`]. A variable that is `None` or left out is
     /// not bound: reading it is an error, as in cel-go ("no such attribute(s)").
     pub fn eval<'a>(&'a self, ctx: &EvalContext<'a>, variables: &[Option<Value<'a>>]) -> Value<'a> {
-        let value = if let Some(constant) = self.constant() {
-            constant
-        } else {
-            ctx.release.set(self.release);
-            let literally = self.tracked || ctx.takes_no_shortcuts;
-            match self.release {
-                Release::V26 if literally => Machine::<V26<true>>::new(self, ctx, variables).node(self.root),
-                Release::V26 => Machine::<V26<false>>::new(self, ctx, variables).node(self.root),
-                Release::V29 if literally => Machine::<V29<true>>::new(self, ctx, variables).node(self.root),
-                Release::V29 => Machine::<V29<false>>::new(self, ctx, variables).node(self.root),
-                Release::V33 if literally => Machine::<V33<false>>::new(self, ctx, variables).node(self.root),
-                Release::V33 => Machine::<V33<true>>::new(self, ctx, variables).node(self.root),
-            }
+        let value = match self.constant() {
+            Some(constant) => constant,
+            None if ctx.is_crowded() => self.run_in_temporary(ctx, variables),
+            None => self.run(ctx, variables),
         };
         if ctx.halt().is_some() { Value::Halt } else { value }
+    }
+
+    #[inline(always)]
+    fn run<'a>(&'a self, ctx: &EvalContext<'a>, variables: &[Option<Value<'a>>]) -> Value<'a> {
+        ctx.release.set(self.release);
+        let literally = self.tracked || ctx.takes_no_shortcuts;
+        match self.release {
+            Release::V26 if literally => Machine::<V26<true>>::new(self, ctx, variables).node(self.root),
+            Release::V26 => Machine::<V26<false>>::new(self, ctx, variables).node(self.root),
+            Release::V29 if literally => Machine::<V29<true>>::new(self, ctx, variables).node(self.root),
+            Release::V29 => Machine::<V29<false>>::new(self, ctx, variables).node(self.root),
+            Release::V33 if literally => Machine::<V33<false>>::new(self, ctx, variables).node(self.root),
+            Release::V33 => Machine::<V33<true>>::new(self, ctx, variables).node(self.root),
+        }
     }
 
     /// The value of a program that is only a constant, which costs nothing. Many messages and variables of policies

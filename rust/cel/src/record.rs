@@ -360,6 +360,11 @@ impl<'a> RecordRef<'a> {
         std::ptr::eq(self.record, record)
     }
 
+    /// Whether both are in the same record.
+    pub(crate) fn shares_record(&self, other: &RecordRef<'_>) -> bool {
+        std::ptr::addr_eq(self.record, other.record)
+    }
+
     /// The index of its cell.
     #[inline]
     pub(crate) fn cell_index(&self) -> u32 {

@@ -145,7 +145,12 @@ fn get_escaped_path<'a>(ctx: &EvalContext<'a>, args: &[Value<'a>]) -> Value<'a> 
 
 /// Parses the query again in each call, as upstream does.
 fn get_query<'a>(ctx: &EvalContext<'a>, args: &[Value<'a>]) -> Value<'a> {
-    let url = args.first().and_then(|url| part(url, index::WRITTEN)).and_then(|text| parse(text).ok());
+    let text = args.first().and_then(|url| part(url, index::WRITTEN));
+    // The call costs 1, but parses the URL again.
+    if !ctx.step(text.map_or(0, str::len) as u64 / 64) {
+        return Value::Halt;
+    }
+    let url = text.and_then(|text| parse(text).ok());
     let Some(url) = url else { return mismatch(ctx, "getQuery", args) };
     let entries: Vec<_> =
         url.query().iter().map(|(key, values)| (string(ctx, key), string_list(ctx, values))).collect();

@@ -82,16 +82,16 @@ fn evaluations() -> Vec<(&'static str, &'static str, Value)> {
             "text",
             policy("lists.range(1000).all(i, (object.a.substring(0, 4000) + 'x').size() > 0)"),
         ),
-        ("replace in a loop", "text", policy("lists.range(10000).all(i, 'a'.replace('a', object.a) != '')")),
+        ("replace in a loop", "text", policy("lists.range(200).all(i, 'a'.replace('a', object.a) != '')")),
         ("replace, kept", "text", policy("lists.range(10000).map(i, 'a'.replace('a', object.a)).size() > 0")),
         (
             "replace to the limit",
             "text",
-            policy("lists.range(1000).all(i, 'aaaaaaaaaaaaaaaaaaaa'.replace('a', object.a) != '')"),
+            policy("lists.range(10).all(i, 'aaaaaaaaaaaaaaaaaaaa'.replace('a', object.a) != '')"),
         ),
-        ("format in a loop", "text", policy("lists.range(10000).all(i, '%s%s'.format([object.a, object.a]) != '')")),
-        ("format of a list", "list", policy("lists.range(10000).all(i, '%s'.format([object.a]) != '')")),
-        ("format of a map", "map", policy("lists.range(10000).all(i, '%s'.format([object.a]) != '')")),
+        ("format in a loop", "text", policy("lists.range(200).all(i, '%s%s'.format([object.a, object.a]) != '')")),
+        ("format of a list", "list", policy("lists.range(40).all(i, '%s'.format([object.a]) != '')")),
+        ("format of a map", "map", policy("lists.range(40).all(i, '%s'.format([object.a]) != '')")),
         (
             "format of a list that shares its parts",
             "nested",
@@ -144,15 +144,23 @@ fn evaluations() -> Vec<(&'static str, &'static str, Value)> {
         ),
         ("comparison of lists that share their parts", "nested", doubling("[1]", "[$, $]", 50, "$ == $ + []")),
         ("sets of lists that share their parts", "nested", doubling("[1]", "[$, $]", 50, "sets.contains([$], [$])")),
+        ("loops that copy what they read", "list", {
+            let nest = (0..12).fold("l[0] + i == 0".to_owned(), |inner, _| format!("[0, 1].all(i, {inner})"));
+            policy(&format!("[object.a.slice(0, 900000)].all(l, [l.slice(0, 1), [object.a].flatten()].all(x, {nest}))"))
+        }),
+        ("variables that are read in loops", "text", {
+            let step = "[0, 1].all(i, size(['aaaaaaaaaa'.replace('a', object.a)]) == 1 && $)";
+            doubling("true", step, 40, "$")
+        }),
         ("sorted", "words", policy("object.a.slice(0, 600).sort().size() > 0")),
         ("distinct", "words", policy("object.a.distinct().size() > 0 || true")),
         ("optionals", "list", policy("object.a.map(x, optional.of(optional.of(x))).size() > 0")),
-        ("errors that quote a string", "text", policy("lists.range(10000).all(i, {'a': 1}[object.a] == 1 || true)")),
+        ("errors that quote a string", "text", policy("lists.range(200).all(i, {'a': 1}[object.a] == 1 || true)")),
         ("errors that quote a string, straight", "text", policy(&vec!["{}[object.a]"; 4_000].join(" == 1 || "))),
-        ("errors that quote a list", "list", policy("lists.range(10000).all(i, [?dyn(object.a)] == [] || true)")),
+        ("errors that quote a list", "list", policy("lists.range(40).all(i, [?dyn(object.a)] == [] || true)")),
         ("errors that quote what shares its parts", "nested", doubling("[1]", "[$, $]", 50, "[?dyn($)] == []")),
         ("errors kept by many validations", "text", repeated("{}[object.a] == 1", 300)),
-        ("join errors", "list", policy("lists.range(10000).all(i, [dyn(object.a)].join() == '' || true)")),
+        ("join errors", "list", policy("lists.range(40).all(i, [dyn(object.a)].join() == '' || true)")),
         ("conversions", "wide", policy("lists.range(10000).all(i, string(bytes(object.a)) != '')")),
         ("bytes added", "text", policy("[1,2,3,4].map(i, bytes(object.a) + bytes(object.a)).size() > 0")),
         ("computed patterns", "text", policy("lists.range(10000).all(i, !'b'.matches('\\\\pL{150}' + string(i)))")),

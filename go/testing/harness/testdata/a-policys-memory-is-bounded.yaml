@@ -1,17 +1,19 @@
-# The core limits the memory for the evaluation of one policy. Upstream collects garbage that the cost does not count.
+# The core limits the memory of the values that the evaluation of one policy keeps. Upstream has only the cost limit.
 policies:
 - metadata: {name: p}
   spec:
     matchConstraints: {resourceRules: [{apiGroups: [""], apiVersions: [v1], operations: ["*"], resources: [pods]}]}
+    variables:
+    - {name: v0, expression: "lists.range(900000)"}
+    - {name: v1, expression: "lists.range(900000)"}
+    - {name: v2, expression: "lists.range(900000)"}
+    - {name: v3, expression: "lists.range(900000)"}
+    - {name: v4, expression: "lists.range(900000)"}
+    - {name: v5, expression: "lists.range(900000)"}
+    - {name: v6, expression: "lists.range(900000)"}
+    - {name: v7, expression: "lists.range(900000)"}
     validations:
-    - {expression: "lists.range(900000).size() < 0"}
-    - {expression: "lists.range(900000).size() < 1"}
-    - {expression: "lists.range(900000).size() < 2"}
-    - {expression: "lists.range(900000).size() < 3"}
-    - {expression: "lists.range(900000).size() < 4"}
-    - {expression: "lists.range(900000).size() < 5"}
-    - {expression: "lists.range(900000).size() < 6"}
-    - {expression: "lists.range(900000).size() < 7"}
+    - expression: "size(variables.v0) + size(variables.v1) + size(variables.v2) + size(variables.v3) + size(variables.v4) + size(variables.v5) + size(variables.v6) + size(variables.v7) > 0"
 bindings:
 - {metadata: {name: b}, spec: {policyName: p, validationActions: [Audit]}}
 namespaces:
@@ -22,24 +24,7 @@ requests:
   expect:
     verdict: allowed
     failures:
-    - "p/b 0 [Audit]: failed expression: lists.range(900000).size() < 0"
-    - "p/b 1 [Audit]: failed expression: lists.range(900000).size() < 1"
-    - "p/b 2 [Audit]: failed expression: lists.range(900000).size() < 2"
-    - "p/b 3 [Audit]: failed expression: lists.range(900000).size() < 3"
-    - "p/b 4 [Audit]: failed expression: lists.range(900000).size() < 4"
-    - "p/b 5 [Audit]: failed expression: lists.range(900000).size() < 5"
-    - "p/b 6 [Audit]: expression 'lists.range(900000).size() < 6' resulted in error: operation cancelled: actual cost limit exceeded"
-    - "p/b 7 [Audit]: expression 'lists.range(900000).size() < 7' resulted in error: operation cancelled: actual cost limit exceeded"
+    - "p/b 0 [Audit]: expression 'size(variables.v0) + size(variables.v1) + size(variables.v2) + size(variables.v3) + size(variables.v4) + size(variables.v5) + size(variables.v6) + size(variables.v7) > 0' resulted in error: composited variable \"v6\" fails to evaluate: operation cancelled: actual cost limit exceeded"
   differs:
     because: Evaluating a policy with one param takes at most 128 MiB
-    says:
-      verdict: allowed
-      failures:
-      - "p/b 0 [Audit]: failed expression: lists.range(900000).size() < 0"
-      - "p/b 1 [Audit]: failed expression: lists.range(900000).size() < 1"
-      - "p/b 2 [Audit]: failed expression: lists.range(900000).size() < 2"
-      - "p/b 3 [Audit]: failed expression: lists.range(900000).size() < 3"
-      - "p/b 4 [Audit]: failed expression: lists.range(900000).size() < 4"
-      - "p/b 5 [Audit]: failed expression: lists.range(900000).size() < 5"
-      - "p/b 6 [Audit]: failed expression: lists.range(900000).size() < 6"
-      - "p/b 7 [Audit]: failed expression: lists.range(900000).size() < 7"
+    says: {verdict: allowed}

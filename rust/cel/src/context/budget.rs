@@ -1,15 +1,9 @@
-//! Limits of an evaluation: cost as cel-go counts it, and memory and steps, which cel-go does not limit.
+//! Limits of an evaluation: cost as cel-go counts it, and steps, which cel-go does not limit.
 
 use std::cell::Cell;
 
-use bumpalo::Bump;
-
 use super::{EvalContext, Halt};
 use crate::value::{ListView, Value};
-
-/// Maximum bytes of the arena for the evaluations of one context. cel-go has no such limit: results without cost, such
-/// as those of `replace` and `format` and error texts, can fill its memory.
-pub const MEMORY_LIMIT: usize = 128 << 20;
 
 /// Maximum steps without cost for the evaluations of one context. Comparing, formatting or traversing lists that share
 /// their elements can take practically forever, and does in cel-go.
@@ -25,8 +19,6 @@ pub(super) struct Budget {
     cost_limit: u64,
     /// The highest cost of an evaluation that has ended.
     highest: Cell<u64>,
-    /// Bytes of the arena in use when the context was created or renewed.
-    memory_before: Cell<usize>,
     /// Steps of work without cost that are left.
     steps: Cell<u64>,
     /// Iterations of comprehensions so far.
@@ -34,36 +26,52 @@ pub(super) struct Budget {
 }
 
 impl Budget {
-    pub(super) fn new(arena: &Bump, cost_limit: u64) -> Budget {
+    pub(super) fn new(cost_limit: u64) -> Budget {
         Budget {
             cost: Cell::new(0),
             cost_limit,
             highest: Cell::new(0),
-            memory_before: Cell::new(used(arena)),
             steps: Cell::new(STEP_LIMIT),
             rounds: Cell::new(0),
         }
     }
 
-    pub(super) fn renew(&self, arena: &Bump) {
+    pub(super) fn renew(&self) {
         self.cost.set(0);
         self.highest.set(0);
-        self.memory_before.set(used(arena));
         self.steps.set(STEP_LIMIT);
         self.rounds.set(0);
     }
 }
 
+/// The state of a [`Budget`], for another context.
+#[derive(Clone, Copy)]
+pub(super) struct Spent {
+    cost: u64,
+    highest: u64,
+    steps_left: u64,
+}
+
+impl Spent {
+    /// The state for work that is done again. It is charged only once, but takes its steps twice.
+    pub(super) fn at_cost_of(self, earlier: Spent) -> Spent {
+        Spent { cost: earlier.cost, ..self }
+    }
+}
+
 impl<'a> EvalContext<'a> {
-    /// Halts if `bytes` more of the arena would exceed [`MEMORY_LIMIT`]. All expressions of the context share the
-    /// limit.
-    #[inline]
-    pub fn no_room(&self, bytes: usize) -> Option<Value<'a>> {
-        let taken = used(self.arena).saturating_sub(self.budget.memory_before.get());
-        if taken.saturating_add(bytes) <= MEMORY_LIMIT {
-            return None;
-        }
-        Some(self.set_halt(Halt::CostLimit))
+    pub(super) fn spent(&self) -> Spent {
+        Spent { cost: self.cost(), highest: self.highest_cost(), steps_left: self.budget.steps.get() }
+    }
+
+    pub(super) fn set_spent(&self, spent: Spent) {
+        self.budget.cost.set(spent.cost);
+        self.budget.highest.set(spent.highest);
+        self.budget.steps.set(spent.steps_left);
+    }
+
+    pub(super) fn cost_limit(&self) -> u64 {
+        self.budget.cost_limit
     }
 
     /// Counts steps without cost. Halts and returns false if they exceed [`STEP_LIMIT`]. All expressions of the context
@@ -179,10 +187,4 @@ impl<'a> EvalContext<'a> {
     pub fn highest_cost(&self) -> u64 {
         self.budget.highest.get()
     }
-}
-
-/// Bytes of an arena that are in use. They depend only on the state in which it began and on the allocations since
-/// then.
-pub fn used(arena: &Bump) -> usize {
-    arena.allocated_bytes().saturating_sub(arena.chunk_capacity())
 }

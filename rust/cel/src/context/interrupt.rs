@@ -16,9 +16,9 @@ const INTERRUPTED: &str = "operation interrupted";
 #[derive(Default)]
 pub(super) struct Interrupt<'a> {
     /// Why the caller no longer waits for the result, if it does not.
-    cause: Option<&'a str>,
+    pub(super) cause: Option<&'a str>,
     /// Iterations that the current program has completed, and whether it is interrupted. Counted only with a cause.
-    progress: Cell<(u64, bool)>,
+    pub(super) progress: Cell<(u64, bool)>,
 }
 
 impl<'a> EvalContext<'a> {

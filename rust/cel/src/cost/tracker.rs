@@ -37,6 +37,16 @@ impl<'a> Tracker<'a> {
         }
     }
 
+    /// The ids and values, from the bottom.
+    pub(crate) fn entries(&self) -> impl Iterator<Item = (u32, Value<'a>)> {
+        self.stack.iter().map(|entry| (entry.id, entry.value))
+    }
+
+    pub(crate) fn clear(&mut self) {
+        self.stack.clear();
+        self.top.fill(0);
+    }
+
     /// Removes the topmost entry of an id, with everything above it (cel-go `refValStack.drop` with one id).
     pub(crate) fn drop(&mut self, id: u32) -> Option<Value<'a>> {
         let position = self.top.get(id as usize).copied().filter(|&position| position != 0)?;

@@ -1,6 +1,7 @@
 //! Evaluates comprehensions (cel-go `evalFold` and `folder`).
 
 use super::Machine;
+use super::batches::Range;
 use super::logic::Truth;
 use super::rules::Rules;
 use crate::ops::size;
@@ -18,7 +19,7 @@ pub(super) enum Builder<'a> {
 }
 
 /// What follows an iteration.
-enum Next {
+pub(super) enum Next {
     Continue,
     Stop,
     Halt,
@@ -26,7 +27,7 @@ enum Next {
 }
 
 /// How a comprehension ended.
-enum Outcome {
+pub(super) enum Outcome {
     Done,
     Halted,
     Interrupted,
@@ -86,6 +87,9 @@ impl<'a, R: Rules> Machine<'a, '_, R> {
     /// Iterates over a list.
     fn fold_list(&mut self, fold: &'a Fold, list: ListView<'a>) -> Outcome {
         for (i, element) in list.iter().enumerate() {
+            if self.ctx.is_crowded() {
+                return self.fold_in_batches(fold, Range::List(list), i);
+            }
             match fold.variable2 {
                 None => self.set_local(fold.variable, element),
                 Some(second) => {
@@ -105,6 +109,9 @@ impl<'a, R: Rules> Machine<'a, '_, R> {
 
     fn fold_map(&mut self, fold: &'a Fold, order: MapOrder<'a>) -> Outcome {
         for i in 0..order.len() {
+            if self.ctx.is_crowded() {
+                return self.fold_in_batches(fold, Range::Map(order), i);
+            }
             match fold.variable2 {
                 None => match order.key(i) {
                     Some(key) => self.set_local(fold.variable, key),
@@ -153,7 +160,7 @@ impl<'a, R: Rules> Machine<'a, '_, R> {
 
     /// Evaluates the condition and the step for one element. Only iterations with a step count towards an interrupt.
     #[inline(always)]
-    fn round(&mut self, fold: &'a Fold) -> Next {
+    pub(super) fn round(&mut self, fold: &'a Fold) -> Next {
         if !self.ctx.round() {
             return Next::Halt;
         }
@@ -235,7 +242,7 @@ impl<'a, R: Rules> Machine<'a, '_, R> {
         value
     }
 
-    fn set_local(&mut self, place: u32, value: Value<'a>) {
+    pub(super) fn set_local(&mut self, place: u32, value: Value<'a>) {
         if let Some(local) = self.locals.get_mut(place as usize) {
             *local = value;
         }

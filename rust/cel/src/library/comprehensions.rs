@@ -48,6 +48,9 @@ pub(crate) fn insert_into<'a>(
             let Some(update) = MapView::of(*update) else {
                 return Some(ctx.error("no such overload"));
             };
+            if !ctx.step(update.len() as u64) {
+                return Some(Value::Halt);
+            }
             let order = update.order(ctx);
             let mut entries = (0..order.len()).filter_map(|i| order.entry(ctx, i));
             entries.find_map(|(key, value)| insert_one(ctx, builder, key, value))

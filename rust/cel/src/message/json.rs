@@ -32,7 +32,7 @@ impl<'a, 'e> Json<'a, 'e> {
     /// Converts a value. Fails with an error or a halt.
     pub(super) fn value(&mut self, value: Value<'a>) -> Result<Value<'a>, Value<'a>> {
         self.parts += 1;
-        if self.parts > MAX_PARTS || self.depth > MAX_DEPTH {
+        if self.parts > MAX_PARTS || self.depth > MAX_DEPTH || !self.ctx.step(1) {
             return Err(self.ctx.set_halt(Halt::CostLimit));
         }
         self.depth += 1;

@@ -40,7 +40,8 @@ pub fn add<'a>(ctx: &EvalContext<'a>, left: Value<'a>, right: Value<'a>) -> Valu
             if let Some(halt) = ctx.no_room(a.len() + b.len()) {
                 return halt;
             }
-            let joined = bumpalo::collections::Vec::from_iter_in(a.iter().chain(b).copied(), ctx.arena);
+            let mut joined = bumpalo::collections::Vec::with_capacity_in(a.len() + b.len(), ctx.arena);
+            joined.extend_from_slices_copy(&[a, b]);
             Value::Bytes(joined.into_bump_slice())
         }
         (Value::Duration(a), Value::Duration(b)) => duration_or(ctx, a.nanos.checked_add(b.nanos)),

@@ -17,7 +17,7 @@ pub struct GoValue<'a>(pub Value<'a>);
 
 impl fmt::Display for GoValue<'_> {
     fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write_value(out, Style { local: &|_| None, release: Release::default() }, self.0, 0)
+        write_value(out, Style { local: &|_| None, step: &|| true, release: Release::default() }, self.0, 0)
     }
 }
 
@@ -31,7 +31,8 @@ impl fmt::Display for GoValueIn<'_, '_> {
     fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
         // If the time zone must be asked for, the evaluation stops and this text is discarded.
         let local = |time: Timestamp| self.ctx.in_zone(LOCAL, time.seconds).ok();
-        write_value(out, Style { local: &local, release: self.ctx.release() }, self.value, 0)
+        let step = || self.ctx.step(1);
+        write_value(out, Style { local: &local, step: &step, release: self.ctx.release() }, self.value, 0)
     }
 }
 
@@ -42,11 +43,13 @@ type Local<'l, 'a> = &'l dyn Fn(Timestamp) -> Option<ZoneOffset<'a>>;
 #[derive(Clone, Copy)]
 struct Style<'l, 'a> {
     local: Local<'l, 'a>,
+    /// Counts a value. False if there are too many.
+    step: &'l dyn Fn() -> bool,
     release: Release,
 }
 
 fn write_value(out: &mut dyn Write, style: Style<'_, '_>, value: Value<'_>, depth: u32) -> fmt::Result {
-    if depth > MAX_DEPTH {
+    if depth > MAX_DEPTH || !(style.step)() {
         return out.write_str("...");
     }
     match value {

@@ -57,6 +57,10 @@ impl<'a> ConstantList<'a> {
         ConstantList(elements)
     }
 
+    pub(crate) fn elements(self) -> &'a [Constant] {
+        self.0
+    }
+
     /// Whether both are the same list in the program.
     pub(crate) fn same(self, other: Self) -> bool {
         std::ptr::eq(self.0, other.0)

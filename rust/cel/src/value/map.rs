@@ -93,6 +93,10 @@ impl<'a> MapBuilder<'a> {
         }
     }
 
+    pub(crate) fn entries(&self) -> &[(Value<'a>, Value<'a>)] {
+        &self.entries
+    }
+
     /// Sets the value for a key. Replaces the value if the same Go map key exists.
     pub(crate) fn put(&mut self, key: Value<'a>, value: Value<'a>) {
         match position(&self.entries, &self.index, &key) {

@@ -98,6 +98,8 @@ impl Clause {
     fn write<'a>(&self, ctx: &EvalContext<'a>, out: &mut ArenaString<'a>, arg: Value<'a>) -> Result<(), Failure> {
         let written = match (self.letter, arg) {
             (b's', _) => return write_any(ctx, out, arg),
+            (b'x' | b'X', Value::String(text)) => return self.write_hexadecimal(ctx, out, text.as_bytes()),
+            (b'x' | b'X', Value::Bytes(bytes)) => return self.write_hexadecimal(ctx, out, bytes),
             (b'd', Value::Int(i)) => write!(out, "{i}"),
             (b'd', Value::Uint(u)) => write!(out, "{u}"),
             (b'f', _) => match double(arg) {
@@ -115,16 +117,27 @@ impl Clause {
             (b'X', Value::Int(i)) => write!(out, "{}{:X}", minus(i), i.unsigned_abs()),
             (b'x', Value::Uint(u)) => write!(out, "{u:x}"),
             (b'X', Value::Uint(u)) => write!(out, "{u:X}"),
-            (b'x', Value::String(text)) => text.bytes().try_for_each(|byte| write!(out, "{byte:02x}")),
-            (b'X', Value::String(text)) => text.bytes().try_for_each(|byte| write!(out, "{byte:02X}")),
-            (b'x', Value::Bytes(bytes)) => bytes.iter().try_for_each(|byte| write!(out, "{byte:02x}")),
-            (b'X', Value::Bytes(bytes)) => bytes.iter().try_for_each(|byte| write!(out, "{byte:02X}")),
             (b'o', Value::Int(i)) => write!(out, "{}{:o}", minus(i), i.unsigned_abs()),
             (b'o', Value::Uint(u)) => write!(out, "{u:o}"),
             _ => return self.argument_error(arg),
         };
         // Writing to a string in the arena cannot fail.
         debug_assert!(written.is_ok());
+        Ok(())
+    }
+
+    fn write_hexadecimal<'a>(
+        &self,
+        ctx: &EvalContext<'a>,
+        out: &mut ArenaString<'a>,
+        bytes: &[u8],
+    ) -> Result<(), Failure> {
+        if !ctx.scan(bytes.len() / 2) {
+            return Err(Failure::TooLong);
+        }
+        let letters = if self.letter == b'x' { b'a' } else { b'A' };
+        let digit = |nibble: u8| char::from(if nibble < 10 { b'0' + nibble } else { letters + nibble - 10 });
+        out.extend(bytes.iter().flat_map(|byte| [digit(byte >> 4), digit(byte & 15)]));
         Ok(())
     }
 
