@@ -4,7 +4,7 @@ staticcheck := honnef.co/go/tools/cmd/staticcheck@v0.8.2
 
 # These compile Kubernetes' libraries with the server's flags, and so share its build cache.
 lint-go test-quick test-go test-plugins check-races check-boundary check-addresses conformance differential differential-cases differential-frontend differential-admission \
-differential-webhooks differential-mutants differential-admission-mutants soak soak-race soak-asan soak-mutants: \
+differential-webhooks test-growth differential-mutants differential-admission-mutants soak soak-race soak-asan soak-mutants: \
 	export GOFLAGS := $(or $(GOFLAGS),$(shell $(GO) env GOFLAGS)) $(shared_build_flags)
 # Go's compiler and the tests need a quarter less CPU time with a larger heap.
 test test-ci test-all: export GOGC ?= 400
@@ -23,7 +23,7 @@ test: server demo-program celgate-module
 
 # CI has an hour on two cores, so it leaves two checks that compile much to test-all.
 .PHONY: test-ci test-all
-test-ci: test test-go test-server test-celgate test-rust test-c conformance test-differential test-examples test-restarts test-two-servers \
+test-ci: test test-go test-server test-celgate test-rust test-c conformance test-differential test-growth-sample test-examples test-restarts test-two-servers \
 	test-verify-mode test-server-nocgo test-image test-alerts test-install check-races check-boundary test-versions-plugins
 test-all: test-ci check-addresses test-versions
 
@@ -161,6 +161,16 @@ endef
 .PHONY: differential-cases
 differential-cases: lib
 	$(compare_cases) $(if $(SAMPLE),--sample=$(SAMPLE))
+
+# Checks that no function grows faster than upstream's, up to the largest object, and that the core's own limits end nothing
+# that upstream finishes in a second. See tests/cases/growth/README.md.
+.PHONY: test-growth test-growth-sample
+test-growth: lib
+	@$(call build_tool,growth)
+	$(BIN)/growth $(GROWTH_FLAGS)
+
+test-growth-sample: GROWTH_FLAGS = --sample=13 --largest=2000
+test-growth-sample: test-growth
 
 # Plants bugs of expressions in the core. The comparison must find each within CASES cases.
 # MUTANTS=size-in-bytes,modulo-is-euclidean plants only these.

@@ -54,8 +54,8 @@ func (echoAuthorizer) Authorize(_ context.Context, a authorizer.Attributes) (aut
 	return authorizer.DecisionDeny, reason, nil
 }
 
-// bindAuthorizer adds the authorizer's variables to upstream's activation.
-func bindAuthorizer(activation map[string]any) {
+// BindAuthorizer adds the authorizer's variables to upstream's activation.
+func BindAuthorizer(activation map[string]any) {
 	activation[authorizerName] = library.NewAuthorizerVal(theUser, echoAuthorizer{})
 	activation[requestResourceName] = library.NewResourceAuthorizerVal(theUser, echoAuthorizer{}, requestResource{})
 }

@@ -140,7 +140,7 @@ func (c requestContent) request() *admissionv1.AdmissionRequest {
 // encode returns the input for both engines.
 func (c *content) encode() (*input, error) {
 	in := &input{content: c, activation: map[string]any{}}
-	bindAuthorizer(in.activation)
+	BindAuthorizer(in.activation)
 	objects := map[int]any{rootRequest: c.request.request()}
 	for root, object := range map[int]objectContent{rootObject: c.object, rootOldObject: c.oldObject, rootNamespace: c.namespace} {
 		decoded, err := object.decode()

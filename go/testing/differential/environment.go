@@ -110,7 +110,10 @@ func NewVersionEngines(variables []Variable, minor uint) (*Engines, error) {
 
 // NewPolicyEngines returns engines with the variables of a policy, declared as upstream's plugin declares them, and a
 // few others.
-func NewPolicyEngines() (*Engines, error) {
+func NewPolicyEngines() (*Engines, error) { return NewAuthorizerEngines(variables) }
+
+// NewAuthorizerEngines returns engines with these variables and the authorizer, which [BindAuthorizer] and [Answer] provide.
+func NewAuthorizerEngines(variables []Variable) (*Engines, error) {
 	engines, err := newEngines(variables, environment.VersionedOptions{
 		EnvOptions: []cel.EnvOption{
 			cel.Variable(authorizerName, library.AuthorizerType),
@@ -125,6 +128,9 @@ func NewPolicyEngines() (*Engines, error) {
 	}
 	return engines, err
 }
+
+// Environments returns the environments of cel-go and of the core.
+func (e *Engines) Environments() (*cel.Env, *expression.Environment) { return e.upstream, e.ours }
 
 // newEngines declares the variables in both engines.
 func newEngines(variables []Variable, upstream environment.VersionedOptions, declarations expression.Declarations) (*Engines, error) {
