@@ -50,11 +50,12 @@ func run() error {
 	if err != nil {
 		return err
 	}
-	if *check != "instructions" {
-		err = each("limits", calls, engines.CheckLimits)
-	}
+	// Counting comes first, as it stops at the first size with a fault. A quadratic call takes minutes at the largest one.
 	if *check != "limits" {
-		err = errors.Join(err, startCallgrind(calls))
+		err = startCallgrind(calls)
+	}
+	if *check != "instructions" {
+		err = errors.Join(err, each("limits", calls, engines.CheckLimits))
 	}
 	return err
 }

@@ -15,7 +15,7 @@ pub(crate) fn deep_equal<'a>(ctx: &EvalContext<'a>, left: RecordRef<'a>, right: 
     if left_type != right_type && left_type != 0 && right_type != 0 {
         return false;
     }
-    let mut pending = Pending::new();
+    let mut pending = Pending::with_capacity(2 * TURN);
     let mut next = Some(Containers { a: left, b: right, from: 0 });
     while let Some(containers) = next {
         if !containers.a.same(&containers.b) && !compare_some(ctx, &mut pending, containers) {
@@ -43,7 +43,9 @@ const TURN: usize = 16;
 /// Compares the next children. The others are added to `pending`.
 fn compare_some<'a>(ctx: &EvalContext<'a>, pending: &mut Pending<'a>, containers: Containers<'a>) -> bool {
     let Containers { a, b, from } = containers;
-    if from == 0 && (a.is_list() != b.is_list() || a.len() != b.len()) {
+    // Counting fields takes longer, and is needed only if some are not set.
+    let same_len = || a.len() == b.len();
+    if a.is_list() != b.is_list() || a.stored_len() != b.stored_len() && !same_len() {
         return false;
     }
     let to = a.stored_len().min(from + TURN);
@@ -53,7 +55,7 @@ fn compare_some<'a>(ctx: &EvalContext<'a>, pending: &mut Pending<'a>, containers
             if a.is_list() {
                 return part(pending, a.child(i), b.child(i));
             }
-            a.entry(i).is_none_or(|(key, _)| part(pending, a.child(i), b.child_named(key, i)))
+            a.entry(i).map_or_else(same_len, |(key, _)| part(pending, a.child(i), b.child_named(key, i)))
         });
     if to < a.stored_len() {
         pending.push_back(Containers { a, b, from: to });
