@@ -23,6 +23,8 @@ type Call struct {
 	Arguments []string
 	// Fails means that the result is an error.
 	Fails bool
+	// ExceedsMemory means that docs/limits.md lists the call as one that the limit of memory can end.
+	ExceedsMemory bool
 	// Costly means that the call exceeds the cost limit at the second size already.
 	Costly bool
 }
@@ -121,8 +123,9 @@ func macroName(function string, arguments int) string {
 
 func parseCall(line string) Call {
 	line, fails := strings.CutSuffix(line, " ; fails")
+	line, exceedsMemory := strings.CutSuffix(line, " ; exceeds memory")
 	parts := strings.Split(line, " ; ")
-	return Call{Body: parts[0], Arguments: parts[1:], Fails: fails}
+	return Call{Body: parts[0], Arguments: parts[1:], Fails: fails, ExceedsMemory: exceedsMemory}
 }
 
 // variants returns a call, and its dynamic form if that costs less. It adds the overloads and macros of the

@@ -127,7 +127,7 @@ func increase(w [2]work) float64 { return w[1].instructions - w[0].instructions 
 
 // growthOf returns the factor by which work grows. If it clearly increases, it is at least linear beside a constant.
 func growthOf(w [2]work) float64 {
-	if increase(w) <= w[0].uncertainty+w[1].uncertainty+w[0].instructions/10 {
+	if increase(w) <= w[0].uncertainty+w[1].uncertainty+w[0].instructions/20 {
 		return 1
 	}
 	return max(linear, w[1].instructions/max(w[0].instructions, w[0].uncertainty))
