@@ -145,15 +145,15 @@ fn get_escaped_path<'a>(ctx: &EvalContext<'a>, args: &[Value<'a>]) -> Value<'a> 
 
 /// Parses the query again in each call, as upstream does.
 fn get_query<'a>(ctx: &EvalContext<'a>, args: &[Value<'a>]) -> Value<'a> {
-    let text = args.first().and_then(|url| part(url, index::WRITTEN));
-    // The call costs 1, but parses the URL again.
-    if !ctx.step(text.map_or(0, str::len) as u64 / 64) {
+    let url = args.first().and_then(|url| part(url, index::WRITTEN)).and_then(|text| parse(text).ok());
+    let Some(url) = url else { return mismatch(ctx, "getQuery", args) };
+    let query = url.query();
+    // The call costs 1, but decodes the query again.
+    let texts = query.iter().flat_map(|(key, values)| values.iter().chain([key]));
+    if !ctx.step(texts.map(|text| 1 + text.len() as u64 / 64).sum()) {
         return Value::Halt;
     }
-    let url = text.and_then(|text| parse(text).ok());
-    let Some(url) = url else { return mismatch(ctx, "getQuery", args) };
-    let entries: Vec<_> =
-        url.query().iter().map(|(key, values)| (string(ctx, key), string_list(ctx, values))).collect();
+    let entries: Vec<_> = query.iter().map(|(key, values)| (string(ctx, key), string_list(ctx, values))).collect();
     Value::Map(MapValue::new(ctx.arena, ctx.arena.alloc_slice_copy(&entries)))
 }
 

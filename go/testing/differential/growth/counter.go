@@ -30,8 +30,8 @@ func Callgrind(dir string, arguments ...string) (*exec.Cmd, error) {
 		"--zero-before=" + name(beginCount), "--dump-before=" + name(endCount), "--callgrind-out-file=" + filepath.Join(dir, "count"),
 		self,
 	}, arguments...)...)
-	// Callgrind cannot follow Go's signal handlers.
-	command.Env = append(os.Environ(), "GODEBUG=asyncpreemptoff=1", "GOMAXPROCS=1")
+	// Callgrind cannot follow Go's signal handlers. It counts each byte of the instruction with which glibc copies long strings.
+	command.Env = append(os.Environ(), "GODEBUG=asyncpreemptoff=1", "GOMAXPROCS=1", "GLIBC_TUNABLES=glibc.cpu.x86_rep_movsb_threshold=1073741824")
 	return command, nil
 }
 

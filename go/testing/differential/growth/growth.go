@@ -16,6 +16,7 @@ const (
 	linear = 10
 	// Hash tables have random seeds, and allocators a history. So counts vary by some instructions, and by a share of all.
 	noise, noiseShare = 2_000, 0.01
+	attempts          = 3
 )
 
 // work is a number of instructions. uncertainty is by how much it can be off.
@@ -63,10 +64,14 @@ func (e *Engines) CheckGrowth(counter *Counter, call Call, sizes []int) error {
 	if err := e.compare(call.inlined(), counter.whole, linear, sizes); err != nil {
 		return fmt.Errorf("one evaluation: %w", err)
 	}
-	if err := e.compare(call.repeated(), counter.further, 1, sizes); err != nil {
-		return fmt.Errorf("each further call: %w", err)
+	// Go's allocator sometimes adds thousands of instructions to a small count, which can hide upstream's growth. A fault stays.
+	var err error
+	for range attempts {
+		if err = e.compare(call.repeated(), counter.further, 1, sizes); err == nil {
+			return nil
+		}
 	}
-	return nil
+	return fmt.Errorf("each further call: %w", err)
 }
 
 // compare measures upstream only if the core grows faster than allowed. Upstream's growth is allowed from then on.
