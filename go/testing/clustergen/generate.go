@@ -21,8 +21,7 @@ type Generator struct {
 	prefix string
 	corpus *Corpus
 	// small clusters have few policies, bindings and params, so that some tries are enough to meet upstream's random
-	// order. Their kinds are always served, as celgate keeps informers of params on purpose where upstream does not
-	// (docs/differences.md).
+	// order. Their kinds are always served, as it depends on timing when a source of upstream's notices a new kind.
 	small bool
 	// real clusters have only what fake clients support.
 	real bool

@@ -167,6 +167,10 @@ func (r *historyRun) compareAnswers(h *history, probe historyProbe, attempt int)
 	var answers [2]response
 	r.onBoth(func(i int, c *cluster) {
 		answers[i] = probe.send(c)
+		// Both engines give up on reading a param after a second, which a busy machine can exceed.
+		for deadline := time.Now().Add(settleTimeout); answers[i].timedOut() && time.Now().Before(deadline); answers[i] = probe.send(c) {
+			r.count("requests that were repeated after a timeout")
+		}
 		slices.Sort(answers[i].warnings) // those of several params come in random order
 	})
 	if !reflect.DeepEqual(answers[0].comparable(), answers[1].comparable()) || answers[1].code == 0 {
@@ -232,6 +236,8 @@ func (r *historyRun) differ(h *history, format string, args ...any) {
 	text := fmt.Sprintf("step %d: %s", r.step, fmt.Sprintf(format, args...))
 	r.lock.Lock()
 	defer r.lock.Unlock()
+	summary, _, _ := strings.Cut(text, "{")
+	r.t.Logf("%s, %s", h.name, summary) // the report may be minutes away
 	r.differences[h] = append(r.differences[h], text)
 }
 

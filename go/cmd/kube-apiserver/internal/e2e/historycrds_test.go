@@ -15,8 +15,6 @@ type crdSpec struct {
 	// served has the versions that the CRD lists.
 	served  map[string]bool
 	storage string
-	// stored are all that ever were the storage version. The CRD must keep listing them.
-	stored  []string
 	webhook bool
 	// defaults has those of the fields of spec.
 	defaults fields
@@ -36,9 +34,10 @@ func (h *history) changedCRD(before *crdSpec) *crdSpec {
 		kind: before.kind, plural: before.plural, namespaced: before.namespaced,
 		served: map[string]bool{}, storage: h.pick(crdVersions...), webhook: h.oneIn(2), defaults: fields{}, keyedPorts: h.oneIn(2),
 	}
-	crd.stored = append(slices.Clone(before.stored), crd.storage)
 	for _, version := range crdVersions {
-		if served := !h.oneIn(4); served || slices.Contains(crd.stored, version) {
+		// A version stays listed: objects may be stored in it, and none can be applied whose managedFields name an unknown version.
+		_, listed := before.served[version]
+		if served := !h.oneIn(4); served || listed || version == crd.storage {
 			crd.served[version] = served
 		}
 	}

@@ -130,6 +130,8 @@ var probeOutcomes = map[string]string{
 	"failed conversion":     `cannot convert`,
 }
 
+func (r response) timedOut() bool { return strings.Contains(r.body, "context deadline exceeded") }
+
 // outcomes returns the keys of probeOutcomes that an answer has.
 func (r response) outcomes() (found []string) {
 	text := r.body + strings.Join(r.warnings, "\n")
