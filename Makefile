@@ -24,7 +24,8 @@ Build and try
 Test
   make test                     unit tests, comparisons with upstream, end-to-end tests
   make go-test DIR=go/...       the tests of one Go package; ARGS='-run NAME -v'
-  make tools                    install helm, pre-commit, skopeo and bubblewrap, for the tests that need them
+  make tools                    install helm, pre-commit, skopeo, bubblewrap and promtool, for the tests that need them
+  make test-alerts              the Prometheus alert rules, with promtool
   make lint                     formatting and linters
   make test-all                 make test, long comparisons, sanitizers, installation, and the other Kubernetes versions
   make test-ci                  test-all, but no plugins under AddressSanitizer, and no installation for other versions
@@ -37,6 +38,8 @@ Search for differences from upstream (SEED=1)
   make differential-webhooks    the same with webhooks: CLUSTERS=4000
   make test-shortcuts           all small policies with and without the shortcuts of the core: SIZE=5
   make test-two-servers         a real server with each engine: SERVER_REQUESTS=5000
+  make test-histories           two real servers while CRDs, params and policies change: HISTORIES=200 ROUNDS=3
+  make test-growth              the work of every CEL function on small and large inputs, beside upstream's
   make test-verify-mode         verify mode under load: TIME=30s
   make test-control-plane       the image in a control plane of kubeadm, with the policies of CELGATE_CORPUS: VERIFIED_REQUESTS=50000
   make test-celgate             the command beside kubectl, helm and a real server: CELGATE_PAIRS=2000 CELGATE_RELEASES=200

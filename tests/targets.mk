@@ -23,7 +23,7 @@ test: server demo-program celgate-module
 
 # CI has an hour on two cores, so it leaves two checks that compile much to test-all.
 .PHONY: test-ci test-all
-test-ci: test test-go test-server test-celgate test-rust test-c conformance test-differential test-growth-sample test-examples test-restarts test-two-servers \
+test-ci: test test-go test-server test-celgate test-rust test-c conformance test-differential test-growth-sample test-examples test-restarts test-two-servers test-histories \
 	test-verify-mode test-server-nocgo test-image test-alerts test-install check-races check-boundary test-versions-plugins
 test-all: test-ci check-addresses test-versions
 
