@@ -108,6 +108,14 @@ func (e *Engines) compare(source string, measure measure, allowed float64, sizes
 			}
 			allowed = max(allowed, growthOf(their))
 		}
+		// Upstream may only copy a short input, which shows at the next size.
+		if outgrows(our, allowed) && allowed < linear && n == Sizes[1] {
+			later, err := measureBoth(upstream, measure, Sizes[1:3])
+			if err != nil {
+				return err
+			}
+			allowed = growthOf(later)
+		}
 		// Upstream's larger constant can hide the same growth. Its work then still increases by as much.
 		if outgrows(our, allowed) && increase(our) > tolerance*increase(their) {
 			return fmt.Errorf("from n=%d to %d, celgate goes from %.0f to %.0f instructions, upstream from %.0f to %.0f",

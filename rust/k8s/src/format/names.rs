@@ -130,10 +130,10 @@ pub(super) fn label_value(text: &[u8]) -> Vec<String> {
 
 /// Upstream's `ValidateServiceAccountName`.
 pub(crate) fn is_service_account_name(text: &str) -> bool {
-    dns_1123_subdomain(text.as_bytes()).is_empty()
+    text.len() <= SUBDOMAIN_MAX && is_subdomain(text.as_bytes())
 }
 
 /// Upstream's `ValidateNamespaceName`.
 pub(crate) fn is_namespace_name(text: &str) -> bool {
-    dns_1123_label(text.as_bytes()).is_empty()
+    text.len() <= LABEL_MAX && is_label(text.as_bytes())
 }
