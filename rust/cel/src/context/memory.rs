@@ -106,6 +106,12 @@ impl<'a> EvalContext<'a> {
         memory.watermark.set(memory.before.get() + memory.crowded_from.get().min(MEMORY_LIMIT.saturating_sub(bytes)));
     }
 
+    /// Notes that nothing in the arena is garbage so far.
+    pub(crate) fn discount_all(&self) {
+        self.memory.crowded_from.set(self.taken() + CROWDED);
+        self.set_elsewhere(self.elsewhere());
+    }
+
     /// Notes bytes that are no garbage, and that another temporary arena would need again.
     pub(super) fn discount(&self, bytes: usize) {
         self.memory.crowded_from.set(self.memory.crowded_from.get() + bytes);

@@ -92,6 +92,8 @@ impl<'a, R: Rules> Machine<'a, '_, R> {
             let variables = import_variables(bridge, inner, self.variables)?;
             let mut machine = Machine::<R>::new(self.program, inner, &variables);
             self.import_state(bridge, &mut machine, fold)?;
+            // Otherwise a large map under construction would be copied for each iteration.
+            inner.discount_all();
             let (mut next, mut index) = (Next::Continue, from);
             while matches!(next, Next::Continue) && (index == from || !inner.is_crowded()) {
                 next = match self.variables_at(fold, range, index) {
