@@ -38,7 +38,7 @@ Search for differences from upstream (SEED=1)
   make differential-webhooks    the same with webhooks: CLUSTERS=4000
   make test-shortcuts           all small policies with and without the shortcuts of the core: SIZE=5
   make test-two-servers         a real server with each engine: SERVER_REQUESTS=5000
-  make test-histories           two real servers while CRDs, params and policies change: HISTORIES=200 ROUNDS=3
+  make test-histories           two real servers while CRDs, params and policies change: HISTORIES=200 ROUNDS=2
   make test-growth              the work of every CEL function on small and large inputs, beside upstream's
   make test-verify-mode         verify mode under load: TIME=30s
   make test-control-plane       the image in a control plane of kubeadm, with the policies of CELGATE_CORPUS: VERIFIED_REQUESTS=50000

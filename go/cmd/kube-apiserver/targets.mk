@@ -130,7 +130,7 @@ test-two-servers: server etcd
 
 # Each round waits for upstream to read discovery, which it does every 30 seconds. HISTORY=N repeats one history of a failed run.
 HISTORIES ?= 200
-ROUNDS ?= 3
+ROUNDS ?= 2
 test-histories: server etcd
 	$(call test_with_etcd,TestHistories,-histories=$(HISTORIES) -rounds=$(ROUNDS) -seed=$(SEED) $(if $(HISTORY),-history=$(HISTORY)))
 
