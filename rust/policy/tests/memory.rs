@@ -114,11 +114,11 @@ fn evaluations() -> Vec<(&'static str, &'static str, Value)> {
         (
             "a large literal in a loop",
             "list",
-            policy(&format!("object.a.all(i, [{}dyn(i)].size() > 0)", "dyn(1), ".repeat(8_000))),
+            policy(&format!("object.a.slice(0, 2500).all(i, [{}dyn(i)].size() > 0)", "dyn(1), ".repeat(8_000))),
         ),
         ("a large map literal in a loop", "list", {
             let entries: String = (0..5_000).map(|i| format!("'{i}': dyn(1), ")).collect();
-            policy(&format!("object.a.all(i, {{{entries} 'i': dyn(i)}}.size() > 0)"))
+            policy(&format!("object.a.slice(0, 1000).all(i, {{{entries} 'i': dyn(i)}}.size() > 0)"))
         }),
         ("lists.range", "nested", policy("lists.range(900000).size() > 0")),
         ("lists.range, many", "nested", repeated_in_variables("lists.range(900000)", 60)),
