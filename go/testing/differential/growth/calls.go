@@ -193,9 +193,9 @@ func (e *Engines) checkBody(call Call) (*cel.Ast, error) {
 	return body, issues.Err()
 }
 
-// scalars has a value of each type without a size.
+// scalars has a value of each type without a size. The int is no literal, which duration() rejects in Kubernetes 1.36.
 var scalars = map[string]string{
-	"bool": "true", "int": "7", "uint": "7u", "double": "7.5",
+	"bool": "true", "int": "3 + 4", "uint": "7u", "double": "7.5",
 	"net.IP": "ip('2001:db8::1')", "net.CIDR": "cidr('2001:db8::/32')",
 	types.DurationType.TypeName(): "duration('1h')", types.TimestampType.TypeName(): "timestamp('2020-01-02T03:04:05Z')",
 }
