@@ -202,7 +202,8 @@ var scalars = map[string]string{
 
 // scalarCall returns a call of an overload, unless one of its arguments can grow.
 func scalarCall(function string, overload *decls.OverloadDecl) (Call, bool) {
-	var call Call
+	// Kubernetes 1.36 declares this conversion, but does not implement it.
+	call := Call{Fails: overload.ID() == "int64_to_duration"}
 	var names []string
 	for i, kind := range overload.ArgTypes() {
 		value, ok := scalars[kind.TypeName()]
