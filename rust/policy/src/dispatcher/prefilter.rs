@@ -39,7 +39,7 @@ impl Plan {
     }
 
     /// The versions that the caller has not converted the objects to, as bits.
-    fn unconverted(&self, record: &Record<'_>) -> u32 {
+    fn unconverted(&self, record: &Record<'_>) -> u8 {
         let versions = self.kind.matches.iter().map(|matched| matched.version);
         let lacking = versions.filter(|version| self.asks_for_conversions && lacks_version(record, *version));
         lacking.fold(0, |bits, version| bits | version_bit(version))

@@ -32,12 +32,12 @@ pub(crate) struct Tested<'t> {
     pub(crate) params: &'t [Option<&'t ParamSet>],
     /// The versions that the record lacks, each as its [`version_bit`]. Their policies stay undecided: even one that does not
     /// read the objects fails if these cannot be converted.
-    pub(crate) unconverted: u32,
+    pub(crate) unconverted: u8,
 }
 
 /// The bit of a version of the plan. Late versions share theirs, which only leaves more policies undecided.
-pub(crate) fn version_bit(version: u32) -> u32 {
-    1 << version.min(u32::BITS - 1)
+pub(crate) fn version_bit(version: u32) -> u8 {
+    1 << version.min(u8::BITS - 1)
 }
 
 /// The match conditions of a policy that has one evaluation.
@@ -65,7 +65,7 @@ pub(super) struct Predicates<P = CompiledPredicate> {
     pub(super) mutates: bool,
     pub(super) counter: PolicyNumber,
     /// The [`version_bit`] of the version in which the policy reads the objects.
-    pub(super) version: u32,
+    pub(super) version: u8,
 }
 
 /// The params that the bindings name, without duplicates.
