@@ -113,6 +113,9 @@ fn unwrap<'a>(ctx: &EvalContext<'a>, args: &[Value<'a>]) -> Value<'a> {
     if let Some(halt) = ctx.no_room(list.len() * size_of::<Value<'a>>()) {
         return halt;
     }
+    if !ctx.traverse(list) {
+        return Value::Halt;
+    }
     let mut values = bumpalo::collections::Vec::with_capacity_in(list.len(), ctx.arena);
     for element in list.iter() {
         match element {

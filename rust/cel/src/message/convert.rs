@@ -153,6 +153,9 @@ fn bytes<'a>(ctx: &EvalContext<'a>, json: &mut Json<'a, '_>, list: ListView<'a>)
     if let Some(halt) = ctx.no_room(list.len()) {
         return Err(halt);
     }
+    if !ctx.traverse(list) {
+        return Err(Value::Halt);
+    }
     let mut bytes = bumpalo::collections::Vec::new_in(ctx.arena);
     for element in list.iter() {
         if let Value::Uint(byte) = convert(ctx, json, element, Target::Byte)? {

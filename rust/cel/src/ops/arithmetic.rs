@@ -90,6 +90,10 @@ pub fn join_lists<'a>(ctx: &EvalContext<'a>, a: ListView<'a>, b: ListView<'a>) -
     if let Some(halt) = ctx.no_room(len * size_of::<Value<'a>>()) {
         return halt;
     }
+    // The memory of the copy bounds the time for flat lists, but not for reading joined ones.
+    if [a, b].into_iter().any(|list| matches!(list.value(), Value::Concat(_)) && !ctx.traverse(list)) {
+        return Value::Halt;
+    }
     let mut elements = bumpalo::collections::Vec::with_capacity_in(len, ctx.arena);
     elements.extend(a.iter().chain(b.iter()));
     Value::List(elements.into_bump_slice())

@@ -192,8 +192,10 @@ impl<'a> Frame<'a> {
                 let Some((key, value)) = order.entry(ctx, index) else {
                     return Pair::Differ;
                 };
-                // cel-go looks up the key in both maps, and so does not find NaN.
-                let own = if let Value::String(_) = key { Some(value) } else { map.find(ctx, key) };
+                // cel-go looks up the key in both maps, and so does not find NaN. Keys that were not UTF-8 can have become
+                // equal, and then both look-ups must find the same one.
+                let is_unique = matches!(key, Value::String(key) if key.is_ascii());
+                let own = if is_unique { Some(value) } else { map.find(ctx, key) };
                 match (own, other.find(ctx, key)) {
                     _ if other.refuses(key) => Pair::Differ,
                     (Some(a), Some(b)) => Pair::Next(a, b),

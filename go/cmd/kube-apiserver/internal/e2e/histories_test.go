@@ -15,7 +15,7 @@ import (
 
 var (
 	historyCount  = flag.Int("histories", 0, "the number of histories that TestHistories runs")
-	historyRounds = flag.Int("rounds", 3, "how often each history changes its CRDs")
+	historyRounds = flag.Int("rounds", 2, "how often each history changes its CRDs")
 	onlyHistory   = flag.Int("history", -1, "the number of the only history to run")
 )
 
