@@ -10,7 +10,7 @@ use celgate_review::{Error, Policies};
 use harness::case::Case;
 
 /// The files, or requests of a file, that this crate cannot decide, and why.
-const LEFT_OUT: [(&str, &str); 12] = [
+const LEFT_OUT: [(&str, &str); 13] = [
     ("an-unset-failure-policy-is-fail", "the API server does not store such objects"),
     ("an-unset-parameter-not-found-action-admits", "the API server does not store such objects"),
     ("params-of-a-kind-that-is-no-longer-served-are-missing", "the API server does not store such objects"),
@@ -21,6 +21,7 @@ const LEFT_OUT: [(&str, &str); 12] = [
     ("the-authorizer-checks-the-original-resource", "versions that Kubernetes no longer has"),
     ("missing-namespace-of-one-policy: gone", "namespaces that do not exist"),
     ("missing-namespace-ends-the-dispatch-outside-failure-policy: no params", "namespaces that do not exist"),
+    ("objects-are-converted-only-for-bindings-that-match", "conversion webhooks that fail"),
     ("time-zones-are-the-servers", "the time zone of the server"),
     ("audit-values-are-cut-by-bytes", "texts with half a character, which JSON does not have"),
 ];

@@ -63,6 +63,9 @@ pub(crate) struct Sent {
     _since: Value,
     #[serde(rename = "until")]
     _until: Value,
+    /// Cases in which a service fails are left out.
+    #[serde(rename = "outage")]
+    _outage: Value,
 }
 
 #[derive(Clone, Default, Deserialize)]
