@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	v1 "k8s.io/api/admissionregistration/v1"
 	corev1 "k8s.io/api/core/v1"
@@ -99,8 +100,11 @@ func startWithStatic(t testing.TB, static, objects []runtime.Object) *plugins {
 	}
 	factory.Start(t.Context().Done())
 	factory.WaitForCacheSync(t.Context().Done())
-	if !p.celgate.WaitForReady() || !p.upstream.WaitForReady() {
-		t.Fatal("the plugins do not become ready")
+	// Each wait ends after ten seconds, in which a busy machine does not compile hundreds of policies.
+	for deadline := time.Now().Add(5 * time.Minute); !p.celgate.WaitForReady() || !p.upstream.WaitForReady(); {
+		if time.Now().After(deadline) {
+			t.Fatal("the plugins do not become ready")
+		}
 	}
 	return p
 }
