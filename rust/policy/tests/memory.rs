@@ -10,13 +10,28 @@ mod common;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
+use celgate_cel::context::MEMORY_LIMIT;
 use celgate_policy::{Binding, Engine, Hook, Outcome, Plan, Policy};
 use celgate_testkit::request::Request;
 use common::{Run, Snapshot};
 use serde_json::{Value, json};
 
-/// Bytes that evaluating one request may allocate at the same time.
+/// Bytes that evaluating one request may allocate at the same time, unless it is among [`KEEPING`].
 const EVALUATION: u64 = 384 << 20;
+/// The evaluations whose values are no garbage, or not garbage that a temporary arena can free. Only the limit of memory
+/// bounds them.
+const KEEPING: [&str; 10] = [
+    "a string doubled by variables",
+    "format of a list that shares its parts",
+    "split to characters, many",
+    "findAll, many",
+    "flatten of a list that shares its parts",
+    "flatten once, of a list that shares its parts",
+    "variables that are read in loops",
+    "errors that quote a string, straight",
+    "errors kept by many validations",
+    "match conditions",
+];
 /// Bytes that compiling one policy may allocate at the same time.
 const COMPILATION: u64 = 192 << 20;
 
@@ -298,7 +313,9 @@ fn evaluating_stays_within_its_bound() {
         let output = run.lines().join(" ");
         let output: String = output.chars().rev().take(70).collect::<Vec<_>>().into_iter().rev().collect();
         println!("{name} | {} MiB | {} ms | {calls} | {output}", bytes >> 20, took.as_millis());
-        assert!(bytes <= EVALUATION || !wanted.is_empty() || std::env::var("NO_LIMITS").is_ok(), "{name}: {bytes}");
+        // The last chunk of an arena can be as large as all earlier ones together.
+        let bound = if KEEPING.contains(&name) { 2 * MEMORY_LIMIT as u64 } else { EVALUATION };
+        assert!(bytes <= bound || !wanted.is_empty() || std::env::var("NO_LIMITS").is_ok(), "{name}: {bytes}");
         run.scratch.reset();
     }
 }

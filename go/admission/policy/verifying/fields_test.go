@@ -2,11 +2,15 @@ package verifying
 
 import (
 	"context"
+	"fmt"
 	"strings"
 	"testing"
 
 	v1 "k8s.io/api/admissionregistration/v1"
+	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apiserver/pkg/admission"
+
+	"github.com/celgate/celgate/go/admission/policy/validating"
 )
 
 // Upstream iterates over this map in random order, and celgate from 'a' to 'j'. With more than eight entries, Go hardly ever has that order.
@@ -121,5 +125,21 @@ func TestOrderHidesNoFaultOfValidations(t *testing.T) {
 				plugin.Wait()
 			})
 		})
+	}
+}
+
+// The annotation lists the first 50 failures, and upstream keeps its order of policies until they change.
+func TestMoreFailuresThanTheAnnotationLists(t *testing.T) {
+	var objects []runtime.Object
+	for i := range validating.MaxFailures + 10 {
+		spec := v1.ValidatingAdmissionPolicySpec{Validations: []v1.Validation{{Expression: "false"}}}
+		objects = append(objects, bound(fmt.Sprint("p", i), spec, v1.Audit)...)
+	}
+	plugin := startWith(t, objects...)
+	if err := plugin.Validate(t.Context(), attributes("x"), objectInterfaces); err != nil {
+		t.Fatal(err)
+	}
+	if n := settled(t, plugin, same) + settled(t, plugin, order); n != 1 {
+		t.Errorf("%d requests are the same but for their order, and %d differ", n, settled(t, plugin, different))
 	}
 }

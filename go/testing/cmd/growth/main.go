@@ -55,7 +55,7 @@ func run() error {
 		err = startCallgrind(calls)
 	}
 	if *check != "instructions" {
-		err = errors.Join(err, each("limits", withinMemory(calls), engines.CheckLimits))
+		err = errors.Join(err, each("limits", calls, engines.CheckLimits))
 	}
 	return err
 }
@@ -80,15 +80,6 @@ func selectCalls(engines *growth.Engines) ([]growth.Call, error) {
 	}
 	fmt.Printf("%d of %d calls\n", len(calls), len(all))
 	return calls, nil
-}
-
-func withinMemory(calls []growth.Call) []growth.Call {
-	return slices.DeleteFunc(slices.Clone(calls), func(call growth.Call) bool {
-		if call.ExceedsMemory {
-			fmt.Printf("limits: skipping %s, which is known to exceed the limit of memory (docs/limits.md)\n", call)
-		}
-		return call.ExceedsMemory
-	})
 }
 
 // each checks all calls, and prints those that fail.

@@ -23,8 +23,8 @@ type Call struct {
 	Arguments []string
 	// Fails means that the result is an error.
 	Fails bool
-	// ExceedsMemory means that docs/limits.md lists the call as one that the limit of memory can end.
-	ExceedsMemory bool
+	// HasSize means that the result is of a type whose values can be large.
+	HasSize bool
 	// Costly means that the call exceeds the cost limit at the second size already.
 	Costly bool
 }
@@ -56,8 +56,19 @@ func (c Call) inlined() string {
 // repeated returns an expression that computes the arguments once, and the call in each round.
 func (c Call) repeated() string {
 	// The innermost loop keeps the core from taking the call for an invariant.
-	source := fmt.Sprintf("[a].all(a, type(%s) == type || true)", c.Body)
-	source = fmt.Sprintf("[lists.range(side)].all(r, lists.range(outer).all(r1, r.all(r2, r.all(r3, %s))))", source)
+	round := fmt.Sprintf("[a].all(a, type(%s) == type || true)", c.Body)
+	return c.withArguments(fmt.Sprintf("lists.range(outer).all(r1, r.all(r2, r.all(r3, %s)))", round))
+}
+
+// collected is like repeated, and keeps the results of all rounds.
+func (c Call) collected() string {
+	round := fmt.Sprintf("[a].map(a, %s)", c.Body)
+	return c.withArguments(fmt.Sprintf("lists.range(outer).map(r1, r.map(r2, r.map(r3, %s))).size() > 0", round))
+}
+
+// withArguments binds the arguments, and the list r, around loops.
+func (c Call) withArguments(loops string) string {
+	source := fmt.Sprintf("[lists.range(side)].all(r, %s)", loops)
 	if len(c.Arguments) == 0 {
 		return fmt.Sprintf("[0].all(a, %s)", source)
 	}
@@ -123,9 +134,8 @@ func macroName(function string, arguments int) string {
 
 func parseCall(line string) Call {
 	line, fails := strings.CutSuffix(line, " ; fails")
-	line, exceedsMemory := strings.CutSuffix(line, " ; exceeds memory")
 	parts := strings.Split(line, " ; ")
-	return Call{Body: parts[0], Arguments: parts[1:], Fails: fails, ExceedsMemory: exceedsMemory}
+	return Call{Body: parts[0], Arguments: parts[1:], Fails: fails}
 }
 
 // variants returns a call, and its dynamic form if that costs less. It adds the overloads and macros of the
@@ -151,6 +161,8 @@ func (e *Engines) variants(call Call, called map[string]bool) ([]Call, error) {
 	for _, macro := range static.NativeRep().SourceInfo().MacroCalls() {
 		called[macroName(macro.AsCall().FunctionName(), len(macro.AsCall().Args()))] = true
 	}
+	_, isScalar := scalars[static.OutputType().TypeName()]
+	call.HasSize = !isScalar
 	cost, err := e.costOf(call)
 	if err != nil {
 		return nil, err

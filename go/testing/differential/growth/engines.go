@@ -118,19 +118,27 @@ func (e *Engines) Validate(call Call) error {
 }
 
 func (e *Engines) expect(source string, fails bool) error {
-	ours, free, err := e.compileOurs(source)
+	ours, upstream, err := e.evaluateOnce(source, Sizes[0], 2)
 	if err != nil {
 		return err
 	}
-	defer free()
-	upstream, err := e.compileUpstream(source, budget)
-	if err != nil {
-		return err
-	}
-	for name, engine := range map[string]program{"celgate": ours, "upstream": upstream} {
-		if r := engine(Sizes[0], 2)(context.Background()); (r.failure != "") != fails {
+	for name, r := range map[string]result{"celgate": ours, "upstream": upstream} {
+		if (r.failure != "") != fails {
 			return fmt.Errorf("%s has the error %.200q, and the call is marked as failing: %t", name, r.failure, fails)
 		}
 	}
 	return nil
+}
+
+func (e *Engines) evaluateOnce(source string, n, rounds int) (ours, upstream result, _ error) {
+	our, free, err := e.compileOurs(source)
+	if err != nil {
+		return ours, upstream, err
+	}
+	defer free()
+	their, err := e.compileUpstream(source, budget)
+	if err != nil {
+		return ours, upstream, err
+	}
+	return our(n, rounds)(context.Background()), their(n, rounds)(context.Background()), nil
 }

@@ -3,6 +3,7 @@ package growth
 import (
 	"context"
 	"fmt"
+	"runtime/debug"
 	"syscall"
 	"time"
 
@@ -17,24 +18,50 @@ const (
 )
 
 // CheckLimits repeats a call as often as upstream can in a second or within the budget, at the largest size at which upstream
-// finishes it. It fails if one of the core's own limits ends that. A slow machine repeats calls less often, and so can only miss a
-// fault.
+// finishes it. It does so once more and keeps the results. It fails if one of the core's own limits ends that, or if only one engine
+// has an error at this size. A slow machine repeats calls less often, and so can only miss a fault.
 func (e *Engines) CheckLimits(call Call) error {
-	ours, free, err := e.compileOurs(call.repeated())
-	if err != nil {
+	n, err := e.repeatInTime(call, call.repeated())
+	if err == nil {
+		err = e.checkSameFailure(call.inlined(), n)
+	}
+	if err != nil || !call.grows() || !call.HasSize || call.Fails {
 		return err
 	}
-	defer free()
-	upstream, err := e.compileUpstream(call.repeated(), budget)
+	// Gigabytes of upstream's results must not add up with those of the next call.
+	defer debug.FreeOSMemory()
+	if _, err := e.repeatInTime(call, call.collected()); err != nil {
+		return fmt.Errorf("keeping the results: %w", err)
+	}
+	return nil
+}
+
+// repeatInTime runs one form of a call, and returns the size.
+func (e *Engines) repeatInTime(call Call, source string) (n int, _ error) {
+	ours, free, err := e.compileOurs(source)
 	if err != nil {
-		return err
+		return 0, err
+	}
+	defer free()
+	upstream, err := e.compileUpstream(source, budget)
+	if err != nil {
+		return 0, err
 	}
 	n, first := largestSize(call, ours, upstream)
 	rounds := roundsInTime(upstream, n, first)
 	if r := ours(n, rounds)(context.Background()); r.isOwnLimit() {
-		return e.confirm(call, n, rounds, r)
+		return n, e.confirm(source, n, rounds, r)
 	}
-	return nil
+	return n, nil
+}
+
+// checkSameFailure keeps an error that the core has for large inputs from passing as little work.
+func (e *Engines) checkSameFailure(source string, n int) error {
+	ours, upstream, err := e.evaluateOnce(source, n, 1)
+	if err == nil && (ours.failure == "") != (upstream.failure == "") {
+		return fmt.Errorf("n=%d: celgate has the error %.200q, and upstream %.200q", n, ours.failure, upstream.failure)
+	}
+	return err
 }
 
 // largestSize returns the size, and upstream's time for the arguments and one call.
@@ -71,8 +98,8 @@ func roundsInTime(upstream program, n int, first time.Duration) int {
 }
 
 // confirm runs upstream to the cost at which the core has stopped, and fails if it gets there in time.
-func (e *Engines) confirm(call Call, n, rounds int, stopped result) error {
-	upstream, err := e.compileUpstream(call.repeated(), stopped.cost)
+func (e *Engines) confirm(source string, n, rounds int, stopped result) error {
+	upstream, err := e.compileUpstream(source, stopped.cost)
 	if err != nil {
 		return err
 	}

@@ -17,5 +17,5 @@ requests:
   expect:
     verdict: denied
     code: 422
-    message: "pods \"web\" is forbidden: ValidatingAdmissionPolicy 'p' with binding 'p' denied request: expression 'variables.k.replace('a', variables.k).size() < 0' resulted in error: replace: result exceeds 67108864 bytes"
+    message: "pods \"web\" is forbidden: ValidatingAdmissionPolicy 'p' with binding 'p' denied request: expression 'variables.k.replace('a', variables.k).size() < 0' resulted in error: replace: result exceeds 1073741824 bytes"
   differs: {because: "`replace` and `format` give an error", does: dies}

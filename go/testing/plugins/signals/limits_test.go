@@ -19,7 +19,7 @@ func TestHitsOfOwnLimitsAreCountedAndLogged(t *testing.T) {
 				t.Errorf("upstream's cost limit counts, or denies: %s", outcome.Status)
 			}
 			time.Sleep(time.Second) // at most one line a second is logged
-			log := logged(func() { send(strings.Repeat("b", 9000)) })
+			log := logged(func() { send(strings.Repeat("b", 40_000)) })
 			if hits := counter(t, metric, nil) - before; hits != 1 {
 				t.Errorf("%v hits, want 1", hits)
 			}

@@ -8,8 +8,8 @@ use super::{EvalContext, Halt};
 use crate::value::Value;
 
 /// Maximum bytes of the arenas for the evaluations of one context. cel-go has no such limit: results without cost, such
-/// as those of `replace` and `format` and error texts, can fill its memory.
-pub const MEMORY_LIMIT: usize = 128 << 20;
+/// as those of `replace` and `format` and error texts, can fill its memory. It takes more than a second to fill as much.
+pub const MEMORY_LIMIT: usize = 2 << 30;
 
 /// Bytes from which an arena is crowded. Ordinary policies need a few thousand.
 const CROWDED: usize = 16 << 20;

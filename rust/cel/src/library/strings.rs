@@ -11,7 +11,7 @@ mod tests;
 
 use bumpalo::collections::{String as ArenaString, Vec as ArenaVec};
 
-use crate::context::EvalContext;
+use crate::context::{EvalContext, MEMORY_LIMIT};
 use crate::cost::{Cost, double_traversal};
 use crate::decls::{FunctionDecl, OverloadDecl};
 use crate::function::{Definition, Implementation, Library, Output};
@@ -30,8 +30,8 @@ pub static LIBRARY_0: Library = Library { name: NAME, functions: functions_0, im
 const NAME: &str = "cel.lib.ext.strings";
 
 /// The maximum length in bytes of a result of `replace` and `format`. Upstream has no limit and does not charge for the
-/// result.
-const MAX_RESULT_BYTES: usize = 64 << 20;
+/// result. One that is copied out of a temporary arena still fits the limit of memory.
+const MAX_RESULT_BYTES: usize = MEMORY_LIMIT / 2;
 
 const IMPLEMENTATIONS: &[Implementation] = &Definition::implementations(&DEFINITIONS);
 

@@ -60,9 +60,9 @@ fn replacing_and_splitting() {
             |old, new, n| call(ctx, "string_replace_string_string_int", &[word, text(old), text(new), int(n)]).0;
         assert_eq!([replace("a", "b", 1), replace("a", "b", 0)], ["baé", "aaé"]);
         assert_eq!([replace("", "-", -1), replace("", "-", 2)], ["-a-a-é-", "-a-aé"]);
-        let large = long(ctx, 10_000);
+        let large = long(ctx, 40_000);
         let squared = call(ctx, "string_replace_string_string", &[large, text("a"), large]);
-        assert_eq!(squared, ("replace: result exceeds 67108864 bytes".into(), 2_000));
+        assert_eq!(squared, ("replace: result exceeds 1073741824 bytes".into(), 8_000));
         let split = |separator, n| call(ctx, "string_split_string_int", &[text("a,bé"), text(separator), int(n)]).0;
         assert_eq!([split(",", -1), split(",", 1), split(",", 0)], ["[a, bé]", "[a,bé]", "[]"]);
         assert_eq!([split("", -1), split("", 2), split("", 0)], ["[a, ,, b, é]", "[a, ,bé]", "[]"]);

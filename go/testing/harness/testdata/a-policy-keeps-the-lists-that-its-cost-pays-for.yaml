@@ -1,4 +1,4 @@
-# The core limits the memory of the values that the evaluation of one policy keeps. Upstream has only the cost limit.
+# These variables have 165 MiB in the core. Upstream has only the cost limit.
 policies:
 - metadata: {name: p}
   spec:
@@ -23,8 +23,3 @@ requests:
   object: {apiVersion: v1, kind: Pod, metadata: {name: web, namespace: ns}}
   expect:
     verdict: allowed
-    failures:
-    - "p/b 0 [Audit]: expression 'size(variables.v0) + size(variables.v1) + size(variables.v2) + size(variables.v3) + size(variables.v4) + size(variables.v5) + size(variables.v6) + size(variables.v7) > 0' resulted in error: composited variable \"v6\" fails to evaluate: operation cancelled: actual cost limit exceeded"
-  differs:
-    because: Evaluating a policy with one param takes at most 128 MiB
-    says: {verdict: allowed}
