@@ -9,6 +9,7 @@ require (
 	github.com/celgate/celgate/go v0.0.0
 	github.com/celgate/celgate/go/testing v0.0.0
 	github.com/google/cel-go v0.29.2
+	github.com/google/pprof v0.0.0-20260402051712-545e8a4df936
 	golang.org/x/sys v0.49.0
 	gonum.org/v1/plot v0.17.0
 	k8s.io/api v0.37.4

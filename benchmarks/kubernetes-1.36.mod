@@ -9,6 +9,7 @@ require (
 	github.com/celgate/celgate/go v0.0.0
 	github.com/celgate/celgate/go/testing v0.0.0
 	github.com/google/cel-go v0.26.0
+	github.com/google/pprof v0.0.0-20260115054156-294ebfa9ad83
 	golang.org/x/sys v0.49.0
 	gonum.org/v1/plot v0.17.0
 	k8s.io/api v0.36.8

@@ -39,10 +39,14 @@ bench-expressions: prerequisites
 bench-server-program: patched-apiserver
 	cd benchmarks && $(GO) build -modfile=../build/benchmarks.mod $(shared_build_flags) -o ../$(BIN)/bench-server ./server
 
-# What realistic policies add to a whole server, and their time in the plugins.
+# What realistic policies add to a whole server. It writes only server-overhead.*, in about five minutes.
+.PHONY: bench-overhead
+bench-overhead: server etcd bench-server-program
+	$(BIN)/bench-server --overhead --time=12s --out=$(bench_results) $(SERVER_FLAGS)
+
+# The same, and the time of each policy in the plugins.
 .PHONY: bench-server-realistic
-bench-server-realistic: server etcd bench-server-program
-	$(BIN)/bench-server --overhead --rounds=5 --round-time=5s --out=$(bench_results) $(SERVER_FLAGS)
+bench-server-realistic: bench-overhead
 	$(BIN)/bench-server --realistic --rounds=5 --out=$(bench_results) $(SERVER_FLAGS)
 
 # The same, and synthetic policies under load.

@@ -36,14 +36,18 @@ var applications = []application{
 
 const podCount, namespaceCount = 18, 4
 
-func namespaceOf(i int) string { return fmt.Sprintf("team-%d", i%namespaceCount) }
+const serviceAccount = "workload"
 
-// namespaces returns the namespaces of the Pods, with their service accounts.
-func namespaces() (all []*Object) {
-	for i := range namespaceCount {
-		namespace := newObject("v1", "Namespace", "", namespaceOf(i))
+func team(i int) string { return fmt.Sprintf("team-%d", i) }
+
+func namespaceOf(i int) string { return team(i % namespaceCount) }
+
+// namespaces returns the namespaces team-0 and following, with the service account of the Pods.
+func namespaces(count int) (all []*Object) {
+	for i := range count {
+		namespace := newObject("v1", "Namespace", "", team(i))
 		namespace.SetLabels(map[string]string{"tenant": fmt.Sprintf("tenant-%d", i), "environment": []string{"test", "prod"}[i%2]})
-		all = append(all, namespace, newObject("v1", "ServiceAccount", namespaceOf(i), "workload"))
+		all = append(all, namespace, newObject("v1", "ServiceAccount", team(i), serviceAccount))
 	}
 	return all
 }
@@ -96,7 +100,7 @@ func (a application) pod(i int) *corev1.Pod {
 			}},
 		},
 		Spec: corev1.PodSpec{
-			ServiceAccountName: "workload",
+			ServiceAccountName: serviceAccount,
 			Containers:         []corev1.Container{a.container(a.name, i, a.settings+i/len(applications), a.ports)},
 			Volumes: []corev1.Volume{
 				{Name: "config", VolumeSource: corev1.VolumeSource{ConfigMap: &corev1.ConfigMapVolumeSource{LocalObjectReference: named(a.name)}}},

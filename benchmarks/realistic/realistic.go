@@ -58,7 +58,7 @@ func Rollouts() ([]*Workload, error) {
 	public, err := publicLibraries()
 	all := append([]*Workload{own}, public...)
 	for _, w := range all {
-		w.Setup, w.Requests = slices.Concat(namespaces(), w.Setup), requestsFor(pods())
+		w.Setup, w.Requests = slices.Concat(namespaces(namespaceCount), w.Setup), requestsFor(pods())
 		w.bind("Warn", "Audit")
 	}
 	return all, err
@@ -81,7 +81,7 @@ func Mutations() ([]*Workload, error) {
 	}
 	var all []*Workload
 	for _, policy := range own.Policies {
-		w := &Workload{Source: own.Source, Name: policy.GetName(), Mutating: true, Setup: slices.Concat(namespaces(), own.Setup), Policies: []*Object{policy}}
+		w := &Workload{Source: own.Source, Name: policy.GetName(), Mutating: true, Setup: slices.Concat(namespaces(namespaceCount), own.Setup), Policies: []*Object{policy}}
 		switch {
 		case matches(policy, "deployments"):
 			w.Requests = requestsFor(withPodTemplates("apps/v1", "Deployment"))
@@ -108,20 +108,6 @@ func PodMutations() (*Workload, error) {
 	w.Mutating, w.Requests = true, slices.DeleteFunc(requestsFor(pods()), func(r Request) bool { return r.Update != nil })
 	w.bind()
 	return w, nil
-}
-
-// PodCreations returns a workload without policies that creates each Pod.
-func PodCreations() *Workload {
-	w := &Workload{Source: "own", Name: "creations", Setup: namespaces()}
-	for _, pod := range pods() {
-		w.Requests = append(w.Requests, Request{Object: pod})
-	}
-	return w
-}
-
-// MatchesPods reports whether one of the policies has a rule for Pods.
-func (w *Workload) MatchesPods() bool {
-	return slices.ContainsFunc(w.Policies, func(policy *Object) bool { return matches(policy, "pods") })
 }
 
 // matches reports whether a policy has a rule for a resource.
@@ -173,6 +159,12 @@ func parse(source, name string, content []byte) (*Workload, error) {
 		return nil, fmt.Errorf("%s/%s: %w", source, name, err)
 	}
 	w := &Workload{Source: source, Name: name}
+	w.add(objects)
+	return w, nil
+}
+
+// add sorts objects into policies, bindings and setup.
+func (w *Workload) add(objects []*Object) {
 	for _, object := range objects {
 		switch kind := object.GetKind(); {
 		case strings.HasSuffix(kind, "AdmissionPolicy"):
@@ -183,7 +175,6 @@ func parse(source, name string, content []byte) (*Workload, error) {
 			w.Setup = append(w.Setup, object)
 		}
 	}
-	return w, nil
 }
 
 // decode returns the documents of a YAML file, and the items of those that are lists.

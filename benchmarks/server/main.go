@@ -13,8 +13,8 @@
 // With -realistic, it instead measures the time in the plugins for the workloads of package realistic, and writes
 // server-realistic.json and server-realistic.md.
 //
-// With -overhead, it measures how much CPU time realistic policies add to a server without policies, and writes
-// server-overhead.json and server-overhead.md.
+// With -overhead, it measures from the server's profiles how much CPU time realistic policies add to its other work, and
+// writes server-overhead.json and server-overhead.md.
 package main
 
 import (
@@ -33,6 +33,7 @@ import (
 
 	"k8s.io/klog/v2"
 
+	"github.com/celgate/celgate/go/benchmarks/realistic"
 	"github.com/celgate/celgate/go/testing/measurement"
 	"github.com/celgate/celgate/go/testing/testserver"
 )
@@ -49,6 +50,8 @@ type options struct {
 	filter            string
 	rounds            int
 	roundTime         time.Duration
+	time              time.Duration
+	profiles          string
 	clients           int
 	out               string
 }
@@ -65,8 +68,11 @@ func main() {
 	flag.BoolVar(&o.mutating, "mutating", false, "measure MutatingAdmissionPolicies")
 	flag.BoolVar(&o.realistic, "realistic", false, "measure the time in the plugins for realistic policies and objects")
 	flag.BoolVar(&o.overhead, "overhead", false, "measure the CPU time that realistic policies add to a whole server")
-	flag.StringVar(&o.mutations, "mutations", defaultMutations, "with -overhead, measure the mutating policies whose names match this regular expression")
-	flag.StringVar(&o.filter, "filter", "", "with -realistic or -overhead, measure only workloads whose names match this regular expression")
+	flag.StringVar(&o.mutations, "mutations", realistic.DefaultMutations, "with -overhead, measure the mutating policies whose names match this regular expression")
+	flag.StringVar(&o.filter, "filter", "", "with -realistic or -overhead, measure only workloads whose names match this regular expression "+
+		"(default with -overhead "+defaultScenarios+")")
+	flag.DurationVar(&o.time, "time", 0, "with -overhead, the time for each workload and engine, in whole seconds (default -rounds times -round-time)")
+	flag.StringVar(&o.profiles, "profiles", "", "with -overhead, a directory in which the CPU profiles are kept")
 	flag.IntVar(&o.rounds, "rounds", 10, "number of rounds for each pair of servers")
 	flag.DurationVar(&o.roundTime, "round-time", 2500*time.Millisecond, "time that each of the two servers runs in a round")
 	flag.IntVar(&o.clients, "clients", 4, "number of concurrent clients")

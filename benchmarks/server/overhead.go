@@ -1,173 +1,225 @@
 package main
 
 import (
+	"bytes"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
+	"os"
+	"path/filepath"
 	"regexp"
 	"slices"
+	"strconv"
+	"strings"
 	"time"
+
+	"github.com/google/pprof/profile"
 
 	"github.com/celgate/celgate/go/benchmarks/realistic"
 	"github.com/celgate/celgate/go/testing/measurement"
 )
 
-// overheadRun measures how much CPU time policies add to the creation of a Pod.
+const (
+	// defaultScenarios are the rows of the committed result.
+	defaultScenarios = "^(gatekeeper|kyverno)/"
+	// comparedRequests is how many requests of a scenario are compared between the engines. The first ones have each Pod.
+	comparedRequests = 36
+	// scenarioWarmUp lets the caches fill and the heap reach its size.
+	scenarioWarmUp = 1500 * time.Millisecond
+)
+
+// overheadRun measures how much CPU time policies add to the other work of a server.
 type overheadRun struct {
 	options *options
-	// baseline never has policies.
-	baseline, upstream, celgate *workloadServer
-	creations                   []realistic.Request
+	// servers has one for each engine.
+	servers []*workloadServer
+	seconds int
 }
 
-// runOverhead measures the satisfied policies of each library, alone and with mutating policies.
 func runOverhead(ctx context.Context, o *options) error {
-	only, err := regexp.Compile(o.filter)
+	only, filterErr := regexp.Compile(cmp.Or(o.filter, defaultScenarios))
+	mutations, mutationsErr := regexp.Compile(o.mutations)
+	if err := errors.Join(filterErr, mutationsErr); err != nil {
+		return err
+	}
+	all, err := realistic.Scenarios(mutations)
 	if err != nil {
 		return err
 	}
-	libraries, err := realistic.Rollouts()
-	if err != nil {
-		return err
+	var names []string
+	for _, scenario := range all {
+		names = append(names, scenario.Name)
 	}
-	libraries = slices.DeleteFunc(libraries, func(w *realistic.Workload) bool { return !only.MatchString(w.String()) })
-	if len(libraries) == 0 {
-		return fmt.Errorf("-filter=%s matches no library of validating policies: their names are LIBRARY/rollout", o.filter)
+	if !slices.ContainsFunc(names, only.MatchString) {
+		return fmt.Errorf("-filter=%s matches none of %s", o.filter, strings.Join(names, ", "))
 	}
-	mutations, err := selectMutations(o.mutations)
-	if err != nil {
-		return err
-	}
-	var servers [3]*workloadServer
-	for i, engine := range []string{"upstream", "upstream", "celgate"} {
-		if servers[i], err = startWorkloadServer(ctx, o, engine, i); err != nil {
-			return err
-		}
-		defer contender{server: servers[i].server}.stop()
-	}
-	pods := realistic.PodCreations()
-	for _, s := range servers {
-		if err := s.storeAll(ctx, slices.Concat(pods.Setup, mutations.Setup)); err != nil {
-			return err
-		}
-	}
-	run := &overheadRun{options: o, baseline: servers[0], upstream: servers[1], celgate: servers[2], creations: pods.Requests}
-	r := &overheadReport{Origin: measurement.NewOrigin(), Pods: len(run.creations)}
-	for _, policy := range mutations.Policies {
-		r.Mutations = append(r.Mutations, policy.GetName())
-	}
-	for _, library := range libraries {
-		results, err := run.measureLibrary(ctx, library, mutations)
+	duration := cmp.Or(o.time, time.Duration(o.rounds)*o.roundTime)
+	run := &overheadRun{options: o, seconds: max(int(duration.Seconds()), 1)}
+	for i, engine := range o.engines {
+		s, err := startWorkloadServer(ctx, o, engine, i)
 		if err != nil {
-			return fmt.Errorf("%s: %w", library.Source, err)
+			return err
 		}
-		r.Results = append(r.Results, results...)
+		defer s.server.Stop()
+		run.servers = append(run.servers, s)
 	}
-	fmt.Print("\n", r.table())
+	r := &overheadReport{Origin: measurement.NewOrigin(), Engines: o.engines, Clients: o.clients, Seconds: run.seconds}
+	for _, scenario := range all {
+		if !only.MatchString(scenario.Name) {
+			continue
+		}
+		result, err := run.measureScenario(ctx, scenario)
+		if err != nil {
+			return fmt.Errorf("%s: %w", scenario.Name, err)
+		}
+		r.Results = append(r.Results, result)
+	}
+	fmt.Print("\n", r.summary(), "\n", r.details())
 	if o.out == "" {
 		return nil
 	}
 	return measurement.Write(o.out, "server-overhead", r, r.markdown())
 }
 
-// measureLibrary measures the library's satisfied policies, and then the same with the mutations.
-func (r *overheadRun) measureLibrary(ctx context.Context, library, mutations *realistic.Workload) ([]overheadResult, error) {
-	satisfied, err := r.satisfiedPolicies(ctx, library, mutations)
-	if err != nil {
-		return nil, err
+// measureScenario installs a scenario's policies, checks that all engines admit its requests alike, and measures each engine.
+func (r *overheadRun) measureScenario(ctx context.Context, scenario *realistic.Scenario) (result overheadResult, err error) {
+	result = overheadResult{Name: scenario.Name, Policies: scenario.Policies, Traffic: scenario.Traffic}
+	if scenario.Missing != nil {
+		result.Missing = scenario.Missing.Error()
+		return result, nil
 	}
-	var results []overheadResult
-	var installed []*installation
-	result := overheadResult{Library: library.Source, Validating: len(satisfied.Policies)}
-	for _, w := range []*realistic.Workload{satisfied, mutations} {
-		in, err := install(ctx, w, r.upstream, r.celgate)
-		if err != nil {
-			return nil, err
+	fmt.Println("measuring", scenario.Name)
+	validating := scenario.Validating
+	if scenario.IsLibrary {
+		if validating, err = r.satisfiedPolicies(ctx, scenario); err != nil {
+			return result, err
 		}
-		installed = append(installed, in)
-		if w.Mutating {
-			result.Mutating = len(w.Policies)
-		}
-		fmt.Println("measuring", result.policies())
-		if err := r.measure(ctx, &result); err != nil {
-			return nil, err
-		}
-		results = append(results, result)
 	}
-	return results, errors.Join(installed[0].uninstall(ctx), installed[1].uninstall(ctx))
+	result.Validating = namesOf(validating.Policies)
+	if scenario.Mutating != nil {
+		result.Mutating = namesOf(scenario.Mutating.Policies)
+	}
+	err = r.withPolicies(ctx, validating, scenario.Mutating, func() error {
+		for _, s := range r.servers {
+			cost, err := r.measureEngine(ctx, s, scenario)
+			if err != nil {
+				return fmt.Errorf("%s: %w", s.engine, err)
+			}
+			result.Engines = append(result.Engines, cost)
+		}
+		return nil
+	})
+	return result, err
 }
 
-// satisfiedPolicies returns the policies of a library that no Pod violates, before or after the mutations.
-func (r *overheadRun) satisfiedPolicies(ctx context.Context, library, mutations *realistic.Workload) (*realistic.Workload, error) {
-	withoutUpdates := *library
-	withoutUpdates.Requests = r.creations
-	var installed []*installation
-	for _, w := range []*realistic.Workload{&withoutUpdates, mutations} {
-		in, err := install(ctx, w, r.upstream, r.celgate)
-		if err != nil {
-			return nil, err
-		}
-		installed = append(installed, in)
-		if _, err := awaitSameAnswers(ctx, [2]*workloadServer{r.upstream, r.celgate}, r.creations); err != nil {
-			return nil, err
-		}
+func namesOf(objects []*realistic.Object) (names []string) {
+	for _, object := range objects {
+		names = append(names, object.GetName())
 	}
-	if _, err := r.upstream.totals(ctx, false); err != nil {
-		return nil, err
-	}
-	return withoutUpdates.Admitted(r.upstream.wasViolated), errors.Join(installed[0].uninstall(ctx), installed[1].uninstall(ctx))
+	return names
 }
 
-// measure checks that both engines admit the Pods alike, and measures them in turns with the baseline.
-func (r *overheadRun) measure(ctx context.Context, result *overheadResult) error {
-	denied, err := awaitSameAnswers(ctx, [2]*workloadServer{r.upstream, r.celgate}, r.creations)
-	if err != nil {
-		return err
+// withPolicies calls do while the policies are in force and admit the compared requests. mutating may be nil.
+func (r *overheadRun) withPolicies(ctx context.Context, validating, mutating *realistic.Workload, do func() error) error {
+	workloads, form := []*realistic.Workload{validating}, normalize
+	if mutating != nil {
+		// Upstream applies the policies in random order, which shows in the lists that several of them extend.
+		workloads, form = append(workloads, mutating), sortedWords
 	}
-	if denied > 0 {
-		return fmt.Errorf("the policies deny %d Pods, but must admit all", denied)
-	}
-	mutated, err := r.mutatedCreations(ctx)
-	if err != nil {
-		return err
-	}
-	contenders := []contender{
-		r.baseline.contender("without policies", mutated), r.upstream.contender("upstream", r.creations), r.celgate.contender("celgate", r.creations),
-	}
-	for _, c := range contenders {
-		if _, err := c.takeTurn(ctx, warmUp); err != nil {
-			return err
-		}
-	}
-	var baseline, upstream, celgate []float64
-	for range r.options.rounds {
-		rounds, err := measureRound(ctx, contenders, r.options.roundTime)
+	var installed []*installation
+	for _, w := range workloads {
+		in, err := install(ctx, w, r.servers...)
 		if err != nil {
 			return err
 		}
-		baseline = append(baseline, rounds[0].cpuMs())
-		upstream = append(upstream, rounds[1].cpuMs()/rounds[0].cpuMs()-1)
-		celgate = append(celgate, rounds[2].cpuMs()/rounds[0].cpuMs()-1)
+		installed = append(installed, in)
 	}
-	result.BaselineMs = measurement.FigureOf(baseline)
-	result.UpstreamAdds = measurement.FigureOf(upstream)
-	result.CelgateAdds = measurement.FigureOf(celgate)
-	return errors.Join(contenders[0].resume(), contenders[1].resume(), contenders[2].resume())
+	requests := validating.Requests[:min(comparedRequests, len(validating.Requests))]
+	// Policies deny all requests until a server has discovered the kinds of their params.
+	if err := retry(ctx, func() error { return r.admits(ctx, requests) }); err != nil {
+		return err
+	}
+	if _, err := awaitSameAnswers(ctx, r.servers, requests, form); err != nil {
+		return err
+	}
+	if err := do(); err != nil {
+		return err
+	}
+	for _, in := range installed {
+		if err := in.uninstall(ctx); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
-// contender returns the server with a load of these requests. It always sends all of them, as their costs differ.
-func (s *workloadServer) contender(name string, requests []realistic.Request) contender {
-	send := func(ctx context.Context, duration time.Duration) (latencies []time.Duration, err error) {
-		for deadline := time.Now().Add(duration); time.Now().Before(deadline); {
-			for _, request := range requests {
-				began := time.Now()
-				if _, err := s.send(ctx, request); err != nil {
-					return nil, err
-				}
-				latencies = append(latencies, time.Since(began))
+func (r *overheadRun) admits(ctx context.Context, requests []realistic.Request) error {
+	for _, s := range r.servers {
+		for _, request := range requests {
+			answer, err := s.send(ctx, request)
+			if err != nil {
+				return err
+			}
+			if isDenial(answer) {
+				return fmt.Errorf("%s: %w: %s", s.engine, errRefused, answer)
 			}
 		}
-		return latencies, nil
 	}
-	return contender{name: name, server: s.server, send: send}
+	return nil
+}
+
+// satisfiedPolicies returns the policies of a library that no Pod has violated.
+func (r *overheadRun) satisfiedPolicies(ctx context.Context, scenario *realistic.Scenario) (*realistic.Workload, error) {
+	library, s := scenario.Validating, r.servers[0]
+	err := r.withPolicies(ctx, library, scenario.Mutating, func() error {
+		_, err := s.totals(ctx, false)
+		return err
+	})
+	return library.Admitted(s.wasViolated), err
+}
+
+// measureEngine profiles a server under a scenario's traffic.
+func (r *overheadRun) measureEngine(ctx context.Context, s *workloadServer, scenario *realistic.Scenario) (cost engineCost, err error) {
+	senders := make([]sender, r.options.clients)
+	for i := range senders {
+		if senders[i], err = s.newSender(ctx, scenario, i, len(senders)); err != nil {
+			return cost, err
+		}
+	}
+	if _, err := sendDuring(ctx, senders, func(context.Context) error { time.Sleep(scenarioWarmUp); return nil }); err != nil {
+		return cost, err
+	}
+	allocatedBefore, allocatedErr := s.allocations(ctx)
+	cpuBefore, cpuErr := cpuTime(s.server.PID())
+	if err := errors.Join(allocatedErr, cpuErr); err != nil {
+		return cost, err
+	}
+	var cpu *profile.Profile
+	latencies, err := sendDuring(ctx, senders, func(ctx context.Context) (err error) {
+		cpu, err = s.profile(ctx, "profile", "seconds", strconv.Itoa(r.seconds))
+		return err
+	})
+	if err != nil {
+		return cost, err
+	}
+	cpuAfter, cpuErr := cpuTime(s.server.PID())
+	allocatedAfter, allocatedErr := s.allocations(ctx)
+	if err := errors.Join(allocatedErr, cpuErr); err != nil {
+		return cost, err
+	}
+	cost = newEngineCost(s.engine, cpuAfter-cpuBefore, countSamples(cpu), allocatedAfter.pluginShareSince(allocatedBefore), latencies)
+	return cost, r.keep(cpu, scenario.Name+"/"+s.engine)
+}
+
+// keep writes a profile into the directory of -profiles, if there is one.
+func (r *overheadRun) keep(cpu *profile.Profile, name string) error {
+	if r.options.profiles == "" {
+		return nil
+	}
+	var content bytes.Buffer
+	if err := errors.Join(cpu.Write(&content), os.MkdirAll(r.options.profiles, 0o755)); err != nil {
+		return err
+	}
+	return os.WriteFile(filepath.Join(r.options.profiles, strings.ReplaceAll(name, "/", "-")+".pprof"), content.Bytes(), 0o644)
 }

@@ -1,14 +1,12 @@
 package main
 
 import (
-	"bytes"
 	"context"
 	"errors"
 	"fmt"
 	"os"
 	"regexp"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/celgate/celgate/go/benchmarks/realistic"
@@ -68,7 +66,7 @@ func measurePlugins(ctx context.Context, servers [2]*workloadServer, w *realisti
 		return result, err
 	}
 	result = pluginResult{Source: w.Source, Name: w.Name, Mutating: w.Mutating, Policies: len(w.Policies)}
-	if result.Denied, err = awaitSameAnswers(ctx, servers, w.Requests); err != nil {
+	if result.Denied, err = awaitSameAnswers(ctx, servers[:], w.Requests, normalize); err != nil {
 		return result, err
 	}
 	var times [2][]float64
@@ -93,67 +91,6 @@ func measurePlugins(ctx context.Context, servers [2]*workloadServer, w *realisti
 	}
 	result.UpstreamNs, result.CelgateNs = measurement.FigureOf(times[0]), measurement.FigureOf(times[1])
 	return result, installed.uninstall(ctx)
-}
-
-// awaitSameAnswers returns how many requests both servers deny. Answers can differ until each has loaded params and schemas.
-func awaitSameAnswers(ctx context.Context, servers [2]*workloadServer, requests []realistic.Request) (denied int, err error) {
-	err = retry(ctx, func() error {
-		denied = 0
-		for _, request := range requests {
-			theirs, theirErr := servers[0].send(ctx, request)
-			ours, ourErr := servers[1].send(ctx, request)
-			if err := errors.Join(theirErr, ourErr); err != nil {
-				return err
-			}
-			if theirs, ours := normalize(theirs), normalize(ours); theirs != ours {
-				return fmt.Errorf("the answers for %s differ:\n%s", request.Object.GetName(), firstDifference(theirs, ours))
-			}
-			if theirs, ours := servers[0].warnings, servers[1].warnings; !sameWarnings(theirs, ours) {
-				return fmt.Errorf("the warnings for %s differ:\nupstream: %q\ncelgate:  %q", request.Object.GetName(), theirs, ours)
-			}
-			if isDenial(ours) {
-				denied++
-			}
-		}
-		return nil
-	})
-	return denied, err
-}
-
-// firstDifference shows both answers around the first byte that differs.
-func firstDifference(theirs, ours string) string {
-	const context = 200
-	same := 0
-	for same < min(len(theirs), len(ours)) && theirs[same] == ours[same] {
-		same++
-	}
-	around := func(text string) string { return text[max(same-context, 0):min(same+context, len(text))] }
-	return fmt.Sprintf("upstream: %s\ncelgate:  %s", around(theirs), around(ours))
-}
-
-func isDenial(answer []byte) bool { return bytes.Contains(answer, []byte(`"status":"Failure"`)) }
-
-// sameWarnings compares warnings in any order. Beyond 4,096 characters a server truncates and drops some, depending on that order.
-func sameWarnings(a, b []string) bool {
-	const surelyComplete = 4096 - 256
-	if len(strings.Join(a, "")) > surelyComplete && len(strings.Join(b, "")) > surelyComplete {
-		return true
-	}
-	return slices.Equal(slices.Sorted(slices.Values(a)), slices.Sorted(slices.Values(b)))
-}
-
-// generated matches what a server generates: UIDs, times, resource versions, and the name of the service account's volume.
-var generated = regexp.MustCompile(`[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}|\d{4}-\d\d-\d\dT[\d:]+Z|"resourceVersion":"\d+"|kube-api-access-\w+`)
-
-// normalize returns an answer without its generated parts. Upstream lists the errors of a patch in random order.
-func normalize(answer []byte) string {
-	text := generated.ReplaceAllString(string(answer), "…")
-	if !isDenial(answer) {
-		return text
-	}
-	words := strings.FieldsFunc(strings.ReplaceAll(text, `\n`, " "), func(r rune) bool { return strings.ContainsRune(` ,"`, r) })
-	slices.Sort(words)
-	return strings.Join(words, " ")
 }
 
 // retry calls attempt until it succeeds, and returns its last error after a minute. It prints the error of a long wait.

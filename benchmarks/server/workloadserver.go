@@ -25,10 +25,11 @@ import (
 
 // workloadServer is a server in which realistic workloads are installed and uninstalled.
 type workloadServer struct {
+	engine string
 	server *testserver.Server
 	client kubernetes.Interface
 	mapper *restmapper.DeferredDiscoveryRESTMapper
-	// warnings are those of the last response, and metrics is the last scrape. Requests are sent one at a time.
+	// warnings are those of the last call of send, and metrics is the last scrape.
 	warnings []string
 	metrics  string
 }
@@ -41,7 +42,7 @@ func startWorkloadServer(ctx context.Context, o *options, engine string, number 
 	if err != nil {
 		return nil, err
 	}
-	s := &workloadServer{server: server}
+	s := &workloadServer{engine: engine, server: server}
 	if err := s.connect(); err != nil {
 		server.Stop()
 		return nil, err
@@ -54,17 +55,12 @@ func (s *workloadServer) connect() error {
 	if err != nil {
 		return err
 	}
-	config.WarningHandler = s
+	config.WarningHandler = rest.NoWarnings{}
 	if s.client, err = kubernetes.NewForConfig(config); err != nil {
 		return err
 	}
 	s.mapper = restmapper.NewDeferredDiscoveryRESTMapper(memory.NewMemCacheClient(s.client.Discovery()))
 	return nil
-}
-
-// HandleWarningHeader implements rest.WarningHandler.
-func (s *workloadServer) HandleWarningHeader(_ int, _, text string) {
-	s.warnings = append(s.warnings, text)
 }
 
 func (s *workloadServer) rest() rest.Interface { return s.client.Discovery().RESTClient() }
@@ -129,8 +125,8 @@ func (s *workloadServer) remove(ctx context.Context, object *realistic.Object) e
 // errRefused is the error for a request that a server does not admit.
 var errRefused = errors.New("the server refuses the request")
 
-// send sends a request as a dry run, and returns the object or the denial. Other failures are errors.
-func (s *workloadServer) send(ctx context.Context, r realistic.Request) ([]byte, error) {
+// dryRun prepares a request as a dry run.
+func (s *workloadServer) dryRun(r realistic.Request) (*rest.Request, error) {
 	collection, err := s.collection(r.Object)
 	if err != nil {
 		return nil, err
@@ -140,11 +136,21 @@ func (s *workloadServer) send(ctx context.Context, r realistic.Request) ([]byte,
 		request, content = s.rest().Patch(types.MergePatchType).AbsPath(collection, r.Object.GetName(), r.Subresource), r.Update
 	}
 	body, err := json.Marshal(content)
+	return request.Param("dryRun", "All").Body(body), err
+}
+
+// send sends a request as a dry run, and returns the object or the denial. Other failures are errors. It is not for concurrent use.
+func (s *workloadServer) send(ctx context.Context, r realistic.Request) ([]byte, error) {
+	request, err := s.dryRun(r)
 	if err != nil {
 		return nil, err
 	}
+	result := request.Do(ctx)
 	s.warnings = nil
-	answer, err := request.Param("dryRun", "All").Body(body).Do(ctx).Raw()
+	for _, warning := range result.Warnings() {
+		s.warnings = append(s.warnings, warning.Text)
+	}
+	answer, err := result.Raw()
 	if status, ok := errors.AsType[*apierrors.StatusError](err); ok {
 		if status.ErrStatus.Code < http.StatusInternalServerError && strings.Contains(string(answer), "denied request") {
 			return answer, nil
