@@ -3,6 +3,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	_ "embed" // for the list of sources
 	"errors"
@@ -25,18 +26,49 @@ const sourcesFile = "sources.yaml"
 //go:embed sources.yaml
 var pinnedSources []byte
 
-// source is a repository at a commit. sources.yaml describes the fields.
+// source is a repository at a commit, or a Go module. sources.yaml describes the fields.
 type source struct {
-	Repository string            `json:"repository"`
-	Commit     string            `json:"commit"`
-	License    string            `json:"license"`
-	Library    string            `json:"library"`
-	Mutating   []mutatingPolicy  `json:"mutating"`
-	LeftOut    map[string]string `json:"leftOut"`
+	Repository  string            `json:"repository"`
+	Commit      string            `json:"commit"`
+	Module      string            `json:"module"`
+	Sum         string            `json:"sum"`
+	License     string            `json:"license"`
+	Library     string            `json:"library"`
+	Validating  []string          `json:"validating"`
+	Mutating    []mutatingPolicy  `json:"mutating"`
+	Pods        podList           `json:"pods"`
+	Constraints constraintList    `json:"constraints"`
+	Gatekeeper  string            `json:"gatekeeper"`
+	LeftOut     map[string]string `json:"leftOut"`
+}
+
+func (s source) String() string {
+	return cmp.Or(s.Module, fmt.Sprintf("%s at %.10s", s.Repository, s.Commit))
+}
+
+// origin returns the comment that names the source in a file of the corpus.
+func (s source) origin() string {
+	return fmt.Sprintf("# source: %s\n# license: %s\n", cmp.Or(s.Module, s.Repository+" "+s.Commit), s.License)
 }
 
 // files maps paths in the corpus to their content.
 type files map[string][]byte
+
+// corpus has the files so far, and what later sources need of earlier ones.
+type corpus struct {
+	files                    files
+	realPods, gatekeeperPods collection
+	templates                []template
+	templateOrigin           string
+}
+
+// add adds or replaces a YAML file.
+func (c *corpus) add(name, origin string, objects []*object) (err error) {
+	c.files[name], err = encode(origin+convertedNote, objects)
+	return err
+}
+
+const convertedNote = "# Converted by celgate's benchmarks/corpus as " + sourcesFile + " describes.\n"
 
 func main() {
 	out := flag.String("out", "build/corpus", "directory for the corpus; an earlier corpus in it is replaced")
@@ -72,15 +104,15 @@ func run(ctx context.Context, sourceList []byte, baseURL, out string, progress i
 	}
 	defer os.RemoveAll(work)
 
-	corpus := files{sourcesFile: sourceList}
+	built := &corpus{files: files{sourcesFile: sourceList}}
 	for i, s := range sources {
-		fmt.Fprintf(progress, "[%d/%d] %s at %.10s\n", i+1, len(sources), s.Repository, s.Commit)
+		fmt.Fprintf(progress, "[%d/%d] %s\n", i+1, len(sources), s)
 		url := strings.TrimSuffix(baseURL, "/") + "/" + s.Repository
-		if err := s.addTo(ctx, corpus, url, filepath.Join(work, fmt.Sprint(i)), progress); err != nil {
-			return fmt.Errorf("%s at %.10s: %w", s.Repository, s.Commit, err)
+		if err := s.addTo(ctx, built, url, filepath.Join(work, fmt.Sprint(i)), progress); err != nil {
+			return fmt.Errorf("%s: %w", s, err)
 		}
 	}
-	if err := corpus.install(work, out); err != nil {
+	if err := built.files.install(work, out); err != nil {
 		return err
 	}
 	fmt.Fprintln(progress, "The corpus is in", out)

@@ -39,6 +39,8 @@ var repository = map[string]string{
 	"node.yaml": "{kind: MutatingAdmissionPolicy, spec: {reinvocationPolicy: IfNeeded}}\n---\n" +
 		"{kind: MutatingAdmissionPolicyBinding, spec: {policyName: x, matchResources: {}}}",
 	"crd.yaml": "kind: CustomResourceDefinition",
+
+	"checks/owner.yaml": "{kind: ValidatingPolicy, metadata: {name: x}, spec: {autogen: {}, validationActions: [Audit], validations: [{expression: a}]}}",
 }
 
 const testSources = `
@@ -47,6 +49,7 @@ const testSources = `
   commit: COMMIT
   license: MIT
   library: pod-security-standards
+  validating: [checks/owner.yaml]
   mutating:
   - {name: label, file: label/label.yaml, objectFiles: [label/pod.yaml], changes: ['spec.matchConditions.[0].name=a']}
   - {name: tested, file: label/label.yaml, setup: [{kind: Namespace, metadata: {name: tested, labels: {a: b}}}]}
@@ -75,6 +78,9 @@ source: {repository: example/policies, path: policies/ports/containers/policy.ya
 policy: {kind: ValidatingAdmissionPolicy, expression: 'true'}
 bindings: [{kind: First}, {kind: Second}]
 violating_objects: [{kind: Pod}]`,
+	"kyverno/owner.json": `
+source: {repository: example/policies, path: checks/owner.yaml, commit: COMMIT, license: MIT}
+policy: {apiVersion: admissionregistration.k8s.io/v1, kind: ValidatingAdmissionPolicy, metadata: {name: owner}, spec: {validations: [{expression: a}]}}`,
 	"mutating/label/policy.yaml": bound("label", "reinvocationPolicy: Never, matchConditions: [{name: a}]", "") + `
 {apiVersion: v1, kind: Namespace, metadata: {name: label}}
 ---
@@ -214,8 +220,9 @@ func TestSourcesArePinned(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, s := range sources {
-		if !regexp.MustCompile(`^[0-9a-f]{40}$`).MatchString(s.Commit) || s.License == "" {
-			t.Errorf("%s needs a full commit hash and a license", s.Repository)
+		pinned := regexp.MustCompile(`^[0-9a-f]{40}$`).MatchString(s.Commit) || s.Module != "" && s.Sum != ""
+		if !pinned || s.License == "" {
+			t.Errorf("%s needs a license, and a full commit hash or a module's checksum", s)
 		}
 	}
 }

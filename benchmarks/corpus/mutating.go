@@ -46,8 +46,7 @@ func (c checkout) addMutating(corpus files, p mutatingPolicy) error {
 	}
 	namespace := moveToNamespace(objects, p.Name, p.Setup)
 	dir := path.Join("mutating", p.Name)
-	header := fmt.Sprintf("# source: %s %s %s\n# license: %s\n# Converted by celgate's benchmarks/corpus as %s describes.\n",
-		c.Repository, p.File, c.Commit, c.License, sourcesFile)
+	header := fmt.Sprintf("# source: %s %s %s\n# license: %s\n", c.Repository, p.File, c.Commit, c.License) + convertedNote
 	var policyErr, caseErr error
 	corpus[dir+"/policy.yaml"], policyErr = encode(header, slices.Concat(bound, p.Setup, namespace, crds))
 	corpus[dir+"/objects.yaml"], objectsErr = encode(header, objects)

@@ -26,17 +26,17 @@ type checkout struct {
 	tree fs.FS
 }
 
-// addTo downloads the source into dir, and adds its converted policies to the corpus.
-func (s source) addTo(ctx context.Context, corpus files, url, dir string, progress io.Writer) error {
-	library, ok := libraries[s.Library]
-	if !ok && s.Library != "" {
+// addTo downloads the source with dir as its working directory, and adds its converted objects to the corpus.
+func (s source) addTo(ctx context.Context, corpus *corpus, url, dir string, progress io.Writer) (err error) {
+	if _, ok := libraries[s.Library]; !ok && s.Library != "" {
 		return fmt.Errorf("%s: unknown library %q", sourcesFile, s.Library)
 	}
-	paths := slices.Clone(library.directories)
-	for _, policy := range s.Mutating {
-		paths = append(paths, policy.paths()...)
+	if s.Module != "" {
+		dir, err = fetchModule(ctx, s.Module, s.Sum, dir)
+	} else {
+		err = fetch(ctx, url, s.Commit, s.paths(), dir)
 	}
-	if err := fetch(ctx, url, s.Commit, paths, dir); err != nil {
+	if err != nil {
 		return err
 	}
 	// A symbolic link in the repository must not lead to other files of the user.
@@ -45,25 +45,66 @@ func (s source) addTo(ctx context.Context, corpus files, url, dir string, progre
 		return err
 	}
 	defer root.Close()
-	c := checkout{s, root.FS()}
+	return checkout{s, root.FS()}.convert(corpus, progress)
+}
 
-	if s.Library != "" {
-		count, err := c.addLibrary(corpus, library)
+// paths returns what must be downloaded of a repository.
+func (s source) paths() []string {
+	paths := slices.Concat(libraries[s.Library].directories, s.Validating, s.Pods.Files, s.Constraints.paths())
+	for _, policy := range s.Mutating {
+		paths = append(paths, policy.paths()...)
+	}
+	if s.Gatekeeper != "" {
+		paths = append(paths, snippetsFile, webhooksFile)
+	}
+	return paths
+}
+
+func (c checkout) convert(corpus *corpus, progress io.Writer) error {
+	if c.Library != "" {
+		count, err := c.addLibrary(corpus.files, libraries[c.Library])
 		if err != nil {
 			return err
 		}
 		fmt.Fprintf(progress, "      validating policies: %d\n", count)
 	}
-	for _, policy := range s.Mutating {
-		if err := c.addMutating(corpus, policy); err != nil {
+	for _, file := range c.Validating {
+		if err := c.addKyverno(corpus.files, file); err != nil {
 			return err
 		}
 	}
-	if len(s.Mutating) > 0 {
-		fmt.Fprintf(progress, "      mutating policies: %d\n", len(s.Mutating))
+	if len(c.Validating) > 0 {
+		fmt.Fprintf(progress, "      validating policies: %d\n", len(c.Validating))
 	}
-	for _, name := range slices.Sorted(maps.Keys(s.LeftOut)) {
-		fmt.Fprintf(progress, "      left out %s: %s\n", name, s.LeftOut[name])
+	for _, policy := range c.Mutating {
+		if err := c.addMutating(corpus.files, policy); err != nil {
+			return err
+		}
+	}
+	if len(c.Mutating) > 0 {
+		fmt.Fprintf(progress, "      mutating policies: %d\n", len(c.Mutating))
+	}
+	if len(c.Pods.Files) > 0 {
+		count, err := c.addPods(corpus)
+		if err != nil {
+			return err
+		}
+		fmt.Fprintf(progress, "      Pods: %d\n", count)
+	}
+	if len(c.Constraints.Samples) > 0 {
+		if err := c.addConstraints(corpus); err != nil {
+			return err
+		}
+		fmt.Fprintf(progress, "      templates: %d\n", len(c.Constraints.Samples))
+	}
+	if c.Gatekeeper != "" {
+		if err := c.addGatekeeper(corpus); err != nil {
+			return err
+		}
+		fmt.Fprintf(progress, "      generated policies: %d\n", len(corpus.templates))
+	}
+	for _, name := range slices.Sorted(maps.Keys(c.LeftOut)) {
+		fmt.Fprintf(progress, "      left out %s: %s\n", name, c.LeftOut[name])
 	}
 	return nil
 }

@@ -1,5 +1,17 @@
-# The public policies of `make corpus`. A repository has a library of validating policies, whose layout validating.go knows, or
-# a list of mutating ones. leftOut has reasons by name, which are printed. Paths are relative to the repository's root.
+# The public policies of `make corpus`. Paths are relative to the root of their source.
+#
+# The fields of a source:
+#   repository, commit  on GitHub
+#   module, sum         instead, a Go module with its checksum, as in go.sum
+#   library             a layout of validating policies that validating.go knows
+#   validating          files with Kyverno's ValidatingPolicies, for the directory kyverno. Only their specs are kept, without
+#                       Kyverno's fields autogen, evaluation and validationActions
+#   mutating            see below
+#   pods.files          have Deployments and DaemonSets. real-pods.yaml gets a Pod of each, as validating policies see it
+#   pods.gatekeeper     changes with which these Pods satisfy the constraints. They then go to Gatekeeper's pods.yaml, too
+#   constraints         samples of Gatekeeper's library, one for each template, and changes for all of them
+#   gatekeeper          the directory for the policies that this version of Gatekeeper generates for the constraints above it
+#   leftOut             reasons by name, which are printed
 #
 # The fields of a mutating policy:
 #   name         of its directory, the policy, the binding, and the namespace of its objects
@@ -24,6 +36,68 @@
 - repository: kyverno/policies
   commit: b9c4317ce02256dc66118e08bb3e9345e7bfce5c
   license: Apache-2.0
+  validating: # all that match Pods and need none of Kyverno's own functions
+  - best-practices-vpol/disallow-cri-sock-mount/disallow-cri-sock-mount.yaml
+  - best-practices-vpol/disallow-default-namespace/disallow-default-namespace.yaml
+  - best-practices-vpol/disallow-helm-tiller/disallow-helm-tiller.yaml
+  - best-practices-vpol/disallow-latest-tag/disallow-latest-tag.yaml
+  - best-practices-vpol/require-drop-all/require-drop-all.yaml
+  - best-practices-vpol/require-drop-cap-net-raw/require-drop-cap-net-raw.yaml
+  - best-practices-vpol/require-labels/require-labels.yaml
+  - best-practices-vpol/require-pod-requests-limits/require-pod-requests-limits.yaml
+  - best-practices-vpol/require-probes/require-probes.yaml
+  - best-practices-vpol/require-ro-rootfs/require-ro-rootfs.yaml
+  - best-practices-vpol/restrict-image-registries/restrict-image-registries.yaml
+  - other-vpol/allowed-annotations/allowed-annotations.yaml
+  - other-vpol/allowed-image-repos/allowed-image-repos.yaml
+  - other-vpol/block-cluster-admin-from-ns/block-cluster-admin-from-ns.yaml
+  - other-vpol/block-ephemeral-containers/block-ephemeral-containers.yaml
+  - other-vpol/check-env-vars/check-env-vars.yaml
+  - other-vpol/check-ingress-nginx-controller-version-and-annotation-policy/check-ingress-nginx-controller-version-and-annotation-policy.yaml
+  - other-vpol/deny-commands-in-exec-probe/deny-commands-in-exec-probe.yaml
+  - other-vpol/disallow-all-secrets/disallow-all-secrets.yaml
+  - other-vpol/disallow-secrets-from-env-vars/disallow-secrets-from-env-vars.yaml
+  - other-vpol/docker-socket-requires-label/docker-socket-requires-label.yaml
+  - other-vpol/enforce-pod-duration/enforce-pod-duration.yaml
+  - other-vpol/ensure-readonly-hostpath/ensure-readonly-hostpath.yaml
+  - other-vpol/forbid-cpu-limits/forbid-cpu-limits.yaml
+  - other-vpol/imagepullpolicy-always/imagepullpolicy-always.yaml
+  - other-vpol/limit-containers-per-pod/limit-containers-per-pod.yaml
+  - other-vpol/limit-hostpath-vols/limit-hostpath-vols.yaml
+  - other-vpol/memory-requests-equal-limits/memory-requests-equal-limits.yaml
+  - other-vpol/metadata-match-regex/metadata-match-regex.yaml
+  - other-vpol/prevent-bare-pods/prevent-bare-pods.yaml
+  - other-vpol/prevent-cr8escape/prevent-cr8escape.yaml
+  - other-vpol/require-annotations/require-annotations.yaml
+  - other-vpol/require-container-port-names/require-container-port-names.yaml
+  - other-vpol/require-emptydir-requests-limits/require-emptydir-requests-limits.yaml
+  - other-vpol/require-image-checksum/require-image-checksum.yaml
+  - other-vpol/require-non-root-groups/require-non-root-groups.yaml
+  - other-vpol/require-pod-priorityclassname/require-pod-priorityclassname.yaml
+  - other-vpol/require-qos-burstable/require-qos-burstable.yaml
+  - other-vpol/require-qos-guaranteed/require-qos-guaranteed.yaml
+  - other-vpol/restrict-annotations/restrict-annotations.yaml
+  - other-vpol/restrict-controlplane-scheduling/restrict-controlplane-scheduling.yaml
+  - other-vpol/restrict-deprecated-registry/restrict-deprecated-registry.yaml
+  - other-vpol/restrict-node-affinity/restrict-node-affinity.yaml
+  - other-vpol/restrict-secrets-by-name/restrict-secrets-by-name.yaml
+  - other-vpol/restrict-usergroup-fsgroup-id/restrict-usergroup-fsgroup-id.yaml
+  - pod-security-vpol/baseline/disallow-capabilities/disallow-capabilities.yaml
+  - pod-security-vpol/baseline/disallow-host-namespaces/disallow-host-namespaces.yaml
+  - pod-security-vpol/baseline/disallow-host-path/disallow-host-path.yaml
+  - pod-security-vpol/baseline/disallow-host-ports/disallow-host-ports.yaml
+  - pod-security-vpol/baseline/disallow-host-process/disallow-host-process.yaml
+  - pod-security-vpol/baseline/disallow-privileged-containers/disallow-privileged-containers.yaml
+  - pod-security-vpol/baseline/disallow-proc-mount/disallow-proc-mount.yaml
+  - pod-security-vpol/baseline/disallow-selinux/disallow-selinux.yaml
+  - pod-security-vpol/baseline/restrict-seccomp/restrict-seccomp.yaml
+  - pod-security-vpol/baseline/restrict-sysctls/restrict-sysctls.yaml
+  - pod-security-vpol/restricted/disallow-capabilities-strict/disallow-capabilities-strict.yaml
+  - pod-security-vpol/restricted/disallow-privilege-escalation/disallow-privilege-escalation.yaml
+  - pod-security-vpol/restricted/require-run-as-non-root-user/require-run-as-non-root-user.yaml
+  - pod-security-vpol/restricted/require-run-as-nonroot/require-run-as-nonroot.yaml
+  - pod-security-vpol/restricted/restrict-seccomp-strict/restrict-seccomp-strict.yaml
+  - pod-security-vpol/restricted/restrict-volume-types/restrict-volume-types.yaml
   mutating:
   - name: kyverno-add-apparmor-annotations
     file: psp-migration-mpol/add-apparmor/add-apparmor.yaml
@@ -160,3 +234,58 @@
       spec: {podSets: [{name: main, count: 4, template: {spec: {containers: [{name: worker, image: 'registry.example.com/training:1.0'}]}}}]}
       status: {nominatedClusterNames: [worker-1, worker-2]}
     case: {subresource: status, update: {status: {clusterName: worker-1}}}
+
+- repository: GoogleCloudPlatform/microservices-demo
+  commit: 34ffea9175946982c3088ed84994fe6019ad6e92
+  license: Apache-2.0
+  pods:
+    files: [release/kubernetes-manifests.yaml]
+    gatekeeper: [spec.securityContext.seccompProfile.type=RuntimeDefault, spec.securityContext.appArmorProfile.type=RuntimeDefault]
+
+- repository: prometheus-operator/kube-prometheus
+  commit: 4d719f1dea8853540b3823ab1fbe6be74a9953b3
+  license: Apache-2.0
+  pods:
+    files:
+    - manifests/blackboxExporter-deployment.yaml
+    - manifests/grafana-deployment.yaml
+    - manifests/kubeStateMetrics-deployment.yaml
+    - manifests/nodeExporter-daemonset.yaml
+    - manifests/prometheusAdapter-deployment.yaml
+    - manifests/prometheusOperator-deployment.yaml
+
+- repository: open-policy-agent/gatekeeper-library
+  commit: 5c441fb645f257b2c428fe9aea22da24a94b5bab
+  license: Apache-2.0
+  constraints:
+    changes:
+    - >-
+      spec.match.excludedNamespaces=["kube-system", "gatekeeper-system", "platform-0", "platform-1", "platform-2", "platform-3",
+      "platform-4", "platform-5", "platform-6", "infra-*"]
+    samples: # of all templates that have CEL
+    - library/general/requiredlabels/samples/all-must-have-owner
+    - library/pod-security-policy/allow-privilege-escalation/samples/psp-allow-privilege-escalation-container
+    - library/pod-security-policy/apparmor/samples/psp-apparmor
+    - library/pod-security-policy/capabilities/samples/psp-capabilities-baseline
+    - library/pod-security-policy/forbidden-sysctls/samples/psp-forbidden-sysctls
+    - library/pod-security-policy/fsgroup/samples/psp-fsgroup
+    - library/pod-security-policy/host-filesystem/samples/psp-host-filesystem
+    - library/pod-security-policy/host-namespaces/samples/psp-host-namespace
+    - library/pod-security-policy/host-network-ports/samples/psp-host-network-ports
+    - library/pod-security-policy/host-probes-lifecycle/samples/psp-host-probes-lifecycle
+    - library/pod-security-policy/host-process/samples/psp-host-process
+    - library/pod-security-policy/privileged-containers/samples/psp-privileged-container
+    - library/pod-security-policy/proc-mount/samples/psp-proc-mount
+    - library/pod-security-policy/read-only-root-filesystem/samples/psp-readonlyrootfilesystem
+    - library/pod-security-policy/seccomp/samples/psp-seccomp
+    - library/pod-security-policy/seccompv2/samples/psp-seccomp-baseline
+
+- repository: open-policy-agent/gatekeeper
+  commit: dd8507eb97f5ca24dbee34c95d8e6ffa053cb8a0
+  license: Apache-2.0
+  gatekeeper: gatekeeper # before 3.24, a glob is not quoted in its pattern
+
+- module: github.com/open-policy-agent/gatekeeper/v3@v3.24.0
+  sum: h1:sS8D7K4HQmM2s/IqAz5YFiV7JWThq00LdmP66IqeZUw=
+  license: Apache-2.0
+  gatekeeper: gatekeeper-3.24

@@ -41,16 +41,36 @@ func (c checkout) addLibrary(corpus files, l library) (count int, err error) {
 			return err
 		}
 		fields["policy"] = policy
-		fields["source"] = map[string]string{"repository": c.Repository, "path": file, "commit": c.Commit, "license": c.License}
 		name := strings.ReplaceAll(strings.TrimPrefix(dir, top+"/"), "/", "_")
-		corpus[path.Join(c.Library, name+".json")], err = json.MarshalIndent(fields, "", " ")
 		count++
-		return err
+		return c.addJSON(corpus, path.Join(c.Library, name), file, fields)
 	})
 	if err == nil && count == 0 {
 		err = fmt.Errorf("%s has no file policy.yaml", top)
 	}
 	return count, err
+}
+
+// addJSON adds the fields of a validating policy, with the file that it comes from, as name.json.
+func (c checkout) addJSON(corpus files, name, file string, fields map[string]any) (err error) {
+	fields["source"] = map[string]string{"repository": c.Repository, "path": file, "commit": c.Commit, "license": c.License}
+	corpus[name+".json"], err = json.MarshalIndent(fields, "", " ")
+	return err
+}
+
+// addKyverno adds a ValidatingPolicy of Kyverno as a ValidatingAdmissionPolicy with the name of its file.
+func (c checkout) addKyverno(corpus files, file string) error {
+	original, err := c.readChanged(file, "spec.autogen=null", "spec.evaluation=null", "spec.validationActions=null")
+	if err != nil {
+		return err
+	}
+	if original.GetKind() != "ValidatingPolicy" {
+		return fmt.Errorf("%s: unexpected %s %q; the file must have a ValidatingPolicy", file, original.GetKind(), original.GetName())
+	}
+	name := strings.TrimSuffix(path.Base(file), ".yaml")
+	policy := newObject(admissionVersion, "ValidatingAdmissionPolicy", name)
+	policy.Object["spec"] = original.Object["spec"]
+	return c.addJSON(corpus, path.Join("kyverno", name), file, map[string]any{"policy": policy})
 }
 
 func convertPodSecurity(c checkout, dir string, _ *object) (map[string]any, error) {
