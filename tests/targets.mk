@@ -32,7 +32,7 @@ test-all: test-ci check-addresses test-versions
 test-quick: server demo-program celgate-module
 	cd go && $(go_test) ./...
 	cd go/testing && $(go_test) ./harness ./plugins/...
-	cd benchmarks && $(go_test) ./corpus ./realistic
+	cd benchmarks && $(go_test) ./corpus ./realistic ./server
 	$(server_test) . ./internal/bootstrap ./internal/controllers ./internal/e2e ./internal/manifests ./internal/policystatus
 	$(celgate_test) . $(addprefix ./internal/,changes files lint live manifests pipeline policyset repository secrets settings worker)
 	$(compare_cases) --sample=23

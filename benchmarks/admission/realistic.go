@@ -2,10 +2,13 @@ package main
 
 import (
 	"fmt"
+	"os"
 	"slices"
 	"strings"
+	"time"
 
 	v1 "k8s.io/api/admissionregistration/v1"
+	coordinationv1 "k8s.io/api/coordination/v1"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
@@ -17,13 +20,15 @@ import (
 	"k8s.io/client-go/applyconfigurations"
 	"k8s.io/kubernetes/pkg/api/legacyscheme"
 	_ "k8s.io/kubernetes/pkg/apis/admissionregistration/install"
+	"k8s.io/kubernetes/pkg/apis/coordination"
+	_ "k8s.io/kubernetes/pkg/apis/coordination/install"
 	"k8s.io/kubernetes/pkg/apis/core"
 
 	"github.com/celgate/celgate/go/benchmarks/realistic"
 	"github.com/celgate/celgate/go/benchmarks/workloads"
 )
 
-// realisticWorkloads returns the workloads of package realistic whose objects are Pods.
+// realisticWorkloads returns the workloads of package realistic whose objects are Pods or Leases.
 func realisticWorkloads() ([]*workloads.Workload, error) {
 	rollouts, err := realistic.Rollouts()
 	if err != nil {
@@ -49,7 +54,29 @@ func realisticWorkloads() ([]*workloads.Workload, error) {
 	if err != nil {
 		return nil, err
 	}
-	return append(all, inProcess(mutations)), nil
+	generated, err := gatekeeperWorkloads()
+	return slices.Concat(all, []*workloads.Workload{inProcess(mutations)}, generated), err
+}
+
+// gatekeeperWorkloads returns the creations of Pods and the updates of Leases under Gatekeeper's policies.
+func gatekeeperWorkloads() (all []*workloads.Workload, err error) {
+	scenarios, err := realistic.Gatekeeper()
+	for _, scenario := range scenarios {
+		if scenario.Traffic == realistic.WriteMix {
+			continue
+		}
+		if scenario.Missing != nil {
+			fmt.Fprintf(os.Stderr, "%s is not measured: %v\n", scenario.Name, scenario.Missing)
+			continue
+		}
+		w := inProcess(scenario.Validating)
+		w.Slow = true
+		if scenario.Traffic == realistic.LeaseUpdates {
+			w.Renew, w.Requests = nil, func() ([]admission.Attributes, error) { return leaseRequests(scenario.Validating.Requests) }
+		}
+		all = append(all, w)
+	}
+	return all, err
 }
 
 func inProcess(w *realistic.Workload) *workloads.Workload {
@@ -87,6 +114,8 @@ func clusterOf(w *realistic.Workload) (*workloads.Cluster, error) {
 			cluster.Mutating = append(cluster.Mutating, stored)
 		case *v1.MutatingAdmissionPolicyBinding:
 			cluster.MutatingBindings = append(cluster.MutatingBindings, stored)
+		case *corev1.Namespace:
+			cluster.Namespaces++
 		case *corev1.ConfigMap:
 			cluster.ConfigMaps = append(cluster.ConfigMaps, stored)
 		}
@@ -148,6 +177,28 @@ func podRequests(requests []realistic.Request) (all []admission.Attributes, err 
 		all = append(all, &changeableRequest{original: *pod, Attributes: admission.NewAttributesRecord(
 			pod, old, workloads.PodKind, pod.Namespace, pod.Name, workloads.PodResource, "", operation, options, false, sender,
 		)})
+	}
+	return all, nil
+}
+
+// leaseRequests returns renewals of the requests' Leases, with internal objects. Each Lease has its own holder as the user.
+func leaseRequests(requests []realistic.Request) (all []admission.Attributes, err error) {
+	kind, resource := coordinationv1.SchemeGroupVersion.WithKind("Lease"), coordinationv1.SchemeGroupVersion.WithResource("leases")
+	for _, request := range requests {
+		versioned, err := withDefaults(request.Object)
+		if err != nil {
+			return nil, err
+		}
+		old := &coordination.Lease{}
+		if err := legacyscheme.Scheme.Convert(versioned, old, nil); err != nil {
+			return nil, err
+		}
+		lease := old.DeepCopy()
+		lease.Spec.RenewTime.Time = old.Spec.RenewTime.Add(10 * time.Second)
+		holder := &user.DefaultInfo{Name: fmt.Sprintf("system:serviceaccount:%s:%s", lease.Namespace, lease.Name), Groups: []string{user.AllAuthenticated}}
+		all = append(all, admission.NewAttributesRecord(
+			lease, old, kind, lease.Namespace, lease.Name, resource, "", admission.Update, &metav1.UpdateOptions{}, false, holder,
+		))
 	}
 	return all, nil
 }

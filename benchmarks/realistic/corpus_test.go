@@ -2,7 +2,9 @@ package realistic
 
 import (
 	"errors"
+	"fmt"
 	"os"
+	"regexp"
 	"strings"
 	"testing"
 	"testing/fstest"
@@ -26,5 +28,38 @@ func TestIncompleteCorpusIsRefused(t *testing.T) {
 		if err := errors.Join(validatingErr, mutatingErr); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("got %v, want %s", err, want)
 		}
+	}
+}
+
+func TestScenariosNameWhatTheCorpusLacks(t *testing.T) {
+	t.Setenv("CELGATE_CORPUS", t.TempDir())
+	scenarios, err := Scenarios(regexp.MustCompile(DefaultMutations))
+	if err != nil {
+		t.Fatal(err)
+	}
+	got := map[string]string{}
+	for _, scenario := range scenarios {
+		got[scenario.Name] = fmt.Sprint(scenario.Missing)
+	}
+	for name, want := range map[string]string{
+		"gatekeeper/40/leases": "has no gatekeeper/crds.yaml",
+		"none/mix":             "has no gatekeeper/crds.yaml",
+		"kyverno/mutating":     "has no kyverno/*.json",
+		"own/mutating":         "no mutating policy for Pods matches",
+		"own/validating":       "<nil>",
+	} {
+		if !strings.Contains(got[name], want) {
+			t.Errorf("%s: got %q, want %q", name, got[name], want)
+		}
+	}
+}
+
+func TestEachPodIsCreatedInEachNamespace(t *testing.T) {
+	templates, seen := pods(), map[[2]string]bool{}
+	for _, request := range creations(templates) {
+		seen[[2]string{request.Object.GetLabels()["app.kubernetes.io/instance"], request.Object.GetNamespace()}] = true
+	}
+	if want := len(templates) * scenarioNamespaces; len(seen) != want {
+		t.Errorf("got %d pairs of Pod and namespace, want %d", len(seen), want)
 	}
 }

@@ -25,6 +25,7 @@ func Gatekeeper() (all []*Scenario, err error) {
 			all = append(all,
 				&Scenario{Name: pods.String(), Policies: policies, Traffic: PodCreations, Validating: pods, Missing: err},
 				&Scenario{Name: leases.String(), Policies: policies, Traffic: LeaseUpdates, Validating: &leases, Missing: err},
+				&Scenario{Name: source + "/mix", Policies: policies, Traffic: WriteMix, Validating: pods, Missing: err},
 			)
 		}
 	}

@@ -8,8 +8,6 @@ import (
 	"path/filepath"
 	"regexp"
 	"slices"
-
-	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 )
 
 // Scenario is the policies of a cluster, and one kind of traffic that they admit.
@@ -33,6 +31,8 @@ type Traffic string
 const (
 	PodCreations Traffic = "create a Pod"
 	LeaseUpdates Traffic = "update a Lease"
+	// WriteMix is the writes of a control plane. Its Pods are those of the requests.
+	WriteMix Traffic = "a mix of writes"
 )
 
 // DefaultMutations selects ten public policies that change the Pods.
@@ -41,7 +41,7 @@ const DefaultMutations = "kyverno-(add-(capabilities|default-securitycontext|env
 
 const scenarioNamespaces, leaseCount = 25, 200
 
-// Scenarios returns Gatekeeper's scenarios, and two for each library of validating policies: alone, and with the mutating
+// Scenarios returns Gatekeeper's scenarios, their mix of writes without policies, and two for each library of validating policies: alone, and with the mutating
 // policies whose names match.
 func Scenarios(mutations *regexp.Regexp) ([]*Scenario, error) {
 	all, gatekeeperErr := Gatekeeper()
@@ -51,6 +51,8 @@ func Scenarios(mutations *regexp.Regexp) ([]*Scenario, error) {
 	if err := errors.Join(gatekeeperErr, librariesErr, mutationsErr, unlessMissing(realPodsErr)); err != nil {
 		return nil, err
 	}
+	mix := all[slices.IndexFunc(all, func(s *Scenario) bool { return s.Traffic == WriteMix })]
+	all = append(all, mix.withoutPolicies("none/mix"))
 	mutating := joinPodMutations(candidates, mutations)
 	if !slices.ContainsFunc(libraries, func(w *Workload) bool { return w.Source == "kyverno" }) {
 		libraries = append(libraries, &Workload{Source: "kyverno"})
@@ -73,6 +75,12 @@ func Scenarios(mutations *regexp.Regexp) ([]*Scenario, error) {
 		all = append(all, &alone, &both)
 	}
 	return all, nil
+}
+
+// withoutPolicies returns a scenario with the same traffic and no policies.
+func (s *Scenario) withoutPolicies(name string) *Scenario {
+	w := &Workload{Setup: namespaces(scenarioNamespaces), Requests: s.Validating.Requests}
+	return &Scenario{Name: name, Policies: "none", Traffic: s.Traffic, Validating: w, Missing: s.Missing}
 }
 
 // joinPodMutations returns the policies for Pods of the workloads whose names match, in one workload.
@@ -110,7 +118,7 @@ func (r Request) Renamed(suffix string) Request {
 	metadata := maps.Clone(content["metadata"].(map[string]any))
 	metadata["name"] = r.Object.GetName() + suffix
 	content["metadata"] = metadata
-	r.Object = &unstructured.Unstructured{Object: content}
+	r.Object = &Object{Object: content}
 	return r
 }
 

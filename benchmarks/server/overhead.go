@@ -22,7 +22,7 @@ import (
 
 const (
 	// defaultScenarios are the rows of the committed result.
-	defaultScenarios = "^(gatekeeper|kyverno)/"
+	defaultScenarios = "^(gatekeeper/../(pods|leases)|kyverno/.*|gatekeeper/10/mix|none/mix)$"
 	// comparedRequests is how many requests of a scenario are compared between the engines. The first ones have each Pod.
 	comparedRequests = 36
 	// scenarioWarmUp lets the caches fill and the heap reach its size.
@@ -65,7 +65,7 @@ func runOverhead(ctx context.Context, o *options) error {
 		run.servers = append(run.servers, s)
 	}
 	r := &overheadReport{Origin: measurement.NewOrigin(), Engines: o.engines, Clients: o.clients, Seconds: run.seconds}
-	for _, scenario := range all {
+	for _, scenario := range mixesLast(all) {
 		if !only.MatchString(scenario.Name) {
 			continue
 		}
@@ -80,6 +80,19 @@ func runOverhead(ctx context.Context, o *options) error {
 		return nil
 	}
 	return measurement.Write(o.out, "server-overhead", r, r.markdown())
+}
+
+// mixesLast moves the mixes of writes to the end, as their objects stay in the servers.
+func mixesLast(all []*realistic.Scenario) []*realistic.Scenario {
+	var first, last []*realistic.Scenario
+	for _, scenario := range all {
+		if scenario.Traffic == realistic.WriteMix {
+			last = append(last, scenario)
+		} else {
+			first = append(first, scenario)
+		}
+	}
+	return append(first, last...)
 }
 
 // measureScenario installs a scenario's policies, checks that all engines admit its requests alike, and measures each engine.

@@ -9,6 +9,7 @@ import (
 
 	coordinationv1 "k8s.io/api/coordination/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/client-go/kubernetes"
 
 	"github.com/celgate/celgate/go/benchmarks/realistic"
 )
@@ -25,10 +26,14 @@ func (s *workloadServer) newSender(ctx context.Context, scenario *realistic.Scen
 	if len(requests) == 0 {
 		return nil, fmt.Errorf("--clients must be at most %d", len(scenario.Validating.Requests))
 	}
-	if scenario.Traffic == realistic.LeaseUpdates {
+	switch scenario.Traffic {
+	case realistic.LeaseUpdates:
 		return s.leaseRenewer(ctx, requests)
+	case realistic.WriteMix:
+		return newMixSender(ctx, s.client, requests, clients)
+	default:
+		return s.creator(requests), nil
 	}
-	return s.creator(requests), nil
 }
 
 // creator creates the objects in rotation as dry runs, each time under a new name.
@@ -54,14 +59,24 @@ func (s *workloadServer) leaseRenewer(ctx context.Context, requests []realistic.
 		}
 		leases = append(leases, lease)
 	}
+	return renewer(s.client, leases), nil
+}
+
+func renewer(client kubernetes.Interface, leases []*coordinationv1.Lease) sender {
+	return inRotation(leases, func(ctx context.Context, lease *coordinationv1.Lease) (*coordinationv1.Lease, error) {
+		lease.Spec.RenewTime = new(metav1.NowMicro())
+		return client.CoordinationV1().Leases(lease.Namespace).Update(ctx, lease, metav1.UpdateOptions{})
+	})
+}
+
+// inRotation writes one of the objects after the other, and keeps what the server returns.
+func inRotation[T any](objects []T, write func(context.Context, T) (T, error)) sender {
 	next := 0
 	return func(ctx context.Context) (err error) {
-		next = (next + 1) % len(leases)
-		lease := leases[next]
-		lease.Spec.RenewTime = new(metav1.NowMicro())
-		leases[next], err = s.client.CoordinationV1().Leases(lease.Namespace).Update(ctx, lease, metav1.UpdateOptions{})
+		next = (next + 1) % len(objects)
+		objects[next], err = write(ctx, objects[next])
 		return err
-	}, nil
+	}
 }
 
 // sendDuring lets all clients send one request after the other until wait returns, and returns the latencies. The first error

@@ -9,6 +9,8 @@ import (
 
 // Cluster has the objects of a workload's cluster, except its namespaces.
 type Cluster struct {
+	// Namespaces is the number of namespaces, if requests need more than those of this package.
+	Namespaces int
 	Policies   []*v1.ValidatingAdmissionPolicy
 	Bindings   []*v1.ValidatingAdmissionPolicyBinding
 	ConfigMaps []*corev1.ConfigMap
@@ -24,7 +26,7 @@ type Cluster struct {
 // Objects returns all objects of the cluster, including its namespaces.
 func (cluster *Cluster) Objects() []runtime.Object {
 	var all []runtime.Object
-	for _, o := range namespaces() {
+	for _, o := range namespaces(max(cluster.Namespaces, namespaceCount)) {
 		all = append(all, o)
 	}
 	for _, o := range cluster.Policies {

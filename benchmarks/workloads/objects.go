@@ -30,11 +30,12 @@ var (
 	probeKind      = schema.GroupVersionKind{Group: "example.com", Version: "v1", Kind: "Probe"}
 )
 
-func namespaces() []*corev1.Namespace {
-	all := make([]*corev1.Namespace, namespaceCount)
+func namespaces(count int) []*corev1.Namespace {
+	all := make([]*corev1.Namespace, count)
 	for i := range all {
-		all[i] = &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: namespaceName(i), Labels: map[string]string{
-			"kubernetes.io/metadata.name": namespaceName(i), "tenant": fmt.Sprintf("tenant-%d", i), "environment": []string{"test", "prod"}[i%2],
+		name := fmt.Sprintf("team-%d", i)
+		all[i] = &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: name, Labels: map[string]string{
+			"kubernetes.io/metadata.name": name, "tenant": fmt.Sprintf("tenant-%d", i), "environment": []string{"test", "prod"}[i%2],
 			"pss.security.kolteq.com/enforce": "restricted",
 		}}}
 	}
