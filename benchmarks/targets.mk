@@ -39,10 +39,10 @@ bench-expressions: prerequisites
 bench-server-program: patched-apiserver
 	cd benchmarks && $(GO) build -modfile=../build/benchmarks.mod $(shared_build_flags) -o ../$(BIN)/bench-server ./server
 
-# What realistic policies add to a whole server. It writes only server-overhead.*, in about five minutes.
+# What realistic policies add to a whole server. It writes only server-overhead.*, in less than five minutes.
 .PHONY: bench-overhead
 bench-overhead: server etcd bench-server-program
-	$(BIN)/bench-server --overhead --time=12s --out=$(bench_results) $(SERVER_FLAGS)
+	$(BIN)/bench-server --overhead --time=10s --out=$(bench_results) $(SERVER_FLAGS)
 
 # The same, and the time of each policy in the plugins.
 .PHONY: bench-server-realistic
