@@ -189,7 +189,11 @@ func (r *overheadRun) satisfiedPolicies(ctx context.Context, scenario *realistic
 		_, err := s.totals(ctx, false)
 		return err
 	})
-	return library.Admitted(s.wasViolated), err
+	satisfied := library.Admitted(s.wasViolated)
+	if err == nil && len(satisfied.Policies) == 0 {
+		err = errors.New("the Pods violate all validating policies, so none is left to measure")
+	}
+	return satisfied, err
 }
 
 // measureEngine profiles a server under a scenario's traffic.

@@ -191,7 +191,12 @@ func (s *workloadServer) totals(ctx context.Context, mutating bool) (totals plug
 }
 
 // wasViolated reports whether a request has ever violated a validating policy, as of the last call of totals. Upstream's
-// metrics name only such policies.
+// counter of checks names only such policies. celgate's own metrics name others, too.
 func (s *workloadServer) wasViolated(policy string) bool {
-	return strings.Contains(s.metrics, `,policy="`+policy+`"`)
+	for line := range strings.Lines(s.metrics) {
+		if strings.HasPrefix(line, "apiserver_validating_admission_policy_check_total{") && strings.Contains(line, `,policy="`+policy+`"`) {
+			return true
+		}
+	}
+	return false
 }
