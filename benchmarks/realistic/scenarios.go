@@ -51,6 +51,7 @@ func Scenarios(mutations *regexp.Regexp) ([]*Scenario, error) {
 	if err := errors.Join(gatekeeperErr, librariesErr, mutationsErr, unlessMissing(realPodsErr)); err != nil {
 		return nil, err
 	}
+	realPods = slices.DeleteFunc(realPods, usesHostNetwork)
 	mix := all[slices.IndexFunc(all, func(s *Scenario) bool { return s.Traffic == WriteMix })]
 	all = append(all, mix.withoutPolicies("none/mix"))
 	mutating := joinPodMutations(candidates, mutations)
@@ -75,6 +76,13 @@ func Scenarios(mutations *regexp.Regexp) ([]*Scenario, error) {
 		all = append(all, &alone, &both)
 	}
 	return all, nil
+}
+
+// usesHostNetwork finds the agents of nodes. Clusters exempt them, and one of them would take the policies about hosts out of
+// the measurement.
+func usesHostNetwork(pod *Object) bool {
+	spec, _ := pod.Object["spec"].(map[string]any)
+	return spec["hostNetwork"] == true
 }
 
 // withoutPolicies returns a scenario with the same traffic and no policies.
