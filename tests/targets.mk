@@ -4,7 +4,7 @@ staticcheck := honnef.co/go/tools/cmd/staticcheck@v0.8.2
 
 # These compile Kubernetes' libraries with the server's flags, and so share its build cache.
 lint-go test-quick test-go test-plugins check-races check-boundary check-addresses conformance differential differential-cases differential-frontend differential-admission \
-differential-webhooks test-growth differential-mutants differential-admission-mutants soak soak-race soak-asan soak-mutants: \
+differential-webhooks differential-gatekeeper test-growth differential-mutants differential-admission-mutants soak soak-race soak-asan soak-mutants: \
 	export GOFLAGS := $(or $(GOFLAGS),$(shell $(GO) env GOFLAGS)) $(shared_build_flags)
 # Go's compiler and the tests need a quarter less CPU time with a larger heap.
 test test-ci test-all: export GOGC ?= 400
@@ -127,7 +127,7 @@ test-version: test-version-plugins test-outside-module
 test-version-plugins:
 	$(MAKE) CASES=20000 CLUSTERS=200 SAMPLE=11 differential-cases differential differential-admission differential-webhooks
 	$(MAKE) TEST_FLAGS=-short TESTING_PACKAGES='./harness ./plugins/... ./differential/...' test-plugins
-	$(MAKE) differential-mutating
+	$(MAKE) differential-mutating differential-gatekeeper
 
 # Builds the core with the bugs of tests/mutants, which programs can plant one at a time, from a changed copy of the
 # sources. Warnings are off, as the changes leave needless parentheses.
@@ -207,6 +207,15 @@ differential-webhooks: lib
 	@$(call build_tool,differential-admission)
 	$(BIN)/differential-admission --mode=webhooks --clusters=$(CLUSTERS) --requests=$(REQUESTS) --seed=$(SEED)
 
+# The same for the policies that Gatekeeper generates, in each form that the corpus has, with generated constraints.
+# CLUSTERS=500 sends 100,000 requests. A reduced case contains public policies, so it is saved outside the sources.
+.PHONY: differential-gatekeeper
+differential-gatekeeper: CLUSTERS = 25
+differential-gatekeeper: REQUESTS = 200
+differential-gatekeeper: lib
+	@$(call build_tool,differential-admission)
+	$(BIN)/differential-admission --mode=gatekeeper --clusters=$(CLUSTERS) --requests=$(REQUESTS) --seed=$(SEED) --save=build/differences $(DIFFERENTIAL_FLAGS)
+
 # Plants bugs of policies and webhooks in the core. The comparison must find each within MUTANT_CLUSTERS clusters.
 MUTANT_CLUSTERS ?= $(or $(MUTANT_WORLDS),1000)
 .PHONY: differential-admission-mutants
@@ -253,7 +262,7 @@ conformance: lib
 	cd go/testing && ../../$(BIN)/conformance $(CONFORMANCE_FLAGS)
 
 .PHONY: test-differential
-test-differential: differential differential-cases differential-frontend differential-mutating
+test-differential: differential differential-cases differential-frontend differential-mutating differential-gatekeeper
 
 # Compares the core's parser and type checker with cel-go's, over the corpus, cel-spec's and cel-go's tests, tests/cases
 # and mutations of all of them.

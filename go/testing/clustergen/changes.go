@@ -21,6 +21,9 @@ func (g *Generator) Change() harness.Change {
 	if g.static && g.oneIn(4) {
 		return g.changeStatic()
 	}
+	if g.branching != nil && g.oneIn(2) {
+		return harness.Change{Apply: g.param()}
+	}
 	switch g.random.IntN(12) {
 	case 0, 1, 2:
 		return g.changePolicy()

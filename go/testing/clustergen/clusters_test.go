@@ -20,9 +20,13 @@ func TestMain(m *testing.M) {
 	os.Exit(m.Run())
 }
 
+func corpusDirectory() string {
+	return cmp.Or(os.Getenv("CELGATE_CORPUS"), filepath.Join("..", "..", "..", "..", "shared", "corpus"))
+}
+
 func testCorpus(t *testing.T) *Corpus {
 	t.Helper()
-	corpus, err := LoadCorpus(cmp.Or(os.Getenv("CELGATE_CORPUS"), filepath.Join("..", "..", "..", "..", "shared", "corpus")))
+	corpus, err := LoadCorpus(corpusDirectory())
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -90,6 +90,11 @@ func (c *Corpus) add(file *corpusFile) error {
 		}
 		file.Violating = append(file.Violating, example.Object)
 	}
+	if len(e.bindings) == 0 { // Kyverno's policies need none
+		e.bindings = append(e.bindings, &v1.ValidatingAdmissionPolicyBinding{
+			Spec: v1.ValidatingAdmissionPolicyBindingSpec{ValidationActions: []v1.ValidationAction{v1.Warn}},
+		})
+	}
 	for _, data := range file.Violating {
 		object, err := harness.Decode(data)
 		if err != nil {

@@ -37,6 +37,10 @@ type Generator struct {
 	scripted, static bool
 	// converting says that most rules of the present cluster name one version of Widgets, and most requests another.
 	converting bool
+	// branching is the kind of the present cluster's params if it is a branching one, or else nil.
+	branching *v1.ParamKind
+	// recent has requests that may come again.
+	recent []*harness.Request
 	// objects has examples for the policies that came from the corpus.
 	objects []runtime.Object
 }
@@ -72,7 +76,7 @@ func (g *Generator) Script(requests int) *harness.Script {
 	script := &harness.Script{Cluster: g.Cluster()}
 	for range requests {
 		step := harness.Step{}
-		if g.oneIn(6) {
+		if g.oneIn(6) || g.branching != nil && g.oneIn(6) {
 			for range 1 + g.random.IntN(2) {
 				step.Changes = append(step.Changes, g.Change())
 			}
@@ -98,6 +102,7 @@ var namespaces = map[string]map[string]string{
 func (g *Generator) Cluster() *harness.ClusterSpec {
 	g.policies, g.bindings, g.objects = map[string]*v1.ValidatingAdmissionPolicy{}, map[string]*v1.ValidatingAdmissionPolicyBinding{}, nil
 	g.kinds, g.converting = g.someKinds(), g.oneIn(convertingOneIn)
+	g.branching, g.recent = g.branchingKind(), nil
 	cluster := &harness.ClusterSpec{Kinds: g.kinds, Authorize: harness.AuthorizeByVerb}
 	if g.static = g.scripted && g.oneIn(4); g.static {
 		cluster.Static = g.manifests()

@@ -102,3 +102,9 @@ func (g *Generator) selector(key, value, other string) *metav1.LabelSelector {
 		&metav1.LabelSelector{MatchLabels: map[string]string{key: "not a label value!"}},
 	)
 }
+
+// everything returns rules that match all requests.
+func everything() []v1.NamedRuleWithOperations {
+	rule := v1.Rule{APIGroups: []string{"*"}, APIVersions: []string{"*"}, Resources: []string{"*/*"}}
+	return []v1.NamedRuleWithOperations{{RuleWithOperations: v1.RuleWithOperations{Operations: []v1.OperationType{v1.OperationAll}, Rule: rule}}}
+}

@@ -120,10 +120,10 @@ func (g *MutatingGenerator) policy(like *v1.ValidatingAdmissionPolicy) *v1.Mutat
 		ReinvocationPolicy: pick(g.Generator, v1.NeverReinvocationPolicy, v1.IfNeededReinvocationPolicy),
 	}
 	// Fewer of these, as policies that do not apply change nothing.
-	if g.oneIn(2) {
+	if g.branching == nil && g.oneIn(2) {
 		policy.Spec.ParamKind = nil
 	}
-	if g.oneIn(2) {
+	if g.branching == nil && g.oneIn(2) {
 		policy.Spec.MatchConditions = nil
 	}
 	if g.fixed {

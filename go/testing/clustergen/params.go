@@ -39,6 +39,9 @@ func (g *Generator) param() runtime.Object {
 		Name:   pick(g, "one", "one", "two"),
 		Labels: pick(g, nil, map[string]string{"use": "yes"}, map[string]string{"use": "yes"}, map[string]string{"use": "no"}),
 	}
+	if g.branching != nil && !g.oneIn(10) {
+		return g.branchingParam(meta)
+	}
 	namespaced := meta
 	namespaced.Namespace = pick(g, "prod", "prod", "dev")
 	switch g.random.IntN(10) {

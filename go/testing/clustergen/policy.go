@@ -13,6 +13,10 @@ func (g *Generator) policy(name string) *v1.ValidatingAdmissionPolicy {
 	policy.Spec.MatchConstraints = g.match()
 	policy.Spec.FailurePolicy = pointer(pick(g, v1.Fail, v1.Fail, v1.Ignore))
 	policy.Spec.ParamKind = g.paramKind()
+	if g.branching != nil && !g.oneIn(5) {
+		g.branchingConditions(policy)
+		return policy
+	}
 	themes := 22
 	if g.themed {
 		themes = 14
@@ -175,6 +179,8 @@ func (g *Generator) binding(policy *v1.ValidatingAdmissionPolicy, name string) *
 		binding.Spec.ParamRef = &v1.ParamRef{
 			Name: pick(g, "one", "two"), Namespace: pick(g, "", "prod", "dev"), ParameterNotFoundAction: pointer(v1.AllowAction),
 		}
+	} else if kind := policy.Spec.ParamKind; kind != nil && g.branching != nil && *kind == *g.branching {
+		binding.Spec.ParamRef = g.branchingParamRef()
 	} else if policy.Spec.ParamKind != nil && !g.oneIn(6) || g.oneIn(20) {
 		binding.Spec.ParamRef = g.paramRef()
 	}

@@ -22,12 +22,16 @@ type Report struct {
 	// kinds are the outcomes that a run classifies, and shares counts them.
 	kinds  []share
 	shares map[share]int
+	// minShare is the share that each kind of outcome must have. With less, the clusters test too little.
+	minShare float64
 	// mutations counts the mutations that succeed, and fallbacks those of them that fall back, by reason.
 	mutations int
 	fallbacks map[trace.Fallback]int
 	// calls counts upstream's calls by service, and failedCalls those that an outage has hit.
 	calls, failedCalls map[harness.Service]int
-	differences        []*Found
+	// outages are the services that must fail at times in a long run.
+	outages     []harness.Service
+	differences []*Found
 }
 
 // Found is a cluster with a difference.
@@ -40,8 +44,8 @@ type Found struct {
 
 func newReport(kinds ...share) *Report {
 	return &Report{
-		start: time.Now(), kinds: kinds, shares: map[share]int{}, fallbacks: map[trace.Fallback]int{},
-		calls: map[harness.Service]int{}, failedCalls: map[harness.Service]int{},
+		start: time.Now(), kinds: kinds, shares: map[share]int{}, minShare: 0.05, fallbacks: map[trace.Fallback]int{},
+		calls: map[harness.Service]int{}, failedCalls: map[harness.Service]int{}, outages: harness.Services,
 	}
 }
 
@@ -76,9 +80,6 @@ const (
 func (s share) String() string {
 	return [...]string{"not matched", "allowed", "denied", "errors", "changed", "unchanged"}[s]
 }
-
-// minShare is the share that each kind of outcome must have. With less, the clusters test too little.
-const minShare = 0.05
 
 // minRequestsForOutages is the size of a run in which outages must have hit each service.
 const minRequestsForOutages = 20_000
@@ -243,13 +244,13 @@ func (r *Report) Err() error {
 	for _, count := range r.shares {
 		total += count
 	}
-	for _, service := range harness.Services {
+	for _, service := range r.outages {
 		if total >= minRequestsForOutages && r.failedCalls[service] == 0 {
 			return fmt.Errorf("the clusters test too little: no call of the %s has failed in %d requests", service, total)
 		}
 	}
 	for _, s := range r.kinds {
-		if float64(r.shares[s]) < minShare*float64(total) {
+		if float64(r.shares[s]) < r.minShare*float64(total) {
 			return fmt.Errorf("the clusters test too little: only %d of %d requests have the outcome %q", r.shares[s], total, s)
 		}
 	}

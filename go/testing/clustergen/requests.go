@@ -15,9 +15,21 @@ import (
 
 // Request returns a random request.
 func (g *Generator) Request() *harness.Request {
+	if g.branching != nil {
+		return g.recurringRequest(g.freshRequest, requestNamespaces, requestNames)
+	}
+	return g.freshRequest()
+}
+
+var (
+	requestNamespaces = []string{"prod", "prod", "prod", "dev", "dev", "plain", "late", "missing"}
+	requestNames      = []string{"web", "web", "db", "prod", "other"}
+)
+
+func (g *Generator) freshRequest() *harness.Request {
 	r := &harness.Request{
-		Namespace: pick(g, "prod", "prod", "prod", "dev", "dev", "plain", "late", "missing"),
-		Name:      pick(g, "web", "web", "db", "prod", "other"),
+		Namespace: pick(g, requestNamespaces...),
+		Name:      pick(g, requestNames...),
 		DryRun:    g.oneIn(10),
 		Ended:     g.oneIn(10),
 	}

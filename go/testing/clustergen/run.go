@@ -33,10 +33,18 @@ const progressInterval = 10 * time.Second
 // Run compares both plugins in generated clusters. Its error is a fault of the harness. Differences are in the report.
 func Run(ctx context.Context, options Options) (*Report, error) {
 	report := newReport(notMatched, allowed, denied, failed)
-	return report, follow(options, report, func(done func()) error {
+	return report, runScripts(ctx, options, report, func(cluster int, prefix string) *harness.Script {
+		return NewGenerator(options.Seed, uint64(cluster), prefix, options.Corpus).Script(options.Requests)
+	})
+}
+
+// runScripts compares both plugins in the script of each cluster.
+func runScripts(ctx context.Context, options Options, report *Report, script func(cluster int, prefix string) *harness.Script) error {
+	return follow(options, report, func(done func()) error {
 		return eachCluster(ctx, options, options.Workers, func(ctx context.Context, worker, cluster int) error {
 			defer done()
-			return compareCluster(ctx, options, cluster, workerPrefix(worker), report)
+			prefix := workerPrefix(worker)
+			return compareCluster(ctx, options, cluster, script(cluster, prefix), prefix, report)
 		})
 	})
 }
@@ -79,8 +87,7 @@ func eachCluster(ctx context.Context, options Options, workers int, do func(ctx 
 // workerPrefix is the prefix of the names in a worker's clusters, which separates the workers' metrics.
 func workerPrefix(number int) string { return fmt.Sprintf("w%d-", number) }
 
-func compareCluster(ctx context.Context, options Options, cluster int, prefix string, report *Report) error {
-	script := NewGenerator(options.Seed, uint64(cluster), prefix, options.Corpus).Script(options.Requests)
+func compareCluster(ctx context.Context, options Options, cluster int, script *harness.Script, prefix string, report *Report) error {
 	want, difference, err := compare(ctx, script, prefix)
 	if err != nil {
 		return err

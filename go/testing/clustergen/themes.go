@@ -156,10 +156,7 @@ func (g *Generator) similarLoops(policy *v1.ValidatingAdmissionPolicy) {
 // selectorsOnly makes a policy for all resources, limited by selectors and excludeResourceRules.
 func (g *Generator) selectorsOnly(policy *v1.ValidatingAdmissionPolicy) {
 	match := policy.Spec.MatchConstraints
-	everything := v1.Rule{APIGroups: []string{"*"}, APIVersions: []string{"*"}, Resources: []string{"*/*"}}
-	match.ResourceRules = []v1.NamedRuleWithOperations{
-		{RuleWithOperations: v1.RuleWithOperations{Operations: []v1.OperationType{v1.OperationAll}, Rule: everything}},
-	}
+	match.ResourceRules = everything()
 	if g.oneIn(2) {
 		match.NamespaceSelector = g.selector("env", "prod", "team")
 	}

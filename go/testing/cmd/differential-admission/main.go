@@ -29,7 +29,7 @@ func main() {
 	mode := flag.String("mode", "hand",
 		"hand: both dispatchers in the same order, without informers and timers; order: upstream has its own random order; "+
 			"real: both plugins use their own informers and timers; webhooks: compare the webhook plugins, with a server that they call; "+
-			"mutating: compare the plugins for MutatingAdmissionPolicies")
+			"mutating: compare the plugins for MutatingAdmissionPolicies; gatekeeper: as hand, with Gatekeeper's policies from the corpus")
 	planted := flag.String("mutants", "",
 		"plant these bugs of tests/mutants in turn, or all, and fail if the clusters do not find one (needs the build tag mutants)")
 	flag.Parse()
@@ -51,18 +51,38 @@ func run(options clustergen.Options, corpus, mode, planted string) error {
 	compare, ok := map[string]func(context.Context, clustergen.Options) (*clustergen.Report, error){
 		"hand": clustergen.Run, "order": clustergen.RunOwnOrder, "real": clustergen.RunReal,
 		"webhooks": clustergen.RunWebhooks, "mutating": clustergen.RunMutating,
+		"gatekeeper": func(ctx context.Context, options clustergen.Options) (*clustergen.Report, error) {
+			return runGatekeeper(ctx, options, corpus)
+		},
 	}[mode]
 	if !ok {
 		return fmt.Errorf("no mode %q", mode)
 	}
 	report, err := compare(context.Background(), options)
-	if report != nil {
-		report.Print(os.Stdout)
+	if report == nil {
+		return err
 	}
+	report.Print(os.Stdout)
 	if err != nil {
 		return err
 	}
 	return report.Err()
+}
+
+// runGatekeeper returns no report if the corpus has none of Gatekeeper's forms.
+func runGatekeeper(ctx context.Context, options clustergen.Options, corpus string) (*clustergen.Report, error) {
+	library, err := clustergen.LoadGatekeeper(corpus)
+	if err != nil {
+		return nil, err
+	}
+	for _, form := range library.Missing {
+		fmt.Printf("skipped the form %s, which the corpus %q lacks; `make corpus` downloads it\n", form, corpus)
+	}
+	if len(library.Forms) == 0 {
+		return nil, nil
+	}
+	fmt.Println("forms:", strings.Join(library.Forms, ", "))
+	return library.Run(ctx, options)
 }
 
 func runMutants(options clustergen.Options, mode, planted string) error {
