@@ -70,14 +70,31 @@ groups:
     labels: {severity: warning, kind: MutatingAdmissionPolicy}
     annotations: *differences
 
+  # These, too, fire until the server restarts: upstream's order may have become celgate's by chance.
+  - alert: CelgateVerifyOrderChangesVerdict
+    expr: celgate_verify_order_verdicts_total > 0
+    labels: {severity: warning, kind: ValidatingAdmissionPolicy}
+    annotations: &verdict
+      summary: Because of its order, {{ $labels.denied_by }} denies requests that the other engine admits on {{ $labels.instance }}.
+      runbook_url: https://github.com/celgate/celgate/blob/main/docs/operations.md#celgateverifyorderchangesverdict
+  - alert: CelgateVerifyOrderChangesVerdict
+    expr: celgate_verify_mutating_order_verdicts_total > 0
+    labels: {severity: warning, kind: MutatingAdmissionPolicy}
+    annotations: *verdict
+
+  # increase() alone would stay above 0 for an hour after the server has left verify mode.
   - alert: CelgateVerifyOrder
-    expr: increase(celgate_verify_requests_total{result="order"}[1h]) > 0
+    expr: |
+      (celgate_verify_requests_total{result="order"} > 0 and increase(celgate_verify_requests_total{result="order"}[1h]) > 0)
+      or (celgate_verify_requests_total{result="order"} > 0 unless celgate_verify_requests_total{result="order"} offset 1h)
     labels: {severity: info, kind: ValidatingAdmissionPolicy}
     annotations: &order
       summary: Answers on {{ $labels.instance }} depend on upstream's random order, and can change with the switch to celgate.
       runbook_url: https://github.com/celgate/celgate/blob/main/docs/operations.md#celgateverifyorder
   - alert: CelgateVerifyOrder
-    expr: increase(celgate_verify_mutating_requests_total{result="order"}[1h]) > 0
+    expr: |
+      (celgate_verify_mutating_requests_total{result="order"} > 0 and increase(celgate_verify_mutating_requests_total{result="order"}[1h]) > 0)
+      or (celgate_verify_mutating_requests_total{result="order"} > 0 unless celgate_verify_mutating_requests_total{result="order"} offset 1h)
     labels: {severity: info, kind: MutatingAdmissionPolicy}
     annotations: *order
 
@@ -100,14 +117,14 @@ groups:
     annotations: *incomplete
 
   - alert: CelgateVerifyNothingMatched
-    expr: celgate_policies > 0 and ignoring (result) celgate_verify_requests_total{result="same"} == 0
+    expr: celgate_policies > 0 and sum without (result) (celgate_verify_requests_total{result=~"same|order|different"}) == 0
     for: 1h
     labels: {severity: info, kind: ValidatingAdmissionPolicy}
     annotations: &nothingMatched
-      summary: Verify mode has confirmed no answer of a policy on {{ $labels.instance }}.
+      summary: Verify mode has compared no request to which a policy applied on {{ $labels.instance }}.
       runbook_url: https://github.com/celgate/celgate/blob/main/docs/operations.md#celgateverifynothingmatched
   - alert: CelgateVerifyNothingMatched
-    expr: celgate_mutating_policies > 0 and ignoring (result) celgate_verify_mutating_requests_total{result="same"} == 0
+    expr: celgate_mutating_policies > 0 and sum without (result) (celgate_verify_mutating_requests_total{result=~"same|order|different"}) == 0
     for: 1h
     labels: {severity: info, kind: MutatingAdmissionPolicy}
     annotations: *nothingMatched

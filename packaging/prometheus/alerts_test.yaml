@@ -108,6 +108,52 @@ tests:
     - {labels: '{alertname="CelgateVerifyOrder", instance="a", kind="MutatingAdmissionPolicy", result="order"}', value: 1}
   - {expr: *firing, eval_time: 90m, exp_samples: [*a, *b, *c, *d]}
 
+- name: order before the first scrape, and after verify mode
+  interval: 1m
+  input_series:
+  - {series: 'celgate_verify_requests_total{instance="first-scrape", result="order"}', values: 5x90}
+  - {series: 'celgate_verify_mutating_requests_total{instance="first-scrape", result="order"}', values: 5x90}
+  - {series: 'celgate_verify_requests_total{instance="late", result="order"}', values: 0x70 1x20}
+  - {series: 'celgate_verify_mutating_requests_total{instance="late", result="order"}', values: 0x70 1x20}
+  # This server leaves verify mode.
+  - {series: 'celgate_verify_requests_total{instance="quiet", result="order"}', values: 0+1x8 stale}
+  - {series: 'celgate_verify_mutating_requests_total{instance="quiet", result="order"}', values: 0+1x8 stale}
+  - {series: 'celgate_verify_order_verdicts_total{instance="quiet", denied_by="celgate"}', values: 0+1x8 stale}
+  - {series: 'celgate_verify_mutating_order_verdicts_total{instance="quiet", denied_by="celgate"}', values: 0+1x8 stale}
+  promql_expr_test:
+  - expr: *firing
+    eval_time: 10m
+    exp_samples:
+    - {labels: '{alertname="CelgateVerifyOrder", instance="first-scrape", kind="ValidatingAdmissionPolicy", result="order"}', value: 1}
+    - {labels: '{alertname="CelgateVerifyOrder", instance="first-scrape", kind="MutatingAdmissionPolicy", result="order"}', value: 1}
+  - expr: *firing
+    eval_time: 80m
+    exp_samples:
+    - {labels: '{alertname="CelgateVerifyOrder", instance="late", kind="ValidatingAdmissionPolicy", result="order"}', value: 1}
+    - {labels: '{alertname="CelgateVerifyOrder", instance="late", kind="MutatingAdmissionPolicy", result="order"}', value: 1}
+
+- name: order that changes the verdict
+  interval: 1m
+  input_series:
+  - {series: 'celgate_verify_order_verdicts_total{instance="a", denied_by="upstream"}', values: 0x5 1x90}
+  - {series: 'celgate_verify_mutating_order_verdicts_total{instance="a", denied_by="celgate"}', values: 5x95}
+  - {series: 'celgate_verify_order_verdicts_total{instance="quiet", denied_by="celgate"}', values: 0x95}
+  - {series: 'celgate_verify_mutating_order_verdicts_total{instance="quiet", denied_by="upstream"}', values: 0x95}
+  promql_expr_test:
+  - expr: *firing
+    eval_time: 90m
+    exp_samples:
+    - {labels: '{alertname="CelgateVerifyOrderChangesVerdict", instance="a", kind="ValidatingAdmissionPolicy"}', value: 1}
+    - {labels: '{alertname="CelgateVerifyOrderChangesVerdict", instance="a", kind="MutatingAdmissionPolicy"}', value: 1}
+  alert_rule_test:
+  - alertname: CelgateVerifyOrderChangesVerdict
+    eval_time: 1m
+    exp_alerts:
+    - exp_labels: {severity: warning, instance: a, kind: MutatingAdmissionPolicy, denied_by: celgate}
+      exp_annotations:
+        summary: Because of its order, celgate denies requests that the other engine admits on a.
+        runbook_url: https://github.com/celgate/celgate/blob/main/docs/operations.md#celgateverifyorderchangesverdict
+
 - name: requests that are not judged
   interval: 1m
   input_series:
@@ -144,9 +190,17 @@ tests:
   - {series: 'celgate_verify_requests_total{instance="quiet", result="same"}', values: 0x30 1x40}
   - {series: 'celgate_verify_mutating_requests_total{instance="quiet", result="same"}', values: 0x70}
   - {series: 'celgate_policies{instance="not-verifying"}', values: 3x70}
+  - {series: 'celgate_policies{instance="only-order"}', values: 3x70}
+  - {series: 'celgate_mutating_policies{instance="only-order"}', values: 3x70}
+  - {series: 'celgate_verify_requests_total{instance="only-order", result="same"}', values: 0x70}
+  - {series: 'celgate_verify_requests_total{instance="only-order", result="order"}', values: 0+1x70}
+  - {series: 'celgate_verify_mutating_requests_total{instance="only-order", result="same"}', values: 0x70}
+  - {series: 'celgate_verify_mutating_requests_total{instance="only-order", result="order"}', values: 0+1x70}
   promql_expr_test:
-  - {expr: *firing, eval_time: 50m, exp_samples: []}
-  - expr: *firing
+  - expr: &withoutOrder count by (alertname, instance, kind) (ALERTS{alertstate="firing", alertname!="CelgateVerifyOrder"})
+    eval_time: 50m
+    exp_samples: []
+  - expr: *withoutOrder
     eval_time: 65m
     exp_samples:
     - {labels: '{alertname="CelgateVerifyNothingMatched", instance="a", kind="ValidatingAdmissionPolicy"}', value: 1}

@@ -4,9 +4,11 @@ import (
 	"context"
 	"runtime"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"k8s.io/apiserver/pkg/admission"
+	"k8s.io/klog/v2"
 
 	"github.com/celgate/celgate/go/internal/answer"
 	"github.com/celgate/celgate/go/internal/dispatch"
@@ -27,6 +29,8 @@ type comparisons struct {
 	free chan struct{}
 	// replaying keeps requests that really differ from taking more than one processor.
 	replaying sync.Mutex
+	// lastVerdictLog is the second in which a verdict that depends on the order was last logged. Each request can have one.
+	lastVerdictLog atomic.Int64
 }
 
 func newComparisons(results *results) comparisons {
@@ -130,18 +134,34 @@ func (c *comparisons) compare(ctx context.Context, next *comparison) (result res
 	if !next.inSync(answers) {
 		return outOfSync
 	}
-	theirs, differences := c.differencesInOrder(ctx, next, ours)
+	inOrder, differences := c.differencesInOrder(ctx, next, ours)
 	switch {
 	case ctx.Err() != nil:
 		return skipped
 	case !next.inSync(answers): // the namespace may have changed meanwhile
 		return outOfSync
 	case len(differences) == 0:
-		logOrder(next)
+		c.reportOrder(next, ours)
 		return order
 	}
-	logDifference(next, theirs, ours, answer.Parts(differences))
+	klog.ErrorS(nil, "celgate decides otherwise than upstream", next.describe(inOrder, ours, differences)...)
 	return different
+}
+
+// reportOrder tells how celgate's answer differs from the one that the client got, as that is what a switch of engines would change.
+func (c *comparisons) reportOrder(next *comparison, ours *observed) {
+	theirs := next.theirs
+	details := func() []any { return next.describe(theirs, ours, differencesOf(theirs, ours)) }
+	if log := klog.V(2); log.Enabled() {
+		log.InfoS("Upstream's answer depends on its random order", details()...)
+	}
+	if theirs.isAllowed() == ours.isAllowed() {
+		return
+	}
+	c.results.countOrderVerdict(ours)
+	if now := time.Now().Unix(); c.lastVerdictLog.Swap(now) != now {
+		klog.ErrorS(nil, "celgate's order changes the verdict", details()...)
+	}
 }
 
 // differencesInOrder returns upstream's answer in celgate's order, and those of its differences to celgate's answer whose fields do not

@@ -4,7 +4,7 @@
 //
 // The client gets upstream's answer. celgate decides afterwards, by a copy of the request and in another goroutine
 // (comparisons.go), and both answers are compared (compare.go, change.go). Each comparison is counted. A difference is
-// logged without any part of the object (metrics.go). Equal answers count as "unmatched" if no policy applied (conditions.go).
+// logged without any part of the object (log.go). Equal answers count as "unmatched" if no policy applied (conditions.go).
 // Upstream's metrics of policies count only the client's request: neither celgate's copy nor a replay.
 //
 // # Differences that are no faults
@@ -14,7 +14,8 @@
 //
 // Upstream takes policies, params and the entries of maps in a random order, and celgate's order is fixed. So upstream's
 // dispatcher replays a request that differs, with its recorded inputs in celgate's order (replay.go). The result is "order" if
-// it then gives celgate's answer, or if each field that differs also varies between its own answers.
+// it then gives celgate's answer, or if each field that differs also varies between its own answers. If only one
+// engine has denied such a request, it is also counted in a metric of its own, and logged.
 //
 // # Passes of mutations
 //

@@ -1,17 +1,11 @@
 package verifying
 
 import (
-	"context"
-	"errors"
-	"fmt"
-	"runtime"
 	"sync"
 	"time"
 
-	"k8s.io/apiserver/pkg/admission"
 	"k8s.io/component-base/metrics"
 	"k8s.io/component-base/metrics/legacyregistry"
-	"k8s.io/klog/v2"
 )
 
 // result is the result of a comparison.
@@ -34,11 +28,19 @@ const (
 	failed result = "failed"
 )
 
+// The engines as values of labels.
+const (
+	upstreamLabel = "upstream"
+	celgateLabel  = "celgate"
+)
+
 // results are the metrics of one plugin's comparisons.
 type results struct {
 	requests *metrics.CounterVec
-	seconds  *metrics.HistogramVec
-	register func()
+	// orderVerdicts counts a part of the requests with the result order again.
+	orderVerdicts *metrics.CounterVec
+	seconds       *metrics.HistogramVec
+	register      func()
 }
 
 // Existing programs read the metrics of validations, so mutations have metrics of their own.
@@ -56,6 +58,11 @@ const byResult = " by how celgate's answer compares with upstream's: same, unmat
 func newResults(prefix, help string) *results {
 	r := &results{
 		requests: metrics.NewCounterVec(&metrics.CounterOpts{Name: prefix + "_requests_total", Help: help, StabilityLevel: metrics.ALPHA}, []string{"result"}),
+		orderVerdicts: metrics.NewCounterVec(&metrics.CounterOpts{
+			Name:           prefix + "_order_verdicts_total",
+			Help:           "Requests with the result order that one engine admitted and the other denied, by the engine that denied.",
+			StabilityLevel: metrics.ALPHA,
+		}, []string{"denied_by"}),
 		seconds: metrics.NewHistogramVec(&metrics.HistogramOpts{
 			Name:           prefix + "_seconds",
 			Help:           "Time that each engine took for the requests that were compared.",
@@ -64,50 +71,28 @@ func newResults(prefix, help string) *results {
 		}, []string{"engine"}),
 	}
 	r.register = sync.OnceFunc(func() {
-		legacyregistry.MustRegister(r.requests, r.seconds)
+		legacyregistry.MustRegister(r.requests, r.orderVerdicts, r.seconds)
 		for _, each := range []result{same, unmatched, order, outOfSync, different, notReady, skipped, failed} {
 			r.requests.WithLabelValues(string(each))
 		}
+		r.orderVerdicts.WithLabelValues(upstreamLabel)
+		r.orderVerdicts.WithLabelValues(celgateLabel)
 	})
 	return r
 }
 
 func (r *results) count(result result) { r.requests.WithLabelValues(string(result)).Inc() }
 
+// countOrderVerdict counts a request that only one engine denies because of its order.
+func (r *results) countOrderVerdict(ours *observed) {
+	deniedBy := celgateLabel
+	if ours.isAllowed() {
+		deniedBy = upstreamLabel
+	}
+	r.orderVerdicts.WithLabelValues(deniedBy).Inc()
+}
+
 func (r *results) observe(theirs, ours time.Duration) {
-	r.seconds.WithLabelValues("upstream").Observe(theirs.Seconds())
-	r.seconds.WithLabelValues("celgate").Observe(ours.Seconds())
-}
-
-// logDifference logs what differs, but nothing of the object: neither its name nor the texts of expressions.
-func logDifference(c *comparison, theirs, ours *observed, parts []string) {
-	request := c.request()
-	klog.ErrorS(nil, "celgate decides otherwise than upstream", "differs", parts,
-		"resource", request.GetResource(), "subresource", request.GetSubresource(),
-		"operation", request.GetOperation(), "namespace", request.GetNamespace(), "upstream", theirs.verdict(), "celgate", ours.verdict(),
-		"upstreamWarnings", len(theirs.warnings.Texts()), "celgateWarnings", len(ours.warnings.Texts()), "policies", c.policyNames())
-}
-
-// logOrder helps to find the policies whose effect depends on the order.
-func logOrder(c *comparison) {
-	if log, request := klog.V(2), c.request(); log.Enabled() {
-		log.InfoS("Upstream's answer depends on its random order", "resource", request.GetResource(), "subresource", request.GetSubresource(),
-			"operation", request.GetOperation(), "namespace", request.GetNamespace(), "policies", c.policyNames())
-	}
-}
-
-// logFailure logs why there is no answer. Of errors other than the runtime's and the context's it logs only the type:
-// their text could quote the object.
-func logFailure(request admission.Attributes, reason any) {
-	text := fmt.Sprintf("%T", reason)
-	switch reason := reason.(type) {
-	case runtime.Error:
-		text = reason.Error()
-	case error:
-		if errors.Is(reason, context.DeadlineExceeded) {
-			text = reason.Error()
-		}
-	}
-	klog.ErrorS(nil, "celgate did not decide", "resource", request.GetResource(), "subresource", request.GetSubresource(), "operation", request.GetOperation(),
-		"namespace", request.GetNamespace(), "reason", text)
+	r.seconds.WithLabelValues(upstreamLabel).Observe(theirs.Seconds())
+	r.seconds.WithLabelValues(celgateLabel).Observe(ours.Seconds())
 }

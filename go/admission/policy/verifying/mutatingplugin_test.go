@@ -1,12 +1,9 @@
 package verifying
 
 import (
-	"bytes"
 	"context"
 	"errors"
 	"fmt"
-	"os"
-	"strings"
 	"testing"
 	"time"
 
@@ -22,7 +19,6 @@ import (
 	"k8s.io/client-go/kubernetes/scheme"
 	"k8s.io/client-go/openapi"
 	"k8s.io/client-go/openapi/openapitest"
-	"k8s.io/klog/v2"
 )
 
 // mutation is a policy that sets labels of Pods to the values of expressions.
@@ -137,6 +133,17 @@ func TestSameMutations(t *testing.T) {
 	}
 }
 
+// reorder gives a policy a new resourceVersion. Upstream takes the policies in another random order after each change.
+func reorder(t *testing.T, client *fake.Clientset, policy *v1.MutatingAdmissionPolicy, version int) {
+	t.Helper()
+	changed := policy.DeepCopy()
+	changed.ResourceVersion = fmt.Sprint(version)
+	if _, err := client.AdmissionregistrationV1().MutatingAdmissionPolicies().Update(t.Context(), changed, metav1.UpdateOptions{}); err != nil {
+		t.Fatal(err)
+	}
+	time.Sleep(20 * time.Millisecond)
+}
+
 // Policies that depend on each other give different objects in different orders. That is no difference between engines.
 func TestOrderOfMutations(t *testing.T) {
 	var policies []*v1.MutatingAdmissionPolicy
@@ -146,13 +153,7 @@ func TestOrderOfMutations(t *testing.T) {
 	policies[3].Spec.MatchConditions = []v1.MatchCondition{{Name: "always", Expression: "true"}} // celgate takes it first
 	plugin, client := startMutating(t, policies...)
 	for version := 2; mutated(t, plugin, order) == 0 && version < 300; version++ {
-		// Upstream takes the policies in another order after each change.
-		changed := policies[0].DeepCopy()
-		changed.ResourceVersion = fmt.Sprint(version)
-		if _, err := client.AdmissionregistrationV1().MutatingAdmissionPolicies().Update(t.Context(), changed, metav1.UpdateOptions{}); err != nil {
-			t.Fatal(err)
-		}
-		time.Sleep(20 * time.Millisecond)
+		reorder(t, client, policies[0], version)
 		if _, err := admit(t.Context(), plugin, "x"); err != nil {
 			t.Fatal(err)
 		}
@@ -165,11 +166,7 @@ func TestOrderOfMutations(t *testing.T) {
 // A difference is counted and logged, but nothing of the object is.
 func TestDifferentMutations(t *testing.T) {
 	plugin, _ := startMutating(t, mutation("a", "'a': 'b'"))
-	var log bytes.Buffer
-	// The plugin still logs at the end, when klog's whole state cannot be restored.
-	defer klog.SetOutput(os.Stderr)
-	klog.LogToStderr(false)
-	klog.SetOutput(&log)
+	log := captureLog(t, 0)
 	celgate := plugin.admit
 	for _, test := range []struct {
 		name   string
@@ -194,7 +191,6 @@ func TestDifferentMutations(t *testing.T) {
 		}, 2, `differs=["verdict"]`},
 	} {
 		t.Run(test.name, func(t *testing.T) {
-			log.Reset()
 			before := mutated(t, plugin, different)
 			plugin.admit = test.admit
 			pod, err := admit(t.Context(), plugin, "secret-name")
@@ -204,10 +200,7 @@ func TestDifferentMutations(t *testing.T) {
 			if n := mutated(t, plugin, different) - before; n != test.passes {
 				t.Errorf("%d passes are different instead of %d", n, test.passes)
 			}
-			klog.Flush()
-			if text := log.String(); !strings.Contains(text, test.want) || !strings.Contains(text, `policies=["a"]`) || strings.Contains(text, "secret") {
-				t.Errorf("the log is %s", text)
-			}
+			checkLog(t, log.take(), test.want, `policies=["a"]`)
 		})
 	}
 }

@@ -114,8 +114,8 @@ func settled(t *testing.T, plugin *Plugin, r result) int {
 	return counted(t, "celgate_verify_requests_total", r)
 }
 
-// counted is the value of a metric for a result.
-func counted(t *testing.T, metric string, r result) int {
+// counted is the value of a metric for a value of its only label.
+func counted[Label ~string](t *testing.T, metric string, label Label) int {
 	t.Helper()
 	families, err := legacyregistry.DefaultGatherer.Gather()
 	if err != nil {
@@ -123,7 +123,7 @@ func counted(t *testing.T, metric string, r result) int {
 	}
 	for _, family := range families {
 		for _, value := range family.GetMetric() {
-			if family.GetName() == metric && value.GetLabel()[0].GetValue() == string(r) {
+			if family.GetName() == metric && value.GetLabel()[0].GetValue() == string(label) {
 				return int(value.GetCounter().GetValue())
 			}
 		}
