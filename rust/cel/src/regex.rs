@@ -1,5 +1,6 @@
 //! Regular expressions with the syntax and semantics of Go's package `regexp`, which are RE2's.
 
+mod cache;
 mod class;
 mod engine;
 mod error;
@@ -10,13 +11,13 @@ mod program;
 mod tests;
 mod unicode;
 
-use std::cell::RefCell;
 use std::ops::Deref;
 use std::sync::Arc;
 
 use crate::context::EvalContext;
 use crate::ops::contains_bytes;
-use engine::{CACHE_BYTES, Engine, MAX_BYTES};
+pub use cache::Patterns;
+use engine::{Engine, MAX_BYTES};
 
 /// A compiled pattern.
 pub struct Regex {
@@ -42,47 +43,6 @@ impl Deref for RegexRef<'_> {
             RegexRef::Prepared(regex) => regex,
             RegexRef::Computed(regex) => regex,
         }
-    }
-}
-
-/// A cache of compiled patterns that expressions compute. Later evaluations can use it, too. It changes no result.
-#[derive(Default)]
-pub struct Patterns {
-    kept: RefCell<Vec<Arc<Regex>>>,
-}
-
-impl Patterns {
-    /// Maximum patterns in the cache.
-    const COUNT: usize = 32;
-    /// Maximum bytes of all patterns in the cache.
-    const BYTES: usize = 4 << 20;
-    /// Maximum bytes of the automaton of one pattern.
-    const AUTOMATON: usize = 2 << 20;
-
-    fn get(&self, pattern: &str) -> Result<Arc<Regex>, String> {
-        let mut kept = self.kept.borrow_mut();
-        if let Some(known) = kept.iter().find(|known| *known.pattern == *pattern) {
-            return Ok(known.clone());
-        }
-        let compiled = Arc::new(Regex::with_engine(pattern, Engine::new(pattern, Self::AUTOMATON)?));
-        let bytes = |regex: &Arc<Regex>| regex.memory() + CACHE_BYTES / 4;
-        let mut room = Self::BYTES.saturating_sub(bytes(&compiled));
-        // Keeps the latest patterns that fit.
-        let fitting = kept.iter().rev().take(Self::COUNT - 1).take_while(|regex| {
-            let fits = bytes(regex) <= room;
-            room = room.saturating_sub(bytes(regex));
-            fits
-        });
-        let leaving = kept.len() - fitting.count();
-        kept.drain(..leaving);
-        kept.push(compiled.clone());
-        Ok(compiled)
-    }
-}
-
-impl std::fmt::Debug for Patterns {
-    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        write!(f, "Patterns({})", self.kept.borrow().len())
     }
 }
 

@@ -18,7 +18,7 @@ use super::program::Program;
 /// Maximum bytes of an automaton.
 pub(super) const MAX_BYTES: usize = 16 << 20;
 /// Bytes of the cache in which matching builds the states of the automaton.
-pub(super) const CACHE_BYTES: usize = 256 << 10;
+const CACHE_BYTES: usize = 256 << 10;
 /// Maximum non-ASCII states of an automaton. With more, the cache is too small, and the automaton is slower than the
 /// machine.
 const MAX_WIDE_STATES: u64 = 5_000;
@@ -33,6 +33,8 @@ const WORK: [u64; 3] = [10_000, 20, 40];
 
 /// Maximum instructions of a program whose machine is kept for reuse.
 const SMALL: usize = 4_096;
+/// Bytes of a machine for each instruction.
+const MACHINE_BYTES: usize = 48;
 
 pub(super) struct Engine {
     /// `Some(None)` if the pattern must not have one.
@@ -93,6 +95,17 @@ impl Engine {
         match &self.interpreter {
             Some(interpreter) => interpreter.bytes,
             None => self.automaton().map_or(0, meta::Regex::memory_usage),
+        }
+    }
+
+    /// About the bytes that the engine takes now. The cache of an automaton is seldom more than a quarter full.
+    pub(super) fn current_memory(&self) -> usize {
+        match (&self.interpreter, self.automaton()) {
+            (Some(interpreter), None) => {
+                let program = &interpreter.program;
+                size_of::<Interpreter>() + program.memory() + MACHINE_BYTES * program.instructions.len().min(SMALL)
+            }
+            _ => self.memory() + CACHE_BYTES / 4,
         }
     }
 
