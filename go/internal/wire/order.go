@@ -7,8 +7,8 @@ import (
 )
 
 // maxUnsorted is the most entries that stay in Go's order. The core searches such a map entry by entry, which for larger
-// ones would make their equality, and a loop that looks up their keys, quadratic. At this size, sorting takes as long as that.
-const maxUnsorted = 256
+// ones would make their equality, and a loop that looks up their keys, quadratic. Most labels and annotations are fewer.
+const maxUnsorted = 32
 
 // entries are the n keys and values of a map, from position first on.
 type entries struct{ first, n int }

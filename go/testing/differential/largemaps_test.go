@@ -20,7 +20,7 @@ func TestLargeMapsAsUpstream(t *testing.T) {
 		t.Fatal(err)
 	}
 	scratch := expression.NewScratch()
-	for _, n := range []int{256, 257, 100_000} {
+	for _, n := range []int{32, 33, 257, 100_000} {
 		typed, old := &corev1.ConfigMap{Data: map[string]string{}}, &corev1.ConfigMap{Data: map[string]string{}}
 		data, nested := map[string]any{}, map[string]any{}
 		for i := range n {

@@ -103,6 +103,19 @@ impl<'a> EvalContext<'a> {
         self.scan(list.len().saturating_mul(list.reading_effort()))
     }
 
+    /// The elements of a list, for a function that may stop early. Their steps are counted as they are read. The iterator ends
+    /// if that halts the evaluation.
+    pub(crate) fn traversed(&self, list: ListView<'a>) -> impl Iterator<Item = Value<'a>> {
+        const BATCH: usize = 64;
+        let steps = list.len().min(BATCH) * list.reading_effort();
+        list.iter().enumerate().map_while(move |(i, element)| (i % BATCH != 0 || self.scan(steps)).then_some(element))
+    }
+
+    /// The steps without cost since the context was renewed.
+    pub fn steps(&self) -> u64 {
+        STEP_LIMIT - self.budget.steps.get()
+    }
+
     /// The cost of the expression so far (cel-go `ActualCost`).
     pub fn cost(&self) -> u64 {
         self.budget.cost.get()

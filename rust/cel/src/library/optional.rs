@@ -110,19 +110,19 @@ fn unwrap<'a>(ctx: &EvalContext<'a>, args: &[Value<'a>]) -> Value<'a> {
     let Some(list) = list else {
         return ctx.error("no such overload");
     };
-    if let Some(halt) = ctx.no_room(list.len() * size_of::<Value<'a>>()) {
-        return halt;
-    }
-    if !ctx.traverse(list) {
-        return Value::Halt;
-    }
-    let mut values = bumpalo::collections::Vec::with_capacity_in(list.len(), ctx.arena);
-    for element in list.iter() {
+    let mut count = 0;
+    for element in ctx.traversed(list) {
         match element {
-            Value::Optional(Some(value)) => values.push(*value),
-            Value::Optional(None) => {}
+            Value::Optional(value) => count += usize::from(value.is_some()),
             other => return ctx.errorf(format_args!("value {} is not optional", ctx.go_value(other))),
         }
     }
+    if ctx.halted() || ctx.no_room(count * size_of::<Value<'a>>()).is_some() {
+        return Value::Halt;
+    }
+    let mut values = bumpalo::collections::Vec::with_capacity_in(count, ctx.arena);
+    values.extend(
+        list.iter().filter_map(|element| if let Value::Optional(value) = element { value.copied() } else { None }),
+    );
     Value::List(values.into_bump_slice())
 }

@@ -4,6 +4,7 @@ use crate::context::EvalContext;
 use crate::decls::{FunctionDecl, OverloadDecl};
 use crate::function::{CostFn, EvalFn, Implementation, Library};
 use crate::ops::{contains as list_contains, size};
+use crate::release::Release;
 use crate::types::Type;
 use crate::value::{ListView, Value};
 
@@ -46,7 +47,7 @@ fn decide<'a>(
     else {
         return ctx.error("no such overload");
     };
-    match ctx.unaffordable(cost(args, factor)) {
+    match ctx.unaffordable(cost(ctx, args, factor)) {
         Some(halt) => halt,
         None => decide(ctx, a, b),
     }
@@ -80,17 +81,19 @@ fn contains_all<'a>(ctx: &EvalContext<'a>, list: ListView<'a>, part: ListView<'a
     answers.find(|answer| !matches!(answer, Value::Bool(true))).unwrap_or(Value::Bool(true))
 }
 
-fn product_cost<'a>(_: &EvalContext<'a>, args: &[Value<'a>], _: Value<'a>) -> u64 {
-    cost(args, 1.0)
+fn product_cost<'a>(ctx: &EvalContext<'a>, args: &[Value<'a>], _: Value<'a>) -> u64 {
+    cost(ctx, args, 1.0)
 }
 
-fn double_product_cost<'a>(_: &EvalContext<'a>, args: &[Value<'a>], _: Value<'a>) -> u64 {
-    cost(args, 2.0)
+fn double_product_cost<'a>(ctx: &EvalContext<'a>, args: &[Value<'a>], _: Value<'a>) -> u64 {
+    cost(ctx, args, 2.0)
 }
 
-fn cost(args: &[Value<'_>], factor: f64) -> u64 {
+/// Until cel-go 0.33, the product of the sizes wraps around.
+fn cost(ctx: &EvalContext<'_>, args: &[Value<'_>], factor: f64) -> u64 {
     let size = |index: usize| args.get(index).and_then(|arg| size(*arg)).unwrap_or(1);
-    ((size(0).saturating_mul(size(1)) as f64 * factor) as u64).saturating_add(1)
+    let multiply = if ctx.release() < Release::V33 { u64::wrapping_mul } else { u64::saturating_mul };
+    ((multiply(size(0), size(1)) as f64 * factor) as u64).saturating_add(1)
 }
 
 #[cfg(test)]
@@ -113,8 +116,8 @@ mod tests {
         assert!(!holds(equivalent, &[1, 2], &[1]));
         assert!(holds(intersects, &[1, 2], &[2, 3]));
         assert!(!holds(intersects, &[], &[2, 3]));
-        assert_eq!(cost(&[list(&[1, 2]), list(&[2, 3])], 2.0), 9);
-        assert_eq!(cost(&[ctx.error("e"), list(&[2, 3])], 1.0), 3);
+        assert_eq!(cost(&ctx, &[list(&[1, 2]), list(&[2, 3])], 2.0), 9);
+        assert_eq!(cost(&ctx, &[ctx.error("e"), list(&[2, 3])], 1.0), 3);
     }
 
     #[test]

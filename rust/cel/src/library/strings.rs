@@ -246,18 +246,18 @@ fn join<'a>(ctx: &EvalContext<'a>, args: &[Value<'a>]) -> Value<'a> {
     let Some(list) = list else {
         return no_such_overload(ctx);
     };
-    if !ctx.traverse(list) {
-        return Value::Halt;
-    }
     let (mut bytes, mut chars) = (0usize, 0u64);
     let (separator_bytes, separator_chars) = (separator.len(), code_points(separator));
-    for (index, element) in list.iter().enumerate() {
+    for (index, element) in ctx.traversed(list).enumerate() {
         let Value::String(text) = element else {
             return ctx.errorf(format_args!("join: invalid input: {}", ctx.go_value(element)));
         };
         let (before_bytes, before_chars) = if index == 0 { (0, 0) } else { (separator_bytes, separator_chars) };
         bytes = bytes.saturating_add(text.len()).saturating_add(before_bytes);
         chars = chars.saturating_add(code_points(text)).saturating_add(before_chars);
+    }
+    if ctx.halted() {
+        return Value::Halt;
     }
     // If the result would exceed the cost limit, it is not built. Upstream builds it and then stops the evaluation.
     if let Some(halt) = ctx.unaffordable(double_traversal(chars)) {
