@@ -9,6 +9,8 @@ import (
 	"k8s.io/component-base/metrics"
 	"k8s.io/component-base/metrics/legacyregistry"
 	"k8s.io/klog/v2"
+
+	"github.com/celgate/celgate/go/internal/wire"
 )
 
 var limitHits = metrics.NewCounter(&metrics.CounterOpts{
@@ -23,15 +25,18 @@ var RegisterMetrics = sync.OnceFunc(func() { legacyregistry.MustRegister(limitHi
 // lastLimitLog is the second in which a limit was last logged. Clients can cause hits at will.
 var lastLimitLog atomic.Int64
 
-// ReportIncidents logs and counts the incidents of a request. kind is that of the policies or webhooks, and labels have their
+// ReportIncidents logs and counts the panics and hits of limits of a request. kind is that of the policies or webhooks, and labels have their
 // names. It returns the number of panics, which the plugins count in different metrics.
 func (w *Work) ReportIncidents(a admission.Attributes, kind string, labels []ConditionLabels) (panics int) {
 	for _, incident := range w.Incidents {
+		if incident.Cause == wire.WasCostly {
+			continue
+		}
 		about := []any{"kind", kind, "resource", a.GetResource().GroupResource(), "operation", a.GetOperation()}
 		if uint64(incident.Hook) < uint64(len(labels)) {
 			about = append(about, "name", labels[incident.Hook].Name)
 		}
-		if incident.IsPanic {
+		if incident.Cause == wire.Panicked {
 			panics++
 			klog.ErrorS(nil, "celgate's core panicked in an evaluation", about...)
 			continue

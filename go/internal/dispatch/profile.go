@@ -2,9 +2,11 @@ package dispatch
 
 import (
 	"runtime"
+	"slices"
 	"time"
 
 	"github.com/celgate/celgate/go/internal/cabi"
+	"github.com/celgate/celgate/go/internal/wire"
 )
 
 // profile has the CPU time that one request spends on each policy. CPU time leaves out waits for a processor, which a sample's
@@ -73,10 +75,18 @@ func (w *Work) TimeOf(hook uint32, mean time.Duration) time.Duration {
 }
 
 // EndProfile notes how long a request has taken. If it was profiled, add gets the time of each lap, times the request's weight.
+//
+// A costly evaluation can be too rare for the sample, so each one counts, and stands only for itself. Without a profile, such
+// evaluations share the time of their request.
 func (w *Work) EndProfile(plan *Plan, elapsed time.Duration, add func(hook uint32, time time.Duration)) {
 	p := &w.profile
-	plan.Sampler.observe(max(elapsed-p.waited, 0))
+	worked := max(elapsed-p.waited, 0)
+	plan.Sampler.observe(worked)
+	costly := w.costlyHooks()
 	if len(p.laps) == 0 {
+		for _, hook := range costly {
+			add(hook, worked/time.Duration(len(costly)))
+		}
 		return
 	}
 	reading := p.laps[0].Time
@@ -85,8 +95,20 @@ func (w *Work) EndProfile(plan *Plan, elapsed time.Duration, add func(hook uint3
 	}
 	plan.Sampler.observeOverhead(max(reading, minReading) * time.Duration(len(p.laps)+setupLaps))
 	for _, lap := range p.laps {
-		if lap.Hook != cabi.None {
+		if slices.Contains(costly, lap.Hook) {
+			add(lap.Hook, lap.Time-reading)
+		} else if lap.Hook != cabi.None {
 			add(lap.Hook, (lap.Time-reading)*time.Duration(p.weight))
 		}
 	}
+}
+
+// costlyHooks returns the policy of each costly evaluation.
+func (w *Work) costlyHooks() (hooks []uint32) {
+	for _, incident := range w.Incidents {
+		if incident.Cause == wire.WasCostly {
+			hooks = append(hooks, incident.Hook)
+		}
+	}
+	return hooks
 }

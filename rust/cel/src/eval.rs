@@ -35,22 +35,33 @@ impl Program {
         let value = match self.constant() {
             Some(constant) => constant,
             None if ctx.is_crowded() => self.run_in_temporary(ctx, variables),
-            None => self.run(ctx, variables),
+            None => self.run(self.root, ctx, variables),
         };
         if ctx.halt().is_some() { Value::Halt } else { value }
     }
 
+    /// Evaluates a node that reads no variable of a comprehension.
+    pub(crate) fn eval_node<'a>(
+        &'a self,
+        node: u32,
+        ctx: &EvalContext<'a>,
+        variables: &[Option<Value<'a>>],
+    ) -> Value<'a> {
+        let value = self.run(node, ctx, variables);
+        if ctx.halt().is_some() { Value::Halt } else { value }
+    }
+
     #[inline(always)]
-    fn run<'a>(&'a self, ctx: &EvalContext<'a>, variables: &[Option<Value<'a>>]) -> Value<'a> {
+    fn run<'a>(&'a self, root: u32, ctx: &EvalContext<'a>, variables: &[Option<Value<'a>>]) -> Value<'a> {
         ctx.release.set(self.release);
         let literally = self.tracked || ctx.takes_no_shortcuts;
         match self.release {
-            Release::V26 if literally => Machine::<V26<true>>::new(self, ctx, variables).node(self.root),
-            Release::V26 => Machine::<V26<false>>::new(self, ctx, variables).node(self.root),
-            Release::V29 if literally => Machine::<V29<true>>::new(self, ctx, variables).node(self.root),
-            Release::V29 => Machine::<V29<false>>::new(self, ctx, variables).node(self.root),
-            Release::V33 if literally => Machine::<V33<false>>::new(self, ctx, variables).node(self.root),
-            Release::V33 => Machine::<V33<true>>::new(self, ctx, variables).node(self.root),
+            Release::V26 if literally => Machine::<V26<true>>::new(self, ctx, variables).node(root),
+            Release::V26 => Machine::<V26<false>>::new(self, ctx, variables).node(root),
+            Release::V29 if literally => Machine::<V29<true>>::new(self, ctx, variables).node(root),
+            Release::V29 => Machine::<V29<false>>::new(self, ctx, variables).node(root),
+            Release::V33 if literally => Machine::<V33<false>>::new(self, ctx, variables).node(root),
+            Release::V33 => Machine::<V33<true>>::new(self, ctx, variables).node(root),
         }
     }
 

@@ -4,14 +4,18 @@
 //! The analysis runs on the evaluator's own programs, in which names are resolved. It knows of a function only what its
 //! [definition](crate::function::Definition) says, so by default all arguments are read as a whole.
 
+mod key;
 mod parts;
 mod value;
 
+pub use key::{Key, Selection};
 pub use parts::Part;
 
+use crate::context::EvalContext;
 use crate::cost::Cost;
 use crate::function::{Inspects, Output};
 use crate::plan::{Aggregate, Base, Call, Constant, Fold, Input, Inputs, Node, Program, Qualifier, QualifierKind};
+use crate::value::Value;
 use parts::Parts;
 use value::AbstractValue;
 
@@ -29,6 +33,15 @@ pub struct Reads {
     slots: Vec<u32>,
 }
 
+/// Inputs whose values an analysis knows.
+#[derive(Clone, Copy)]
+pub struct Known<'k, 'p> {
+    /// By their slots. `None` for the others.
+    pub values: &'k [Option<Value<'p>>],
+    /// Evaluates the conditions that read nothing else. They share its cost limit.
+    pub ctx: &'k EvalContext<'p>,
+}
+
 impl Reads {
     /// Analyses `expressions`, whose results are read as a whole. `variables` are the programs that `inputs` can name.
     /// Their results count as read only as far as expressions read them. `roots` is the number of [`Input::Root`]s.
@@ -40,24 +53,22 @@ impl Reads {
         inputs: &dyn Inputs<'p>,
         roots: u32,
     ) -> Option<Reads> {
-        let mut analysis = Analysis {
-            inputs,
-            parts: Parts::new(roots),
-            slots: Vec::new(),
-            variables: Vec::new(),
-            has_all_variables: false,
-            locals: Vec::new(),
-        };
+        let mut analysis = Analysis::new(inputs, roots, None);
         for program in variables {
             let value = analysis.program(program)?;
             analysis.variables.push((program, value));
         }
-        analysis.has_all_variables = true;
-        for program in expressions {
-            let value = analysis.program(program)?;
-            analysis.parts.read_whole(&value);
-        }
-        Some(Reads { parts: analysis.parts, slots: analysis.slots })
+        analysis.expressions(expressions)
+    }
+
+    /// As [`Self::of`] without variables, if some inputs are known. Branches that these rule out read nothing.
+    pub fn given<'p>(
+        known: Known<'_, 'p>,
+        expressions: impl IntoIterator<Item = &'p Program>,
+        inputs: &dyn Inputs<'p>,
+        roots: u32,
+    ) -> Option<Reads> {
+        Analysis::new(inputs, roots, Some(known)).expressions(expressions)
     }
 
     /// Whether the variable in this slot of the programs is read at all.
@@ -81,6 +92,9 @@ struct Analysis<'a, 'p> {
     has_all_variables: bool,
     /// The variables of the current program's comprehensions.
     locals: Vec<Local>,
+    known: Option<Known<'a, 'p>>,
+    /// Counts what known inputs do not determine: other inputs, variables of comprehensions, and impure calls.
+    unknowns: usize,
 }
 
 #[derive(Clone, Default)]
@@ -90,8 +104,30 @@ struct Local {
     is_initialized: bool,
 }
 
-impl<'p> Analysis<'_, 'p> {
-    fn program(&mut self, program: &Program) -> Option<AbstractValue> {
+impl<'a, 'p> Analysis<'a, 'p> {
+    fn new(inputs: &'a dyn Inputs<'p>, roots: u32, known: Option<Known<'a, 'p>>) -> Self {
+        Analysis {
+            inputs,
+            parts: Parts::new(roots),
+            slots: Vec::new(),
+            variables: Vec::new(),
+            has_all_variables: false,
+            locals: Vec::new(),
+            known,
+            unknowns: 0,
+        }
+    }
+
+    fn expressions(mut self, expressions: impl IntoIterator<Item = &'p Program>) -> Option<Reads> {
+        self.has_all_variables = true;
+        for program in expressions {
+            let value = self.program(program)?;
+            self.parts.read_whole(&value);
+        }
+        Some(Reads { parts: self.parts, slots: self.slots })
+    }
+
+    fn program(&mut self, program: &'p Program) -> Option<AbstractValue> {
         self.locals = vec![Local::default(); program.locals as usize];
         self.node(program, program.root)
     }
@@ -101,7 +137,7 @@ impl<'p> Analysis<'_, 'p> {
     }
 
     /// Reads the values of nodes as a whole. The result comes from no place.
-    fn whole(&mut self, program: &Program, nodes: &[u32]) -> Option<AbstractValue> {
+    fn whole(&mut self, program: &'p Program, nodes: &[u32]) -> Option<AbstractValue> {
         for &node in nodes {
             let value = self.node(program, node)?;
             self.parts.read_whole(&value);
@@ -109,14 +145,39 @@ impl<'p> Analysis<'_, 'p> {
         Some(AbstractValue::default())
     }
 
+    /// Reads a condition. Returns its result if known inputs determine it.
+    fn condition(&mut self, program: &'p Program, node: u32) -> Option<Option<bool>> {
+        let before = self.unknowns;
+        self.whole(program, &[node])?;
+        let known = self.known.filter(|_| self.unknowns == before);
+        Some(match known.map(|Known { values, ctx }| program.eval_node(node, ctx, values)) {
+            Some(Value::Bool(result)) => Some(result),
+            _ => None,
+        })
+    }
+
+    /// `a || b` or `a && b`. `b` is not evaluated if `a` has the result `decisive`.
+    fn logical(&mut self, program: &'p Program, [a, b]: [u32; 2], decisive: bool) -> Option<AbstractValue> {
+        if self.condition(program, a)? == Some(decisive) {
+            Some(AbstractValue::default())
+        } else {
+            self.whole(program, &[b])
+        }
+    }
+
+    fn local(&mut self, place: u32) -> Option<AbstractValue> {
+        self.unknowns += 1;
+        Some(self.locals.get(place as usize)?.value.clone())
+    }
+
     /// The parser limits the depth of this recursion.
-    fn node(&mut self, program: &Program, node: u32) -> Option<AbstractValue> {
+    fn node(&mut self, program: &'p Program, node: u32) -> Option<AbstractValue> {
         self.step()?;
         let nowhere = AbstractValue::default();
         let aggregate = |index: u32| program.cold().aggregates.get(index as usize);
         Some(match *program.nodes.get(node as usize)? {
             Node::Bool(_) | Node::Int(_) | Node::Text(_) | Node::Constant(_) | Node::ConstantList(_) => nowhere,
-            Node::Local(place) => self.locals.get(place as usize)?.value.clone(),
+            Node::Local(place) => self.local(place)?,
             Node::Invariant(node, _) => self.node(program, node)?,
             Node::Attribute(attribute) => self.attribute(program, attribute)?,
             Node::Test(attribute) => self.attribute(program, attribute).map(|_| nowhere)?,
@@ -126,9 +187,9 @@ impl<'p> Analysis<'_, 'p> {
                 self.parts.read_emptiness(&value);
                 nowhere
             }
-            Node::Or(a, b) | Node::And(a, b) | Node::Equal(a, b) | Node::NotEqual(a, b) | Node::Compare(_, _, a, b) => {
-                self.whole(program, &[a, b])?
-            }
+            Node::Equal(a, b) | Node::NotEqual(a, b) | Node::Compare(_, _, a, b) => self.whole(program, &[a, b])?,
+            Node::Or(a, b) => self.logical(program, [a, b], true)?,
+            Node::And(a, b) => self.logical(program, [a, b], false)?,
             Node::Not(a) | Node::InSet(a, _) => self.whole(program, &[a])?,
             Node::In(_, call, element, container) => {
                 let call = program.calls.get(call as usize)?;
@@ -148,7 +209,7 @@ impl<'p> Analysis<'_, 'p> {
     }
 
     /// A list, whose entries have one part, or a map, whose entries have a key and a value.
-    fn literal(&mut self, program: &Program, aggregate: &Aggregate, per_entry: usize) -> Option<AbstractValue> {
+    fn literal(&mut self, program: &'p Program, aggregate: &Aggregate, per_entry: usize) -> Option<AbstractValue> {
         let mut items = AbstractValue::default();
         for (index, entry) in aggregate.parts.of(&program.operands).chunks(per_entry).enumerate() {
             // The error for an entry that is marked with `?`, but is no optional, prints its value.
@@ -170,8 +231,9 @@ impl<'p> Analysis<'_, 'p> {
         AbstractValue::default()
     }
 
-    fn call(&mut self, program: &Program, call: &Call) -> Option<AbstractValue> {
+    fn call(&mut self, program: &'p Program, call: &Call) -> Option<AbstractValue> {
         let args = call.args.of(&program.operands);
+        self.unknowns += usize::from(!call.properties.is_pure);
         if call.properties.inspects == Inspects::Everything {
             return self.whole(program, args);
         }
@@ -204,7 +266,7 @@ impl<'p> Analysis<'_, 'p> {
     }
 
     /// Interprets the loop until another iteration adds nothing to the accumulator.
-    fn comprehension(&mut self, program: &Program, fold: &Fold) -> Option<AbstractValue> {
+    fn comprehension(&mut self, program: &'p Program, fold: &Fold) -> Option<AbstractValue> {
         let range = self.node(program, fold.range)?;
         // The first of two variables is a key or an index, which comes from no place. Keys are written with their map.
         let element = self.parts.element(&range);
@@ -223,7 +285,7 @@ impl<'p> Analysis<'_, 'p> {
         }
     }
 
-    fn accumulator(&mut self, program: &Program, place: u32, first: u32) -> Option<AbstractValue> {
+    fn accumulator(&mut self, program: &'p Program, place: u32, first: u32) -> Option<AbstractValue> {
         if !self.locals.get(place as usize)?.is_initialized {
             let first = self.node(program, first)?;
             // cel-go replaces an empty list or map by one of its own.
@@ -231,24 +293,24 @@ impl<'p> Analysis<'_, 'p> {
             let local = self.locals.get_mut(place as usize)?;
             *local = Local { value: std::mem::take(&mut local.value).or(first), is_initialized: true };
         }
-        Some(self.locals.get(place as usize)?.value.clone())
+        self.local(place)
     }
 
-    fn attribute(&mut self, program: &Program, attribute: u32) -> Option<AbstractValue> {
+    fn attribute(&mut self, program: &'p Program, attribute: u32) -> Option<AbstractValue> {
         self.step()?;
         let attribute = program.attributes.get(attribute as usize)?;
         let mut path = attribute.path.of(&program.qualifiers);
         let mut value = match attribute.base {
             Base::Slot(slot, _) => self.input(program, slot, &mut path)?,
             Base::Missing(_) => AbstractValue::default(),
-            Base::Local(place) => self.locals.get(place as usize)?.value.clone(),
+            Base::Local(place) => self.local(place)?,
             Base::Accumulator(place, first) => self.accumulator(program, place, first)?,
             Base::Node(node) => self.node(program, node)?,
             // The planner has moved the path into the branches.
-            Base::Conditional(condition, a, b) => {
-                self.whole(program, &[condition])?;
-                self.attribute(program, a)?.or(self.attribute(program, b)?)
-            }
+            Base::Conditional(condition, a, b) => match self.condition(program, condition)? {
+                Some(result) => self.attribute(program, if result { a } else { b })?,
+                None => self.attribute(program, a)?.or(self.attribute(program, b)?),
+            },
         };
         for qualifier in path {
             let selected = match qualifier.kind {
@@ -266,10 +328,11 @@ impl<'p> Analysis<'_, 'p> {
     }
 
     /// The value of a variable. If its fields are programs, the first one is removed from the path.
-    fn input(&mut self, program: &Program, slot: u32, path: &mut &[Qualifier]) -> Option<AbstractValue> {
+    fn input(&mut self, program: &'p Program, slot: u32, path: &mut &[Qualifier]) -> Option<AbstractValue> {
         if !self.slots.contains(&slot) {
             self.slots.push(slot);
         }
+        self.unknowns += usize::from(self.known.and_then(|known| *known.values.get(slot as usize)?).is_none());
         let nowhere = AbstractValue::default();
         match (self.inputs.variable(slot), path.split_first()) {
             (Input::Root(root), _) => self.parts.value_of_root(root),

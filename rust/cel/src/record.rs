@@ -354,6 +354,13 @@ impl<'a> RecordRef<'a> {
         if header.is_shaped() || self.record.plain { 0 } else { header.number }
     }
 
+    /// Its tag, its flags, and the number of its shape or Go type.
+    pub(crate) fn type_bytes(&self) -> [u8; 4] {
+        let Cell { tag, flags, number, .. } = self.header();
+        let [low, high] = number.to_le_bytes();
+        [tag, flags, low, high]
+    }
+
     /// Whether it is in this record.
     #[inline]
     pub(crate) fn is_in(&self, record: &Record<'a>) -> bool {

@@ -21,7 +21,7 @@ use crate::metrics::Totals;
 use crate::params::ParamSet;
 use crate::plan::Plan;
 use crate::plan::candidates::Candidates;
-use crate::plan::prefilter::{Undecided, WebhookSession};
+use crate::plan::prefilter::{FoundRows, Undecided, WebhookSession};
 use crate::request::answers::QuestionKind;
 use crate::request::{RequestView, Unanswered};
 use crate::scratch::{Checkpoints, Output, Progress, Scratch, reset_arena};
@@ -119,6 +119,7 @@ impl Plan {
         scratch.answers.take(scratch.pending.get_mut(), answers)?;
         let record = Record::parse_shaped(request, &self.shapes)
             .map_err(|error| InvalidRequest::new(format!("request record: {error:?}")))?;
+        scratch.found_rows.clear();
         let mut cost = 0;
         if !scratch.prefiltered {
             cost = self.prefilter(scratch, &record, params);
@@ -176,6 +177,7 @@ impl Plan {
             checkpoints: &mut scratch.checkpoints,
             webhook_session: prefilter
                 .map(|prefilter| prefilter.session(record, &mut scratch.prefilter_cache, &scratch.caches.patterns)),
+            found_rows: &mut scratch.found_rows,
             results: &mut scratch.results,
             findings: &mut scratch.findings,
             ctx: validator::context(arena, &scratch.caches, self, request),
@@ -212,6 +214,7 @@ struct Dispatcher<'s, 'a> {
     progress: &'s mut Progress,
     checkpoints: &'s mut Checkpoints,
     webhook_session: Option<WebhookSession<'a>>,
+    found_rows: &'s mut FoundRows,
     results: &'s mut Results,
     findings: &'s mut Findings,
     ctx: EvalContext<'a>,

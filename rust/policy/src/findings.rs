@@ -18,7 +18,7 @@ pub(crate) struct Findings {
     pub(crate) profile: Profile,
 }
 
-/// A policy with one binding and one match, as its match conditions exclude it.
+/// A binding of a policy with one match, as its match conditions exclude it.
 #[derive(Debug, Clone, Copy)]
 pub(crate) struct Exclusion {
     pub(crate) subject: Subject,

@@ -63,6 +63,7 @@ mod metrics;
 mod profile;
 mod report;
 pub mod selector;
+mod serial;
 
 mod findings;
 
@@ -71,6 +72,8 @@ mod request;
 
 mod compile;
 mod matching;
+
+mod outcomes;
 
 mod engine;
 mod policy;

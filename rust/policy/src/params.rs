@@ -8,11 +8,13 @@ use immutable_chunkmap::map::Map;
 
 use crate::encoding::reader::Reader;
 use crate::selector::{Labels, Selector};
+use crate::serial::Serial;
 
 /// One param. Its record was checked when it was read.
 #[derive(Debug)]
 pub struct Param {
     record: OwnedRecord,
+    serial: Serial,
 }
 
 impl Param {
@@ -20,7 +22,7 @@ impl Param {
     pub fn parse(bytes: &[u8]) -> Result<Param, String> {
         let record = OwnedRecord::parse(bytes).map_err(|error| format!("param record: {error:?}"))?;
         match record.as_record().roots() {
-            1 => Ok(Param { record }),
+            1 => Ok(Param { record, serial: Serial::next() }),
             roots => Err(format!("param record has {roots} roots")),
         }
     }
@@ -28,6 +30,11 @@ impl Param {
     /// The checked record.
     pub fn record(&self) -> Record<'_> {
         self.record.as_record()
+    }
+
+    /// Tells this version of the param from all others.
+    pub(crate) fn serial(&self) -> Serial {
+        self.serial
     }
 
     /// Its namespace, empty if it has none, and its name.

@@ -71,13 +71,20 @@ impl<T> Patch<T> {
     }
 }
 
-/// Something that an operator must hear of, because upstream may have decided otherwise.
+/// Something that an operator must hear of.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Incident {
     /// A bug in this library.
     Panic = 0,
     /// A limit that upstream does not have has ended a part of an evaluation (docs/limits.md).
     Limit = 1,
+    /// An evaluation has taken at least [`Incident::COSTLY`]. A sample of requests would miss it if it is rare.
+    Costly = 2,
+}
+
+impl Incident {
+    /// Cost and steps, or iterations of the prefilter, that take about a millisecond.
+    pub(crate) const COSTLY: u64 = 50_000;
 }
 
 /// What an evaluation has used of each cost limit.

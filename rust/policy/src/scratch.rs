@@ -9,7 +9,7 @@ use celgate_cel::prefilter::SlotCache;
 
 use crate::findings::Findings;
 use crate::params::ParamSet;
-use crate::plan::prefilter::Undecided;
+use crate::plan::prefilter::{FoundRows, Undecided};
 use crate::profile::Lap;
 use crate::request::answers::{Answers, Pending};
 use crate::validator::Caches;
@@ -39,6 +39,7 @@ pub struct Scratch {
     pub(crate) output: Output,
     pub(crate) caches: Caches,
     pub(crate) prefilter_cache: SlotCache,
+    pub(crate) found_rows: FoundRows,
 }
 
 /// Where the next call continues.

@@ -64,6 +64,8 @@ pub(crate) struct Invocation<'a> {
     pub(crate) extent: Extent,
     /// Whether mutations are reported as omitted instead of evaluated.
     pub(crate) omits_mutations: bool,
+    /// Whether the match conditions hold, if that is known without evaluating them.
+    pub(crate) conditions_hold: Option<bool>,
 }
 
 /// How many mutations are evaluated.
@@ -265,7 +267,12 @@ impl<'p, 'a> Evaluator<'p, 'a> {
     /// the cost of an expression can wrap around below 0.
     fn policy(&self, results: &mut Unfinished<'_>) -> Result<u64, Unanswered> {
         let mut cost = 0;
-        if !self.invocation.program.conditions.is_empty() && self.invocation.first_mutation == 0 {
+        if self.invocation.conditions_hold == Some(false) {
+            results.conditions(Conditions::Excluded, 0);
+            return Ok(0);
+        }
+        let Invocation { program, first_mutation, conditions_hold, .. } = self.invocation;
+        if !program.conditions.is_empty() && *first_mutation == 0 && conditions_hold.is_none() {
             let (outcome, spent) = self.conditions()?;
             cost = spent;
             results.conditions_cost = spent;

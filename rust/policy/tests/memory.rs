@@ -323,7 +323,7 @@ fn evaluating_stays_within_its_bound() {
 /// Memory that a small policy with its binding may keep, and that they may add to a plan: bytes, and tenths of
 /// allocations. There can be many small policies, so more needs a good reason.
 const KEPT: (u64, u64) = (1_900, 175);
-const PLANNED: (u64, u64) = (380, 22);
+const PLANNED: (u64, u64) = (400, 22);
 
 /// A small policy with its binding.
 fn small(i: usize) -> PolicyWithBinding {

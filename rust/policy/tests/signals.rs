@@ -8,7 +8,7 @@ use common::{Run, Snapshot, pod, pod_key, validation};
 use serde_json::json;
 
 #[test]
-fn only_own_limits_are_incidents_and_only_for_callers_that_ask() {
+fn own_limits_and_costly_evaluations_are_incidents_for_callers_that_ask() {
     let snapshot =
         || {
             let reads_itself = json!({"variables": [{"name": "v", "expression": "dyn(variables).v"}],
@@ -22,7 +22,7 @@ fn only_own_limits_are_incidents_and_only_for_callers_that_ask() {
     let without = Run::new(snapshot().plan(), &pod()).finish();
     let with = Run::new(snapshot().plan_for(&key), &pod()).finish();
     assert!(without[0].contains("cost limit exceeded") && without.len() == 2, "{without:?}");
-    assert_eq!(with, [&["incident 1/-: limit".to_owned()], &without[..]].concat());
+    assert_eq!(with, [&["incident 0/-: costly", "incident 1/-: limit"].map(String::from), &without[..]].concat());
 }
 
 #[test]

@@ -62,7 +62,7 @@ fn decode(report: &[u8], complete: bool) -> (Vec<String>, Vec<[u32; 3]>) {
                 format!("costs {at}: {of_evaluation:?}")
             }
             13 => format!("stopped {at}"),
-            14 => format!("incident {at}: {}", ["panic", "limit"][reader.number() as usize]),
+            14 => format!("incident {at}: {}", ["panic", "limit", "costly"][reader.number() as usize]),
             other => panic!("unknown entry {other}"),
         });
     }

@@ -117,12 +117,21 @@ fn webhook(text: &str) -> Vec<u8> {
     webhook.to_string().into()
 }
 
+const PARAMS: [&str; 2] = ["p", "q"];
+
+fn with_params<'v>(set: &ParamSet, params: impl Iterator<Item = (&'v str, &'v Value)>) -> ParamSet {
+    let changes: Vec<_> = params.map(|(name, value)| ("", name, Some(value.clone()))).collect();
+    set.apply(&wire::batch(&changes)).unwrap()
+}
+
 /// A request with the params that exist.
 pub struct Input {
     /// Its sentence.
     pub text: String,
     pub(crate) request: Request,
     pub(crate) params: ParamSet,
+    /// The content of `p` and `q`.
+    param_values: [Value; 2],
 }
 
 impl Input {
@@ -137,7 +146,16 @@ impl Input {
         request.versions = vec![(root(typed, &input["object"]), root(typed, &input["oldObject"]))];
         let metadata = json!({"name": "default", "labels": {"a": "a"}, "ownerReferences": [{"name": "a"}]});
         request.namespace = root(has_typed, &json!({"kind": "Namespace", "metadata": metadata, "spec": {}}));
-        let params = ["p", "q"].map(|name| ("", name, Some(input.get(name).cloned().unwrap_or_else(|| json!({})))));
-        Input { text: text.to_owned(), request, params: ParamSet::empty().apply(&wire::batch(&params)).unwrap() }
+        let param_values = PARAMS.map(|name| input.get(name).cloned().unwrap_or_else(|| json!({})));
+        let params = with_params(&ParamSet::empty(), PARAMS.into_iter().zip(&param_values));
+        Input { text: text.to_owned(), request, params, param_values }
+    }
+
+    /// The same input, but it keeps those params of the previous one that are equal. So remembered outcomes are used.
+    #[must_use]
+    pub fn after(self, previous: &Input) -> Input {
+        let all = PARAMS.into_iter().zip(&self.param_values).zip(&previous.param_values);
+        let changed = all.filter(|((_, new), old)| new != old).map(|(new, _)| new);
+        Input { params: with_params(&previous.params, changed), ..self }
     }
 }

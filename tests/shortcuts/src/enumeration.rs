@@ -51,7 +51,13 @@ impl Enumeration {
         let grammar = Grammar::parse([grammar]);
         let mut inputs = Vec::new();
         for size in 0..=INPUT_SIZE {
-            grammar.enumerate("input", size, &mut |text| inputs.push(Input::parse(text, version)));
+            grammar.enumerate("input", size, &mut |text| {
+                let input = Input::parse(text, version);
+                inputs.push(match inputs.last() {
+                    Some(previous) => input.after(previous),
+                    None => input,
+                });
+            });
         }
         Enumeration { grammar, version, inputs }
     }

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 /// The grammars by name. Each is about one part of CEL or of policies.
-pub const GRAMMARS: [(&str, &str); 8] = [
+pub const GRAMMARS: [(&str, &str); 9] = [
     ("loops", include_str!("../grammars/loops.txt")),
     ("lists", include_str!("../grammars/lists.txt")),
     ("selections", include_str!("../grammars/selections.txt")),
@@ -11,6 +11,7 @@ pub const GRAMMARS: [(&str, &str); 8] = [
     ("variables", include_str!("../grammars/variables.txt")),
     ("pairs", include_str!("../grammars/pairs.txt")),
     ("sections", include_str!("../grammars/sections.txt")),
+    ("conditions", include_str!("../grammars/conditions.txt")),
     ("traversals", include_str!("../grammars/traversals.txt")),
 ];
 

@@ -36,3 +36,26 @@ func TestTimeIsAttributedToTheCostlyPolicy(t *testing.T) {
 		}
 	}
 }
+
+// After many cheap requests, hardly any is profiled.
+func TestOneCostlyRequestAmongManyIsAttributed(t *testing.T) {
+	for _, kind := range []string{"ValidatingAdmissionPolicy", "MutatingAdmissionPolicy"} {
+		t.Run(kind, func(t *testing.T) {
+			send := plugins[kind](t, "true", "object.data.text.split('').all(a, object.data.text.split('').all(b, a == b))")
+			seconds := func() float64 {
+				return counter(t, "celgate_policy_seconds_total", map[string]string{"kind": kind, "policy": "p1"})
+			}
+			for range 3 {
+				for range 500 {
+					send("b")
+				}
+				before := seconds()
+				send(strings.Repeat("b", 400))
+				// No processor makes 160,000 iterations in less time.
+				if added := seconds() - before; added < 100e-6 {
+					t.Fatalf("the request has added %v s", added)
+				}
+			}
+		})
+	}
+}

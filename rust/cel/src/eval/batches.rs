@@ -14,9 +14,9 @@ impl Program {
     #[cold]
     pub(super) fn run_in_temporary<'a>(&'a self, ctx: &EvalContext<'a>, variables: &[Option<Value<'a>>]) -> Value<'a> {
         let result = ctx.in_temporary(&mut Bump::new(), |bridge, inner| {
-            bridge.export(inner, self.run(inner, &import_variables(bridge, inner, variables)?))
+            bridge.export(inner, self.run(self.root, inner, &import_variables(bridge, inner, variables)?))
         });
-        result.unwrap_or_else(|| self.run(ctx, variables))
+        result.unwrap_or_else(|| self.run(self.root, ctx, variables))
     }
 }
 

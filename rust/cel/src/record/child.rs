@@ -47,11 +47,19 @@ impl<'a> Child<'a> {
         self.record.nanoseconds(self.cell)
     }
 
+    /// Whether it was read from JSON whose bytes count for equality.
+    pub(crate) fn is_raw_json(&self) -> bool {
+        self.raw_number() != 0
+    }
+
+    fn raw_number(&self) -> u16 {
+        if self.cell.tag == Tag::STRUCT || self.cell.is_shaped() { 0 } else { self.cell.number }
+    }
+
     /// Whether both were read from the same bytes of JSON. `None` if they were not read from JSON, or if the record does not
     /// tell.
     pub(crate) fn has_raw_json_of(&self, other: &Child<'a>) -> Option<bool> {
-        let number = |cell: Cell| if cell.tag == Tag::STRUCT || cell.is_shaped() { 0 } else { cell.number };
-        match (number(self.cell), number(other.cell)) {
+        match (self.raw_number(), other.raw_number()) {
             (0, 0) | (u16::MAX, u16::MAX) => None,
             (a, b) if a == 0 || b == 0 || std::ptr::eq(self.record.cells, other.record.cells) => Some(a == b),
             (a, b) => Some(self.record.raw_hash(a)? == other.record.raw_hash(b)?),

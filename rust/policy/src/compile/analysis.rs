@@ -1,11 +1,14 @@
 //! What the expressions of a policy or webhook can read of admission's variables ([`celgate_cel::reads`]).
 
+use celgate_cel::context::EvalContext;
 use celgate_cel::plan::{self, Input, Inputs};
-use celgate_cel::reads::{self, Part};
+use celgate_cel::reads::{self, Known, Part, Selection};
+use celgate_cel::value::Value;
 
-use super::Variables;
+use super::inputs::{Activation, Input as Slot};
 use super::projection::Packed;
 use super::reads::Reads;
+use super::{Expression, Program, Variables};
 
 /// The variables whose parts are followed, by the numbers of their roots.
 const ROOTS: [&str; 4] = ["object", "oldObject", "request", "namespaceObject"];
@@ -61,6 +64,19 @@ pub(crate) fn analyze<'p>(
         inputs |= Reads::NAMESPACE_WHOLE;
     }
     Some((inputs, Packed::new([object, old_object, request])))
+}
+
+/// What match conditions can read of `object`, `oldObject` and `request` if they have this param. `None` if their outcome can
+/// depend on anything else.
+pub(crate) fn selections<'p>(program: &'p Program, param: Value<'p>, ctx: &EvalContext<'p>) -> Option<[Selection; 3]> {
+    let mut values: Activation<'p> = [None; Slot::COUNT];
+    values[Slot::PARAMS] = Some(param);
+    let inputs = AdmissionInputs { names: &Slot::NAMES, variables: &program.variables };
+    let conditions = program.conditions.iter().filter_map(Expression::planned);
+    let read = reads::Reads::given(Known { values: &values, ctx }, conditions, &inputs, ROOTS.len() as u32)?;
+    // namespaceObject is null for match conditions.
+    let others = [Slot::AUTHORIZER, Slot::REQUEST_RESOURCE, Slot::VARIABLES];
+    others.iter().all(|slot| !read.slot(*slot as u32)).then(|| [0, 1, 2].map(|root| Selection::of(read.root(root))))
 }
 
 /// Whether the fields of a value that `is_meant` accepts can make a difference.

@@ -9,7 +9,7 @@ use super::{Dispatcher, MAX_ARENA_BYTES, PANICKED, Pause, STEP_BUDGET, discard};
 use crate::matching::constraints::{Match, Verdict};
 use crate::params::{Param, ParamSet};
 use crate::plan::policies::{PlannedBinding, PlannedPolicy};
-use crate::plan::prefilter::Undecided;
+use crate::plan::prefilter::{CachedBinding, ConditionCache, Undecided};
 use crate::report::{Incident, Report, Subject};
 use crate::request::Unanswered;
 use crate::validator::results::Results;
@@ -225,6 +225,17 @@ impl<'a> Dispatcher<'_, 'a> {
         }
     }
 
+    /// Where the outcome of the current binding's match conditions is remembered, if it is. An evaluation that is interrupted
+    /// can have another outcome, and one that continues after a mutation has none.
+    fn cached_binding(&self) -> Option<(&'a ConditionCache, CachedBinding)> {
+        let undecided = self.undecided.get(self.progress.candidate).filter(|undecided| undecided.remembers)?;
+        if self.request.host.answers.ended().is_some() || self.progress.mutation > 0 {
+            return None;
+        }
+        let prefilter = self.plan.policy_prefilter.as_ref()?;
+        Some((&prefilter.cache, prefilter.cached(undecided.position, self.progress.binding?)?))
+    }
+
     /// Evaluates a policy with a param, for all bindings that use this param. A panic becomes an error of the
     /// evaluation.
     fn evaluate(
@@ -241,6 +252,8 @@ impl<'a> Dispatcher<'_, 'a> {
         }
         let reads_plain = !self.findings.have_conditions_read(matched.version);
         let matched = self.matched(matched)?;
+        let (cached, record) = (self.cached_binding(), self.request.record);
+        let remembered = cached.and_then(|(cache, binding)| cache.get(binding, param, record, self.found_rows));
         let invocation = Invocation {
             program: policy.program(),
             on_error,
@@ -250,17 +263,29 @@ impl<'a> Dispatcher<'_, 'a> {
             first_mutation: self.progress.mutation,
             extent: self.extent(planned),
             omits_mutations: planned.omits_mutations,
+            conditions_hold: remembered,
         };
         let violations = self.undecided.get(self.progress.candidate).and_then(|undecided| undecided.violations);
         let mut unfinished = self.results.begin();
-        let evaluated = catch_unwind(AssertUnwindSafe(|| match violations {
-            Some(violations) => validator::report_violations(&self.ctx, &invocation, violations, &mut unfinished),
-            None => validator::evaluate_policy(&self.ctx, &invocation, &mut unfinished),
+        let evaluated = catch_unwind(AssertUnwindSafe(|| {
+            let cost = match violations {
+                Some(violations) => validator::report_violations(&self.ctx, &invocation, violations, &mut unfinished)?,
+                None => validator::evaluate_policy(&self.ctx, &invocation, &mut unfinished)?,
+            };
+            if let (Some((cache, binding)), None) = (cached, remembered)
+                && let Some(hold) = unfinished.conditions_hold().filter(|_| !self.ctx.has_hit_own_limit())
+            {
+                cache.set(binding, (policy.program(), param), record, self.found_rows, hold);
+            }
+            Ok(cost)
         }));
         match evaluated {
             Ok(Ok(cost)) => {
                 if self.ctx.has_hit_own_limit() {
                     self.findings.incident(Some(planned.index), Incident::Limit);
+                }
+                if cost.saturating_add(self.ctx.steps()) >= Incident::COSTLY {
+                    self.findings.incident(Some(planned.index), Incident::Costly);
                 }
                 if self.plan.traces_costs {
                     unfinished.costs(self.ctx.highest_cost(), cost);

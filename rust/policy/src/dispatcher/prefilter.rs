@@ -23,8 +23,8 @@ impl Plan {
             && self.has_no_errors(record)
         {
             let tested = Tested { candidates: &self.candidates, record, params, unconverted: self.unconverted(record) };
-            let Scratch { prefilter_cache, caches, findings, undecided, .. } = scratch;
-            let run = || prefilter.run(tested, prefilter_cache, &caches.patterns, findings, undecided);
+            let Scratch { prefilter_cache, caches, found_rows, findings, undecided, .. } = scratch;
+            let run = || prefilter.run(tested, (prefilter_cache, &caches.patterns, found_rows), findings, undecided);
             match catch_unwind(AssertUnwindSafe(run)) {
                 Ok(steps) => return steps,
                 Err(payload) => discard(payload),
@@ -34,7 +34,7 @@ impl Plan {
             scratch.undecided.clear();
         }
         let all = 0..self.candidates.len() as u32;
-        scratch.undecided.extend(all.map(|position| Undecided { position, exclusion: None, violations: None }));
+        scratch.undecided.extend(all.map(Undecided::at));
         0
     }
 

@@ -86,6 +86,7 @@ impl<'a> Dispatcher<'_, 'a> {
             first_mutation: 0,
             extent: Extent::All,
             omits_mutations: false,
+            conditions_hold: None,
         };
         match catch_unwind(AssertUnwindSafe(|| validator::evaluate_conditions(&self.ctx, &invocation))) {
             Ok(evaluated) => {

@@ -4,13 +4,16 @@
 //! that for all policies or webhooks of a plan together, without evaluating them. It also finds validations that are
 //! false, of which only the messages remain to be evaluated. Whatever it cannot decide is evaluated in full.
 
+mod condition_cache;
 mod inputs;
 mod policies;
 mod predicates;
 mod webhooks;
 
 use crate::findings::Exclusion;
-pub(crate) use policies::{PolicyPrefilter, Tested, version_bit};
+pub(crate) use condition_cache::{CachedBinding, ConditionCache, FoundRows};
+pub(crate) use policies::{PolicyPrefilter, Tested};
+pub(crate) use predicates::version_bit;
 pub(crate) use webhooks::{WebhookPrefilter, WebhookSession};
 
 /// A bit for each of a policy's validations, from the lowest one on.
@@ -21,8 +24,17 @@ pub(crate) type Violations = std::num::NonZeroU64;
 pub(crate) struct Undecided {
     /// Its position in the plan.
     pub(crate) position: u32,
-    /// All that there is to report, if the prefilter knows that match conditions exclude it.
+    /// All that there is to report, if the prefilter knows that match conditions exclude a binding. Each binding has an entry then.
     pub(crate) exclusion: Option<Exclusion>,
     /// The validations that are false, if the prefilter knows that all others and the match conditions are true.
     pub(crate) violations: Option<Violations>,
+    /// Whether the outcomes of its match conditions are worth a place in the [`ConditionCache`].
+    pub(crate) remembers: bool,
+}
+
+impl Undecided {
+    /// One of which nothing is known.
+    pub(crate) fn at(position: u32) -> Undecided {
+        Undecided { position, exclusion: None, violations: None, remembers: false }
+    }
 }

@@ -209,6 +209,15 @@ impl Unfinished<'_> {
         self.entry.false_condition = Some(index);
     }
 
+    /// Whether the match conditions hold. `None` if there is an error to report.
+    pub(crate) fn conditions_hold(&self) -> Option<bool> {
+        match self.entry.conditions {
+            None => Some(true),
+            Some((Conditions::Excluded, 0)) => Some(false),
+            Some(_) => None,
+        }
+    }
+
     /// Adds a decision.
     pub(crate) fn decision(
         &mut self,

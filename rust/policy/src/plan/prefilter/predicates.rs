@@ -1,52 +1,181 @@
-//! Builds the predicates that decide whether a policy allows a request.
+//! The predicates that decide whether a policy allows a request, and how they are built.
 
 use std::collections::BTreeMap;
 
-use celgate_cel::plan;
-use celgate_cel::prefilter::{self, Builder, ComputedVariables, CostFormula, PredicateId};
+use celgate_cel::prefilter::{self, Builder, CompiledPredicate, ComputedVariables, CostFormula, PredicateId};
 
+use super::condition_cache::CachedBinding;
 use super::inputs::{ExpressionInputs, VARIABLES};
-use super::policies::{NamedParam, NamedParams, Predicates, version_bit};
 use crate::compile::{Expression, Program};
+use crate::findings::Exclusion;
 use crate::matching::constraints::PlannedConstraints;
+use crate::metrics::PolicyNumber;
 use crate::plan::policies::{PlannedBinding, PlannedPolicy};
 use crate::plan::request_kind::RequestKind;
+use crate::report::Subject;
 use crate::request::NAMESPACE_LABELS;
 
-/// How often a variable can be evaluated: once each for matchConditions, validations and messageExpressions.
-const VARIABLE_EVALUATIONS: u64 = 3;
+/// The predicates that decide one policy. While the prefilter is built, `P` is the index of a predicate.
+#[derive(Debug)]
+pub(super) struct Predicates<P = CompiledPredicate> {
+    /// Whether the policy matches. If it is evaluated without params, one of its bindings must match, too.
+    pub(super) matches: P,
+    pub(super) conditions: Option<Box<Conditions<P>>>,
+    /// The first validation. `None` if an evaluation whose match conditions hold is left to the evaluator.
+    pub(super) first: Option<P>,
+    /// The other validations.
+    pub(super) others: Box<[P]>,
+    /// The params of the bindings; `None` if the policy is evaluated without params.
+    pub(super) params: Option<Box<NamedParams<P>>>,
+    pub(super) counter: PolicyNumber,
+    /// The [`version_bit`] of the version in which the policy reads the objects.
+    pub(super) version: u8,
+}
+
+/// The match conditions of a policy.
+#[derive(Debug)]
+pub(super) struct Conditions<P = CompiledPredicate> {
+    /// Whether all are true. `None` if the prefilter does not support them.
+    pub(super) hold: Option<P>,
+    /// The place of the first binding in the cache of outcomes. The others follow.
+    first_cached: Option<CachedBinding>,
+    /// Without its binding.
+    pub(super) exclusion: Exclusion,
+    pub(super) without_param: Evaluation,
+}
+
+/// The bindings that share an evaluation.
+#[derive(Debug, Clone, Copy)]
+pub(super) struct Evaluation {
+    /// The position of the first one among those of the policy.
+    pub(super) position: u32,
+    /// Its index in the engine, if there is no other.
+    pub(super) only_binding: Option<u32>,
+}
+
+/// The params that the bindings name, in the order of the bindings and without duplicates.
+#[derive(Debug)]
+pub(super) struct NamedParams<P> {
+    /// The index of the param set.
+    pub(super) set: u32,
+    pub(super) params: Box<[NamedParam<P>]>,
+}
+
+#[derive(Debug)]
+pub(super) struct NamedParam<P> {
+    /// `None` for the request's namespace. Empty if the param is cluster-scoped.
+    pub(super) namespace: Option<Box<str>>,
+    pub(super) name: Box<str>,
+    /// Whether one of the bindings with this param matches.
+    pub(super) matches: P,
+    pub(super) evaluation: Evaluation,
+}
+
+/// The bit of a version of the plan. Late versions share theirs, which only leaves more policies undecided.
+pub(crate) fn version_bit(version: u32) -> u8 {
+    1 << version.min(u8::BITS - 1)
+}
+
+impl Conditions {
+    /// The place in the cache for the binding at a position.
+    pub(super) fn cached(&self, position: u32) -> Option<CachedBinding> {
+        self.first_cached.map(|first| CachedBinding { index: first.index + position, ..first })
+    }
+}
 
 impl Predicates<usize> {
-    /// Adds the predicates of a policy; `None` if a prefilter cannot decide the policy.
+    /// Adds the predicates of a policy; `None` if a prefilter cannot decide the policy. `cached` counts the places in the cache
+    /// of outcomes.
     pub(super) fn new(
         builder: &mut Builder,
         kind: &RequestKind,
         planned: &PlannedPolicy,
         limit: u64,
+        cached: &mut u32,
     ) -> Option<Predicates<usize>> {
-        if planned.error.is_some() {
+        let (program, constraints) = (planned.policy.program(), planned.constraints.as_ref()?);
+        if planned.error.is_some() || program.may_have_cycles {
             return None;
         }
-        let mut matches = planned.constraints.as_ref()?.condition(builder)?;
-        let params = if planned.bindings_are_interchangeable {
+        let version = kind.matches.get(constraints.only_match()? as usize)?.version;
+        let mutates = !program.mutations.is_empty();
+        let mut matches = constraints.condition(builder)?;
+        let mut params = None;
+        if planned.bindings_are_interchangeable {
             let any = any_matches(builder, planned)?;
             matches = builder.and(matches, any);
-            None
-        } else {
-            Some(Box::new(NamedParams { set: planned.params?, params: named_params(builder, planned)? }))
-        };
-        let mut validations = validations(builder, kind, planned, params.is_some(), limit)?.into_iter();
+        } else if !mutates {
+            params = Some(Box::new(NamedParams { set: planned.params?, params: named_params(builder, planned)? }));
+        }
+        let validations = validations(builder, kind, planned, params.is_some(), limit);
+        let has_conditions = !program.conditions.is_empty() && (!mutates || planned.bindings_are_interchangeable);
+        if validations.is_none() && !has_conditions && !mutates {
+            return None;
+        }
+        let conditions = has_conditions.then(|| {
+            let subject = Subject { hook: planned.index, binding: None };
+            let only_binding = if let [binding] = &*planned.bindings { Some(binding.index) } else { None };
+            Box::new(Conditions {
+                hold: conditions(builder, kind, (program, constraints), params.is_some(), limit),
+                first_cached: reserve(cached, planned, params.as_deref()).map(|index| CachedBinding { index, version }),
+                exclusion: Exclusion {
+                    subject,
+                    counter: planned.policy.counter().number(),
+                    version: mutates.then_some(version),
+                },
+                without_param: Evaluation { position: 0, only_binding },
+            })
+        });
+        let mut validations = validations.into_iter().flatten();
         Some(Predicates {
             matches: builder.add_predicate(matches)?,
-            first: validations.next()?,
+            conditions,
+            first: validations.next(),
             others: validations.collect(),
-            has_conditions: !planned.policy.program().conditions.is_empty(),
             params,
-            mutates: !planned.policy.program().mutations.is_empty(),
             counter: planned.policy.counter().number(),
-            version: version_bit(kind.matches.get(planned.constraints.as_ref()?.only_match()? as usize)?.version),
+            version: version_bit(version),
         })
     }
+
+    /// Replaces indices by the compiled predicates; `None` if one that selects did not fit into the prefilter.
+    pub(super) fn resolve(self, predicate: impl Fn(usize) -> Option<CompiledPredicate>) -> Option<Predicates> {
+        let named = |NamedParam { namespace, name, matches, evaluation }| {
+            Some(NamedParam { namespace, name, matches: predicate(matches)?, evaluation })
+        };
+        let params = match self.params {
+            Some(params) => {
+                let named = params.params.into_iter().map(named).collect::<Option<_>>()?;
+                Some(Box::new(NamedParams { set: params.set, params: named }))
+            }
+            None => None,
+        };
+        let conditions = self.conditions.map(|conditions| {
+            let Conditions { hold, first_cached, exclusion, without_param } = *conditions;
+            Box::new(Conditions { hold: hold.and_then(&predicate), first_cached, exclusion, without_param })
+        });
+        let others: Option<Box<[_]>> = self.others.into_iter().map(&predicate).collect();
+        Some(Predicates {
+            matches: predicate(self.matches)?,
+            conditions,
+            first: self.first.and_then(&predicate).filter(|_| others.is_some()),
+            others: others.unwrap_or_default(),
+            params,
+            counter: self.counter,
+            version: self.version,
+        })
+    }
+}
+
+/// Takes places in the cache of outcomes for a policy's bindings, and returns the first. A place serves one param at a time, so
+/// params of the request's namespace get none.
+fn reserve(cached: &mut u32, planned: &PlannedPolicy, params: Option<&NamedParams<usize>>) -> Option<u32> {
+    let places = match params {
+        None => 1,
+        Some(named) if named.params.iter().any(|param| param.namespace.is_none()) => return None,
+        Some(_) => planned.bindings.len() as u32,
+    };
+    Some(std::mem::replace(cached, *cached + places))
 }
 
 /// Whether one of the bindings matches. If the labels of the namespace are known, none of them can fail to match with
@@ -74,66 +203,59 @@ fn binding_matches(builder: &mut Builder, binding: &PlannedBinding) -> Option<Pr
 
 /// The params that the bindings name; `None` if a binding selects its params in another way.
 fn named_params(builder: &mut Builder, planned: &PlannedPolicy) -> Option<Box<[NamedParam<usize>]>> {
-    let mut matches_by_name: BTreeMap<(&str, &str), PredicateId> = BTreeMap::new();
-    for binding in &planned.bindings {
+    let mut by_name: BTreeMap<(&str, &str), (PredicateId, Evaluation)> = BTreeMap::new();
+    for (position, binding) in (0..).zip(&planned.bindings) {
         let reference = binding.binding.param_ref()?;
         let has_wrong_scope = !planned.namespaced_params && !reference.namespace.is_empty();
         if reference.name.is_empty() || reference.selector.is_some() || has_wrong_scope {
             return None;
         }
         let matches = binding_matches(builder, binding)?;
-        let any =
-            matches_by_name.entry((&reference.namespace, &reference.name)).or_insert_with(|| builder.constant(false));
-        *any = builder.or(*any, matches);
+        by_name
+            .entry((&reference.namespace, &reference.name))
+            .and_modify(|(any, evaluation)| {
+                *any = builder.or(*any, matches);
+                evaluation.only_binding = None;
+            })
+            .or_insert((matches, Evaluation { position, only_binding: Some(binding.index) }));
     }
-    let params = matches_by_name.into_iter().map(|((namespace, name), matches)| {
+    let mut named: Vec<_> = by_name.into_iter().collect();
+    named.sort_unstable_by_key(|(_, (_, evaluation))| evaluation.position);
+    let params = named.into_iter().map(|((namespace, name), (matches, evaluation))| {
         let matches = builder.add_predicate(matches)?;
         let namespace = (!planned.namespaced_params || !namespace.is_empty()).then(|| namespace.into());
-        Some(NamedParam { namespace, name: name.into(), matches })
+        Some(NamedParam { namespace, name: name.into(), matches, evaluation })
     });
     params.collect()
 }
 
-/// Adds a predicate for each validation; the first one includes the match conditions. If all are true, an evaluation of the
-/// matching policy would report nothing. `None` if the policy can report something even then, or if the prefilter does
-/// not support it.
-fn validations<'p>(
+/// Adds a predicate for each validation. If all are true, an evaluation whose match conditions hold would
+/// report nothing. `None` if the policy can report something even then, or if the prefilter does not support it.
+fn validations(
     builder: &mut Builder,
-    kind: &'p RequestKind,
-    planned: &'p PlannedPolicy,
+    kind: &RequestKind,
+    planned: &PlannedPolicy,
     has_param: bool,
     limit: u64,
 ) -> Option<Vec<usize>> {
     let program = planned.policy.program();
     let matched = kind.matches.get(planned.constraints.as_ref()?.only_match()? as usize)?;
-    if !program.annotations.is_empty() || program.may_have_cycles {
+    if !program.annotations.is_empty() || !program.mutations.is_empty() || program.validations.is_empty() {
         return None;
     }
-    let conditions = ExpressionInputs { program, kind, matched, has_param, conditions: true };
-    let validations = ExpressionInputs { conditions: false, ..conditions };
-    if !program.mutations.is_empty() {
-        let never = builder.constant(false);
-        return Some(vec![builder.add_predicate(never)?]);
-    }
-    let mut expressions: Vec<(&plan::Program, &dyn prefilter::Inputs<'_>)> = Vec::new();
-    for condition in &program.conditions {
-        expressions.push((condition.planned()?, &conditions));
-    }
-    for validation in &program.validations {
-        expressions.push((validation.expression.planned()?, &validations));
-    }
+    let inputs = ExpressionInputs { program, kind, matched, has_param, conditions: false };
+    let expressions = program.validations.iter().map(|validation| validation.expression.planned());
+    let expressions = expressions.collect::<Option<Vec<_>>>()?;
     // Upstream evaluates messageExpressions even if all validations are true. Then only their cost matters.
     let messages =
         program.validations.iter().filter_map(|validation| validation.message_expression.as_deref()?.planned());
     let variables: Vec<_> = program.variables.programs().collect();
-    let variables = ComputedVariables { slot: VARIABLES, programs: &variables, times: VARIABLE_EVALUATIONS };
-    let all = expressions.iter().map(|(program, _)| *program).chain(messages);
-    // Match conditions see nothing in the record that validations do not see.
-    let cost = CostFormula::new(variables, all, &validations)?;
-    let (first, others) = expressions.split_at(expressions.len().min(program.conditions.len() + 1));
+    // Validations and messageExpressions each evaluate the variables anew.
+    let variables = ComputedVariables { slot: VARIABLES, programs: &variables, times: 2 };
+    let cost = CostFormula::new(variables, expressions.iter().copied().chain(messages), &inputs)?;
+    let inputs: &dyn prefilter::Inputs<'_> = &inputs;
     // The limit is not above any of the budgets that several expressions share.
-    let add = |expressions: &[_]| builder.add_expressions_within(expressions.to_vec(), cost.clone(), limit);
-    std::iter::once(first).chain(others.chunks(1)).map(add).collect()
+    expressions.into_iter().map(|it| builder.add_expressions_within([(it, inputs)], cost.clone(), limit)).collect()
 }
 
 /// Adds a predicate that is true if all match conditions of a policy or webhook are. False means that one is false and none
@@ -141,15 +263,15 @@ fn validations<'p>(
 pub(super) fn conditions(
     builder: &mut Builder,
     kind: &RequestKind,
-    program: &Program,
-    constraints: &PlannedConstraints,
+    (program, constraints): (&Program, &PlannedConstraints),
+    has_param: bool,
     limit: u64,
 ) -> Option<usize> {
     let matched = kind.matches.get(constraints.only_match()? as usize)?;
-    let inputs = ExpressionInputs { program, kind, matched, has_param: false, conditions: true };
+    let inputs = ExpressionInputs { program, kind, matched, has_param, conditions: true };
     let conditions = program.conditions.iter().map(Expression::planned).collect::<Option<Vec<_>>>()?;
     let variables: Vec<_> = program.variables.programs().collect();
-    let variables = ComputedVariables { slot: VARIABLES, programs: &variables, times: VARIABLE_EVALUATIONS };
+    let variables = ComputedVariables { slot: VARIABLES, programs: &variables, times: 1 };
     let cost = CostFormula::new(variables, conditions.iter().copied(), &inputs)?;
     let inputs: &dyn prefilter::Inputs<'_> = &inputs;
     builder.add_expressions_within(conditions.into_iter().map(|condition| (condition, inputs)), cost, limit)

@@ -56,5 +56,5 @@ impl WebhookSession<'_> {
 }
 
 fn add(builder: &mut Builder, kind: &RequestKind, webhook: &PlannedWebhook, limit: u64) -> Option<usize> {
-    conditions(builder, kind, webhook.program()?, &webhook.constraints, limit)
+    conditions(builder, kind, (webhook.program()?, &webhook.constraints), false, limit)
 }

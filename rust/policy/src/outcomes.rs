@@ -1,0 +1,96 @@
+//! The table in which all plans of an engine remember outcomes of match conditions (`plan/prefilter/condition_cache.rs`).
+
+use std::sync::atomic::{AtomicU64, Ordering::Relaxed};
+use std::sync::{Arc, OnceLock};
+
+use quick_cache::sync::{Cache, DefaultLifecycle};
+use quick_cache::{DefaultHashBuilder, OptionsBuilder, Weighter};
+
+use crate::serial::Serial;
+
+/// Maximum bytes of all rows and their keys.
+const BYTES: u64 = 8 << 20;
+/// What a row takes besides the bytes of its key, with its share of the table.
+const ROW_BYTES: u64 = size_of::<Row>() as u64 + 128;
+/// Each shard has a lock.
+const SHARDS: usize = 16;
+
+/// Rows by the values that conditions have read. No request waits for it: a shard that is being written counts as a miss.
+#[derive(Debug, Default)]
+pub(crate) struct Outcomes(OnceLock<Option<Rows>>);
+
+type Rows = Cache<Box<[u8]>, Arc<Row>, ByBytes>;
+
+#[derive(Clone)]
+struct ByBytes;
+
+impl Weighter<Box<[u8]>, Arc<Row>> for ByBytes {
+    fn weight(&self, key: &Box<[u8]>, _: &Arc<Row>) -> u64 {
+        ROW_BYTES + key.len() as u64
+    }
+}
+
+impl Outcomes {
+    /// The row with this key. A missing one is added, without outcomes.
+    pub(crate) fn row(&self, key: &[u8]) -> Option<Arc<Row>> {
+        let rows = self.0.get_or_init(new_rows).as_ref()?;
+        if let Some(known) = rows.try_get(key).ok()? {
+            return Some(known);
+        }
+        let row = Arc::new(Row::default());
+        rows.try_insert(key.into(), Arc::clone(&row)).ok().map(|()| row)
+    }
+}
+
+fn new_rows() -> Option<Rows> {
+    let rows = (BYTES / ROW_BYTES) as usize;
+    let options = OptionsBuilder::new().shards(SHARDS).estimated_items_capacity(rows).weight_capacity(BYTES).build();
+    Some(Cache::with_options(options.ok()?, ByBytes, DefaultHashBuilder::default(), DefaultLifecycle::default()))
+}
+
+/// The outcomes of neighbouring bindings for the same values, so that one lookup serves them all. A cell has the serial number of
+/// the binding's param, and in its lowest bit whether the conditions hold.
+#[derive(Debug, Default)]
+pub(crate) struct Row([AtomicU64; Row::CELLS]);
+
+impl Row {
+    pub(crate) const CELLS: usize = 16;
+
+    /// Whether the conditions hold with this param. `None` if the cell is empty or was set with another param.
+    pub(crate) fn get(&self, cell: usize, param: Serial) -> Option<bool> {
+        let content = self.0.get(cell)?.load(Relaxed);
+        (content >> 1 == param.get()).then_some(content & 1 == 1)
+    }
+
+    pub(crate) fn set(&self, cell: usize, param: Serial, hold: bool) {
+        if let Some(cell) = self.0.get(cell) {
+            cell.store(param.get() << 1 | u64::from(hold), Relaxed);
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// The share of `count` keys that a loop over them finds, once it has run a few times.
+    fn hit_rate(count: u64) -> f64 {
+        let outcomes = Outcomes::default();
+        let is_found = |key: &u64| {
+            let row = outcomes.row(&key.to_le_bytes()).unwrap();
+            let found = row.get(0, Serial::NONE).is_some();
+            row.set(0, Serial::NONE, true);
+            found
+        };
+        let [.., found] = [(); 4].map(|()| (0..count).filter(is_found).count());
+        found as f64 / count as f64
+    }
+
+    #[test]
+    fn twice_as_many_keys_as_fit_are_found_in_part() {
+        let fitting = BYTES / (ROW_BYTES + 8);
+        assert_eq!(hit_rate(fitting * 3 / 4), 1.0);
+        let rate = hit_rate(2 * fitting);
+        assert!((0.3..=0.5).contains(&rate), "{rate}");
+    }
+}

@@ -1,0 +1,67 @@
+//! Outcomes of match conditions are remembered by the param and by the values that the conditions read with it.
+//!
+//! Evaluating the conditions here costs so much that the call yields. So a request that does not yield has evaluated none.
+#![allow(clippy::unwrap_used, reason = "a test that cannot go on has failed")]
+
+mod common;
+
+use celgate_policy::Outcome;
+use celgate_testkit::request::Request;
+use common::{Run, Snapshot};
+use serde_json::{Value, json};
+
+const EXCLUDED: &str = "conditions 0/0 excluded, 0 errors, observed 1";
+
+fn run(param: Value) -> Run {
+    let costly = "lists.range(700000).size() > 0";
+    let selecting =
+        "!(object.metadata.team in params.teams) && (!has(params.name) || object.metadata.name == params.name)";
+    let conditions = [costly, costly, costly, selecting].map(|it| json!({"name": "c", "expression": it}));
+    let spec = json!({
+        "paramKind": {"apiVersion": "v1", "kind": "Rules"}, "matchConditions": conditions,
+        "validations": [{"expression": "object.metadata.name != 'denied'", "message": "no"}],
+    });
+    let binding = json!({"paramRef": {"name": "rules"}});
+    let plan = Snapshot::default().policy("p", spec, vec![binding]).hook(|hook| hook.namespaced_params = false).plan();
+    Run::new(plan, &common::pod()).params(&[("", "rules", param)])
+}
+
+/// Returns whether the conditions were evaluated, and the report.
+fn send(run: &mut Run, team: impl Into<Value>, name: &str) -> (bool, String) {
+    run.request = Request::create(json!({"metadata": {"team": team.into(), "name": name}})).encode();
+    let is_evaluated = run.step(&[]) == Outcome::Yield;
+    (is_evaluated, if is_evaluated { run.finish() } else { run.decided() }.join("; "))
+}
+
+#[test]
+fn values_that_the_param_rules_out_do_not_count() {
+    let mut run = run(json!({"teams": ["infra"]}));
+    assert_eq!(send(&mut run, "infra", "a"), (true, EXCLUDED.into()));
+    assert_eq!(send(&mut run, "infra", "b"), (false, EXCLUDED.into()));
+    assert_eq!(send(&mut run, "web", "a"), (true, String::new()));
+    assert_eq!(send(&mut run, "web", "b"), (false, String::new()));
+    assert_eq!(send(&mut run, "web", "denied"), (false, "decision 0/0 expression 0 deny denied Invalid: no".into()));
+}
+
+#[test]
+fn a_changed_param_has_its_own_outcomes_and_reads() {
+    let mut run = run(json!({"teams": []}));
+    assert_eq!(send(&mut run, "web", "a"), (true, String::new()));
+    let mut run = run.params(&[("", "rules", json!({"teams": [], "name": "b"}))]);
+    assert_eq!(send(&mut run, "web", "a"), (true, EXCLUDED.into()));
+    assert_eq!(send(&mut run, "web", "b"), (true, String::new()));
+    assert_eq!(send(&mut run, "web", "a"), (false, EXCLUDED.into()));
+}
+
+#[test]
+fn errors_and_large_values_are_not_remembered() {
+    let mut failing = run(json!({}));
+    let first = send(&mut failing, "web", "a");
+    assert!(first.0 && first.1.contains("no such key: teams"), "{first:?}");
+    assert_eq!(send(&mut failing, "web", "a"), first);
+
+    let mut run = run(json!({"teams": []}));
+    for _ in 0..2 {
+        assert_eq!(send(&mut run, "w".repeat(600), "a"), (true, String::new()));
+    }
+}
