@@ -7,8 +7,9 @@ import (
 )
 
 const (
-	// timePerOverhead is how much longer a plan's requests take than the overhead of profiling some of them.
-	timePerOverhead = 128
+	// timePerOverhead is how much longer a plan's requests take than the overhead of profiling some of them. That overhead
+	// counts only the readings of the clock. Cold code and the metric's updates about triple it.
+	timePerOverhead = 384
 	// updateOneIn is the share of ordinary requests that update the mean. The others write no shared memory.
 	updateOneIn = 16
 	// outlierFactor times the mean is an outlier, which always updates it. So a few very slow requests suffice to have the next
@@ -21,8 +22,8 @@ const (
 	firstOverhead = 10 * time.Microsecond
 )
 
-// Sampler chooses the requests of a plan that are profiled: as many as keep the overhead below one percent. A plan with a costly
-// policy has nearly all of them profiled, and a cheap one a few in a thousand. Concurrent updates may get lost, which only
+// Sampler chooses the requests of a plan that are profiled: as many as keep the overhead near one percent. A plan with a costly
+// policy has nearly all of them profiled, and a cheap one about one in a thousand. Concurrent updates may get lost, which only
 // changes the rate: each profile has the weight with which it was chosen.
 type Sampler struct {
 	// mean is the time of a request, and overhead what a profile adds to it, in nanoseconds.

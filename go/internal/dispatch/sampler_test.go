@@ -28,7 +28,7 @@ func TestSamplerIsUnbiasedAndCheap(t *testing.T) {
 			s.observe(timeOf(i))
 			spent += timeOf(i)
 		}
-		// The standard deviation is below 2 %.
+		// The standard deviation is about 3 %.
 		if share := float64(weights) / requests; math.Abs(share-1) > 0.15 {
 			t.Errorf("%s: the profiles stand for %.2f times the requests", name, share)
 		}
