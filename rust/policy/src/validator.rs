@@ -231,14 +231,37 @@ impl<'p, 'a> Evaluator<'p, 'a> {
 
     /// Begins the evaluation of all expressions of one kind.
     fn begin(&self, kind: ExpressionKind, budget: u64) -> BudgetedEvaluation<'_, 'a> {
+        self.begin_with(kind, budget, None)
+    }
+
+    /// Begins the messageExpressions. They have the inputs of the validations, apart from the authorizer, so most variables need
+    /// not be evaluated again.
+    fn begin_messages(&self, validations: &BudgetedEvaluation<'_, 'a>) -> BudgetedEvaluation<'_, 'a> {
+        let Invocation { program, matched, .. } = self.invocation;
+        let have_same_values = !self.invocation.reads().intersects(Reads::AUTHORIZER)
+            && !program.may_have_cycles
+            && matched.request.host.answers.ended().is_none();
+        let earlier = validations.variables().filter(|_| matched.plan.shortcuts && have_same_values);
+        self.begin_with(ExpressionKind::MessageExpressions, validations.remaining(), earlier)
+    }
+
+    fn begin_with(
+        &self,
+        kind: ExpressionKind,
+        budget: u64,
+        earlier: Option<&'a Variables<'a>>,
+    ) -> BudgetedEvaluation<'_, 'a> {
         let shared = self.invocation.matched.inputs(kind);
         let reads_variables = self.invocation.reads().intersects(Reads::VARIABLES);
         if let (PolicyInputs { params: None, authorizer: None }, false) = (&self.policy_inputs, reads_variables) {
             return BudgetedEvaluation::new(self.ctx, shared, None, budget);
         }
         let arena = self.ctx.arena;
-        let variables: Option<&'a Variables<'a>> =
-            if reads_variables { Some(arena.alloc(Variables::new(self.invocation.program, arena))) } else { None };
+        let variables: Option<&'a Variables<'a>> = if reads_variables {
+            Some(arena.alloc(Variables::new(self.invocation.program, arena, earlier)))
+        } else {
+            None
+        };
         let mut inputs = *shared;
         if self.policy_inputs.params.is_some() {
             inputs[Input::PARAMS] = self.policy_inputs.params;
@@ -323,7 +346,7 @@ impl<'p, 'a> Evaluator<'p, 'a> {
         let mut cost = evaluation.spent();
         let mut messages = Messages::None;
         if self.invocation.program.has_messages {
-            let mut evaluation = self.begin(ExpressionKind::MessageExpressions, evaluation.remaining());
+            let mut evaluation = self.begin_messages(&evaluation);
             messages = self.messages(&mut evaluation)?;
             cost = cost.saturating_add(evaluation.spent());
         }

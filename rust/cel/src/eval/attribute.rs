@@ -6,7 +6,7 @@ use super::rules::Rules;
 use crate::context::EvalContext;
 use crate::cost::SELECT_AND_IDENT;
 use crate::message::object::{self, Member};
-use crate::ops::number;
+use crate::ops::{number, same_bytes};
 use crate::path_cache::PathEnd;
 use crate::plan::{Attribute, Base, Constant, Hint, Name, Qualifier, QualifierKind};
 use crate::record::{Place, RecordRef};
@@ -367,7 +367,7 @@ fn enter(place: &mut Place<'_>, name: &str, hint: &Hint) -> bool {
 fn lazy_field<'a>(ctx: &EvalContext<'a>, map: &'a dyn LazyMap<'a>, qualifier: &Qualifier, name: &str) -> Found<'a> {
     let known = qualifier.hint.get() as usize;
     // The key of an entry that no name finds is empty.
-    let is_known = known < map.len() && map.key(known) == name && !name.is_empty();
+    let is_known = known < map.len() && same_bytes(map.key(known).as_bytes(), name.as_bytes()) && !name.is_empty();
     let index = if is_known { Some(known) } else { map.index_of(name) };
     let Some(index) = index else {
         return Found::Missing(None);

@@ -68,6 +68,10 @@ impl<'p, 'a> BudgetedEvaluation<'p, 'a> {
         BudgetedEvaluation { ctx, inputs, variables, remaining: signed(budget), spent: 0 }
     }
 
+    pub(crate) fn variables(&self) -> Option<&'a Variables<'a>> {
+        self.variables
+    }
+
     /// The rest of the budget.
     pub(crate) fn remaining(&self) -> u64 {
         u64::try_from(self.remaining).unwrap_or(0)

@@ -29,19 +29,47 @@ pub(crate) struct Variables<'a> {
     /// The cost of the variables evaluated since [`Self::take_cost`] was last called. As upstream, each adds at
     /// most `i64::MAX`, and the sum wraps around.
     cost: Cell<i64>,
+    /// The variables that the one being evaluated has read so far, as bits.
+    reads: Cell<u64>,
+    /// The same variables with the same inputs, as earlier expressions have left them.
+    earlier: Option<&'a Variables<'a>>,
 }
 
 #[derive(Clone, Copy)]
 enum Slot<'a> {
     Unread,
     Reading,
-    Read(Value<'a>),
+    Read(Evaluated<'a>),
+}
+
+/// The value of a variable, with what evaluating it again would charge.
+#[derive(Clone, Copy)]
+struct Evaluated<'a> {
+    value: Value<'a>,
+    /// Without that of other variables.
+    cost: i64,
+    /// The variables that it has read, as bits.
+    reads: u64,
 }
 
 impl<'a> Variables<'a> {
-    pub(crate) fn new(program: &'a Program, arena: &'a bumpalo::Bump) -> Variables<'a> {
+    /// Variables that `earlier` has are charged again, but not evaluated again. They must not depend on the order of reading.
+    pub(crate) fn new(
+        program: &'a Program,
+        arena: &'a bumpalo::Bump,
+        earlier: Option<&'a Variables<'a>>,
+    ) -> Variables<'a> {
         let values = arena.alloc_slice_fill_with(program.variables.len(), |_| Cell::new(Slot::Unread));
-        Variables { program, values, inputs: Cell::new(None), depth: Cell::new(0), cost: Cell::new(0) }
+        let earlier = earlier.filter(|_| values.len() <= u64::BITS as usize);
+        Variables {
+            program,
+            values,
+            inputs: Cell::new(None),
+            depth: Cell::new(0),
+            cost: Cell::new(0),
+            reads: Cell::new(0),
+            earlier,
+        }
     }
 
     /// Sets what the variables read. This is a separate step because the variables are themselves part of these inputs.
@@ -54,7 +82,31 @@ impl<'a> Variables<'a> {
         self.cost.replace(0)
     }
 
-    fn evaluate(&self, ctx: &EvalContext<'a>, index: usize) -> Value<'a> {
+    /// Reads a variable for the first time.
+    #[inline(never)]
+    fn first_read(&self, ctx: &EvalContext<'a>, index: usize) -> Evaluated<'a> {
+        let outer_reads = self.reads.replace(0);
+        let evaluated = match self.earlier.and_then(|earlier| earlier.values.get(index)).map(Cell::get) {
+            Some(Slot::Read(evaluated)) => {
+                let mut unread = evaluated.reads;
+                while unread != 0 {
+                    self.get(ctx, unread.trailing_zeros() as usize);
+                    unread &= unread - 1;
+                }
+                evaluated
+            }
+            _ => {
+                let mut cost = 0;
+                let value = self.evaluate(ctx, index, &mut cost);
+                Evaluated { value, cost, reads: self.reads.get() }
+            }
+        };
+        self.reads.set(outer_reads);
+        self.cost.set(self.cost.get().wrapping_add(evaluated.cost));
+        evaluated
+    }
+
+    fn evaluate(&self, ctx: &EvalContext<'a>, index: usize, charged: &mut i64) -> Value<'a> {
         let (Some(variable), Some(inputs)) = (self.program.variables.get(index), self.inputs.get()) else {
             return ctx.error("no such variable");
         };
@@ -84,7 +136,7 @@ impl<'a> Variables<'a> {
         if ctx.halt() == Some(Halt::NeedsInput) {
             return Value::Halt;
         }
-        self.cost.set(self.cost.get().wrapping_add(signed(cost)));
+        *charged = signed(cost);
         match (ctx.clear_halt(), value) {
             (Some(Halt::Panic(message)), _) => failed(message),
             (Some(_), _) => failed(COST_LIMIT_EXCEEDED),
@@ -115,8 +167,9 @@ impl<'a> LazyMap<'a> for Variables<'a> {
         let Some(slot) = self.values.get(index) else {
             return ctx.error("no such variable");
         };
+        self.reads.set(self.reads.get() | 1u64.wrapping_shl(index as u32));
         match slot.get() {
-            Slot::Read(value) => value,
+            Slot::Read(evaluated) => evaluated.value,
             Slot::Reading => {
                 ctx.note_limit();
                 let name = quote(self.key(index));
@@ -124,9 +177,9 @@ impl<'a> LazyMap<'a> for Variables<'a> {
             }
             Slot::Unread => {
                 slot.set(Slot::Reading);
-                let value = self.evaluate(ctx, index);
-                slot.set(if matches!(value, Value::Halt) { Slot::Unread } else { Slot::Read(value) });
-                value
+                let evaluated = self.first_read(ctx, index);
+                slot.set(if matches!(evaluated.value, Value::Halt) { Slot::Unread } else { Slot::Read(evaluated) });
+                evaluated.value
             }
         }
     }
