@@ -1,101 +1,67 @@
 package dispatch
 
 import (
-	"slices"
 	"sync"
-	"sync/atomic"
+
+	"github.com/celgate/celgate/go/internal/bounded"
 )
 
-// maxPlans bounds a snapshot's cache of plans. An API server has a few keys for each resource that it serves, so only
-// clients that keep inventing resources reach it. The cache then starts again.
-const maxPlans = 8192
+// maxPlanBytes bounds a snapshot's cache of plans. An API server has a few keys for each resource that it serves, so it takes
+// hundreds of policies that match every resource, or clients that keep inventing resources, to reach it.
+const maxPlanBytes = 256 << 20
 
-// Cache has plans by key. Readers take no lock; a writer replaces the table. It is not a Go map: hashing all texts of a
-// key would be most of the time of a request that nothing matches.
-type Cache[P any] struct {
-	table atomic.Pointer[planTable[P]]
-	lock  sync.Mutex
-}
+// keyBytes is the memory of an entry with an empty plan, without the key's texts.
+const keyBytes = 1 << 10
 
-// planTable is immutable.
-type planTable[P any] struct {
-	// buckets are a power of two.
-	buckets [][]Entry[P]
-	size    int
+// Sized is a plan that can estimate its memory.
+type Sized interface{ Bytes() int }
+
+// Cache has plans by key. The garbage collector frees evicted plans, as requests and later snapshots may still use them.
+type Cache[P Sized] struct {
+	entries bounded.Cache[Entry[P]]
+	// lock keeps concurrent requests from making the same plan.
+	lock sync.Mutex
 }
 
 // Entry is a plan with its key.
-type Entry[P any] struct {
-	hash uint32
+type Entry[P Sized] struct {
 	Key  Key
-	Plan *P
+	Plan P
 }
 
-// Find returns the plan of a key, nil if there is none yet.
-func (c *Cache[P]) Find(key *Key) *P {
-	table := c.table.Load()
-	if table == nil {
-		return nil
+// Find returns the plan of a key, if there is one.
+func (c *Cache[P]) Find(key *Key) (plan P, found bool) {
+	if entry := c.entries.Find(uint64(key.hash()), func(e *Entry[P]) bool { return e.Key == *key }); entry != nil {
+		return entry.Plan, true
 	}
-	hash := key.hash()
-	bucket := table.buckets[hash&uint32(len(table.buckets)-1)]
-	for i := range bucket {
-		if entry := &bucket[i]; entry.hash == hash && entry.Key == *key {
-			return entry.Plan
-		}
-	}
-	return nil
+	return plan, false
 }
 
 // Add makes the plan of a key, unless another request has done so.
-func (c *Cache[P]) Add(key *Key, create func() (*P, error)) (*P, error) {
+func (c *Cache[P]) Add(key *Key, create func() (P, error)) (P, error) {
 	c.lock.Lock()
 	defer c.lock.Unlock()
-	if found := c.Find(key); found != nil {
-		return found, nil
+	if plan, found := c.Find(key); found {
+		return plan, nil
 	}
 	plan, err := create()
-	if err != nil {
-		return nil, err
+	if err == nil {
+		c.Set(key, plan)
 	}
-	c.table.Store(c.table.Load().with(Entry[P]{hash: key.hash(), Key: *key, Plan: plan}))
-	return plan, nil
+	return plan, err
 }
 
-// Entries are all plans.
-func (c *Cache[P]) Entries() []Entry[P] {
-	if table := c.table.Load(); table != nil {
-		return slices.Concat(table.buckets...)
-	}
-	return nil
+// Set adds a plan to a cache that requests do not use yet.
+func (c *Cache[P]) Set(key *Key, plan P) {
+	c.entries.Limit = maxPlanBytes
+	bytes := keyBytes + key.textBytes() + plan.Bytes()
+	c.entries.Add(uint64(key.hash()), func(e *Entry[P]) bool { return e.Key == *key }, Entry[P]{*key, plan}, bytes)
 }
 
-// Set replaces all entries by those of another cache.
-func (c *Cache[P]) Set(entries []Entry[P]) { c.table.Store(newPlanTable(entries)) }
-
-// with returns a table with one more entry.
-func (t *planTable[P]) with(added Entry[P]) *planTable[P] {
-	if t == nil || t.size >= maxPlans {
-		return newPlanTable([]Entry[P]{added})
+// Entries returns all plans.
+func (c *Cache[P]) Entries() (all []Entry[P]) {
+	for entry := range c.entries.All() {
+		all = append(all, *entry)
 	}
-	if len(t.buckets) < 2*(t.size+1) {
-		return newPlanTable(append(slices.Concat(t.buckets...), added))
-	}
-	next := &planTable[P]{buckets: slices.Clone(t.buckets), size: t.size + 1}
-	at := added.hash & uint32(len(t.buckets)-1)
-	next.buckets[at] = append(slices.Clip(t.buckets[at]), added)
-	return next
-}
-
-func newPlanTable[P any](entries []Entry[P]) *planTable[P] {
-	buckets := 16
-	for buckets < 2*len(entries) {
-		buckets *= 2
-	}
-	next := &planTable[P]{buckets: make([][]Entry[P], buckets), size: len(entries)}
-	for _, entry := range entries {
-		at := entry.hash & uint32(buckets-1)
-		next.buckets[at] = append(next.buckets[at], entry)
-	}
-	return next
+	return all
 }

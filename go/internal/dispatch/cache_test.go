@@ -7,6 +7,8 @@ import (
 
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apiserver/pkg/admission"
+
+	"github.com/celgate/celgate/go/internal/bounded/boundedtest"
 )
 
 func cacheKey(i int) *Key {
@@ -14,11 +16,15 @@ func cacheKey(i int) *Key {
 }
 
 func TestPlanCache(t *testing.T) {
-	var cache Cache[Plan]
-	if cache.Find(cacheKey(0)) != nil {
+	var cache Cache[*Plan]
+	find := func(key *Key) *Plan {
+		plan, _ := cache.Find(key)
+		return plan
+	}
+	if find(cacheKey(0)) != nil {
 		t.Error("an empty cache has a plan")
 	}
-	if _, err := cache.Add(cacheKey(0), func() (*Plan, error) { return nil, errors.New("x") }); err == nil || cache.Find(cacheKey(0)) != nil {
+	if _, err := cache.Add(cacheKey(0), func() (*Plan, error) { return nil, errors.New("x") }); err == nil || find(cacheKey(0)) != nil {
 		t.Error("a plan that could not be made is there")
 	}
 	const keys = 1000
@@ -32,20 +38,28 @@ func TestPlanCache(t *testing.T) {
 		}
 	}
 	for i := range plans {
-		if cache.Find(cacheKey(i)) != plans[i] {
+		if find(cacheKey(i)) != plans[i] {
 			t.Fatalf("%d is lost", i)
 		}
 	}
 	other := *cacheKey(3)
 	other.Kind.Version = "v2" // no part of the hash
-	if cache.Find(&other) != nil {
+	if find(&other) != nil {
 		t.Error("keys that differ are taken for one another")
 	}
 }
 
-func TestPlanCacheIsBounded(t *testing.T) {
-	full := &planTable[Plan]{buckets: [][]Entry[Plan]{make([]Entry[Plan], maxPlans)}, size: maxPlans}
-	if next := full.with(Entry[Plan]{Key: *cacheKey(1)}); next.size != 1 {
-		t.Errorf("%d plans", next.size)
-	}
+func TestPlanCacheHasNoCliff(t *testing.T) {
+	const capacity = 500
+	var cache Cache[*Plan]
+	boundedtest.CheckNoCliff(t, capacity, func(key int) bool {
+		hit := true
+		if _, err := cache.Add(cacheKey(key), func() (*Plan, error) {
+			hit = false
+			return &Plan{bytes: maxPlanBytes / capacity}, nil
+		}); err != nil {
+			t.Fatal(err)
+		}
+		return hit
+	})
 }

@@ -43,7 +43,15 @@ func KeyOf(a admission.Attributes, o admission.ObjectInterfaces) (key Key, cache
 	return key, key.Mapper == nil || reflect.TypeOf(key.Mapper).Kind() == reflect.Pointer
 }
 
-// hash reads a few bytes of a key. That distinguishes resources well enough; Find compares whole keys.
+// textBytes returns the length of a key's texts, which clients can choose.
+func (k *Key) textBytes() int {
+	resource, kind := &k.Resource, &k.Kind
+	return len(resource.Group) + len(resource.Version) + len(resource.Resource) + len(k.Subresource) +
+		len(kind.Group) + len(kind.Version) + len(kind.Kind)
+}
+
+// hash reads a few bytes of a key, as hashing all of it would be most of the time of a request that nothing matches. That
+// distinguishes resources well enough; Find compares whole keys.
 func (k *Key) hash() uint32 {
 	const multiplier = 0x9E3779B1
 	hash := sample(k.Resource.Resource)

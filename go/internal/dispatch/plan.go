@@ -29,7 +29,19 @@ type Plan struct {
 	// versions are those in which the core reads object and oldObject, in its order.
 	versions []*version
 	read     wire.Projections
+	bytes    int
 }
+
+// These estimate the memory of a plan in Go and in the core: its fixed part, each policy, binding or webhook with its share of the
+// prefilter, and the projections for each byte of their JSON.
+const (
+	planBytes       = 2 << 10
+	planEntryBytes  = 256
+	projectionBytes = 32
+)
+
+// Bytes estimates the plan's memory, without the policies that it shares with other plans.
+func (plan *Plan) Bytes() int { return plan.bytes }
 
 // Options say how a plan evaluates requests.
 type Options struct {
@@ -78,12 +90,14 @@ func MakePlan(engine *cabi.Engine, key *Key, options Options) (Plan, error) {
 		} `json:"matches"`
 		Projections json.RawMessage `json:"projections"`
 		Independent []uint32        `json:"independent"`
+		Entries     int             `json:"entries"`
 	}
 	if err := json.Unmarshal(data, &info); err != nil {
 		return Plan{}, fmt.Errorf("celgate: plan: %w", err)
 	}
 	plan := Plan{Plan: handle, Empty: info.Empty, Options: options, Params: info.Params, Needs: info.Needs, Independent: info.Independent}
 	plan.Sampler = newSampler()
+	plan.bytes = planBytes + planEntryBytes*info.Entries + projectionBytes*len(info.Projections)
 	if plan.read, err = wire.ParseProjections(info.Projections); err != nil {
 		return Plan{}, fmt.Errorf("celgate: plan: projections: %w", err)
 	}

@@ -7,7 +7,7 @@ import (
 )
 
 // Plans are the plans of a snapshot that only its own requests use.
-type Plans struct{ cache Cache[Plan] }
+type Plans struct{ cache Cache[*Plan] }
 
 // For returns the plan for a request, and makes it for the first request of a kind. engine is then called for the engine
 // that the plan belongs to, which is nil if nothing can match.
@@ -30,8 +30,8 @@ func (p *Plans) For(a admission.Attributes, o admission.ObjectInterfaces, plainM
 	if !cacheable {
 		return create()
 	}
-	if found := p.cache.Find(&key); found != nil {
-		return found, nil
+	if plan, found := p.cache.Find(&key); found {
+		return plan, nil
 	}
 	return p.cache.Add(&key, create)
 }

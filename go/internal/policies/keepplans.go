@@ -25,7 +25,6 @@ func (s *Snapshot[P, B]) takeOverPlans(before *Snapshot[P, B]) error {
 	}
 	defer changes.retire()
 	start := time.Now()
-	var plans []dispatch.Entry[Plan[P, B]]
 	for _, entry := range before.plans.Entries() {
 		affected, err := changes.affect(&entry.Key, s.exempt)
 		if err != nil {
@@ -43,9 +42,8 @@ func (s *Snapshot[P, B]) takeOverPlans(before *Snapshot[P, B]) error {
 				return err
 			}
 		}
-		plans = append(plans, entry)
+		s.plans.Set(&entry.Key, entry.Plan)
 	}
-	s.plans.Set(plans)
 	return nil
 }
 

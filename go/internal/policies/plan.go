@@ -52,8 +52,8 @@ func (s *Snapshot[P, B]) plan(a admission.Attributes, o admission.ObjectInterfac
 	if !cacheable {
 		return s.newPlan(key)
 	}
-	found := s.plans.Find(&key)
-	if found == nil {
+	found, ok := s.plans.Find(&key)
+	if !ok {
 		var err error
 		if found, err = s.plans.Add(&key, func() (*Plan[P, B], error) { return s.newPlan(key) }); err != nil {
 			return nil, err

@@ -25,7 +25,7 @@ type Snapshot[P, B Object] struct {
 	// static is the snapshot of the static policies alone. Only they apply to the resources of the admission
 	// configuration.
 	static *Snapshot[P, B]
-	plans  dispatch.Cache[Plan[P, B]]
+	plans  dispatch.Cache[*Plan[P, B]]
 
 	kind      *Kind[P, B]
 	exempt    *Exemptions

@@ -4,22 +4,30 @@ package timezone
 
 import (
 	"encoding/binary"
+	"hash/maphash"
 	"math"
 	"time"
 
-	"k8s.io/utils/lru"
-
+	"github.com/celgate/celgate/go/internal/bounded"
 	"github.com/celgate/celgate/go/internal/wire"
 )
 
 // Kind is the questions' kind (docs/abi.md, "Questions and answers").
 const Kind = "timeZone"
 
-// maxLocations bounds the cached zones. Policies name few, but requests can name any.
-const maxLocations = 256
+// locations are the zones that were found. Without the cache, Go would read a zone's file each time. Policies name few zones,
+// but requests can name any, and in many spellings.
+var locations = bounded.Cache[zone]{Limit: 4 << 20}
 
-// locations are the zones that were found. Without the cache, Go would read a zone's file each time.
-var locations = lru.New(maxLocations)
+// locationBytes is the memory of a zone with many transitions.
+const locationBytes = 6 << 10
+
+var nameSeed = maphash.MakeSeed()
+
+type zone struct {
+	name     string
+	location *time.Location
+}
 
 // Answer answers the question with this id: the periods of a zone from a time on, in seconds since the epoch.
 func Answer(answers *wire.Answers, id uint32, name string, seconds int64) {
@@ -32,12 +40,14 @@ func Answer(answers *wire.Answers, id uint32, name string, seconds int64) {
 }
 
 func load(name string) (*time.Location, error) {
-	if known, ok := locations.Get(name); ok {
-		return known.(*time.Location), nil
+	hash := maphash.String(nameSeed, name)
+	hasKey := func(known *zone) bool { return known.name == name }
+	if known := locations.Find(hash, hasKey); known != nil {
+		return known.location, nil
 	}
 	location, err := time.LoadLocation(name)
 	if err == nil {
-		locations.Add(name, location)
+		locations.Add(hash, hasKey, zone{name, location}, locationBytes+len(name))
 	}
 	return location, err
 }

@@ -3,9 +3,11 @@ package timezone
 import (
 	"encoding/binary"
 	"math/rand/v2"
+	"strings"
 	"testing"
 	"time"
 
+	"github.com/celgate/celgate/go/internal/bounded/boundedtest"
 	"github.com/celgate/celgate/go/internal/wire"
 )
 
@@ -40,6 +42,26 @@ func TestPeriods(t *testing.T) {
 			}
 		}
 	}
+}
+
+func TestCacheOfZonesHasNoCliff(t *testing.T) {
+	spelling := func(key int) string {
+		return "Europe/" + strings.Repeat("./", key/40) + strings.Repeat("/", key%40) + "Berlin"
+	}
+	if _, err := time.LoadLocation(spelling(1)); err != nil {
+		t.Skipf("zones are not read from a directory, so each has one spelling: %v", err)
+	}
+	locations.DeleteFunc(func(*zone) bool { return true })
+	last := map[int]*time.Location{}
+	boundedtest.CheckNoCliff(t, locations.Limit/locationBytes, func(key int) bool {
+		location, err := load(spelling(key))
+		if err != nil {
+			t.Fatal(err)
+		}
+		before := last[key]
+		last[key] = location
+		return location == before
+	})
 }
 
 func TestUnknownZonesAreGosErrors(t *testing.T) {

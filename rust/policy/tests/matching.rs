@@ -30,7 +30,7 @@ fn plans_list_what_they_need() {
     let info: serde_json::Value = serde_json::from_str(&Snapshot::of(spec).plan().info_json()).unwrap();
     assert_eq!(
         info,
-        json!({"empty": false, "versions": [{"group": "", "version": "v1", "kind": "Pod"}], "params": [],
+        json!({"empty": false, "versions": [{"group": "", "version": "v1", "kind": "Pod"}], "params": [], "entries": 2,
                "needs": {"request": false, "object": true, "oldObject": true, "namespaceObject": false, "namespaceLabels": true,
                          "objectLabels": false},
                "projections": {"object": {"shape": 0, "fields": {"x": true, "list": {"elements": {"shape": 1, "fields": {"y": {}}}}}},

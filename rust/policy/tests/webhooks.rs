@@ -70,7 +70,7 @@ fn a_plan_lists_the_kinds_that_webhooks_are_called_for() {
     let kind = json!({"group": "apps", "version": "v1", "kind": "Deployment"});
     assert_eq!(
         info,
-        json!({"empty": false, "versions": [kind], "params": [],
+        json!({"empty": false, "versions": [kind], "params": [], "entries": 1,
                "needs": {"request": true, "object": true, "oldObject": true, "namespaceObject": false, "namespaceLabels": false,
                          "objectLabels": false},
                "projections": {"object": {"shape": 0, "fields": {"a": true}}, "oldObject": {}, "request":

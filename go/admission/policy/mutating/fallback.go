@@ -32,6 +32,7 @@ func newEvaluator(policy *Policy) any {
 	patches := make([]patchCache, len(policy.Spec.Mutations))
 	for i := range patches {
 		patches[i].patchType = policy.Spec.Mutations[i].PatchType
+		patches[i].patches.Limit = maxPatchBytes
 	}
 	return &evaluator{
 		name:      policy.Name,

@@ -2,62 +2,55 @@ package mutating
 
 import (
 	"hash/maphash"
-	"math/rand/v2"
+	"strings"
 	"sync/atomic"
 
 	v1 "k8s.io/api/admissionregistration/v1"
+
+	"github.com/celgate/celgate/go/internal/bounded"
 )
 
-// patchCache holds patches that a mutation has evaluated to, by their hashes. Most expressions produce few different ones: they
-// differ in the number of containers, for instance.
+// patchCache holds patches that a mutation has evaluated to. Most expressions produce few different ones: they differ in the
+// number of containers, for instance.
 type patchCache struct {
-	// places are divided into sets, which the hash selects. In a full set, a new patch replaces a random one.
-	places    [cacheSets * setSize]atomic.Pointer[preparedPatch]
 	patchType v1.PatchType
+	patches   bounded.Cache[*preparedPatch]
+	// oversized is the last patch that exceeds the limit by itself. It may be the only one that the mutation produces.
+	oversized atomic.Pointer[preparedPatch]
 }
 
-const (
-	cacheSets = 8
-	setSize   = 4
-	// maxCachedBytes bounds the texts of a cache's patches, not counting the newest.
-	maxCachedBytes = 31 << 10
-)
+// maxPatchBytes bounds the cache of one mutation.
+const maxPatchBytes = 2 << 20
 
 var patchSeed = maphash.MakeSeed()
 
 // prepare is preparePatch with a cache.
 func (c *patchCache) prepare(text string, o *object) *preparedPatch {
-	set := c.places[maphash.String(patchSeed, text)%cacheSets*setSize:][:setSize]
-	var place *atomic.Pointer[preparedPatch]
-	for i := range set {
-		known := set[i].Load()
-		if known == nil {
-			place = &set[i]
-		} else if known.text == text && known.kind == o.VersionedKind && known.converter == o.converter {
-			return known
-		}
+	hash := maphash.String(patchSeed, text)
+	hasKey := func(known **preparedPatch) bool { return (*known).isFor(text, o) }
+	if known := c.patches.Find(hash, hasKey); known != nil {
+		return *known
 	}
-	if place == nil {
-		place = &set[rand.N(setSize)]
+	if known := c.oversized.Load(); known != nil && known.isFor(text, o) {
+		return known
 	}
+	// Such patches would keep a replaced schema alive, which their size does not include.
+	c.patches.DeleteFunc(func(known **preparedPatch) bool {
+		return (*known).converter != o.converter && (*known).kind == o.VersionedKind
+	})
 	prepared := preparePatch(c.patchType, text, o)
-	place.Store(prepared)
-	c.evict(prepared)
+	if !c.patches.Add(hash, hasKey, prepared, preparedBytes(text)) {
+		c.oversized.Store(prepared)
+	}
 	return prepared
 }
 
-// evict removes random patches that exceed maxCachedBytes.
-func (c *patchCache) evict(newest *preparedPatch) {
-	room := maxCachedBytes
-	start := rand.N(len(c.places))
-	for i := range len(c.places) {
-		place := &c.places[(start+i)%len(c.places)]
-		switch known := place.Load(); {
-		case known == nil || known == newest:
-		case len(known.text) > room:
-			place.CompareAndSwap(known, nil)
-		default:
-			room -= len(known.text)
-		}
-	}
+func (p *preparedPatch) isFor(text string, o *object) bool {
+	return p.text == text && p.converter == o.converter && p.kind == o.VersionedKind
+}
+
+// preparedBytes estimates the memory of a prepared patch. An object in the text becomes two maps and a Go value, a token of a
+// path becomes a step, and any other value two interfaces.
+func preparedBytes(text string) int {
+	return 512 + 5*len(text) + 1024*strings.Count(text, "{") + 128*strings.Count(text, "/") + 96*strings.Count(text, ",")
 }

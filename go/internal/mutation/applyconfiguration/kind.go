@@ -1,18 +1,17 @@
 package applyconfiguration
 
 import (
+	"hash/maphash"
 	"reflect"
-	"sync"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime"
 	runtimeschema "k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/util/managedfields"
 	"sigs.k8s.io/structured-merge-diff/v6/schema"
-)
 
-// maxKinds bounds the cache of kinds. Clusters have a few hundred.
-const maxKinds = 2000
+	"github.com/celgate/celgate/go/internal/bounded"
+)
 
 // kind holds the schema and type information for one kind.
 type kind struct {
@@ -33,19 +32,26 @@ type kindKey struct {
 	typ reflect.Type
 }
 
-var (
-	kindsLock sync.RWMutex
-	kinds     = map[kindKey]*kind{}
-)
+type cachedKind struct {
+	key  kindKey
+	kind *kind
+}
+
+// kinds has room for some hundred kinds with the size of a Pod.
+var kinds = bounded.Cache[cachedKind]{Limit: 128 << 20}
+
+// kindBytes and fieldBytes estimate the memory of a kind, and of each field of its types with its schema, node and check.
+const kindBytes, fieldBytes = 1 << 10, 512
+
+var kindSeed = maphash.MakeSeed()
 
 // kindOf returns nil if the converter does not know the object's kind.
 func kindOf(converter managedfields.TypeConverter, object runtime.Object) *kind {
 	key := kindKey{object.GetObjectKind().GroupVersionKind(), reflect.TypeOf(object)}
-	kindsLock.RLock()
-	cached := kinds[key]
-	kindsLock.RUnlock()
-	if cached != nil && cached.converter == converter {
-		return cached
+	hash := maphash.Comparable(kindSeed, key.gvk)
+	hasKey := func(known *cachedKind) bool { return known.key == key }
+	if known := kinds.Find(hash, hasKey); known != nil && known.kind.converter == converter {
+		return known.kind
 	}
 	if converter == nil || !reflect.TypeOf(converter).Comparable() {
 		return nil
@@ -54,13 +60,31 @@ func kindOf(converter managedfields.TypeConverter, object runtime.Object) *kind 
 	if created == nil {
 		return nil
 	}
-	kindsLock.Lock()
-	defer kindsLock.Unlock()
-	if len(kinds) >= maxKinds {
-		clear(kinds)
-	}
-	kinds[key] = created
+	fields := countFields(created.nodes.schema, created.typeRef, map[string]bool{})
+	// Even the largest kind must be cached, as each mutation looks it up.
+	kinds.Add(hash, hasKey, cachedKind{key, created}, min(kindBytes+fieldBytes*fields, kinds.Limit/2))
 	return created
+}
+
+// countFields counts the fields of a type and of the types in it, except those of the named types that it has seen.
+func countFields(s *schema.Schema, ref schema.TypeRef, seen map[string]bool) (count int) {
+	if ref.NamedType != nil {
+		if seen[*ref.NamedType] {
+			return 0
+		}
+		seen[*ref.NamedType] = true
+	}
+	atom, _ := s.Resolve(ref)
+	if atom.List != nil {
+		count += countFields(s, atom.List.ElementType, seen)
+	}
+	if atom.Map != nil {
+		count += countFields(s, atom.Map.ElementType, seen)
+		for i := range atom.Map.Fields {
+			count += 1 + countFields(s, atom.Map.Fields[i].Type, seen)
+		}
+	}
+	return count
 }
 
 func newKind(converter managedfields.TypeConverter, key kindKey) *kind {
@@ -92,11 +116,9 @@ func newKind(converter managedfields.TypeConverter, key kindKey) *kind {
 // cachedNodes returns the builder of another cached kind with the same converter, so that all kinds of an API group share one
 // copy of the schema, and the nodes of types such as PodSpec.
 func cachedNodes(converter managedfields.TypeConverter) *nodeBuilder {
-	kindsLock.RLock()
-	defer kindsLock.RUnlock()
-	for _, cached := range kinds {
-		if cached.converter == converter {
-			return cached.nodes
+	for cached := range kinds.All() {
+		if cached.kind.converter == converter {
+			return cached.kind.nodes
 		}
 	}
 	return nil

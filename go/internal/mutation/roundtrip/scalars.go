@@ -2,6 +2,7 @@ package roundtrip
 
 import (
 	"math"
+	"math/rand/v2"
 	"reflect"
 	"slices"
 	"time"
@@ -85,9 +86,11 @@ const maxStableQuantities = 16
 // maxStableText bounds the bytes of a cached quantity, whose text can have any number of leading zeros.
 const maxStableText = 32
 
+// noteStable replaces a random quantity if there is no room, so that a walk over more quantities still finds some.
 func (w *walk) noteStable(q resource.Quantity) {
 	if len(w.stableQuantities) == maxStableQuantities {
-		w.stableQuantities = w.stableQuantities[:0]
+		w.stableQuantities[rand.N(maxStableQuantities)] = q
+		return
 	}
 	w.stableQuantities = append(w.stableQuantities, q)
 }

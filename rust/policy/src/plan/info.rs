@@ -25,6 +25,8 @@ pub(super) struct Info {
     /// The indices of a lazy plan's policies before which it never stops.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     independent: Vec<u32>,
+    /// The number of policies, bindings and webhooks, by which a caller can estimate the plan's memory.
+    entries: usize,
 }
 
 #[derive(Debug, Serialize)]
@@ -75,6 +77,8 @@ impl Info {
                 Vec::new()
             },
             independent: candidates.policies().iter().filter(is_independent).map(|planned| planned.index).collect(),
+            entries: candidates.len()
+                + candidates.policies().iter().map(|planned| planned.bindings.len()).sum::<usize>(),
         }
     }
 }
