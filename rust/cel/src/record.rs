@@ -121,6 +121,8 @@ pub struct Record<'a> {
     longest: u32,
     /// The most bytes, elements or entries of any value.
     largest: u32,
+    /// Whether each value equals itself. NaN does not, and errors need not.
+    reflexive: bool,
     /// See [`Record::plain`].
     plain: bool,
 }
@@ -390,6 +392,11 @@ impl<'a> RecordRef<'a> {
     /// Whether both are the same cell of the same record.
     pub(crate) fn same(&self, other: &RecordRef<'a>) -> bool {
         std::ptr::eq(self.record, other.record) && self.cell == other.cell
+    }
+
+    /// Whether both are the same cell, and so equal without a look at their parts.
+    pub(crate) fn is_identical(&self, other: &RecordRef<'a>) -> bool {
+        self.same(other) && self.record.reflexive
     }
 
     /// Number of elements or entries.

@@ -118,6 +118,8 @@ fn start<'a>(ctx: &EvalContext<'a>, left: Value<'a>, right: Value<'a>) -> Step<'
             (Value::Opaque(opaque), _) => Step::Done((opaque.ty.equal)(ctx, opaque, right)),
             (Value::Lazy(a), Value::Lazy(b)) => done(std::ptr::addr_eq(a, b)),
             (Value::Lazy(_), _) => Step::Done(no_such_overload(ctx, right)),
+            // `list.indexOf(element)` is how policies number the elements of a loop.
+            (Value::Record(a), Value::Record(b)) if a.is_identical(&b) && !ctx.takes_no_shortcuts => done(true),
             (Value::List(_) | Value::Constants(_) | Value::Concat(_) | Value::Map(_) | Value::Record(_), _) => {
                 containers(ctx, left, right)
             }

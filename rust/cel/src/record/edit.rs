@@ -33,6 +33,7 @@ impl<'a> RecordRef<'a> {
             // Prefilters do not read copies.
             longest: u32::MAX,
             largest: u32::MAX,
+            reflexive: self.record.reflexive,
             plain: self.record.plain,
         });
         record.root(0).unwrap_or(Value::Null)

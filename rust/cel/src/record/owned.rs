@@ -11,6 +11,7 @@ pub struct OwnedRecord {
     roots: u32,
     longest: u32,
     largest: u32,
+    reflexive: bool,
 }
 
 impl OwnedRecord {
@@ -23,6 +24,7 @@ impl OwnedRecord {
             roots: record.roots,
             longest: record.longest,
             largest: record.largest,
+            reflexive: record.reflexive,
         })
     }
 
@@ -36,6 +38,7 @@ impl OwnedRecord {
             roots: self.roots,
             longest: self.longest,
             largest: self.largest,
+            reflexive: self.reflexive,
             plain: false,
         }
     }

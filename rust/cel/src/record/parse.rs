@@ -43,7 +43,7 @@ impl<'a> Record<'a> {
         if roots as usize > count {
             return Err(RecordError::Cell);
         }
-        let mut record = Record { cells, heap, shapes, roots, longest: 0, largest: 0, plain: false };
+        let mut record = Record { cells, heap, shapes, roots, longest: 0, largest: 0, reflexive: true, plain: false };
         // In ASCII, every range is on character boundaries.
         let ascii = heap.is_ascii();
         for (index, cell) in cells.iter().enumerate() {
@@ -51,6 +51,7 @@ impl<'a> Record<'a> {
             record.largest = record.largest.max(cell.len);
             match cell.tag {
                 Tag::STRING | Tag::ERROR => {
+                    record.reflexive &= cell.tag == Tag::STRING;
                     let end = cell.payload.checked_add(cell.len.into()).filter(|&end| end <= heap.len() as u64);
                     if end.is_none_or(|end| !ascii && heap.get(cell.payload as usize..end as usize).is_none()) {
                         return Err(RecordError::Cell);
@@ -62,6 +63,7 @@ impl<'a> Record<'a> {
                         record.longest = record.longest.max(cell.len);
                     }
                 }
+                Tag::DOUBLE => record.reflexive &= !f64::from_bits(cell.payload).is_nan(),
                 tag if tag > Tag::ERROR => return Err(RecordError::Cell),
                 _ => {}
             }

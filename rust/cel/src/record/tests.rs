@@ -142,3 +142,19 @@ fn survives_hostile_bytes() {
         }
     }
 }
+
+#[test]
+fn a_list_equals_itself_unless_it_has_nan() {
+    use crate::context::{EvalContext, NoHost};
+    for (number, expected) in [(1.5, true), (f64::NAN, false)] {
+        let mut b = Builder::default();
+        b.cell(Tag::List, 0, 1, 1);
+        b.cell(Tag::Double, 0, 0, number.to_bits());
+        let record = OwnedRecord::parse(&b.bytes(1)).unwrap();
+        let record = record.as_record();
+        let list = record.root(0).unwrap();
+        let arena = Bump::new();
+        let ctx = EvalContext::new(&arena, &NoHost, u64::MAX);
+        assert!(matches!(ops::equal(&ctx, list, list), Value::Bool(equal) if equal == expected));
+    }
+}
