@@ -17,6 +17,8 @@ type profile struct {
 	laps   []cabi.Lap
 	// evaluation are the laps of the core's last report.
 	evaluation []cabi.Lap
+	// measured counts the laps of Measure, which reads the clock twice for each.
+	measured int
 	// waited is how long the request has waited for answers to the core's questions, whether it is profiled or not.
 	waited time.Duration
 }
@@ -54,6 +56,7 @@ func (w *Work) Measure(hook uint32, work func()) {
 	}
 	runtime.LockOSThread()
 	defer runtime.UnlockOSThread()
+	w.profile.measured++
 	start := cabi.ThreadTime()
 	work()
 	w.profile.laps = append(w.profile.laps, cabi.Lap{Hook: hook, Time: cabi.ThreadTime() - start})
@@ -93,7 +96,7 @@ func (w *Work) EndProfile(plan *Plan, elapsed time.Duration, add func(hook uint3
 	for _, lap := range p.laps {
 		reading = min(reading, lap.Time)
 	}
-	plan.Sampler.observeOverhead(max(reading, minReading) * time.Duration(len(p.laps)+setupLaps))
+	plan.Sampler.observeOverhead(max(reading, minReading) * time.Duration(len(p.laps)+p.measured+setupLaps))
 	for _, lap := range p.laps {
 		if slices.Contains(costly, lap.Hook) {
 			add(lap.Hook, lap.Time-reading)
