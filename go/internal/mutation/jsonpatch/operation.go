@@ -32,6 +32,8 @@ type operation struct {
 	steps  []step
 	// template is the value, decoded into the Go type of the target.
 	template reflect.Value
+	// layout is that of template, unless it is scalar.
+	layout *layout
 }
 
 // Unescape returns the name that a token of a JSON pointer stands for, as json-patch reads it.

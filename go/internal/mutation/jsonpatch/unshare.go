@@ -11,14 +11,15 @@ import (
 
 // unshare deep-copies all memory that a value refers to, in place. It reports false for unsupported types, including raw JSON,
 // whose text depends on the whole round trip.
-func unshare(v reflect.Value) bool {
+func unshare(v reflect.Value) bool { return layoutOf(v.Type()).unshare(v) }
+
+func (l *layout) unshare(v reflect.Value) bool {
 	switch v.Kind() {
 	case reflect.Pointer, reflect.Slice, reflect.Map, reflect.Interface:
 		if v.IsNil() {
 			return true
 		}
 	}
-	l := layoutOf(v.Type())
 	switch l.sharing {
 	case sharesNothing:
 		return true
@@ -34,41 +35,41 @@ func unshare(v reflect.Value) bool {
 		c := reflect.New(v.Type().Elem())
 		c.Elem().Set(v.Elem())
 		v.Set(c)
-		return unshare(c.Elem())
+		return l.elem().unshare(c.Elem())
 	case reflect.Slice:
-		return unshareList(v)
+		return unshareList(v, l.elem())
 	case reflect.Map:
-		return unshareMap(v)
+		return unshareMap(v, l.elem())
 	}
-	for _, i := range l.fields {
-		if !unshare(v.Field(i)) {
+	for _, f := range l.fields {
+		if !f.unshare(v.Field(f.index)) {
 			return false
 		}
 	}
 	return true
 }
 
-func unshareList(v reflect.Value) bool {
+func unshareList(v reflect.Value, elem *layout) bool {
 	c := reflect.MakeSlice(v.Type(), v.Len(), v.Len())
 	reflect.Copy(c, v)
 	v.Set(c)
-	if layoutOf(v.Type().Elem()).sharing == sharesNothing {
+	if elem.sharing == sharesNothing {
 		return true
 	}
 	for i := range c.Len() {
-		if !unshare(c.Index(i)) {
+		if !elem.unshare(c.Index(i)) {
 			return false
 		}
 	}
 	return true
 }
 
-func unshareMap(v reflect.Value) bool {
+func unshareMap(v reflect.Value, elem *layout) bool {
 	c := reflect.MakeMapWithSize(v.Type(), v.Len())
 	member := reflect.New(v.Type().Elem()).Elem()
 	for i := v.MapRange(); i.Next(); {
 		member.SetIterValue(i)
-		if !unshare(member) {
+		if !elem.unshare(member) {
 			return false
 		}
 		c.SetMapIndex(i.Key(), member)
@@ -92,7 +93,14 @@ const (
 type layout struct {
 	sharing sharing
 	// fields of a struct that may share memory.
-	fields []int
+	fields []fieldLayout
+	// elem returns the layout of what a pointer, slice or map refers to. It is lazy, because types can be recursive.
+	elem func() *layout
+}
+
+type fieldLayout struct {
+	index int
+	*layout
 }
 
 var (
@@ -127,18 +135,20 @@ func newLayout(t reflect.Type) *layout {
 	}
 	switch t.Kind() {
 	case reflect.Pointer, reflect.Slice, reflect.Map:
-		return &layout{sharing: sharesMembers}
+		return &layout{sharing: sharesMembers, elem: sync.OnceValue(func() *layout { return layoutOf(t.Elem()) })}
 	case reflect.Struct:
 		l := &layout{}
 		for i := range t.NumField() {
 			f := t.Field(i)
-			if layoutOf(f.Type).sharing == sharesNothing {
+			inner := layoutOf(f.Type)
+			if inner.sharing == sharesNothing {
 				continue
 			}
 			if !f.IsExported() {
 				return &layout{sharing: sharesUnknown}
 			}
-			l.sharing, l.fields = sharesMembers, append(l.fields, i)
+			l.sharing = sharesMembers
+			l.fields = append(l.fields, fieldLayout{i, inner})
 		}
 		return l
 	case reflect.Array, reflect.Interface, reflect.Chan, reflect.Func, reflect.UnsafePointer:

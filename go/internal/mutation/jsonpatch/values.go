@@ -31,7 +31,8 @@ func (o *operation) decode() bool {
 		o.scalar = true
 		return true
 	}
-	return unshare(o.template)
+	o.layout = layoutOf(s.typ)
+	return o.layout.unshare(o.template)
 }
 
 // newValue returns a value that shares no memory with any other object.
@@ -41,6 +42,6 @@ func (o *operation) newValue() reflect.Value {
 	}
 	v := reflect.New(o.template.Type()).Elem()
 	v.Set(o.template)
-	unshare(v)
+	o.layout.unshare(v)
 	return v
 }
