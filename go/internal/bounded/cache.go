@@ -65,8 +65,8 @@ func (c *Cache[V]) find(hash uint64, hasKey func(*V) bool) *entry[V] {
 }
 
 // Add adds a value that keeps about this many bytes alive. It replaces the value that Find returns for hash and hasKey, and
-// evicts as few others as it must. It reports false if the value alone exceeds the limit.
-func (c *Cache[V]) Add(hash uint64, hasKey func(*V) bool, value V, bytes int) bool {
+// evicts as few others as it must. It returns the cached value, or nil if that alone exceeds the limit.
+func (c *Cache[V]) Add(hash uint64, hasKey func(*V) bool, value V, bytes int) *V {
 	c.lock.Lock()
 	defer c.lock.Unlock()
 	if replaced := c.find(hash, hasKey); replaced != nil {
@@ -74,7 +74,7 @@ func (c *Cache[V]) Add(hash uint64, hasKey func(*V) bool, value V, bytes int) bo
 	}
 	bytes += overhead
 	if bytes > c.Limit {
-		return false
+		return nil
 	}
 	for c.bytes+bytes > c.Limit {
 		c.remove(c.entries[rand.N(len(c.entries))])
@@ -87,7 +87,7 @@ func (c *Cache[V]) Add(hash uint64, hasKey func(*V) bool, value V, bytes int) bo
 	} else {
 		c.grow()
 	}
-	return true
+	return &added.value
 }
 
 // DeleteFunc removes the values for which isStale is true.

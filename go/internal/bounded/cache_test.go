@@ -17,7 +17,7 @@ func hasKey(key int) func(*item) bool { return func(i *item) bool { return i.key
 
 func find(c *Cache[item], key int) *item { return c.Find(hashOf(key), hasKey(key)) }
 
-func add(c *Cache[item], i item) bool { return c.Add(hashOf(i.key), hasKey(i.key), i, i.bytes) }
+func add(c *Cache[item], i item) bool { return c.Add(hashOf(i.key), hasKey(i.key), i, i.bytes) != nil }
 
 func TestCacheHasNoCliff(t *testing.T) {
 	const capacity, bytes = 500, 100

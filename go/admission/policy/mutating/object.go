@@ -39,6 +39,8 @@ type object struct {
 	// trips records, for each kind of round trip, whether the object is already normalized.
 	trips [roundtrip.Count]tripState
 	views unstructuredViews
+	// emptyPatch is the JSON patch without operations, once a mutation has had it.
+	emptyPatch *preparedPatch
 	// snapshot is a copy of the object for a trace.
 	snapshot runtime.Object
 }
@@ -50,7 +52,9 @@ const (
 	// applied means that the object is a defaulted copy that has been through the round trip. Patches and defaulting may since
 	// have added values that another round trip would change.
 	applied
-	// stable means that another round trip would change nothing. For the structured one, the object also matches its schema.
+	// normalized means that another round trip would change nothing.
+	normalized
+	// stable is normalized. For the structured round trip, the object also matches its schema.
 	stable
 )
 
@@ -145,23 +149,29 @@ func (o *object) apply(p *preparedPatch) (changed, supported bool, err error) {
 	default:
 		o.trips[trip] = stable
 	}
-	if isCopy || outcome == jsonpatch.Changed && !p.change.keepsNormalized() {
+	state := stable
+	if isCopy {
+		state = applied
+	} else if outcome == jsonpatch.Changed {
+		state = p.change.stateAfter(result)
+	}
+	if state == applied {
 		o.interfaces.GetObjectDefaulter().Default(result)
-		for i := range o.trips {
-			o.trips[i] = min(o.trips[i], applied)
-		}
+	}
+	for i := range o.trips {
+		o.trips[i] = min(o.trips[i], state)
 	}
 	o.UpdateObject(result)
 	return isCopy || outcome == jsonpatch.Changed, true, nil
 }
 
 // applyToPart applies a patch to the fields of the normalized object that it names.
-func (o *object) applyToPart(p generalPatch, normalized runtime.Object) (supported bool, err error) {
+func (o *object) applyToPart(p generalPatch, whole runtime.Object) (supported bool, err error) {
 	selection := p.selection()
 	if selection == nil {
 		return false, nil
 	}
-	part := selection.Extract(normalized)
+	part := selection.Extract(whole)
 	patched, err := p.patch(o, part)
 	if err != nil {
 		return true, err
@@ -173,8 +183,8 @@ func (o *object) applyToPart(p generalPatch, normalized runtime.Object) (support
 	if patched, err = o.toGoType(patched); err != nil {
 		return true, err
 	}
-	selection.Copy(normalized, patched)
-	o.set(normalized)
+	selection.Copy(whole, patched)
+	o.set(whole)
 	return true, nil
 }
 
@@ -195,10 +205,13 @@ func (o *object) normalize(trip roundtrip.Trip) (result runtime.Object, supporte
 
 // isNormalized reports whether the object is a defaulted copy that a round trip would not change.
 func (o *object) isNormalized(trip roundtrip.Trip) bool {
-	if o.trips[trip] != untried {
+	switch o.trips[trip] {
+	case untried:
+		return slices.Max(o.trips[:]) != untried && trip.IsNoOp(o.VersionedObject.Object())
+	case applied:
 		return trip.IsStillNoOp(o.VersionedObject.Object())
 	}
-	return slices.Max(o.trips[:]) != untried && trip.IsNoOp(o.VersionedObject.Object())
+	return true
 }
 
 // copy returns a copy of the object that patches and defaulting may modify. It shares the FieldsV1 of managedFields, often the

@@ -111,3 +111,24 @@ func TestObjectsAreUpstreamsGoValues(t *testing.T) {
 		})
 	}
 }
+
+// The first mutation applies defaults. Later ones do so only if they set a field that the defaults depend on.
+func TestDefaultsAreAppliedOnlyWhereTheyMatter(t *testing.T) {
+	subject := smallPod(t)
+	defaulter := &countingDefaulter{ObjectDefaulter: subject.interfaces.GetObjectDefaulter()}
+	subject.interfaces.(*admission.RuntimeObjectInterfaces).ObjectDefaulter = defaulter
+	subject.object.(*corev1.Pod).ManagedFields = nil
+	c := newModeComparison(t, subject)
+	for patch, want := range map[string]int{
+		`{"metadata":{"labels":{"c":""}}}`:                                      1,
+		`{"spec":{"containers":[{"name":"a","imagePullPolicy":"Always"}]}}`:     1,
+		`[{"op":"add","path":"/spec/containers/0/env","value":[{"name":"b"}]}]`: 1,
+		`{"spec":{"containers":[{"name":"b","imagePullPolicy":"Always"}]}}`:     2,
+		`{"spec":{"hostNetwork":true}}`:                                         2,
+	} {
+		defaulter.count = 0
+		if _, errs := c.apply(&c.normal, []string{"{}", patch}); errs != nil || defaulter.count != want {
+			t.Errorf("%s: defaults are applied %d times, want %d; errors: %v", patch, defaulter.count, want, errs)
+		}
+	}
+}

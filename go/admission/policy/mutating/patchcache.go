@@ -14,7 +14,7 @@ import (
 // number of containers, for instance.
 type patchCache struct {
 	patchType v1.PatchType
-	patches   bounded.Cache[*preparedPatch]
+	patches   bounded.Cache[preparedPatch]
 	// oversized is the last patch that exceeds the limit by itself. It may be the only one that the mutation produces.
 	oversized atomic.Pointer[preparedPatch]
 }
@@ -26,22 +26,34 @@ var patchSeed = maphash.MakeSeed()
 
 // prepare is preparePatch with a cache.
 func (c *patchCache) prepare(text string, o *object) *preparedPatch {
+	if text != "[]" {
+		return c.findOrAdd(text, o)
+	}
+	// Policies often have a mutation for each kind, and all but one are empty. Their caches are seldom in the CPU cache.
+	if o.emptyPatch == nil {
+		o.emptyPatch = c.findOrAdd(text, o)
+	}
+	return o.emptyPatch
+}
+
+func (c *patchCache) findOrAdd(text string, o *object) *preparedPatch {
 	hash := maphash.String(patchSeed, text)
-	hasKey := func(known **preparedPatch) bool { return (*known).isFor(text, o) }
+	hasKey := func(known *preparedPatch) bool { return known.isFor(text, o) }
 	if known := c.patches.Find(hash, hasKey); known != nil {
-		return *known
+		return known
 	}
 	if known := c.oversized.Load(); known != nil && known.isFor(text, o) {
 		return known
 	}
 	// Such patches would keep a replaced schema alive, which their size does not include.
-	c.patches.DeleteFunc(func(known **preparedPatch) bool {
-		return (*known).converter != o.converter && (*known).kind == o.VersionedKind
+	c.patches.DeleteFunc(func(known *preparedPatch) bool {
+		return known.converter != o.converter && known.kind == o.VersionedKind
 	})
 	prepared := preparePatch(c.patchType, text, o)
-	if !c.patches.Add(hash, hasKey, prepared, preparedBytes(text)) {
-		c.oversized.Store(prepared)
+	if cached := c.patches.Add(hash, hasKey, *prepared, preparedBytes(text)); cached != nil {
+		return cached
 	}
+	c.oversized.Store(prepared)
 	return prepared
 }
 

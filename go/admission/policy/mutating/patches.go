@@ -14,6 +14,7 @@ import (
 
 	"github.com/celgate/celgate/go/internal/mutation/applyconfiguration"
 	"github.com/celgate/celgate/go/internal/mutation/jsonpatch"
+	"github.com/celgate/celgate/go/internal/mutation/poddefaults"
 )
 
 // change is a patch that is compiled for the Go values of one kind.
@@ -21,17 +22,36 @@ type change interface {
 	// apply returns the patched object. The caller must own the given object and all memory reachable from it, because it may
 	// be modified in place. It is left untouched unless the outcome is Changed.
 	apply(object runtime.Object) (runtime.Object, jsonpatch.Outcome)
-	// keepsNormalized reports whether defaulting and round trips have nothing to do after the change. This is true for setting
-	// labels and annotations on Pods, whose defaults depend only on their spec.
-	keepsNormalized() bool
+	// stateAfter returns the state of an object that was stable before the change. Unless that is applied, the object needs no
+	// defaults either.
+	stateAfter(changed runtime.Object) tripState
+}
+
+// reach says which fields a change sets.
+type reach uint8
+
+const (
+	anyFields reach = iota
+	// ignoredFields are those of a Pod that package poddefaults lists.
+	ignoredFields
+	// ignoredMetadata are labels and annotations of a Pod, which cannot violate its schema either.
+	ignoredMetadata
+)
+
+func (r reach) stateAfter(changed runtime.Object) tripState {
+	switch {
+	case r == ignoredMetadata:
+		return stable
+	case r == ignoredFields && !poddefaults.HasNewContainer(changed.(*corev1.Pod)):
+		return normalized
+	}
+	return applied
 }
 
 type configurationChange struct {
 	*applyconfiguration.Change
-	onlyPodLabels bool
+	reach
 }
-
-func (c configurationChange) keepsNormalized() bool { return c.onlyPodLabels }
 
 func (c configurationChange) apply(object runtime.Object) (runtime.Object, jsonpatch.Outcome) {
 	switch changed, supported := c.ApplyTo(object); {
@@ -45,10 +65,8 @@ func (c configurationChange) apply(object runtime.Object) (runtime.Object, jsonp
 
 type jsonChange struct {
 	*jsonpatch.Patch
-	onlyPodLabels bool
+	reach
 }
-
-func (c jsonChange) keepsNormalized() bool { return c.onlyPodLabels }
 
 func (c jsonChange) apply(object runtime.Object) (runtime.Object, jsonpatch.Outcome) {
 	return c.Apply(object)
@@ -123,19 +141,17 @@ func newConfigurationChange(parsed configuration, object runtime.Object, convert
 	if compiled == nil {
 		return nil
 	}
-	_, isPod := object.(*corev1.Pod)
-	return configurationChange{Change: compiled, onlyPodLabels: isPod && setsOnlyLabels(parsed)}
+	return configurationChange{compiled, parsed.reach(object)}
 }
 
-// setsOnlyLabels reports whether a configuration only sets labels or annotations.
-func setsOnlyLabels(configuration map[string]any) bool {
-	metadata, _ := configuration["metadata"].(map[string]any)
-	for name, value := range metadata {
-		if entries, _ := value.(map[string]any); len(entries) == 0 || name != "labels" && name != "annotations" {
-			return false
-		}
+func (c configuration) reach(object runtime.Object) reach {
+	if _, isPod := object.(*corev1.Pod); !isPod || !poddefaults.IgnoreConfiguration(c) {
+		return anyFields
 	}
-	return metadata != nil && len(configuration) == 1
+	if c["spec"] == nil {
+		return ignoredMetadata
+	}
+	return ignoredFields
 }
 
 func newJSONChange(ops operations, object runtime.Object) change {
@@ -146,17 +162,26 @@ func newJSONChange(ops operations, object runtime.Object) change {
 	if compiled == nil {
 		return nil
 	}
-	_, isPod := object.(*corev1.Pod)
-	return jsonChange{Patch: compiled, onlyPodLabels: isPod && !slices.ContainsFunc(ops, changesMoreThanLabel)}
+	return jsonChange{compiled, ops.reach(object)}
+}
+
+func (ops operations) reach(object runtime.Object) reach {
+	if _, isPod := object.(*corev1.Pod); !isPod {
+		return anyFields
+	}
+	result := ignoredMetadata
+	for _, o := range ops {
+		if !poddefaults.IgnoreOperation(o) {
+			return anyFields
+		}
+		if o.Op != "test" && !strings.HasPrefix(o.Path, "/metadata/") {
+			result = ignoredFields
+		}
+	}
+	return result
 }
 
 // changesManagedFields reports whether an operation may change managedFields, which round trips after a change do not read again.
 func changesManagedFields(o jsonpatch.Operation) bool {
 	return o.Path == "" || o.Path == "/metadata" || strings.HasPrefix(o.Path, "/metadata/managedFields")
-}
-
-// changesMoreThanLabel reports whether an operation changes anything other than the value of one label or annotation.
-func changesMoreThanLabel(o jsonpatch.Operation) bool {
-	isLabel := strings.HasPrefix(o.Path, "/metadata/labels/") || strings.HasPrefix(o.Path, "/metadata/annotations/")
-	return o.Op != "test" && (o.Op == "remove" || !isLabel)
 }

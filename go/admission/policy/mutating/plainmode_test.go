@@ -14,9 +14,15 @@ import (
 )
 
 // countingDefaulter counts the objects that it is given.
-type countingDefaulter struct{ count int }
+type countingDefaulter struct {
+	runtime.ObjectDefaulter
+	count int
+}
 
-func (d *countingDefaulter) Default(runtime.Object) { d.count++ }
+func (d *countingDefaulter) Default(object runtime.Object) {
+	d.count++
+	d.ObjectDefaulter.Default(object)
+}
 
 // The policies change nothing, so the normal mode evaluates each once and applies defaults once.
 func TestPlainModeSkipsNoWork(t *testing.T) {
@@ -28,7 +34,7 @@ func TestPlainModeSkipsNoWork(t *testing.T) {
 		for apierrors.IsServiceUnavailable(p.celgate.Admit(t.Context(), create(pod(), "Pod", "pods"), objectInterfaces)) {
 			time.Sleep(10 * time.Millisecond) // until the plugin has the schemas
 		}
-		defaulter := &countingDefaulter{}
+		defaulter := &countingDefaulter{ObjectDefaulter: objectInterfaces.GetObjectDefaulter()}
 		interfaces := *objectInterfaces.(*admission.RuntimeObjectInterfaces)
 		interfaces.ObjectDefaulter = defaulter
 		a, before := create(pod(), "Pod", "pods"), cabi.ReadTotals()

@@ -51,6 +51,11 @@ var smallPolicies = []smallPolicy{
 	{name: "reinvoked", mutations: []string{appending("'r'")}, reinvoked: true},
 	// Only the first mutation of a request applies defaults.
 	{name: "defaults", mutations: []string{emptyPatch, appending("object.spec.?restartPolicy.orValue('-')")}},
+	// These changes need no defaults. The second mutation sees the first, and looks for a container in its list.
+	{name: "pull-policy", mutations: []string{
+		"[JSONPatch{op: 'add', path: '/spec/containers/0/imagePullPolicy', value: object.spec.hostname}]",
+		appending("object.spec.containers.map(c, c.imagePullPolicy + string(object.spec.containers.indexOf(c)))[0]"),
+	}},
 	{name: "bound-twice", mutations: []string{appending("'1'"), emptyPatch}, bindings: 1},
 	{name: "empty-twice", mutations: []string{emptyPatch, emptyPatch}, bindings: 1},
 	{name: "fails", mutations: []string{failingPatch, appending("'f'")}},

@@ -1,6 +1,7 @@
 package mutating
 
 import (
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"slices"
@@ -40,6 +41,11 @@ var alphabets = []alphabet{
 		`{"spec":{"containers":%}} {"spec":{"containers":[%]}} {"spec":{"containers":[{"name":"a","args":%}]}}`},
 	{"structs", false, `/spec/securityContext /spec/securityContext/runAsUser /spec/restartPolicy /spec/overhead/cpu`, `none null 0 "0.50" {}`,
 		`{"spec":{"securityContext":%}} {"spec":{"securityContext":{"runAsUser":%}}} {"spec":{"restartPolicy":%}} {"spec":{"overhead":{"cpu":%}}}`},
+	// Package poddefaults lists these fields, or others beside them.
+	{"defaults", false, `/spec/containers/0/imagePullPolicy /spec/containers/0 /spec`, `null "" "b" {"name":"b"}`,
+		`{"spec":{"containers":[{"name":%}]}} {"spec":{"containers":[{"name":"a","imagePullPolicy":%}]}} {"spec":{"dnsPolicy":%}}`},
+	{"empty values", false, `/spec/containers/0/env /spec/containers/0/env/0`, `[] [{"name":"b"}] {"valueFrom":{"fieldRef":{"fieldPath":"a"}}}`,
+		`{"spec":{"containers":[{"name":"a","env":%}]}} {"spec":{"imagePullSecrets":%}} {"spec":{"imagePullSecrets":[{"name":""},%]}}`},
 	{"type", false, `/kind /Kind /apiversion`, `null 5 "ConfigMap" "v2"`, `{"kind":%} {"Kind":%}`},
 	{"maps", true, `/spec /spec/a /spec/a/a /spec/~0`, `none null 1.5 {} {"a":null} {"a":{}}`, `{"spec":%} {"spec":{"a":%}} {"spec":{"a":{"a":%}}}`},
 	{"lists", true, `/items /items/0 /items/- /items/-1/name`, `null "b" [] {"name":"a"} [null]`, `{"items":%} {"items":[%]} {"items":[{"name":%}]}`},
@@ -83,7 +89,7 @@ func (a *alphabet) patches() []string {
 }
 
 // Each patch of up to two operations, each apply configuration, and each sequence of two mutations has the same result with
-// and without shortcuts.
+// and without shortcuts. So has each mutation between two empty ones.
 func TestSmallPatchesAsInPlainMode(t *testing.T) {
 	typed, custom := smallPod(t), smallCustomResource(t)
 	for _, a := range alphabets {
@@ -104,6 +110,12 @@ func TestSmallPatchesAsInPlainMode(t *testing.T) {
 			for _, first := range firsts {
 				for _, second := range patches {
 					c.compare(first, second)
+				}
+			}
+			// Only a third mutation shows what a second one has wrongly taken to be normalized.
+			for _, empty := range patches[:2] {
+				for _, second := range patches {
+					c.compare(empty, second, empty)
 				}
 			}
 			for _, first := range operations {
@@ -131,8 +143,18 @@ func smallPod(t *testing.T) patchSubject {
 	types := runtime.NewScheme()
 	types.AddKnownTypes(corev1.SchemeGroupVersion, &corev1.Pod{}, &corev1.ConfigMap{})
 	types.AddTypeDefaultingFunc(&corev1.Pod{}, func(object any) {
-		if spec := &object.(*corev1.Pod).Spec; spec.RestartPolicy == "" {
-			spec.RestartPolicy = corev1.RestartPolicyAlways
+		spec := &object.(*corev1.Pod).Spec
+		spec.RestartPolicy = cmp.Or(spec.RestartPolicy, corev1.RestartPolicyAlways)
+		spec.DNSPolicy = cmp.Or(spec.DNSPolicy, corev1.DNSClusterFirst)
+		for i := range spec.Containers {
+			c := &spec.Containers[i]
+			c.ImagePullPolicy = cmp.Or(c.ImagePullPolicy, corev1.PullIfNotPresent)
+			c.TerminationMessagePath = cmp.Or(c.TerminationMessagePath, corev1.TerminationMessagePathDefault)
+			for _, variable := range c.Env {
+				if from := variable.ValueFrom; from != nil && from.FieldRef != nil {
+					from.FieldRef.APIVersion = cmp.Or(from.FieldRef.APIVersion, "v1")
+				}
+			}
 		}
 	})
 	object := &corev1.Pod{

@@ -16,6 +16,12 @@ type Operation struct {
 	HasValue bool
 }
 
+// Tokens returns the names and indexes of the operation's path. It may be nil if Compile does not support the path.
+func (o *Operation) Tokens() []string {
+	tokens, _ := split(o.Path)
+	return tokens
+}
+
 // Outcome is what a patch does to an object.
 type Outcome uint8
 
