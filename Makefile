@@ -36,6 +36,7 @@ Search for differences from upstream (SEED=1)
   make differential-admission   generated clusters with validating policies: CLUSTERS=20000 REQUESTS=50
   make differential-mutating    the same with mutating policies: CLUSTERS=60
   make differential-webhooks    the same with webhooks: CLUSTERS=4000
+  make differential-gatekeeper  the same with Gatekeeper's policies of CELGATE_CORPUS: CLUSTERS=25 REQUESTS=200
   make test-shortcuts           all small policies with and without the shortcuts of the core: SIZE=5
   make test-two-servers         a real server with each engine: SERVER_REQUESTS=5000
   make test-histories           two real servers while CRDs, params and policies change: HISTORIES=200 ROUNDS=2
@@ -54,6 +55,7 @@ Search for differences from upstream (SEED=1)
 Maintain
   make corpus                   download the public policies that benchmarks and tests use to build/corpus
   make bench                    measure celgate beside upstream, and write all of benchmarks/results
+  make bench-overhead           only what policies add to a whole server: the README's table, and a mix of writes
   make bench-server             only whole servers; bench-server-realistic leaves out synthetic policies
   make bench-realistic          only realistic policies in one process, with those of CELGATE_CORPUS
   make bench-repository         measure the command on generated repositories
