@@ -212,6 +212,7 @@ differential-webhooks: lib
 .PHONY: differential-gatekeeper
 differential-gatekeeper: CLUSTERS = 25
 differential-gatekeeper: REQUESTS = 200
+differential-gatekeeper: export GOGC ?= 400
 differential-gatekeeper: lib
 	@$(call build_tool,differential-admission)
 	$(BIN)/differential-admission --mode=gatekeeper --clusters=$(CLUSTERS) --requests=$(REQUESTS) --seed=$(SEED) --save=build/differences $(DIFFERENTIAL_FLAGS)

@@ -45,7 +45,8 @@ spec:
 		"library/owner/samples/first/constraint.yaml": "{kind: Owners, metadata: {name: first}, spec: {parameters: {max: 1}}}",
 		"shop.yaml": "kind: Service\n---\n" +
 			"{kind: Deployment, metadata: {name: web}, spec: {template: {spec: {serviceAccountName: web, containers: [{name: web}]}}}}",
-		"agent.yaml": "{kind: DaemonSet, metadata: {name: agent}, spec: {template: {spec: {automountServiceAccountToken: false, tolerations: [{operator: Exists}]}}}}",
+		"agent.yaml": "{kind: DaemonSet, metadata: {name: agent}, " +
+			"spec: {template: {spec: {automountServiceAccountToken: false, tolerations: [{operator: Exists}]}}}}",
 	})
 	return content
 }
@@ -143,7 +144,8 @@ spec:
 			t.Fatal(err)
 		}
 		spec := pod.Spec
-		pods = append(pods, fmt.Sprintf("%s %s %s, volumes: %d, tolerations: %d", pod.Name, spec.ServiceAccountName, spec.DNSPolicy, len(spec.Volumes), len(spec.Tolerations)))
+		pods = append(pods, fmt.Sprintf("%s %s %s, volumes: %d, tolerations: %d",
+			pod.Name, spec.ServiceAccountName, spec.DNSPolicy, len(spec.Volumes), len(spec.Tolerations)))
 	}
 	want := []string{"web default ClusterFirst, volumes: 1, tolerations: 2", "agent default ClusterFirst, volumes: 0, tolerations: 1"}
 	if !reflect.DeepEqual(pods, want) {

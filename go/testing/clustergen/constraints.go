@@ -41,7 +41,7 @@ var parameterValues = map[string][]any{
 	"labels": jsonValues(`[{"key": "app"}]`, `[{"key": "app", "allowedRegex": "^w"}, {"key": "tier"}]`, `[{"key": "app", "allowedRegex": "("}]`),
 
 	"exemptImages":             jsonValues(`["tools/*"]`, `["nginx", "tools/debug"]`, `["*"]`),
-	"allowedProfiles":          jsonValues(`["*"]`, `["runtime/default"]`, `["RuntimeDefault", "Localhost"]`, `["localhost/own", "unconfined"]`, `["localhost/*"]`),
+	"allowedProfiles":          jsonValues(`["*"]`, `["runtime/default"]`, `["RuntimeDefault", "Localhost"]`, `["localhost/own", "unconfined"]`),
 	"allowedLocalhostFiles":    jsonValues(`["*"]`, `["own"]`, `["other"]`),
 	"allowedCapabilities":      jsonValues(`["*"]`, `["NET_ADMIN"]`, `["CHOWN", "SYS_TIME"]`),
 	"requiredDropCapabilities": jsonValues(`["ALL"]`, `["NET_RAW"]`, `["NET_RAW", "KILL"]`),

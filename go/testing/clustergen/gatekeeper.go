@@ -77,6 +77,9 @@ func (library *Gatekeeper) Run(ctx context.Context, options Options) (*Report, e
 	})
 }
 
+// manyConstraints is more bindings than the core keeps together in one entry of a cache.
+const manyConstraints = 20
+
 // gatekeeperGenerator generates one cluster with Gatekeeper's policies.
 type gatekeeperGenerator struct {
 	*Generator
@@ -119,7 +122,11 @@ func (g *gatekeeperGenerator) cluster() *harness.ClusterSpec {
 		resource, _ := meta.UnsafeGuessKindToResource(t.sample.GroupVersionKind())
 		cluster.Kinds = append(cluster.Kinds, harness.Kind{Kind: t.sample.GroupVersionKind(), Resource: resource})
 		cluster.Policies = append(cluster.Policies, g.policy(t))
-		for j := range pick(g.Generator, 1, 2, 2, 3) {
+		count := pick(g.Generator, 1, 2, 2, 3)
+		if g.oneIn(30) {
+			count = manyConstraints
+		}
+		for j := range count {
 			c := &constraint{template: t, param: g.param(t, fmt.Sprintf("constraint-%d", j))}
 			c.binding = g.binding(c)
 			g.constraints = append(g.constraints, c)

@@ -37,7 +37,8 @@ func (g *gatekeeperGenerator) request() *harness.Request {
 	if g.oneIn(60) {
 		r.Namespace = "missing"
 	}
-	about := *pick(g.Generator, targets[0], targets[0], targets[0], pick(g.Generator, frequentTargets...), pick(g.Generator, targets...), pick(g.Generator, targets...))
+	about := *pick(g.Generator, targets[0], targets[0], targets[0],
+		pick(g.Generator, frequentTargets...), pick(g.Generator, targets...), pick(g.Generator, targets...))
 	if about.kind == "Pod" && !g.oneIn(10) {
 		about.build = g.pod
 	}

@@ -19,7 +19,7 @@ const recentRequests = 6
 // namespace and name from those given.
 func (g *Generator) recurringRequest(fresh func() *harness.Request, namespaces, names []string) *harness.Request {
 	var r *harness.Request
-	if len(g.recent) == 0 || g.oneIn(3) {
+	if len(g.recent) == 0 || g.oneIn(4) {
 		r = fresh()
 	} else {
 		r = pick(g, g.recent...).Copy()
@@ -36,8 +36,8 @@ func (g *Generator) recurringRequest(fresh func() *harness.Request, namespaces, 
 // vary changes one aspect of a request. A server would send the same name in the request and both objects, but the
 // dispatcher does not depend on that, and a value that changes alone shows whether it is part of a cache's key.
 func (g *Generator) vary(r *harness.Request, namespace, name string) {
-	all, one := []runtime.Object{r.Object, r.OldObject}, pick(g, r.Object, r.Object, r.OldObject)
-	switch g.random.IntN(12) {
+	all, one := []runtime.Object{r.Object, r.OldObject}, pick(g, r.Object, r.OldObject)
+	switch g.random.IntN(13) {
 	case 0, 1, 2:
 		if r.Namespace != "" && r.Kind.Kind != "Namespace" {
 			r.Namespace = namespace
@@ -46,15 +46,15 @@ func (g *Generator) vary(r *harness.Request, namespace, name string) {
 	case 3, 4:
 		r.Name = name
 		editMetadata(func(o metav1.Object) { o.SetName(name) }, all...)
-	case 5:
+	case 5, 6:
 		editMetadata(func(o metav1.Object) { o.SetName(name) }, one)
-	case 6:
-		editMetadata(func(o metav1.Object) { o.SetNamespace(pick(g, namespace, namespace, "")) }, one)
 	case 7:
+		editMetadata(func(o metav1.Object) { o.SetNamespace(pick(g, namespace, namespace, "")) }, one)
+	case 8:
 		editMetadata(func(o metav1.Object) { o.SetGenerateName(pick(g, "", name, name+"-")) }, one)
-	case 8, 9:
+	case 9, 10:
 		editMetadata(func(o metav1.Object) { o.SetLabels(g.meta(r).Labels) }, one)
-	case 10:
+	case 11:
 		r.User = &user.DefaultInfo{Name: pick(g, "alice", "bob", "web"), Groups: pick(g, nil, []string{"guests"}, []string{"web", "guests"})}
 	default:
 		r.DryRun = !r.DryRun

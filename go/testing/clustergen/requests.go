@@ -16,7 +16,7 @@ import (
 // Request returns a random request.
 func (g *Generator) Request() *harness.Request {
 	if g.branching != nil {
-		return g.recurringRequest(g.freshRequest, requestNamespaces, requestNames)
+		return g.recurringRequest(g.branchingRequest, requestNamespaces, requestNames)
 	}
 	return g.freshRequest()
 }

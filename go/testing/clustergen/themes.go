@@ -11,7 +11,8 @@ import (
 
 // nearBudgets adds expressions whose costs are near the limits: 1,000,000 for an expression, 2,500,000 for all match
 // conditions, and 10,000,000 for all validations with their messages and for all annotations. `contains` costs a tenth
-// of the product of both sizes. In some policies the expressions are cheap, and each reads its own expensive variable.
+// of the product of both sizes. In some policies the expressions are cheap, and each reads its own expensive variable,
+// directly or through another one.
 func (g *Generator) nearBudgets(policy *v1.ValidatingAdmissionPolicy) {
 	text := func(size int) string { return fmt.Sprintf("'%s'", strings.Repeat("x", size)) }
 	policy.Spec.Variables = []v1.Variable{
@@ -22,14 +23,15 @@ func (g *Generator) nearBudgets(policy *v1.ValidatingAdmissionPolicy) {
 		{Name: "other", Expression: "variables.text.contains(variables.part)"},
 	}
 	const whole = "variables.text.contains(variables.part)"
-	few, inVariables := pick(g, 2, 12, 100), g.oneIn(2)
+	few, depth := pick(g, 2, 12, 100), pick(g, 0, 0, 1, 2)
 	costly := func() string {
-		if !inVariables {
-			return whole
+		expression := whole
+		for range depth {
+			name := fmt.Sprintf("costly%d", len(policy.Spec.Variables))
+			policy.Spec.Variables = append(policy.Spec.Variables, v1.Variable{Name: name, Expression: expression})
+			expression = "variables." + name
 		}
-		name := fmt.Sprintf("costly%d", len(policy.Spec.Variables))
-		policy.Spec.Variables = append(policy.Spec.Variables, v1.Variable{Name: name, Expression: whole})
-		return "variables." + name
+		return expression
 	}
 	expression := func() string {
 		if !g.oneIn(few) {
@@ -44,10 +46,13 @@ func (g *Generator) nearBudgets(policy *v1.ValidatingAdmissionPolicy) {
 	if conditions := policy.Spec.MatchConditions; len(conditions) > 2 && g.oneIn(2) {
 		conditions[0].Expression = "false"
 	}
-	messages := g.oneIn(2)
+	// Messages are charged again for the variables that they share with validations.
+	messages, shared := !g.oneIn(3), !g.oneIn(3)
 	for range pick(g, 1, 3, 6, 9, 10, 11, 12, 12) {
 		validation := v1.Validation{Expression: expression()}
-		if messages {
+		if messages && shared {
+			validation.MessageExpression = fmt.Sprintf("string(%s)", validation.Expression)
+		} else if messages {
 			validation.MessageExpression = fmt.Sprintf("string(%s)", expression())
 		}
 		policy.Spec.Validations = append(policy.Spec.Validations, validation)
