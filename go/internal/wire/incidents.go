@@ -9,7 +9,7 @@ const (
 // Incident is an event in an evaluation that an operator must hear of.
 type Incident struct {
 	// Hook is the index of the policy or webhook. It is beyond all of them for an incident of the prefilter.
-	Hook uint32
+	Hook  uint32
 	Cause IncidentCause
 }
 

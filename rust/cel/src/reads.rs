@@ -149,7 +149,7 @@ impl<'a, 'p> Analysis<'a, 'p> {
     fn condition(&mut self, program: &'p Program, node: u32) -> Option<Option<bool>> {
         let before = self.unknowns;
         self.whole(program, &[node])?;
-        let known = self.known.filter(|_| self.unknowns == before);
+        let known = self.known.filter(|known| self.unknowns == before && !known.ctx.halted());
         Some(match known.map(|Known { values, ctx }| program.eval_node(node, ctx, values)) {
             Some(Value::Bool(result)) => Some(result),
             _ => None,
@@ -233,7 +233,8 @@ impl<'a, 'p> Analysis<'a, 'p> {
 
     fn call(&mut self, program: &'p Program, call: &Call) -> Option<AbstractValue> {
         let args = call.args.of(&program.operands);
-        self.unknowns += usize::from(!call.properties.is_pure);
+        // The result of a replacement can be huge at no cost.
+        self.unknowns += usize::from(!call.properties.is_pure || call.properties.output == Output::Replaced);
         if call.properties.inspects == Inspects::Everything {
             return self.whole(program, args);
         }

@@ -3,7 +3,6 @@
 use std::ops::Range;
 use std::sync::Arc;
 
-use crate::outcomes::Outcomes;
 use crate::policy::{Binding, Policy};
 use crate::webhook::Webhook;
 
@@ -38,7 +37,6 @@ pub(crate) enum Content {
 pub(crate) struct Policies {
     hooks: Vec<Hook>,
     bindings: Vec<Arc<Binding>>,
-    outcomes: Arc<Outcomes>,
 }
 
 const _: () = {
@@ -49,20 +47,12 @@ const _: () = {
 impl Engine {
     /// Makes a snapshot of policies. Parts of ranges that lie beyond the end of `bindings` are ignored.
     pub fn new(hooks: Vec<Hook>, bindings: Vec<Arc<Binding>>) -> Engine {
-        Engine(Content::Policies(Policies { hooks, bindings, outcomes: Arc::default() }))
+        Engine(Content::Policies(Policies { hooks, bindings }))
     }
 
     /// Makes a snapshot of webhooks.
     pub fn of_webhooks(webhooks: Vec<Arc<Webhook>>) -> Engine {
         Engine(Content::Webhooks(webhooks))
-    }
-
-    /// Where its plans remember outcomes of match conditions. `None` for webhooks.
-    pub(crate) fn outcomes(&self) -> Option<Arc<Outcomes>> {
-        match &self.0 {
-            Content::Policies(policies) => Some(Arc::clone(&policies.outcomes)),
-            Content::Webhooks(_) => None,
-        }
     }
 }
 

@@ -73,8 +73,6 @@ mod request;
 mod compile;
 mod matching;
 
-mod outcomes;
-
 mod engine;
 mod policy;
 mod webhook;

@@ -20,7 +20,6 @@ use crate::engine::Engine;
 use crate::limits::CostLimits;
 use crate::matching::constraints::Matches;
 use crate::matching::rules::Key;
-use crate::outcomes::Outcomes;
 use crate::request::answers::QuestionKind;
 use candidates::Candidates;
 use info::Info;
@@ -52,7 +51,6 @@ pub struct Plan {
     /// The shapes of the objects and the request in the record.
     pub(crate) shapes: Shapes,
     info: Info,
-    outcomes: Option<Arc<Outcomes>>,
     /// `None` for webhooks, for traces, without shortcuts, and if it could not decide any policy.
     pub(crate) policy_prefilter: Option<PolicyPrefilter>,
     /// `None` for policies, without shortcuts, and if it could not decide any webhook.
@@ -124,7 +122,6 @@ impl Plan {
             asks_for_time_zones: QuestionKind::TimeZone.is_among(&caller.answers),
             asks_for_conversions: QuestionKind::Convert.is_among(&caller.answers),
             reports_incidents: caller.incidents,
-            outcomes: engine.outcomes(),
             kind,
             candidates,
             reads,
@@ -139,9 +136,8 @@ impl Plan {
         if self.shortcuts {
             self.webhook_prefilter = WebhookPrefilter::new(&self.kind, self.candidates.webhooks(), limit);
         }
-        if let (true, false, Some(outcomes)) = (self.shortcuts, self.traces, &self.outcomes) {
-            self.policy_prefilter =
-                PolicyPrefilter::new(&self.kind, self.candidates.policies(), outcomes, limit, shares);
+        if self.shortcuts && !self.traces {
+            self.policy_prefilter = PolicyPrefilter::new(&self.kind, self.candidates.policies(), limit, shares);
         }
         self
     }

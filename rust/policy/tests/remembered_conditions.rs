@@ -1,11 +1,12 @@
 //! Outcomes of match conditions are remembered by the param and by the values that the conditions read with it.
 //!
-//! Evaluating the conditions here costs so much that the call yields. So a request that does not yield has evaluated none.
+//! Evaluating the conditions of [`run`] costs so much that the call yields. So a request that does not yield has evaluated none.
 #![allow(clippy::unwrap_used, reason = "a test that cannot go on has failed")]
 
 mod common;
 
 use celgate_policy::Outcome;
+use celgate_testkit::record::Root;
 use celgate_testkit::request::Request;
 use common::{Run, Snapshot};
 use serde_json::{Value, json};
@@ -63,5 +64,43 @@ fn errors_and_large_values_are_not_remembered() {
     let mut run = run(json!({"teams": []}));
     for _ in 0..2 {
         assert_eq!(send(&mut run, "w".repeat(600), "a"), (true, String::new()));
+    }
+}
+
+/// A policy with one condition that the prefilter leaves to the evaluator.
+fn with_condition(condition: &str) -> Value {
+    let conditions = json!([{"name": "c", "expression": format!("{{'a': {condition}}}.a")}]);
+    json!({"matchConditions": conditions, "validations": [{"expression": "true"}]})
+}
+
+#[test]
+fn each_of_many_bindings_has_its_own_outcome() {
+    let mut snapshot = Snapshot::default();
+    for i in 0..40 {
+        snapshot =
+            snapshot.policy(&format!("p{i}"), with_condition(&format!("object.metadata.team != {i}")), vec![json!({})]);
+    }
+    let mut run = Run::new(snapshot.plan(), &common::pod());
+    for team in (0..40).chain(0..40) {
+        assert_eq!(send(&mut run, team, "a").1, format!("conditions {team}/{team} excluded, 0 errors, observed 1"));
+    }
+}
+
+#[test]
+fn each_version_has_its_own_key() {
+    let mut key = common::pod_key();
+    let resource = json!({"group": "x", "version": "v2", "resource": "pods"});
+    key["equivalents"] = json!([{"resource": resource, "kind": {"group": "x", "version": "v2", "kind": "Pod"}}]);
+    let own = with_condition("object.on == true");
+    let mut other = own.clone();
+    other["matchConstraints"] =
+        json!({"resourceRules": [{"apiGroups": ["x"], "apiVersions": ["*"], "operations": ["*"], "resources": ["*"]}]});
+    let plan = Snapshot::of(own).policy("q", other, vec![json!({})]).plan_for(&key);
+    let mut run = Run::new(plan, &common::pod());
+    for on in [true, false, true, false] {
+        let mut request = common::pod();
+        request.versions = [true, on].map(|on| (Root::Plain(json!({"on": on})), Root::Plain(Value::Null))).into();
+        run.request = request.encode();
+        assert_eq!(run.finish().len(), usize::from(!on));
     }
 }

@@ -107,8 +107,8 @@ impl<'a> EvalContext<'a> {
     /// if that halts the evaluation.
     pub(crate) fn traversed(&self, list: ListView<'a>) -> impl Iterator<Item = Value<'a>> {
         const BATCH: usize = 64;
-        let steps = list.len().min(BATCH) * list.reading_effort();
-        list.iter().enumerate().map_while(move |(i, element)| (i % BATCH != 0 || self.scan(steps)).then_some(element))
+        let batch = move |first: usize| self.scan((list.len() - first).min(BATCH) * list.reading_effort());
+        list.iter().enumerate().map_while(move |(i, element)| (i % BATCH != 0 || batch(i)).then_some(element))
     }
 
     /// The steps without cost since the context was renewed.

@@ -6,6 +6,7 @@
 
 mod condition_cache;
 mod inputs;
+mod outcomes;
 mod policies;
 mod predicates;
 mod webhooks;

@@ -19,10 +19,10 @@ import (
 // teamLabel is on the namespaces of teams. Its value is the team's number.
 const teamLabel = "team"
 
-// validatingPolicyFiles returns the files of the public validating policies.
+// validatingPolicyFiles returns the files of the public validating policies that have bindings.
 func validatingPolicyFiles() []string {
 	paths, _ := filepath.Glob(filepath.Join(os.Getenv("CELGATE_CORPUS"), "*", "*.json"))
-	return paths
+	return slices.DeleteFunc(paths, func(path string) bool { return filepath.Base(filepath.Dir(path)) == "kyverno" })
 }
 
 // installValidatingPolicies puts public validating policies in force. The Pod Security Standards have their own bindings,

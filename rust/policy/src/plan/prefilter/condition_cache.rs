@@ -8,19 +8,19 @@ use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Arc, OnceLock};
 
 use bumpalo::Bump;
-use celgate_cel::context::{EvalContext, NoHost};
+use celgate_cel::context::{EvalContext, NoHost, STEP_LIMIT};
 use celgate_cel::reads::{Key, Selection};
 use celgate_cel::record::Record;
 use celgate_cel::value::Value;
 
+use super::outcomes::{Outcomes, Row};
 use crate::compile::{Program, analysis};
-use crate::outcomes::{Outcomes, Row};
 use crate::params::Param;
 use crate::request::{ATTRIBUTES, VERSIONS};
 use crate::serial::Serial;
 
-/// The cost that the analysis may spend on conditions about the param alone.
-const ANALYSIS_COST: u64 = 10_000;
+/// The cost, and the steps, that the analysis may spend on conditions about the param alone. No request may reach these.
+const ANALYSIS_WORK: u64 = 10_000;
 
 /// The bits of an entry of [`ConditionCache::bindings`] that number its inputs.
 const INPUT_BITS: u32 = 12;
@@ -30,9 +30,7 @@ const NO_INPUTS: usize = (1 << INPUT_BITS) - 1;
 /// The remembered outcomes of one plan.
 #[derive(Debug)]
 pub(crate) struct ConditionCache {
-    outcomes: Arc<Outcomes>,
-    /// Tells the keys of this plan from those of others.
-    serial: Serial,
+    outcomes: Outcomes,
     /// For each binding, the serial number of its latest param, and the number of the inputs that are read with that param.
     bindings: Box<[AtomicU64]>,
     /// The distinct inputs so far. Most bindings have the same.
@@ -79,12 +77,11 @@ impl FoundRows {
 }
 
 impl ConditionCache {
-    pub(super) fn new(outcomes: &Arc<Outcomes>, bindings: usize) -> ConditionCache {
+    pub(super) fn new(bindings: usize) -> ConditionCache {
         // A binding has other inputs after some changes of its param.
         let inputs = if bindings == 0 { 0 } else { (bindings + 32).min(NO_INPUTS) };
         ConditionCache {
-            outcomes: Arc::clone(outcomes),
-            serial: Serial::next(),
+            outcomes: Outcomes::default(),
             bindings: std::iter::repeat_with(AtomicU64::default).take(bindings).collect(),
             inputs: std::iter::repeat_with(OnceLock::new).take(inputs).collect(),
         }
@@ -130,7 +127,8 @@ impl ConditionCache {
     fn analyze(&self, binding: CachedBinding, program: &Program, param: Option<&Param>) -> usize {
         let (arena, record) = (Bump::new(), param.map(Param::record));
         let value = record.as_ref().and_then(|record| record.root(0)).unwrap_or(Value::Null);
-        let ctx = EvalContext::new(&arena, &NoHost, ANALYSIS_COST).without_shortcuts();
+        let ctx = EvalContext::new(&arena, &NoHost, ANALYSIS_WORK).without_shortcuts();
+        ctx.step(STEP_LIMIT - ANALYSIS_WORK);
         let selections = analysis::selections(program, value, &ctx);
         let number = selections.and_then(|selections| self.intern(Inputs { version: binding.version, selections }));
         let number = number.unwrap_or(NO_INPUTS);
@@ -170,7 +168,7 @@ impl ConditionCache {
 
     fn look_up(&self, (inputs, run): RowId, record: &Record<'_>, key: &mut Key) -> Option<Arc<Row>> {
         let Inputs { version, selections } = &**self.inputs.get(inputs as usize)?.get()?;
-        key.begin(&(u128::from(self.serial.get()) << 64 | u128::from(inputs) << 32 | u128::from(run)).to_le_bytes());
+        key.begin(&(u64::from(inputs) << 32 | u64::from(run)).to_le_bytes());
         let object = VERSIONS + version * 2;
         for (root, selection) in [object, object + 1, ATTRIBUTES].into_iter().zip(selections) {
             key.add_root(record, root, selection)?;

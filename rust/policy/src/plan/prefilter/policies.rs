@@ -1,7 +1,5 @@
 //! Finds the policies that allow a request, or whose match conditions exclude it, without evaluating them.
 
-use std::sync::Arc;
-
 use celgate_cel::prefilter::{Builder, CompiledPredicate, Prefilter, Session, SlotCache};
 use celgate_cel::record::Record;
 use celgate_cel::regex::Patterns;
@@ -10,7 +8,6 @@ use super::condition_cache::{CachedBinding, ConditionCache, FoundRows};
 use super::predicates::{Conditions, Evaluation, NamedParam, NamedParams, Predicates};
 use super::{Undecided, Violations};
 use crate::findings::{Exclusion, Findings};
-use crate::outcomes::Outcomes;
 use crate::params::{Param, ParamSet};
 use crate::plan::candidates::Candidates;
 use crate::plan::policies::PlannedPolicy;
@@ -47,7 +44,6 @@ impl PolicyPrefilter {
     pub(crate) fn new(
         kind: &RequestKind,
         policies: &[PlannedPolicy],
-        outcomes: &Arc<Outcomes>,
         limit: u64,
         shares: bool,
     ) -> Option<PolicyPrefilter> {
@@ -63,7 +59,7 @@ impl PolicyPrefilter {
         Some(PolicyPrefilter {
             prefilter,
             policies: indices.into_iter().map(|indices| indices?.resolve(predicate)).collect(),
-            cache: ConditionCache::new(outcomes, cached as usize),
+            cache: ConditionCache::new(cached as usize),
         })
     }
 

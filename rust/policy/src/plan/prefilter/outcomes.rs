@@ -1,4 +1,4 @@
-//! The table in which all plans of an engine remember outcomes of match conditions (`plan/prefilter/condition_cache.rs`).
+//! The table in which a plan remembers outcomes of match conditions.
 
 use std::sync::atomic::{AtomicU64, Ordering::Relaxed};
 use std::sync::{Arc, OnceLock};
@@ -9,15 +9,15 @@ use quick_cache::{DefaultHashBuilder, OptionsBuilder, Weighter};
 use crate::serial::Serial;
 
 /// Maximum bytes of all rows and their keys.
-const BYTES: u64 = 8 << 20;
+const BYTES: u64 = 1 << 20;
 /// What a row takes besides the bytes of its key, with its share of the table.
 const ROW_BYTES: u64 = size_of::<Row>() as u64 + 128;
 /// Each shard has a lock.
-const SHARDS: usize = 16;
+const SHARDS: usize = 4;
 
 /// Rows by the values that conditions have read. No request waits for it: a shard that is being written counts as a miss.
 #[derive(Debug, Default)]
-pub(crate) struct Outcomes(OnceLock<Option<Rows>>);
+pub(super) struct Outcomes(OnceLock<Option<Box<Rows>>>);
 
 type Rows = Cache<Box<[u8]>, Arc<Row>, ByBytes>;
 
@@ -32,7 +32,7 @@ impl Weighter<Box<[u8]>, Arc<Row>> for ByBytes {
 
 impl Outcomes {
     /// The row with this key. A missing one is added, without outcomes.
-    pub(crate) fn row(&self, key: &[u8]) -> Option<Arc<Row>> {
+    pub(super) fn row(&self, key: &[u8]) -> Option<Arc<Row>> {
         let rows = self.0.get_or_init(new_rows).as_ref()?;
         if let Some(known) = rows.try_get(key).ok()? {
             return Some(known);
@@ -42,27 +42,32 @@ impl Outcomes {
     }
 }
 
-fn new_rows() -> Option<Rows> {
+fn new_rows() -> Option<Box<Rows>> {
     let rows = (BYTES / ROW_BYTES) as usize;
     let options = OptionsBuilder::new().shards(SHARDS).estimated_items_capacity(rows).weight_capacity(BYTES).build();
-    Some(Cache::with_options(options.ok()?, ByBytes, DefaultHashBuilder::default(), DefaultLifecycle::default()))
+    Some(Box::new(Cache::with_options(
+        options.ok()?,
+        ByBytes,
+        DefaultHashBuilder::default(),
+        DefaultLifecycle::default(),
+    )))
 }
 
 /// The outcomes of neighbouring bindings for the same values, so that one lookup serves them all. A cell has the serial number of
 /// the binding's param, and in its lowest bit whether the conditions hold.
 #[derive(Debug, Default)]
-pub(crate) struct Row([AtomicU64; Row::CELLS]);
+pub(super) struct Row([AtomicU64; Row::CELLS]);
 
 impl Row {
-    pub(crate) const CELLS: usize = 16;
+    pub(super) const CELLS: usize = 16;
 
     /// Whether the conditions hold with this param. `None` if the cell is empty or was set with another param.
-    pub(crate) fn get(&self, cell: usize, param: Serial) -> Option<bool> {
+    pub(super) fn get(&self, cell: usize, param: Serial) -> Option<bool> {
         let content = self.0.get(cell)?.load(Relaxed);
         (content >> 1 == param.get()).then_some(content & 1 == 1)
     }
 
-    pub(crate) fn set(&self, cell: usize, param: Serial, hold: bool) {
+    pub(super) fn set(&self, cell: usize, param: Serial, hold: bool) {
         if let Some(cell) = self.0.get(cell) {
             cell.store(param.get() << 1 | u64::from(hold), Relaxed);
         }
