@@ -15,8 +15,8 @@ import (
 type patchCache struct {
 	patchType v1.PatchType
 	patches   bounded.Cache[preparedPatch]
-	// oversized is the last patch that exceeds the limit by itself. It may be the only one that the mutation produces.
-	oversized atomic.Pointer[preparedPatch]
+	// latest is the last patch that was prepared. It may exceed the limit by itself, and be the only one that the mutation produces.
+	latest atomic.Pointer[preparedPatch]
 }
 
 // maxPatchBytes bounds the cache of one mutation.
@@ -42,18 +42,21 @@ func (c *patchCache) findOrAdd(text string, o *object) *preparedPatch {
 	if known := c.patches.Find(hash, hasKey); known != nil {
 		return known
 	}
-	if known := c.oversized.Load(); known != nil && known.isFor(text, o) {
-		return known
+	latest := c.latest.Load()
+	if latest != nil && latest.isFor(text, o) {
+		return latest
 	}
 	// Such patches would keep a replaced schema alive, which their size does not include.
-	c.patches.DeleteFunc(func(known *preparedPatch) bool {
-		return known.converter != o.converter && known.kind == o.VersionedKind
-	})
+	if latest != nil && (latest.converter != o.converter || latest.kind != o.VersionedKind) {
+		c.patches.DeleteFunc(func(known *preparedPatch) bool {
+			return known.converter != o.converter && known.kind == o.VersionedKind
+		})
+	}
 	prepared := preparePatch(c.patchType, text, o)
 	if cached := c.patches.Add(hash, hasKey, *prepared, preparedBytes(text)); cached != nil {
-		return cached
+		prepared = cached
 	}
-	c.oversized.Store(prepared)
+	c.latest.Store(prepared)
 	return prepared
 }
 
