@@ -51,7 +51,7 @@ func (c *Cache[P]) Add(key *Key, create func() (P, error)) (P, error) {
 	return plan, err
 }
 
-// Set adds a plan to a cache that requests do not use yet.
+// Set adds a plan. Calls must not be concurrent: Add holds the lock, and a new cache has no other users.
 func (c *Cache[P]) Set(key *Key, plan P) {
 	c.entries.Limit = maxPlanBytes
 	bytes := keyBytes + key.textBytes() + plan.Bytes()

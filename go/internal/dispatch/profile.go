@@ -79,13 +79,16 @@ func (w *Work) TimeOf(hook uint32, mean time.Duration) time.Duration {
 
 // EndProfile notes how long a request has taken. If it was profiled, add gets the time of each lap, times the request's weight.
 //
-// A costly evaluation can be too rare for the sample, so each one counts, and stands only for itself. Without a profile, such
-// evaluations share the time of their request.
+// An outlier can be too rare for the sample. So its costly evaluations always count, and stand only for themselves. Without a
+// profile, they share the time of their request.
 func (w *Work) EndProfile(plan *Plan, elapsed time.Duration, add func(hook uint32, time time.Duration)) {
 	p := &w.profile
 	worked := max(elapsed-p.waited, 0)
+	var costly []uint32
+	if plan.Sampler.isOutlier(worked) {
+		costly = w.costlyHooks()
+	}
 	plan.Sampler.observe(worked)
-	costly := w.costlyHooks()
 	if len(p.laps) == 0 {
 		for _, hook := range costly {
 			add(hook, worked/time.Duration(len(costly)))

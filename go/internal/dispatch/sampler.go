@@ -48,12 +48,16 @@ func (s *Sampler) draw() int64 {
 	return period
 }
 
+func (s *Sampler) isOutlier(elapsed time.Duration) bool {
+	return int64(elapsed) > outlierFactor*s.mean.Load()
+}
+
 // observe notes the time of a request.
 func (s *Sampler) observe(elapsed time.Duration) {
 	switch mean := s.mean.Load(); {
 	case mean == 0:
 		s.setMean(int64(elapsed))
-	case int64(elapsed) > outlierFactor*mean:
+	case s.isOutlier(elapsed):
 		s.setMean(mean + (int64(elapsed)-mean)/meanOver)
 	case rand.Uint32N(updateOneIn) == 0:
 		s.setMean(mean + (int64(elapsed)-mean)*updateOneIn/meanOver)

@@ -21,7 +21,7 @@ const (
 	Panicked IncidentCause = iota
 	// HitLimit means that one of celgate's own limits has ended a part of the evaluation.
 	HitLimit
-	// WasCostly means that the evaluation has taken about a millisecond or more.
+	// WasCostly means that the evaluation has done enough work to explain a slow request.
 	WasCostly
 )
 

@@ -45,16 +45,21 @@ func TestOneCostlyRequestAmongManyIsAttributed(t *testing.T) {
 			seconds := func() float64 {
 				return counter(t, "celgate_policy_seconds_total", map[string]string{"kind": kind, "policy": "p1"})
 			}
-			for range 3 {
+			attributed := 0
+			for range 5 {
 				for range 500 {
 					send("b")
 				}
 				before := seconds()
 				send(strings.Repeat("b", 400))
 				// No processor makes 160,000 iterations in less time.
-				if added := seconds() - before; added < 100e-6 {
-					t.Fatalf("the request has added %v s", added)
+				if seconds()-before > 100e-6 {
+					attributed++
 				}
+			}
+			// On a busy machine, a cheap request can take so long that the costly one is no outlier.
+			if attributed < 3 {
+				t.Errorf("%d of 5 costly requests are attributed", attributed)
 			}
 		})
 	}
