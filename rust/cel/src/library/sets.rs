@@ -102,6 +102,21 @@ mod tests {
 
     use super::*;
     use crate::context::{Halt, NoHost};
+    use crate::value::ConcatList;
+
+    /// cel-go 0.26 is too slow with such lists for a comparison. With 0.29 the call has a value, and with 0.33 it exceeds the limit.
+    #[test]
+    fn the_product_of_huge_sizes_wraps_around_until_0_33() {
+        let arena = Bump::new();
+        let ctx = EvalContext::new(&arena, &NoHost, 1_000_000);
+        let huge = (0..32).fold(Value::List(&[Value::Int(1)]), |half, _| {
+            let half = ListView::of(half).unwrap();
+            Value::Concat(arena.alloc(ConcatList::join(half, half).unwrap()))
+        });
+        assert_eq!(cost(&ctx, &[huge, huge], 1.0), 1);
+        ctx.release.set(Release::V33);
+        assert_eq!(cost(&ctx, &[huge, huge], 1.0), u64::MAX);
+    }
 
     #[test]
     fn relations_between_lists() {
