@@ -11,6 +11,7 @@ pub(crate) mod webhooks;
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
+use celgate_cel::context::MEMORY_LIMIT;
 use celgate_cel::record::Shapes;
 use serde::Deserialize;
 
@@ -45,6 +46,8 @@ pub struct Plan {
     /// Whether a report stops before an evaluation that one of its patches may make stale (docs/abi.md, "Mutations").
     pub(crate) is_lazy: bool,
     pub(crate) limits: CostLimits,
+    /// The bytes that the evaluation of a policy with one param may take.
+    pub(crate) memory_limit: usize,
     pub(crate) candidates: Candidates,
     /// The inputs that any of the expressions reads. The others are not prepared.
     pub(crate) reads: Reads,
@@ -116,6 +119,7 @@ impl Plan {
             shortcuts: !caller.plain,
             is_lazy: caller.lazy,
             limits: CostLimits::UPSTREAM,
+            memory_limit: MEMORY_LIMIT,
             traces: caller.trace,
             traces_costs: caller.trace && caller.costs,
             info: Info::new(&kind, &candidates, versions, reads, projections, &caller),
@@ -147,6 +151,12 @@ impl Plan {
     #[must_use]
     pub fn with_cost_limit(self, most: u64) -> Plan {
         Plan { limits: CostLimits::at_most(most), ..self }.with_prefilters(true)
+    }
+
+    /// The same plan, but with a lower [limit of memory](celgate_cel::context::EvalContext::with_memory_limit) for each evaluation.
+    #[must_use]
+    pub fn with_memory_limit(self, bytes: usize) -> Plan {
+        Plan { memory_limit: bytes, ..self }
     }
 
     /// The same plan, but its prefilter tests a condition that several policies have once for each of them. The results

@@ -136,6 +136,7 @@ pub(crate) fn context<'a>(
 ) -> EvalContext<'a> {
     let zones: Option<&'a dyn Zones<'a>> = if plan.asks_for_time_zones { Some(&request.host) } else { None };
     let ctx = EvalContext::new(arena, &request.host, plan.limits.expression)
+        .with_memory_limit(plan.memory_limit)
         .in_zones_of(zones)
         .keeping(&kept.patterns)
         .ended(request.host.answers.ended());

@@ -16,8 +16,10 @@ use celgate_testkit::request::Request;
 use common::{Run, Snapshot};
 use serde_json::{Value, json};
 
-/// Bytes that evaluating one request may allocate at the same time, unless it is among [`KEEPING`].
+/// Bytes that evaluating one request may allocate at the same time. Those among [`KEEPING`] need [`LOW_LIMIT`] for that.
 const EVALUATION: u64 = 384 << 20;
+/// A limit of memory that is quickly reached.
+const LOW_LIMIT: usize = 128 << 20;
 /// The evaluations whose values are no garbage, or not garbage that a temporary arena can free. Only the limit of memory
 /// bounds them.
 const KEEPING: [&str; 10] = [
@@ -295,35 +297,55 @@ fn compiling_stays_within_its_bound() {
     }
 }
 
+/// Decides a request under a limit of memory. Returns the peak of allocated bytes, and the report.
+fn evaluate(name: &str, kind: &str, spec: Value, limit: usize) -> (u64, String) {
+    let mut run = Run::new(Snapshot::of(spec).plan().with_memory_limit(limit), &Request::create(object(kind)));
+    let (bytes, took) = peak(|| while run.step(&[]) != Outcome::Done {});
+    let report = run.lines().join(" ");
+    let end = report.char_indices().rev().nth(70).map_or(0, |(at, _)| at);
+    println!("{name} | {} of {} MiB | {} ms | {}", bytes >> 20, limit >> 20, took.as_millis(), &report[end..]);
+    (bytes, report)
+}
+
 #[test]
 fn evaluating_stays_within_its_bound() {
     let wanted = std::env::var("ONLY").unwrap_or_default();
     for (name, kind, spec) in evaluations().into_iter().filter(|case| wanted.is_empty() || case.0 == wanted) {
-        let request = Request::create(object(kind));
-        let mut run = Run::new(Snapshot::of(spec).plan(), &request);
-        let mut calls = 0;
-        let (bytes, took) = peak(|| {
-            loop {
-                calls += 1;
-                if run.step(&[]) == Outcome::Done {
-                    break;
-                }
-            }
-        });
-        let output = run.lines().join(" ");
-        let output: String = output.chars().rev().take(70).collect::<Vec<_>>().into_iter().rev().collect();
-        println!("{name} | {} MiB | {} ms | {calls} | {output}", bytes >> 20, took.as_millis());
         // The last chunk of an arena can be as large as all earlier ones together.
-        let bound = if KEEPING.contains(&name) { 2 * MEMORY_LIMIT as u64 } else { EVALUATION };
-        assert!(bytes <= bound || !wanted.is_empty() || std::env::var("NO_LIMITS").is_ok(), "{name}: {bytes}");
-        run.scratch.reset();
+        let keeping = [(LOW_LIMIT, EVALUATION), (MEMORY_LIMIT, 2 * MEMORY_LIMIT as u64)];
+        for &(limit, bound) in if KEEPING.contains(&name) { &keeping[..] } else { &[(MEMORY_LIMIT, EVALUATION)] } {
+            let (bytes, _) = evaluate(name, kind, spec.clone(), limit);
+            assert!(bytes <= bound || !wanted.is_empty() || std::env::var("NO_LIMITS").is_ok(), "{name}: {bytes}");
+        }
+    }
+}
+
+#[test]
+fn the_value_that_exceeds_the_limit_is_an_error() {
+    let variables = vec!["lists.range(900000)".to_owned(); 8];
+    let sizes: Vec<_> = (0..8).map(|i| format!("size(variables.v{i})")).collect();
+    let spec = spec(&variables, &[format!("{} > 0", sizes.join(" + "))]);
+    let (_, report) = evaluate("kept lists", "nested", spec.clone(), LOW_LIMIT);
+    let error = r#"variable "v6" fails to evaluate: operation cancelled: actual cost limit exceeded"#;
+    assert!(report.contains(error), "{report}");
+    assert_eq!(evaluate("kept lists", "nested", spec, MEMORY_LIMIT).1, "");
+}
+
+#[test]
+fn garbage_does_not_count_for_the_limit() {
+    let in_expressions = spec(&[], &vec!["lists.range(900000).size() > 0".to_owned(); 10]);
+    let in_a_loop = policy("lists.range(100).all(i, ['a'.replace('a', object.a)].size() == 1)");
+    for (name, spec) in [("garbage of expressions", in_expressions), ("garbage of a loop", in_a_loop)] {
+        // The prefilter leaves a policy with an annotation to the evaluator.
+        let spec = json!({"validations": spec["validations"], "auditAnnotations": [{"key": "k", "valueExpression": "null"}]});
+        assert_eq!(evaluate(name, "text", spec, LOW_LIMIT).1, "", "{name}");
     }
 }
 
 /// Memory that a small policy with its binding may keep, and that they may add to a plan: bytes, and tenths of
 /// allocations. There can be many small policies, so more needs a good reason.
 const KEPT: (u64, u64) = (1_900, 175);
-const PLANNED: (u64, u64) = (400, 22);
+const PLANNED: (u64, u64) = (380, 22);
 
 /// A small policy with its binding.
 fn small(i: usize) -> PolicyWithBinding {

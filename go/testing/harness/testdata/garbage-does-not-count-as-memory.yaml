@@ -1,5 +1,5 @@
 # Upstream collects garbage that the cost does not count. The core frees the values of expressions and iterations once there are many.
-# Variables that are first read then are kept, and charged once.
+# The loop makes 2.4 GB, which is more than the limit. Variables that are first read then are kept, and charged once.
 policies:
 - metadata: {name: p}
   spec:
@@ -7,6 +7,7 @@ policies:
     variables:
     - {name: numbers, expression: "lists.range(900000)"}
     - {name: text, expression: "lists.range(1000).map(i, 'aaaaaaaaaa').join()"}
+    - {name: short, expression: "variables.text.substring(0, 100)"}
     - {name: names, expression: "[1, 2].map(i, {'name': object.metadata.name + string(i)})"}
     - {name: broken, expression: "object.metadata.missing"}
     validations:
@@ -17,7 +18,7 @@ policies:
     - {expression: "lists.range(900000).size() > 4"}
     - {expression: "lists.range(900000).size() > 5"}
     - {expression: "lists.range(900000).size() > 6"}
-    - expression: "lists.range(300).all(i, [variables.text.substring(0, 100).replace('', variables.text)].size() == 1 && variables.numbers[i] == i)"
+    - expression: "lists.range(2400).all(i, [variables.short.replace('', variables.text)].size() == 1 && variables.numbers[i] == i)"
     - expression: "[0, 1].all(i, variables.broken == i || variables.names[i].name == 'web1')"
     - expression: "variables.numbers.size() == 0"
       messageExpression: "variables.names.map(x, x.name).join(', ')"

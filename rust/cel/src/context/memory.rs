@@ -19,6 +19,7 @@ const MAX_TEMPORARY: u8 = 8;
 
 /// The memory that a context uses.
 pub(super) struct Memory {
+    limit: usize,
     /// Bytes of the arena in use when the context was created or renewed.
     before: Cell<usize>,
     /// Bytes of the arena in use up to which it is neither crowded nor full.
@@ -37,6 +38,7 @@ impl Memory {
     pub(super) fn new(arena: &Bump) -> Memory {
         let before = used(arena);
         Memory {
+            limit: MEMORY_LIMIT,
             before: Cell::new(before),
             watermark: Cell::new(before + CROWDED),
             crowded_from: Cell::new(CROWDED),
@@ -57,7 +59,19 @@ impl Memory {
 }
 
 impl<'a> EvalContext<'a> {
-    /// Halts if `bytes` more of the arena would exceed [`MEMORY_LIMIT`]. All expressions of the context share the
+    /// The same context with a limit of memory below [`MEMORY_LIMIT`], which then takes less to reach. The limit is at least
+    /// 16 MiB.
+    #[must_use]
+    pub fn with_memory_limit(mut self, bytes: usize) -> Self {
+        self.memory.limit = bytes.clamp(CROWDED, MEMORY_LIMIT);
+        self
+    }
+
+    pub(crate) fn memory_limit(&self) -> usize {
+        self.memory.limit
+    }
+
+    /// Halts if `bytes` more of the arena would exceed the limit of memory. All expressions of the context share the
     /// limit.
     #[inline]
     pub fn no_room(&self, bytes: usize) -> Option<Value<'a>> {
@@ -76,7 +90,7 @@ impl<'a> EvalContext<'a> {
     }
 
     pub(super) fn has_room(&self, bytes: usize) -> bool {
-        (self.taken() + self.memory.elsewhere.get()).saturating_add(bytes) <= MEMORY_LIMIT
+        (self.taken() + self.memory.elsewhere.get()).saturating_add(bytes) <= self.memory.limit
     }
 
     pub(super) fn out_of_memory(&self) -> Value<'a> {
@@ -103,7 +117,7 @@ impl<'a> EvalContext<'a> {
     pub(super) fn set_elsewhere(&self, bytes: usize) {
         let memory = &self.memory;
         memory.elsewhere.set(bytes);
-        memory.watermark.set(memory.before.get() + memory.crowded_from.get().min(MEMORY_LIMIT.saturating_sub(bytes)));
+        memory.watermark.set(memory.before.get() + memory.crowded_from.get().min(memory.limit.saturating_sub(bytes)));
     }
 
     /// Notes that nothing in the arena is garbage so far.

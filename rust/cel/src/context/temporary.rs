@@ -50,6 +50,7 @@ impl<'a> EvalContext<'a> {
         arena.reset();
         let bridge = Bridge { outer: self, tables: RefCell::default() };
         let mut inner = EvalContext::new(arena, arena.alloc(&bridge), self.cost_limit())
+            .with_memory_limit(self.memory_limit())
             .in_zones_of(self.zones.map(|_| &bridge as &dyn Zones<'_>))
             .keeping(self.patterns())
             .ended(self.interrupt.cause);

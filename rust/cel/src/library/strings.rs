@@ -11,7 +11,7 @@ mod tests;
 
 use bumpalo::collections::{String as ArenaString, Vec as ArenaVec};
 
-use crate::context::{EvalContext, MEMORY_LIMIT};
+use crate::context::EvalContext;
 use crate::cost::{Cost, double_traversal};
 use crate::decls::{FunctionDecl, OverloadDecl};
 use crate::function::{Definition, Implementation, Library, Output};
@@ -28,10 +28,6 @@ pub static LIBRARY: Library = Library { name: NAME, functions: functions_2, impl
 pub static LIBRARY_0: Library = Library { name: NAME, functions: functions_0, implementations: IMPLEMENTATIONS };
 
 const NAME: &str = "cel.lib.ext.strings";
-
-/// The maximum length in bytes of a result of `replace` and `format`. Upstream has no limit and does not charge for the
-/// result. One that is copied out of a temporary arena still fits the limit of memory.
-const MAX_RESULT_BYTES: usize = MEMORY_LIMIT / 2;
 
 const IMPLEMENTATIONS: &[Implementation] = &Definition::implementations(&DEFINITIONS);
 
@@ -170,7 +166,7 @@ fn replace<'a>(ctx: &EvalContext<'a>, args: &[Value<'a>]) -> Value<'a> {
     };
     let count = search::can_contain(text, old).map_or(0, |text| text.matches(old).take(limit).count());
     let len = text.len().checked_add(count.saturating_mul(new.len())).map(|len| len - count * old.len());
-    let Some(len) = len.filter(|len| *len <= MAX_RESULT_BYTES) else {
+    let Some(len) = len.filter(|len| *len <= max_result_bytes(ctx)) else {
         return too_long(ctx, "replace");
     };
     if count == 0 {
@@ -190,9 +186,15 @@ fn replace<'a>(ctx: &EvalContext<'a>, args: &[Value<'a>]) -> Value<'a> {
     Value::String(out.into_bump_str())
 }
 
+/// The maximum length of a result of `replace` and `format`. Upstream has no limit and does not charge for the result. One that
+/// is copied out of a temporary arena still fits the limit of memory.
+fn max_result_bytes(ctx: &EvalContext<'_>) -> usize {
+    ctx.memory_limit() / 2
+}
+
 fn too_long<'a>(ctx: &EvalContext<'a>, function: &str) -> Value<'a> {
     ctx.note_limit();
-    ctx.errorf(format_args!("{function}: result exceeds {MAX_RESULT_BYTES} bytes"))
+    ctx.errorf(format_args!("{function}: result exceeds {} bytes", max_result_bytes(ctx)))
 }
 
 fn split<'a>(ctx: &EvalContext<'a>, args: &[Value<'a>]) -> Value<'a> {

@@ -16,6 +16,8 @@ use crate::text;
 
 /// Kubernetes' cost limit for one expression.
 const COST_LIMIT: u64 = 1_000_000;
+/// Far below the limit of a server, so that inputs reach it within the time and the memory of a fuzzer.
+const MEMORY_LIMIT: usize = 128 << 20;
 
 /// Evaluating an expression twice gives the same result and cost, also if the cost is counted by simulating cel-go's
 /// stack. A result that the prefilter proves is the real one.
@@ -51,7 +53,7 @@ pub(crate) fn evaluate(text: &str, other: Option<&OwnedRecord>) {
 }
 
 fn result<'a>(arena: &'a Bump, program: &'a Program, record: &'a Record<'a>) -> String {
-    let ctx = EvalContext::new(arena, &Answering, COST_LIMIT);
+    let ctx = EvalContext::new(arena, &Answering, COST_LIMIT).with_memory_limit(MEMORY_LIMIT);
     let variables: Vec<Option<Value<'a>>> = (0..record.roots()).map(|root| record.root(root)).collect();
     let value = program.eval(&ctx, &variables);
     if let Some((prefilter, predicate)) = Prefilter::for_expression(program, COST_LIMIT)

@@ -5,7 +5,7 @@ use std::fmt::Write as _;
 use bumpalo::collections::String as ArenaString;
 
 use super::number::{fixed, plain, scientific};
-use super::{MAX_RESULT_BYTES, no_such_overload, too_long};
+use super::{max_result_bytes, no_such_overload, too_long};
 use crate::context::EvalContext;
 use crate::gotext::quote as quoted;
 use crate::ops::convert::to_string;
@@ -45,7 +45,7 @@ pub(super) fn format<'a>(ctx: &EvalContext<'a>, args: &[Value<'a>]) -> Value<'a>
             Err(Failure::Because(message)) => {
                 return ctx.errorf(format_args!("error during formatting: {message}"));
             }
-            Ok(()) if out.len() <= MAX_RESULT_BYTES => {}
+            Ok(()) if out.len() <= max_result_bytes(ctx) => {}
             _ if ctx.halted() => return Value::Halt,
             _ => return too_long(ctx, "format"),
         }
@@ -238,7 +238,7 @@ fn write_container<'a>(ctx: &EvalContext<'a>, out: &mut ArenaString<'a>, value: 
     let mut open = vec![open_container(ctx, out, value)?];
     while let Some(top) = open.last_mut() {
         // Lists can share their parts, so a small list can have an enormous text.
-        if out.len() > MAX_RESULT_BYTES || !ctx.step(1) || ctx.no_room(0).is_some() {
+        if out.len() > max_result_bytes(ctx) || !ctx.step(1) || ctx.no_room(0).is_some() {
             return Err(Failure::TooLong);
         }
         match top.next_part(out) {
