@@ -4,8 +4,6 @@ package cabi
 
 /*
 #include "celgate.h"
-#cgo noescape celgate_plan_evaluate
-#cgo nocallback celgate_plan_evaluate
 #cgo noescape celgate_scratch_reset
 #cgo nocallback celgate_scratch_reset
 #cgo noescape celgate_scratch_result

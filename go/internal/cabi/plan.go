@@ -2,7 +2,19 @@
 
 package cabi
 
-// #include "celgate.h"
+/*
+#include "celgate.h"
+#cgo noescape evaluate
+#cgo nocallback evaluate
+
+// evaluate takes the param sets as numbers. For a pointer to pointers, cgo would look for Go's pointers in each call.
+static celgate_status evaluate(const celgate_plan *plan, celgate_scratch *scratch, const uint8_t *request, size_t request_len,
+		const uintptr_t *params, size_t params_len, const uint8_t *answers, size_t answers_len, uint8_t *out, size_t out_cap,
+		celgate_result *result) {
+	return celgate_plan_evaluate(plan, scratch, request, request_len, (const celgate_params *const *)params, params_len,
+		answers, answers_len, out, out_cap, result);
+}
+*/
 import "C"
 
 import (
@@ -60,7 +72,7 @@ type Scratch struct {
 	ptr         *C.celgate_scratch
 	request     *requestEpoch
 	out         []byte
-	params      []*C.celgate_params
+	params      []C.uintptr_t
 	laps        []C.celgate_lap
 	evaluations uint64
 	// undecided is whether the next call continues a request: after NeedsInput, Yield or Rewind.
@@ -135,11 +147,11 @@ func (p *Plan) Evaluate(scratch *Scratch, request []byte, params []*Params, answ
 		if set != nil {
 			ptr = set.ptr
 		}
-		scratch.params = append(scratch.params, ptr)
+		scratch.params = append(scratch.params, C.uintptr_t(uintptr(unsafe.Pointer(ptr))))
 	}
 	stressGC()
 	var result C.celgate_result
-	status = Status(C.celgate_plan_evaluate(p.ptr, scratch.ptr, pointer(request), C.size_t(len(request)),
+	status = Status(C.evaluate(p.ptr, scratch.ptr, pointer(request), C.size_t(len(request)),
 		unsafe.SliceData(scratch.params), C.size_t(len(scratch.params)), pointer(answers), C.size_t(len(answers)),
 		pointer(scratch.out), C.size_t(len(scratch.out)), &result))
 	length := int(result.len)

@@ -51,8 +51,9 @@ type ConditionMetrics struct {
 }
 
 type conditionSeries struct {
+	seconds sharded.Series
 	// exclusions may be nil.
-	exclusions, seconds *sharded.Series
+	exclusions *sharded.Series
 }
 
 // ConditionObserver updates upstream's metrics with the match conditions of one request.
@@ -67,6 +68,21 @@ type ConditionObserver struct {
 	labels    []ConditionLabels
 	// series is nil if upstream's own functions must be used.
 	series []atomic.Pointer[conditionSeries]
+}
+
+// IsExcluded reports whether a report says only that match conditions exclude the request without an error. With policies that
+// match every resource, most reports do.
+func (m *ConditionMetrics) IsExcluded(report []byte) bool {
+	reader := wire.NewReport(report)
+	if !reader.ExclusionsOnly() {
+		return false
+	}
+	for number, ok := reader.Exclusion(); ok; number, ok = reader.Exclusion() {
+		if uint64(number) >= uint64(len(m.Labels)) {
+			return false // parsing the full report returns the error
+		}
+	}
+	return true
 }
 
 // Observer returns the observer of a request. elapsed is the time for each policy or webhook.
@@ -92,8 +108,13 @@ func (o *ConditionObserver) Observe(entry *wire.Entry) {
 	o.observe(entry.Hook, entry.Observed, entry.Excluded || entry.Ignored)
 }
 
-// Exclude is Observe for match conditions that excluded a policy without an error.
-func (o *ConditionObserver) Exclude(number uint32) { o.observe(number, true, true) }
+// ExcludeAll is Observe for all entries of a report for which IsExcluded holds.
+func (o *ConditionObserver) ExcludeAll(report []byte) {
+	reader := wire.NewReport(report)
+	for number, ok := reader.Exclusion(); ok; number, ok = reader.Exclusion() {
+		o.observe(number, true, true)
+	}
+}
 
 func (o *ConditionObserver) observe(number uint32, timed, excluded bool) {
 	if excluded {
@@ -124,7 +145,8 @@ func (o *ConditionObserver) observe(number uint32, timed, excluded bool) {
 func (o *ConditionObserver) newSeries(number uint32) *conditionSeries {
 	labels, operation := &o.labels[number], string(o.operation)
 	vectors := conditionVectors()
-	series := &conditionSeries{seconds: vectors.Seconds.Series(labels.Name, labels.Kind, labels.Type, operation)}
+	series := &conditionSeries{}
+	series.seconds.Init(vectors.Seconds, labels.Name, labels.Kind, labels.Type, operation)
 	if labels.ExclusionType != "" {
 		series.exclusions = vectors.Total.Series(labels.Name, labels.Kind, labels.ExclusionType, operation)
 	}

@@ -98,6 +98,9 @@ func Decide[P, B Object](l *Lifecycle[P, B], a admission.Attributes, decide func
 			return err
 		}
 		recordHooks(a, s)
+		if len(s.Hooks) == 0 {
+			return nil
+		}
 		if err := decide(s); err != dispatch.ErrReplaced {
 			return err
 		}

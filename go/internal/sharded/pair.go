@@ -14,11 +14,14 @@ func (p Pair) Serves(ctx context.Context) bool {
 }
 
 // PairSeries is a series of a Pair.
-type PairSeries struct{ total, seconds *Series }
+type PairSeries struct{ total, seconds Series }
 
 // Series returns the series with the given label values.
 func (p Pair) Series(labels ...string) *PairSeries {
-	return &PairSeries{total: p.Total.Series(labels...), seconds: p.Seconds.Series(labels...)}
+	s := &PairSeries{}
+	s.total.Init(p.Total, labels...)
+	s.seconds.Init(p.Seconds, labels...)
+	return s
 }
 
 // Observe counts an event that took the given time.

@@ -15,7 +15,9 @@ type Shard uint32
 
 // shardCount is more than the number of cores, as requests also hold their shard while they wait. The limit bounds a series at
 // 8.5 KiB.
-var shardCount = uint32(min(4*runtime.NumCPU(), 64))
+var shardCount = uint32(min(4*runtime.NumCPU(), maxShards))
+
+const maxShards = 64
 
 var lastShard atomic.Uint32
 
@@ -24,13 +26,16 @@ func NewShard() Shard { return Shard(lastShard.Add(1) % shardCount) }
 
 // Series is a series of a Vector. As upstream's, it appears with its first observation. It is safe for concurrent use.
 type Series struct {
+	cells  atomic.Pointer[cells]
 	vector *Vector
 	labels []string
-	cells  atomic.Pointer[cells]
 }
 
 // Series returns the series with the given label values.
 func (v *Vector) Series(labels ...string) *Series { return &Series{vector: v, labels: labels} }
+
+// Init makes a zero Series that of a vector with the given label values. A Series within another struct saves a cache miss.
+func (s *Series) Init(v *Vector, labels ...string) { s.vector, s.labels = v, labels }
 
 // Inc increments a counter.
 func (s *Series) Inc(shard Shard) { s.current().of(shard).counts[0].Add(1) }
@@ -63,14 +68,14 @@ func (s *Series) current() *cells {
 
 // cells holds the observations of a series. As a metric, it is their sum with upstream's series.
 type cells struct {
-	prometheus.Metric
 	// stale is set when the registry is reset.
 	stale atomic.Bool
-	// bounds are the upper bounds of a histogram's buckets.
+	// bounds are the upper bounds of a histogram's buckets. The series of a vector share them.
 	bounds []time.Duration
 	// direct is upstream's series if it is a histogram that cells cannot represent, such as a native one.
 	direct prometheus.Observer
-	shards []atomic.Pointer[cell]
+	shards [maxShards]atomic.Pointer[cell]
+	prometheus.Metric
 }
 
 // cell fills two cache lines. A counter uses only the first count.
@@ -83,7 +88,7 @@ type cell struct {
 const maxBuckets = 15
 
 func newCells(upstream prometheus.Metric) *cells {
-	c := &cells{Metric: upstream, shards: make([]atomic.Pointer[cell], shardCount)}
+	c := &cells{Metric: upstream}
 	observer, isHistogram := upstream.(prometheus.Observer)
 	if !isHistogram {
 		return c

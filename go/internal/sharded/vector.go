@@ -8,7 +8,9 @@ package sharded
 import (
 	"context"
 	"errors"
+	"slices"
 	"sync"
+	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
 	"go.opentelemetry.io/otel/trace"
@@ -24,6 +26,8 @@ type Vector struct {
 
 	lock   sync.RWMutex
 	series map[prometheus.Metric]*cells
+	// bounds are those of the latest series.
+	bounds []time.Duration
 }
 
 // AdoptCounter returns upstream's counter with this name, help and labels, or nil if the registry does not have it. Call it only
@@ -70,7 +74,12 @@ func (v *Vector) cellsOf(labels []string) *cells {
 	defer v.lock.Unlock()
 	child := v.child(labels...).(prometheus.Metric)
 	if v.series[child] == nil {
-		v.series[child] = newCells(child)
+		c := newCells(child)
+		if !slices.Equal(c.bounds, v.bounds) {
+			v.bounds = c.bounds
+		}
+		c.bounds = v.bounds
+		v.series[child] = c
 	}
 	return v.series[child]
 }

@@ -43,18 +43,12 @@ type pass struct {
 // isExcluded reports whether match conditions exclude the request from all policies without an error, and if so updates their
 // metrics. Most requests end here.
 func (p *pass) isExcluded() bool {
-	report := wire.NewReport(p.report)
-	if !report.ExclusionsOnly() {
+	if !p.plan.Conditions.IsExcluded(p.report) {
 		return false
 	}
-	observer := p.plan.Conditions.Observer(p.ctx, &p.work.Work, p.objects.Attributes.GetOperation(), p.elapsed)
-	for hook, ok := report.Exclusion(); ok; hook, ok = report.Exclusion() {
-		if uint64(hook) >= uint64(len(p.plan.Policies)) {
-			return false // parsing the full report returns the error
-		}
-		if !p.uncounted {
-			observer.Exclude(hook)
-		}
+	if !p.uncounted {
+		observer := p.plan.Conditions.Observer(p.ctx, &p.work.Work, p.objects.Attributes.GetOperation(), p.elapsed)
+		observer.ExcludeAll(p.report)
 	}
 	return true
 }

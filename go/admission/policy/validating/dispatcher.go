@@ -86,5 +86,11 @@ func (d *dispatcher) evaluate(ctx context.Context, request *dispatch.Request, p 
 	if len(report) == 0 {
 		return nil
 	}
-	return d.replay(ctx, a, o, p, w, report, elapsed/time.Duration(max(evaluations, 1)))
+	elapsed /= time.Duration(max(evaluations, 1))
+	if _, isWitness := a.(Witness); !isWitness && !p.PlainMode && p.Conditions.IsExcluded(report) {
+		observer := p.Conditions.Observer(ctx, &w.Work, a.GetOperation(), elapsed)
+		observer.ExcludeAll(report)
+		return nil
+	}
+	return d.replay(ctx, a, o, p, w, report, elapsed)
 }

@@ -7,6 +7,7 @@ import (
 	"bytes"
 	"context"
 	"io"
+	"sync/atomic"
 
 	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/apiserver/pkg/admission"
@@ -75,7 +76,13 @@ func (p *Plugin) SetExternalKubeInformerFactory(factory informers.SharedInformer
 	api := factory.Admissionregistration().V1().MutatingWebhookConfigurations()
 	configurations, namespaces := api.Informer(), factory.Core().V1().Namespaces().Informer()
 	p.configurations = api.Lister()
-	p.hasSynced = func() bool { return configurations.HasSynced() && namespaces.HasSynced() }
+	var synced atomic.Bool
+	p.hasSynced = func() bool {
+		if !synced.Load() && configurations.HasSynced() && namespaces.HasSynced() {
+			synced.Store(true)
+		}
+		return synced.Load()
+	}
 	p.Plugin.SetExternalKubeInformerFactory(factory)
 }
 

@@ -178,6 +178,9 @@ func (p *Plugin) Validate(ctx context.Context, a admission.Attributes, o admissi
 		if err != nil {
 			return admission.NewForbidden(a, err)
 		}
+		if len(s.hooks) == 0 {
+			return nil
+		}
 		if err := p.decide(ctx, a, o, s); err != dispatch.ErrReplaced {
 			return err
 		}
