@@ -98,6 +98,20 @@ pub struct CompiledPredicate {
     formula: u32,
 }
 
+impl CompiledPredicate {
+    /// A predicate of any prefilter whose result is always unknown.
+    pub const UNKNOWN: CompiledPredicate = CompiledPredicate {
+        entry: EntryPoint { base: u32::MAX, start: 0 },
+        cost_bound: CostBound::UNLIMITED,
+        formula: NO_FORMULA,
+    };
+
+    /// Whether it is [`Self::UNKNOWN`].
+    pub fn is_unknown(&self) -> bool {
+        self.entry.base == u32::MAX
+    }
+}
+
 const NO_FORMULA: u32 = u32::MAX;
 
 /// Maximum depth of nested predicates, as the code generator recurses.
@@ -112,6 +126,8 @@ pub struct Builder {
     /// The predicates to compile.
     outputs: Vec<Output>,
     formulas: FormulaPool,
+    /// See [`Lowering::lower`].
+    shared_steps: u32,
 }
 
 /// A [`CompiledPredicate`] without its code.
@@ -201,8 +217,8 @@ impl Builder {
     ) -> Option<usize> {
         let mut conjunction = self.predicates.constant(true);
         for (program, inputs) in expressions {
-            let mut lowering = Lowering::new(&mut self.predicates, &mut self.slots, &mut self.strings, inputs);
-            let predicate = lowering.lower(program)?;
+            let lowering = Lowering::new(&mut self.predicates, &mut self.slots, &mut self.strings, inputs);
+            let predicate = lowering.lower(program, &mut self.shared_steps)?;
             conjunction = self.predicates.and(conjunction, predicate);
         }
         self.add_output(conjunction, cost_bound)

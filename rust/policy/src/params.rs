@@ -90,6 +90,7 @@ type Namespace = Map<Arc<str>, Arc<Param>, CHUNK>;
 #[derive(Debug, Clone, Default)]
 pub struct ParamSet {
     namespaces: Map<Arc<str>, Namespace, CHUNK>,
+    serial: Serial,
 }
 
 impl ParamSet {
@@ -101,7 +102,7 @@ impl ParamSet {
     /// The set after a batch of changes (docs/abi.md, "Param batches"). A malformed batch changes nothing; the error
     /// says where it is malformed.
     pub fn apply(&self, batch: &[u8]) -> Result<ParamSet, String> {
-        let mut set = self.clone();
+        let mut set = ParamSet { namespaces: self.namespaces.clone(), serial: Serial::next() };
         let mut reader = Reader::new(batch);
         let count = reader.number().ok_or("batch ends early")?;
         for index in 0..count {
@@ -140,6 +141,11 @@ impl ParamSet {
             _ => self.namespaces.insert(Arc::clone(namespace), left).0,
         };
         self.namespaces = namespaces;
+    }
+
+    /// Sets with the same number have the same params.
+    pub(crate) fn serial(&self) -> Serial {
+        self.serial
     }
 
     /// The param with this name. The namespace is empty for cluster-scoped kinds.

@@ -83,7 +83,7 @@ pub(crate) enum Incident {
 }
 
 impl Incident {
-    /// Cost and steps, or iterations of the prefilter, that take about a millisecond.
+    /// Cost and steps, or iterations of the prefilter, that are far above those of an ordinary policy.
     pub(crate) const COSTLY: u64 = 50_000;
 }
 

@@ -3,8 +3,14 @@
 use std::sync::atomic::{AtomicU64, Ordering};
 
 /// A number that nothing else in the process has had. It is never 0.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
 pub(crate) struct Serial(u64);
+
+impl Default for Serial {
+    fn default() -> Serial {
+        Serial::NONE
+    }
+}
 
 impl Serial {
     /// Stands for the absence of an object.

@@ -8,6 +8,7 @@ mod common;
 use celgate_policy::Outcome;
 use celgate_testkit::record::Root;
 use celgate_testkit::request::Request;
+use celgate_testkit::wire;
 use common::{Run, Snapshot};
 use serde_json::{Value, json};
 
@@ -55,6 +56,19 @@ fn a_changed_param_has_its_own_outcomes_and_reads() {
 }
 
 #[test]
+fn an_exclusion_lasts_as_long_as_its_param() {
+    let mut run = run(json!({"teams": ["web"]}));
+    assert_eq!(send(&mut run, "web", "a"), (true, EXCLUDED.into()));
+    let mut change = |name, param| {
+        let set = run.params[0].as_ref().unwrap().apply(&wire::batch(&[("", name, Some(param))])).unwrap();
+        run.params = vec![Some(set)];
+        [(); 3].map(|()| send(&mut run, "web", "a"))
+    };
+    assert_eq!(change("other", json!({})), [false; 3].map(|evaluated| (evaluated, EXCLUDED.into())));
+    assert_eq!(change("rules", json!({"teams": []})), [true, false, false].map(|evaluated| (evaluated, String::new())));
+}
+
+#[test]
 fn errors_and_large_values_are_not_remembered() {
     let mut failing = run(json!({}));
     let first = send(&mut failing, "web", "a");
@@ -69,7 +83,7 @@ fn errors_and_large_values_are_not_remembered() {
 
 /// A policy with one condition that the prefilter leaves to the evaluator.
 fn with_condition(condition: &str) -> Value {
-    let conditions = json!([{"name": "c", "expression": format!("{{'a': {condition}}}.a")}]);
+    let conditions = json!([{"name": "c", "expression": format!("{{1: {condition}}}[1]")}]);
     json!({"matchConditions": conditions, "validations": [{"expression": "true"}]})
 }
 

@@ -151,11 +151,14 @@ impl Input {
         Input { text: text.to_owned(), request, params, param_values }
     }
 
-    /// The same input, but it keeps those params of the previous one that are equal. So remembered outcomes are used.
+    /// The same input, but it keeps those params of the previous one that are equal, and its set if all are. So remembered
+    /// outcomes are used.
     #[must_use]
     pub fn after(self, previous: &Input) -> Input {
         let all = PARAMS.into_iter().zip(&self.param_values).zip(&previous.param_values);
-        let changed = all.filter(|((_, new), old)| new != old).map(|(new, _)| new);
-        Input { params: with_params(&previous.params, changed), ..self }
+        let mut changed = all.filter(|((_, new), old)| new != old).map(|(new, _)| new).peekable();
+        let params =
+            if changed.peek().is_some() { with_params(&previous.params, changed) } else { previous.params.clone() };
+        Input { params, ..self }
     }
 }

@@ -1,9 +1,9 @@
 //! Generates branching code from predicates. Each instruction names the next one for both results, so that `&&`, `||`,
 //! `!` and `?:` need no instructions of their own.
 
-use std::collections::HashMap;
+use foldhash::HashMap;
 
-use super::predicate::{Predicate, PredicateId, PredicatePool, Test};
+use super::predicate::{Predicate, PredicateId, PredicatePool, Test, Validity};
 use super::slots::{FinalIndexes, Slot};
 use super::strings::StringSet;
 
@@ -65,6 +65,8 @@ pub(super) enum Operation {
     CountedOne,
     /// Runs a subroutine, unless the instruction's slot already caches its result.
     CallCached(u32),
+    /// The same for a result of [`Validity::Param`].
+    CallCachedWithParam(u32),
     /// Ends the code with an unknown result.
     GiveUp,
 }
@@ -90,7 +92,7 @@ pub(super) struct Codegen<'p> {
     predicates: &'p PredicatePool,
     slots: &'p FinalIndexes,
     /// The predicates that become subroutines, with the slots that cache their results.
-    caches: &'p HashMap<PredicateId, Slot>,
+    caches: &'p HashMap<PredicateId, (Slot, Validity)>,
     subroutine_indexes: HashMap<PredicateId, u32>,
     subroutines: Vec<EntryPoint>,
     instructions: Vec<Instruction>,
@@ -100,10 +102,10 @@ impl<'p> Codegen<'p> {
     pub(super) fn new(
         predicates: &'p PredicatePool,
         slots: &'p FinalIndexes,
-        caches: &'p HashMap<PredicateId, Slot>,
+        caches: &'p HashMap<PredicateId, (Slot, Validity)>,
     ) -> Codegen<'p> {
         let (subroutines, instructions) = (Vec::new(), Vec::new());
-        Codegen { predicates, slots, caches, subroutine_indexes: HashMap::new(), subroutines, instructions }
+        Codegen { predicates, slots, caches, subroutine_indexes: HashMap::default(), subroutines, instructions }
     }
 
     /// `None` if the code is too long.
@@ -126,8 +128,13 @@ impl<'p> Codegen<'p> {
 
     /// Emits a predicate after the code that follows it, so that both jump targets are known. Returns the start.
     fn emit(&mut self, code: &mut Vec<Instruction>, id: PredicateId, if_true: u16, if_false: u16) -> Option<u16> {
-        let Some(&cache) = self.caches.get(&id) else { return self.emit_inline(code, id, if_true, if_false) };
-        let operation = Operation::CallCached(self.subroutine(id)?);
+        let Some(&(cache, validity)) = self.caches.get(&id) else {
+            return self.emit_inline(code, id, if_true, if_false);
+        };
+        let operation = match validity {
+            Validity::Frame => Operation::CallCached(self.subroutine(id)?),
+            Validity::Param => Operation::CallCachedWithParam(self.subroutine(id)?),
+        };
         push(code, Instruction::new(operation, self.slots.slot(cache), if_true, if_false))
     }
 

@@ -1,9 +1,9 @@
 //! Common subexpression elimination across all expressions of a prefilter: predicates that occur several times run once,
 //! and their results are cached.
 
-use std::collections::HashMap;
+use foldhash::HashMap;
 
-use super::predicate::{PredicateId, PredicatePool};
+use super::predicate::{PredicateId, PredicatePool, Validity};
 use super::slots::{Slot, SlotTable};
 
 /// The least [`work`](super::predicate::Properties::work) for which a cache saves more than it costs.
@@ -31,15 +31,15 @@ pub(super) fn cache_slots(
     roots: impl Iterator<Item = PredicateId>,
     share: bool,
     slots: &mut SlotTable,
-) -> HashMap<PredicateId, Slot> {
-    let mut caches = HashMap::new();
+) -> HashMap<PredicateId, (Slot, Validity)> {
+    let mut caches = HashMap::default();
     for (id, uses) in (0..).map(PredicateId).zip(use_counts(predicates, roots)) {
         let properties = predicates.properties(id);
         let is_shared = share && uses > 1 && properties.work >= MIN_CACHED_WORK;
         if (is_shared || uses > 0 && predicates.is_hoisted(id))
-            && let Some(frame) = properties.dependencies.frame()
+            && let Some((frame, validity)) = properties.dependencies.cache()
         {
-            caches.insert(id, slots.cache(frame));
+            caches.insert(id, (slots.cache(frame), validity));
         }
     }
     caches

@@ -48,9 +48,8 @@ const PARAM_CELLS: u32 = 1 << 30;
 /// This state and those above it: the value is computed, and in no cell.
 const COMPUTED: u32 = 1 << 31;
 
-// The states of a slot that caches the result of a predicate.
+/// The state of a slot that caches `false` as the result of a predicate. The next one is that for `true`.
 const CACHED_FALSE: u32 = 1;
-const CACHED_TRUE: u32 = 2;
 
 /// Maximum slots of one record. A loop that would need more has an unknown result.
 const MAX_SLOTS: usize = 1 << 16;
@@ -75,6 +74,8 @@ pub struct Session<'s> {
     prefilter: &'s Prefilter,
     record: &'s Record<'s>,
     param_record: Option<Record<'s>>,
+    /// [`CACHED_FALSE`] for results that also depend on the param record. Each param record has another.
+    cached_false_with_param: u32,
     slots: &'s mut Vec<u32>,
     /// By level. That of the record and of the param record never changes.
     loops: [LoopState; LEVELS],
@@ -103,6 +104,7 @@ impl Prefilter {
             prefilter: self,
             record,
             param_record: None,
+            cached_false_with_param: CACHED_FALSE,
             slots: &mut cache.slots,
             loops: [LoopState::default(); LEVELS],
             iterations: 0,
@@ -124,6 +126,7 @@ impl<'s> Session<'s> {
     /// Replaces the param record. What is known of the record stays known.
     pub fn set_param_record(&mut self, param_record: Record<'s>) {
         self.param_record = Some(param_record);
+        self.cached_false_with_param += 2;
         self.measurements.forget_param();
         self.forget_patterns();
         let start = usize::from(self.prefilter.slots.record_len);
@@ -173,7 +176,10 @@ impl<'s> Session<'s> {
             let result = match instruction.operation {
                 Operation::Test(test) => self.test(slot, test),
                 Operation::NextElement => self.next_element(slot),
-                Operation::CallCached(subroutine) => self.call_cached(slot, subroutine),
+                Operation::CallCached(subroutine) => self.call_cached(slot, subroutine, CACHED_FALSE),
+                Operation::CallCachedWithParam(subroutine) => {
+                    self.call_cached(slot, subroutine, self.cached_false_with_param)
+                }
                 _ => self.control(instruction, code),
             }?;
             // `black_box` forces a branch instead of a conditional move: the processor then runs ahead with the
@@ -195,7 +201,11 @@ impl<'s> Session<'s> {
                 true
             }),
             Operation::CountedOne => self.loops.get(usize::from(slot.level)).map(|state| state.counted == 1),
-            Operation::GiveUp | Operation::Test(_) | Operation::NextElement | Operation::CallCached(_) => None,
+            Operation::GiveUp
+            | Operation::Test(_)
+            | Operation::NextElement
+            | Operation::CallCached(_)
+            | Operation::CallCachedWithParam(_) => None,
         }
     }
 
@@ -299,22 +309,22 @@ impl<'s> Session<'s> {
     }
 
     #[inline(always)]
-    fn call_cached(&mut self, cache: Slot, subroutine: u32) -> Option<bool> {
-        match *self.slots.get(self.index(cache))? {
-            UNRESOLVED => self.call(cache, subroutine),
-            state => Some(state == CACHED_TRUE),
+    fn call_cached(&mut self, cache: Slot, subroutine: u32, cached_false: u32) -> Option<bool> {
+        match self.slots.get(self.index(cache))?.checked_sub(cached_false) {
+            Some(result) => Some(result == 1),
+            None => self.call(cache, subroutine, cached_false),
         }
     }
 
     #[inline(never)]
-    fn call(&mut self, cache: Slot, subroutine: u32) -> Option<bool> {
+    fn call(&mut self, cache: Slot, subroutine: u32, cached_false: u32) -> Option<bool> {
         let entry = *self.prefilter.code.subroutines.get(subroutine as usize)?;
         // The subroutine may use the levels of the loops around the call for its own loops.
         let loops = self.loops;
         let result = self.run(entry);
         self.loops = loops;
         let index = self.index(cache);
-        *self.slots.get_mut(index)? = if result? { CACHED_TRUE } else { CACHED_FALSE };
+        *self.slots.get_mut(index)? = cached_false + u32::from(result?);
         result
     }
 }

@@ -7,7 +7,7 @@ mod lists;
 mod operators;
 mod value;
 
-use std::collections::HashMap;
+use foldhash::HashMap;
 
 use super::computation::Function;
 use super::predicate::{Predicate, PredicateId, PredicatePool, Test};
@@ -17,8 +17,12 @@ use crate::plan::{Base, Input, Inputs, Node, Program, QualifierKind};
 use crate::release::Release;
 use value::AbstractValue;
 
-/// Maximum work to lower one expression. Nested conditionals can multiply it.
-const MAX_STEPS: u32 = 4_000;
+/// The work that any expression may take to lower. Nested conditionals can multiply it.
+const OWN_STEPS: u32 = 4_000;
+/// Further steps for all expressions of a prefilter together. Chains of filtered lists in variables need them.
+const SHARED_STEPS: u32 = 400_000;
+/// Maximum steps of one expression, which take some 20 ms.
+const MAX_STEPS: u32 = 100_000;
 
 /// Maximum depth of an expression, including the variables that it reads.
 const MAX_DEPTH: u32 = 300;
@@ -32,11 +36,14 @@ pub(super) struct Lowering<'l, 'p> {
     /// Loops around the current node.
     loop_level: u8,
     steps: u32,
+    max_steps: u32,
     depth: u32,
     /// The fields that have been selected, and `None` for each test of a field's presence.
     selections: Vec<Option<Slot>>,
     /// The filters of comprehensions, by program, node, element and loop level. Each use of a list needs its filter.
     filters: HashMap<(*const Program, u32, Slot, u8), PredicateId>,
+    /// The results of [`Self::evaluated`] for comprehensions that read no loop's variable, by program, fold and loop level.
+    evaluated: HashMap<(*const Program, u32, u8), PredicateId>,
 }
 
 /// A program with the current values of its comprehension variables.
@@ -67,13 +74,29 @@ impl<'l, 'p> Lowering<'l, 'p> {
         strings: &'l mut StringPool,
         inputs: &'l dyn Inputs<'p>,
     ) -> Self {
-        let (selections, filters) = Default::default();
-        Lowering { predicates, slots, strings, inputs, loop_level: 0, steps: 0, depth: 0, selections, filters }
+        let (selections, filters, evaluated) = Default::default();
+        Lowering {
+            predicates,
+            slots,
+            strings,
+            inputs,
+            loop_level: 0,
+            steps: 0,
+            max_steps: OWN_STEPS,
+            depth: 0,
+            selections,
+            filters,
+            evaluated,
+        }
     }
 
-    /// Lowers a program whose result is a bool. `None` if the result would never be known.
-    pub(super) fn lower(&mut self, program: &'p Program) -> Option<PredicateId> {
-        let predicate = self.predicate(&mut Scope::new(program), program.root)?;
+    /// Lowers a program whose result is a bool. `None` if the result would never be known. `shared_steps` counts those of
+    /// [`SHARED_STEPS`] that are used up.
+    pub(super) fn lower(mut self, program: &'p Program, shared_steps: &mut u32) -> Option<PredicateId> {
+        self.max_steps = MAX_STEPS.min(OWN_STEPS + SHARED_STEPS - *shared_steps);
+        let predicate = self.predicate(&mut Scope::new(program), program.root);
+        *shared_steps += self.steps.min(self.max_steps).saturating_sub(OWN_STEPS);
+        let predicate = predicate?;
         (self.predicates.get(predicate) != Predicate::Unknown).then_some(predicate)
     }
 
@@ -90,7 +113,7 @@ impl<'l, 'p> Lowering<'l, 'p> {
     /// Counts a step. `None` when there are too many.
     fn step(&mut self) -> Option<()> {
         self.steps = self.steps.saturating_add(1);
-        (self.steps <= MAX_STEPS).then_some(())
+        (self.steps <= self.max_steps).then_some(())
     }
 
     /// Lowers a nested node, unless it is too deep.
@@ -231,12 +254,31 @@ impl<'l, 'p> Lowering<'l, 'p> {
                 let elements = aggregate.parts.of(&program.operands).iter().map(|&element| self.value(scope, element));
                 AbstractValue::List(elements.collect::<Option<Vec<_>>>()?)
             }
+            Node::Map(aggregate) => self.map(scope, aggregate)?,
             Node::Call(call) => self.call(scope, call)?,
             Node::Fold(fold) => self.comprehension(scope, fold)?,
             Node::Invariant(node, _) => self.value_node(scope, node)?,
-            Node::OptionalOr(..) | Node::Map(_) | Node::Message(..) => return None,
+            Node::OptionalOr(..) | Node::Message(..) => return None,
             _ => AbstractValue::Bool(self.predicate(scope, node)?),
         })
+    }
+
+    /// A literal whose keys are distinct constant strings.
+    fn map(&mut self, scope: &mut Scope<'p>, aggregate: u32) -> Option<AbstractValue<'p>> {
+        let program = scope.program;
+        let aggregate = program.cold().aggregates.get(aggregate as usize).filter(|it| it.optional.is_empty())?;
+        let (mut entries, mut evaluated) = (Vec::new(), self.predicates.constant(true));
+        for &[key, value] in aggregate.parts.of(&program.operands).as_chunks().0 {
+            let AbstractValue::String(key) = self.value(scope, key)? else { return None };
+            if entries.iter().any(|(known, _)| *known == key) {
+                return None;
+            }
+            let value = self.value(scope, value)?;
+            let has_value = self.evaluated(&value)?;
+            evaluated = self.predicates.and(evaluated, has_value);
+            entries.push((key, value));
+        }
+        self.map_branches(evaluated, [Some(AbstractValue::Map(entries.into())), None], |_, map| map)
     }
 
     /// The value of a comprehension's variable. It can have been lowered outside of the innermost loop.
@@ -271,6 +313,9 @@ impl<'l, 'p> Lowering<'l, 'p> {
             AbstractValue::Optional(is_present, value) => (Some(is_present), std::slice::from_ref(&**value)),
             AbstractValue::Concat(parts) => (None, &parts[..]),
             AbstractValue::List(elements) => (None, &elements[..]),
+            AbstractValue::Map(entries) => {
+                return entries.iter().try_for_each(|(_, value)| self.nested(|lowering| lowering.hoist(value)));
+            }
             AbstractValue::Collected(list) | AbstractValue::SizeOfCollected(list) => {
                 (None, std::slice::from_ref(&list.range))
             }
@@ -412,6 +457,7 @@ impl<'l, 'p> Lowering<'l, 'p> {
                 Some(string) => AbstractValue::String(string),
                 None => self.input(self.inputs.field(slot, name), slot, name)?,
             },
+            AbstractValue::Map(entries) => entries.iter().find(|(key, _)| *key == name)?.1.clone(),
             AbstractValue::StringMap(strings) => {
                 AbstractValue::String(strings.iter().find(|(field, _)| *field == name)?.1)
             }
@@ -426,6 +472,9 @@ impl<'l, 'p> Lowering<'l, 'p> {
         self.selections.push(None);
         match parent {
             AbstractValue::Slot(_) => {}
+            AbstractValue::Map(entries) => {
+                return Some(self.predicates.constant(entries.iter().any(|(key, _)| *key == name)));
+            }
             AbstractValue::EmptyMap | AbstractValue::Null => return Some(self.predicates.constant(false)),
             AbstractValue::Fields(slot) if self.inputs.constant_field(*slot, name).is_some() => {
                 return Some(self.predicates.constant(true));

@@ -1,8 +1,8 @@
 //! Predicates about a record, hash-consed: equal predicates of different expressions have the same [`PredicateId`].
 
-use std::collections::{HashMap, HashSet};
+use foldhash::{HashMap, HashSet};
 
-use super::slots::{Frame, LEVELS, Slot};
+use super::slots::{Frame, LEVELS, PARAM_LEVEL, Slot};
 use super::strings::StringRef;
 use crate::plan::{Comparison, Search};
 
@@ -164,6 +164,25 @@ impl Dependencies {
             _ => None,
         }
     }
+
+    /// Where the result of a predicate can be cached. `None` if it depends on several loops.
+    pub(super) fn cache(self) -> Option<(Frame, Validity)> {
+        if let Some(frame) = self.frame() {
+            return Some((frame, Validity::Frame));
+        }
+        let mut loops = self;
+        *loops.0.get_mut(usize::from(PARAM_LEVEL))? = None;
+        Some((loops.frame()?, Validity::Param))
+    }
+}
+
+/// How long a cached result is valid.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) enum Validity {
+    /// As long as its frame lives.
+    Frame,
+    /// Only until the param record is replaced, although it is in the frame of an element.
+    Param,
 }
 
 /// All predicates of a prefilter. Equal ones are stored once.
@@ -274,7 +293,7 @@ impl PredicatePool {
         // Negating `!a` gives `a` rather than `!!a`, so `a` is the one to hoist.
         let id = if let Predicate::Not(inner) = self.get(id) { inner } else { id };
         if self.properties(id).has_loop {
-            self.properties(id).dependencies.frame()?;
+            self.properties(id).dependencies.cache()?;
             self.hoisted.insert(id);
         }
         Some(())

@@ -3,8 +3,9 @@
 //! Slots with the same lifetime form a frame: one for the record, one for the param record, and one for each list that
 //! is looped over. The frame of a list exists once for each of its elements.
 
-use std::collections::HashMap;
 use std::sync::atomic::{AtomicU32, Ordering};
+
+use foldhash::HashMap;
 
 use super::computation::{Argument, Computation, Function, FunctionKey};
 use super::strings::StringRef;

@@ -1,6 +1,6 @@
 //! String constants of a prefilter.
 
-use std::collections::HashMap;
+use foldhash::HashMap;
 
 use crate::plan::{Names, Span};
 

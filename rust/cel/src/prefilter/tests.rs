@@ -213,6 +213,9 @@ fn known_results_are_those_of_the_evaluator() {
         ("x.spec.init.all(i, has(i.name)) in x.spec.containers.map(c, c.name == 'b')", true),
         ("has(v.nothing.os) || v.nothing != null || [x.spec.os, x.metadata.name][1] != 'web'", false),
         ("x.spec.containers.exists(c, c.image.replace('r.io', '').replace('', '-') == '-/-a-:-1-')", true),
+        ("{'a': x.spec.os, 'b': x.spec.paused}.a == 'Linux' && !has({'a': x.spec.os}.b)", true),
+        ("v.all.map(c, {'n': c.name, 'i': 'in ' + c.image}).exists(m, m.n == 'i' && m.i == 'in docker.io/i')", true),
+        ("x.spec.containers.all(c, c.name in x.spec.init.map(i, i.name) + ['a'])", false),
         // Parts that are not supported, but that nothing reaches.
         ("!x.spec.paused || x.spec.containers == x.spec.init", true),
         ("(x.spec.paused ? {'a': x.spec.os} : x.metadata.labels).app == 'web'", true),
@@ -273,6 +276,11 @@ fn failing_and_unsupported_expressions_are_unknown() {
         "x.spec.containers.filter(c, c.ports[0].port == 80).size() == 0",
         "[x.spec.missing, x.spec.os][1] == 'Linux'",
         "[x.spec.missing].join() == '' || !has(x.spec.missing)",
+        "{'a': x.spec.os, 'b': x.spec.missing}.a == 'Linux'",
+        "has({'a': x.spec.missing}.a)",
+        "{'a': x.spec.os}.b == 'Linux'",
+        "{'a': x.spec.os, 'a': x.metadata.name}.a == 'Linux'",
+        "'a' in ['a'] + x.spec.replicas",
         "v.nothing.os == 'Linux'",
         "v.missing == 1",
         "v.nosuch == 1",
@@ -343,6 +351,18 @@ fn values_that_double_are_refused() {
     );
 }
 
+/// Large expressions share the steps that they need beyond their own. Small ones are lowered even after these are used up.
+#[test]
+fn large_expressions_share_a_budget() {
+    let doubled = (0..10).rev().fold("a10.b".to_owned(), |body, i| format!("[a{i}, a{i}].all(a{}, {body})", i + 1));
+    let (large, small) = (program(&format!("[x].all(a0, {doubled})")), program("x.b"));
+    let mut builder = Builder::default();
+    let mut add = |it| builder.add_expressions([(it, &RootInputs as &dyn Inputs<'_>)], CostBound::UNLIMITED).is_some();
+    let lowered = (0..1_000).take_while(|_| add(&large)).count();
+    assert!((2..1_000).contains(&lowered), "{lowered}");
+    assert!(add(&small));
+}
+
 /// The elements of different lists have slots of their own.
 #[test]
 fn slots_belong_to_the_elements_of_one_list() {
@@ -381,6 +401,12 @@ fn the_param_record_can_be_replaced() {
             "x.spec.containers.all(c, p.limits.all(l, l.n > 0 && c.name != '' && l.n < x.spec.replicas))",
             [Some(true), Some(false), Some(true), None],
         ),
+        // The same test of an element and the param, in two loops.
+        (
+            "x.spec.containers.exists(c, c.name == 'b' && p.data.names.exists(n, n == c.name))",
+            [Some(true), Some(false), Some(true), None],
+        ),
+        ("x.spec.containers.all(c, p.data.names.exists(n, n == c.name))", [Some(true), Some(false), Some(true), None]),
         ("x.spec.replicas == 3", [Some(true); 4]),
         ("p.data.most.upperAscii() + x.spec.os == '1Linux'", [Some(false), Some(true), Some(false), None]),
         ("x.spec.containers.exists(c, c.name + p.data.most == 'b2')", [Some(true), Some(false), Some(false), None]),

@@ -1,7 +1,8 @@
 //! Arithmetic on numbers that depend on the sizes of values in a record.
 
-use std::collections::HashMap;
 use std::hash::Hash;
+
+use foldhash::HashMap;
 
 /// The index of a [`Term`].
 pub(super) type TermId = u32;
@@ -81,7 +82,7 @@ impl Path {
 /// An upper bound: a constant plus a term.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Hash)]
 pub(super) struct Amount {
-    constant: u64,
+    pub(super) constant: u64,
     pub(super) term: Option<TermId>,
 }
 
@@ -119,7 +120,7 @@ pub(super) struct Interned<T> {
 
 impl<T> Default for Interned<T> {
     fn default() -> Self {
-        Interned { items: Vec::new(), indexes: HashMap::new() }
+        Interned { items: Vec::new(), indexes: HashMap::default() }
     }
 }
 

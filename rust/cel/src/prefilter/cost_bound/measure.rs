@@ -2,21 +2,55 @@
 
 use std::ops::Range;
 
-use super::amount::{Amount, Amounts, Path, PathId, Term, TermId};
+use super::amount::{Amount, Interned, Operator, Path, PathId, Term};
 use super::{CostBound, CostFormula};
 use crate::record::{Place, Record, RecordRef, Tag};
 
-/// Maximum terms and paths of a formula that is kept, as computing it recurses.
+/// Maximum terms and paths of a formula that is kept, as following its paths recurses.
 const MAX_PARTS: usize = 512;
 
 /// Maximum cells to measure for one record.
 const MAX_CELLS: usize = 1 << 16;
 
-/// Collects the formulas of a prefilter. Equal terms and paths are stored once.
+/// A [`Term`] in 16 bytes. A formula computes all of its steps in order, and the last one is its result.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
+enum Step {
+    Len(PathId),
+    Size(PathId),
+    /// Each operand is the sum of an earlier result and a constant. Results count from 1, and number 0 is always 0.
+    Binary(Operator, [u16; 2], [u32; 2]),
+}
+
+impl Step {
+    /// `None` if a constant is far above any limit. `paths` has the indexes of the formula's paths in the pool.
+    fn of(term: Term, paths: &[PathId]) -> Option<Step> {
+        let result = |amount: Amount| u16::try_from(amount.term.map_or(0, |term| term + 1)).ok();
+        let constant = |amount: Amount| u32::try_from(amount.constant).ok();
+        Some(match term {
+            Term::Len(path) => Step::Len(*paths.get(path as usize)?),
+            Term::Size(path) => Step::Size(*paths.get(path as usize)?),
+            Term::Binary(operator, a, b) => {
+                Step::Binary(operator, [result(a)?, result(b)?], [constant(a)?, constant(b)?])
+            }
+        })
+    }
+}
+
+/// A maximum cost with its limit.
+#[derive(Debug, Clone, Copy)]
+struct Formula {
+    /// In [`Formulas::steps`]. Their result is added to the constant.
+    steps: u32,
+    constant: u64,
+    limit: u64,
+}
+
+/// Collects the formulas of a prefilter. Equal paths are stored once, and so are the steps of formulas that differ by a constant.
 #[derive(Default)]
 pub(in crate::prefilter) struct FormulaPool {
-    amounts: Amounts,
-    formulas: Vec<(Amount, u64)>,
+    paths: Interned<Path>,
+    steps: Interned<Box<[Step]>>,
+    formulas: Vec<Formula>,
 }
 
 impl FormulaPool {
@@ -25,46 +59,53 @@ impl FormulaPool {
         if formula.terms.len() + formula.paths.len() > MAX_PARTS {
             return None;
         }
-        let (mut paths, mut terms) = (Vec::new(), Vec::new());
+        let mut paths = Vec::new();
         for path in formula.paths {
-            paths.push(self.amounts.paths.add(path.renumbered(&paths)));
+            paths.push(self.paths.add(path.renumbered(&paths)));
         }
-        for term in formula.terms {
-            terms.push(self.amounts.terms.add(term.renumbered(&terms, &paths)));
-        }
-        self.formulas.push((formula.cost.renumbered(&terms), limit));
+        // A formula has only the terms that its cost depends on, so that of the cost is the last.
+        let steps = formula.terms.iter().map(|term| Step::of(*term, &paths)).collect::<Option<_>>()?;
+        self.formulas.push(Formula { steps: self.steps.add(steps), constant: formula.cost.constant, limit });
         Some(self.formulas.len() as u32 - 1)
     }
 
     pub(in crate::prefilter) fn finish(self) -> Formulas {
-        let Amounts { terms, paths } = self.amounts;
-        Formulas { terms: terms.items.into(), paths: paths.items.into(), formulas: self.formulas.into() }
+        Formulas { paths: self.paths.items.into(), steps: self.steps.items.into(), formulas: self.formulas.into() }
     }
 }
 
 /// The formulas of a prefilter.
 #[derive(Debug)]
 pub(in crate::prefilter) struct Formulas {
-    terms: Box<[Term]>,
     paths: Box<[Path]>,
-    /// Each cost with its limit.
-    formulas: Box<[(Amount, u64)]>,
+    steps: Box<[Box<[Step]>]>,
+    formulas: Box<[Formula]>,
 }
 
-/// What is known of the current records. An entry is valid if it has the current generation.
+/// What is known of the current records. Each entry has the number of the generation in which it is valid.
 #[derive(Debug, Default)]
 pub(in crate::prefilter) struct Measurements {
-    generation: u64,
-    depends_on_param: bool,
-    terms: Vec<(u64, u64)>,
+    record: Generation,
+    /// It also ends with that of the record.
+    param: Generation,
     paths: Vec<(u64, Measured)>,
+    /// The last result of each list of steps.
+    totals: Vec<(u64, u64)>,
+    /// Those of the formula that is being computed.
+    results: Vec<u64>,
+}
+
+/// The time for which a record stays the same.
+#[derive(Debug, Default)]
+struct Generation {
+    number: u64,
     cells: Vec<u32>,
 }
 
 /// The values at a path.
 #[derive(Debug, Clone, Default)]
 struct Measured {
-    /// In [`Measurements::cells`].
+    /// In [`Generation::cells`].
     cells: Range<usize>,
     in_param: bool,
     largest: u32,
@@ -72,15 +113,18 @@ struct Measured {
 
 impl Measurements {
     pub(in crate::prefilter) fn forget(&mut self) {
-        self.generation += 1;
-        self.depends_on_param = false;
-        self.cells.clear();
+        self.record.number = self.param.number + 1;
+        self.record.cells.clear();
+        self.forget_param();
     }
 
     pub(in crate::prefilter) fn forget_param(&mut self) {
-        if self.depends_on_param {
-            self.forget();
-        }
+        self.param.number = self.param.number.max(self.record.number) + 1;
+        self.param.cells.clear();
+    }
+
+    fn generation(&mut self, of_param: bool) -> &mut Generation {
+        if of_param { &mut self.param } else { &mut self.record }
     }
 }
 
@@ -93,10 +137,15 @@ impl Formulas {
         param: Option<&Record<'_>>,
         known: &mut Measurements,
     ) -> Option<(u64, u64)> {
-        let (cost, limit) = *self.formulas.get(formula as usize)?;
-        known.terms.resize(known.terms.len().max(self.terms.len()), (0, 0));
-        known.paths.resize_with(known.paths.len().max(self.paths.len()), Default::default);
-        Some((Measuring { formulas: self, record, param, known }.amount(cost)?, limit))
+        let Formula { steps, constant, limit } = *self.formulas.get(formula as usize)?;
+        known.totals.resize(known.totals.len().max(self.steps.len()), (0, 0));
+        let (generation, mut total) = *known.totals.get(steps as usize)?;
+        if generation != known.param.number {
+            known.paths.resize_with(known.paths.len().max(self.paths.len()), Default::default);
+            total = Measuring { formulas: self, record, param, known }.total(self.steps.get(steps as usize)?)?;
+            *known.totals.get_mut(steps as usize)? = (known.param.number, total);
+        }
+        Some((constant.saturating_add(total), limit))
     }
 }
 
@@ -108,43 +157,45 @@ struct Measuring<'m> {
 }
 
 impl Measuring<'_> {
-    #[inline(always)]
-    fn amount(&mut self, amount: Amount) -> Option<u64> {
-        amount.compute(|id| match *self.known.terms.get(id as usize)? {
-            (generation, result) if generation == self.known.generation => Some(result),
-            _ => self.compute(id),
-        })
+    fn total(&mut self, steps: &[Step]) -> Option<u64> {
+        self.known.results.clear();
+        self.known.results.push(0);
+        for step in steps {
+            let result = match *step {
+                Step::Len(path) => self.largest(path, Term::Len(path))?,
+                Step::Size(path) => self.largest(path, Term::Size(path))?,
+                Step::Binary(operator, [a, b], [plus_a, plus_b]) => {
+                    let result = |number: u16| self.known.results.get(usize::from(number));
+                    operator.apply(result(a)?.saturating_add(plus_a.into()), result(b)?.saturating_add(plus_b.into()))
+                }
+            };
+            self.known.results.push(result);
+        }
+        self.known.results.last().copied()
     }
 
-    fn compute(&mut self, id: TermId) -> Option<u64> {
-        let result = match *self.formulas.terms.get(id as usize)? {
-            term @ (Term::Len(path) | Term::Size(path)) => match self.formulas.paths.get(path as usize)? {
-                any @ Path::Any => self.bound_of_any().most(term, Some(any)),
-                _ => self.path(path)?.largest.into(),
-            },
-            Term::Binary(operator, a, b) => operator.apply(self.amount(a)?, self.amount(b)?),
+    /// The value of a term that measures a path.
+    fn largest(&mut self, path: PathId, term: Term) -> Option<u64> {
+        let any @ Path::Any = self.formulas.paths.get(path as usize)? else {
+            return Some(self.path(path)?.largest.into());
         };
-        *self.known.terms.get_mut(id as usize)? = (self.known.generation, result);
-        Some(result)
-    }
-
-    fn bound_of_any(&mut self) -> CostBound {
-        self.known.depends_on_param = true;
-        CostBound {
+        let bound = CostBound {
             max_len: self.record.longest().max(self.param.map_or(0, Record::longest)),
             max_size: self.record.largest().max(self.param.map_or(0, Record::largest)),
-        }
+        };
+        Some(bound.most(term, Some(any)))
     }
 
+    #[inline]
     fn path(&mut self, id: PathId) -> Option<Measured> {
-        match self.known.paths.get(id as usize)? {
-            (generation, measured) if *generation == self.known.generation => Some(measured.clone()),
-            _ => {
-                let measured = self.follow(self.formulas.paths.get(id as usize)?)?;
-                *self.known.paths.get_mut(id as usize)? = (self.known.generation, measured.clone());
-                Some(measured)
-            }
+        let (generation, measured) = self.known.paths.get(id as usize)?;
+        if *generation == self.known.record.number || *generation == self.known.param.number {
+            return Some(measured.clone());
         }
+        let measured = self.follow(self.formulas.paths.get(id as usize)?)?;
+        let generation = self.known.generation(measured.in_param).number;
+        *self.known.paths.get_mut(id as usize)? = (generation, measured.clone());
+        Some(measured)
     }
 
     /// Finds the values at a path.
@@ -153,12 +204,12 @@ impl Measuring<'_> {
             Path::Field(parent, _) | Path::Element(parent) => self.path(*parent)?,
             _ => Measured { in_param: *path == Path::ParamRoot, ..Measured::default() },
         };
-        self.known.depends_on_param |= in_param;
         // Policies for several kinds name many paths that an object does not have.
         if parents.is_empty() && matches!(path, Path::Field(..) | Path::Element(_)) {
             return Some(Measured { in_param, ..Measured::default() });
         }
-        let (record, cells) = (if in_param { self.param? } else { self.record }, &mut self.known.cells);
+        let record = if in_param { self.param? } else { self.record };
+        let cells = &mut self.known.generation(in_param).cells;
         let first = cells.len();
         match path {
             Path::Any => return None,

@@ -13,8 +13,8 @@ pub(super) type Body<'b, 'l, 'p> = &'b dyn Fn(&mut Lowering<'l, 'p>, AbstractVal
 
 impl<'l, 'p> Lowering<'l, 'p> {
     /// A comprehension with one variable.
-    pub(super) fn comprehension(&mut self, scope: &mut Scope<'p>, fold: u32) -> Option<AbstractValue<'p>> {
-        let fold = scope.program.folds.get(fold as usize).filter(|fold| fold.variable2.is_none())?;
+    pub(super) fn comprehension(&mut self, scope: &mut Scope<'p>, index: u32) -> Option<AbstractValue<'p>> {
+        let fold = scope.program.folds.get(index as usize).filter(|fold| fold.variable2.is_none())?;
         let range = self.value(scope, fold.range)?;
         let scope = &*scope;
         let body = |predicate: u32| {
@@ -24,7 +24,8 @@ impl<'l, 'p> Lowering<'l, 'p> {
             Macro::Quantifier { predicate, is_all } => self.quantify(&range, is_all, &body(predicate))?,
             Macro::ExistsOne { predicate } => self.exists_one(&range, &body(predicate))?,
             Macro::Collect { filter, element } => {
-                let collected = Collected { range, scope: scope.clone(), variable: fold.variable, filter, element };
+                let collected =
+                    Collected { range, scope: scope.clone(), fold: index, variable: fold.variable, filter, element };
                 return Some(AbstractValue::Collected(Rc::new(collected)));
             }
         };
@@ -166,20 +167,18 @@ impl<'l, 'p> Lowering<'l, 'p> {
             | AbstractValue::Int(_)
             | AbstractValue::String(_)
             | AbstractValue::ConstantList(_)
-            | AbstractValue::EmptyMap => always,
+            | AbstractValue::EmptyMap
+            | AbstractValue::Map(_) => always,
             AbstractValue::Bool(predicate) => self.predicates.conditional(*predicate, always, always),
             AbstractValue::List(elements) => self.conjunction(elements, Self::evaluated)?,
-            AbstractValue::Concat(lists) => self.conjunction(&**lists, Self::evaluated_to_list)?,
+            AbstractValue::Concat(lists) => self.conjunction(&**lists, Self::evaluated_to_list).or_else(|| {
+                let sum = self.whole(value.clone())?;
+                self.evaluated(&sum)
+            })?,
             AbstractValue::Conditional(condition, branches) => {
                 self.test_branches(*condition, branches, Self::evaluated)?
             }
-            AbstractValue::Collected(list) => {
-                let (range, elements) = (
-                    self.elements_evaluated(&list.range)?,
-                    self.quantify_collected(list, true, &|it, e| it.evaluated(&e))?,
-                );
-                self.predicates.and(range, elements)
-            }
+            AbstractValue::Collected(list) => self.collected_evaluated(list)?,
             AbstractValue::Unknown
             | AbstractValue::Fields(_)
             | AbstractValue::StringMap(_)
@@ -187,6 +186,18 @@ impl<'l, 'p> Lowering<'l, 'p> {
             | AbstractValue::SizeOfCollected(_)
             | AbstractValue::Number(..) => return None,
         })
+    }
+
+    fn collected_evaluated(&mut self, list: &Collected<'p>) -> Option<PredicateId> {
+        let key = list.scope.locals.is_empty().then_some((list.scope.program as _, list.fold, self.loop_level));
+        if let Some(known) = key.and_then(|key| self.evaluated.get(&key)) {
+            return Some(*known);
+        }
+        let range = self.elements_evaluated(&list.range)?;
+        let elements = self.quantify_collected(list, true, &|it, element| it.evaluated(&element))?;
+        let evaluated = self.predicates.and(range, elements);
+        self.evaluated.extend(key.map(|key| (key, evaluated)));
+        Some(evaluated)
     }
 
     /// As [`Self::evaluated`], but unknown also if the value is not a list.

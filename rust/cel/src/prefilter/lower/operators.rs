@@ -128,7 +128,7 @@ impl<'p> Lowering<'_, 'p> {
             (AbstractValue::Conditional(condition, branches), _) => {
                 self.test_branches(*condition, branches, |lowering, element| lowering.contains(container, element))?
             }
-            (_, AbstractValue::Collected(_)) => {
+            (_, AbstractValue::Collected(_) | AbstractValue::Concat(_)) => {
                 self.hoist(element)?;
                 let evaluated = self.evaluated(element)?;
                 let found = self.quantify(container, false, &|lowering, other| lowering.equals(element, &other))?;

@@ -29,6 +29,8 @@ pub(super) enum AbstractValue<'p> {
     /// An optional that has a value if the predicate is true.
     Optional(PredicateId, Box<AbstractValue<'p>>),
     EmptyMap,
+    /// A literal whose values have been evaluated without an error.
+    Map(Rc<[(&'p str, AbstractValue<'p>)]>),
     /// The result of `filter` or `map`. The list is never built.
     Collected(Rc<Collected<'p>>),
     /// `size()` of such a list.
@@ -42,6 +44,8 @@ pub(super) struct Collected<'p> {
     pub(super) range: AbstractValue<'p>,
     /// Where the comprehension stands.
     pub(super) scope: Scope<'p>,
+    /// Its index in the program.
+    pub(super) fold: u32,
     pub(super) variable: u32,
     pub(super) filter: Option<u32>,
     pub(super) element: u32,

@@ -15,7 +15,7 @@ use celgate_cel::value::Value;
 
 use super::outcomes::{Outcomes, Row};
 use crate::compile::{Program, analysis};
-use crate::params::Param;
+use crate::params::{Param, ParamSet};
 use crate::request::{ATTRIBUTES, VERSIONS};
 use crate::serial::Serial;
 
@@ -98,6 +98,34 @@ impl ConditionCache {
         let param = serial_of(param);
         let row = self.row(binding, self.inputs_with(binding, param)?, record, found)?;
         row.get(binding.index as usize % Row::CELLS, param)
+    }
+
+    /// Whether a condition is remembered to be false with the param that the binding names in this set.
+    pub(super) fn is_excluded_with(
+        &self,
+        binding: CachedBinding,
+        set: &ParamSet,
+        record: &Record<'_>,
+        found: &mut FoundRows,
+    ) -> bool {
+        // These may be the inputs of another param. A row for them has no cell with this set.
+        let entry = self.bindings.get(binding.index as usize).map_or(0, |entry| entry.load(Ordering::Acquire));
+        let row = if entry == 0 { None } else { self.row(binding, entry as usize & NO_INPUTS, record, found) };
+        row.is_some_and(|row| row.is_excluded_with(binding.index as usize % Row::CELLS, set.serial()))
+    }
+
+    /// Remembers that a condition is false with a param of a set, if outcomes with this param are remembered.
+    pub(super) fn exclude_with(
+        &self,
+        binding: CachedBinding,
+        (set, param): (&ParamSet, &Param),
+        record: &Record<'_>,
+        found: &mut FoundRows,
+    ) {
+        let inputs = self.inputs_with(binding, param.serial());
+        if let Some(row) = inputs.and_then(|inputs| self.row(binding, inputs, record, found)) {
+            row.exclude_with(binding.index as usize % Row::CELLS, set.serial());
+        }
     }
 
     /// Remembers whether all conditions of a program hold.

@@ -53,23 +53,37 @@ fn new_rows() -> Option<Box<Rows>> {
     )))
 }
 
-/// The outcomes of neighbouring bindings for the same values, so that one lookup serves them all. A cell has the serial number of
-/// the binding's param, and in its lowest bit whether the conditions hold.
+/// The outcomes of neighbouring bindings for the same values, so that one lookup serves them all.
 #[derive(Debug, Default)]
-pub(super) struct Row([AtomicU64; Row::CELLS]);
+pub(super) struct Row {
+    /// The serial number of each binding's param, and in the lowest bit whether the conditions hold.
+    by_param: [AtomicU64; Row::CELLS],
+    /// The serial number of a param set with which a condition is false. Comparing it is faster than finding the param.
+    excluding_sets: [AtomicU64; Row::CELLS],
+}
 
 impl Row {
     pub(super) const CELLS: usize = 16;
 
     /// Whether the conditions hold with this param. `None` if the cell is empty or was set with another param.
     pub(super) fn get(&self, cell: usize, param: Serial) -> Option<bool> {
-        let content = self.0.get(cell)?.load(Relaxed);
+        let content = self.by_param.get(cell)?.load(Relaxed);
         (content >> 1 == param.get()).then_some(content & 1 == 1)
     }
 
     pub(super) fn set(&self, cell: usize, param: Serial, hold: bool) {
-        if let Some(cell) = self.0.get(cell) {
+        if let Some(cell) = self.by_param.get(cell) {
             cell.store(param.get() << 1 | u64::from(hold), Relaxed);
+        }
+    }
+
+    pub(super) fn is_excluded_with(&self, cell: usize, set: Serial) -> bool {
+        self.excluding_sets.get(cell).is_some_and(|cell| cell.load(Relaxed) == set.get())
+    }
+
+    pub(super) fn exclude_with(&self, cell: usize, set: Serial) {
+        if let Some(cell) = self.excluding_sets.get(cell) {
+            cell.store(set.get(), Relaxed);
         }
     }
 }

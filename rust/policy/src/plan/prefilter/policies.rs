@@ -5,7 +5,7 @@ use celgate_cel::record::Record;
 use celgate_cel::regex::Patterns;
 
 use super::condition_cache::{CachedBinding, ConditionCache, FoundRows};
-use super::predicates::{Conditions, Evaluation, NamedParam, NamedParams, Predicates};
+use super::predicates::{Conditions, Evaluation, NamedParam, NamedParams, Predicates, Selection};
 use super::{Undecided, Violations};
 use crate::findings::{Exclusion, Findings};
 use crate::params::{Param, ParamSet};
@@ -14,6 +14,7 @@ use crate::plan::policies::PlannedPolicy;
 use crate::plan::request_kind::RequestKind;
 use crate::report::{Incident, Subject};
 use crate::request::{ATTRIBUTES, text};
+use crate::serial::Serial;
 
 /// Iterations of a predicate that take longer than a lookup in the [`ConditionCache`].
 const WORTH_REMEMBERING: u64 = 16;
@@ -65,8 +66,8 @@ impl PolicyPrefilter {
 
     /// The place in the cache for a binding, by its position and that of its policy.
     pub(crate) fn cached(&self, policy: u32, binding: usize) -> Option<CachedBinding> {
-        let predicates = self.policies.get(policy as usize)?.as_ref()?;
-        predicates.conditions.as_ref()?.cached(if predicates.params.is_some() { binding as u32 } else { 0 })
+        let selection = self.policies.get(policy as usize)?.as_ref()?.selection.as_ref()?;
+        selection.conditions.as_ref()?.cached(if selection.params.is_some() { binding as u32 } else { 0 })
     }
 
     /// Reports the policies that are excluded, up to the first about which the report may say something else. That one and
@@ -79,8 +80,16 @@ impl PolicyPrefilter {
         undecided: &mut Vec<Undecided>,
     ) -> u64 {
         let session = self.prefilter.session(tested.record, slots).keeping(patterns);
-        let mut run =
-            Run { session, tested, cache: &self.cache, rows, undecided, position: 0, has_cheap_conditions: false };
+        let mut run = Run {
+            session,
+            tested,
+            cache: &self.cache,
+            rows,
+            undecided,
+            param: Serial::NONE,
+            position: 0,
+            has_cheap_conditions: false,
+        };
         let is_profiled = findings.profile.is_on();
         findings.profile.start();
         // Without an end, the range would check for an overflow at each policy.
@@ -131,6 +140,8 @@ struct Run<'r, 'l> {
     rows: &'r mut FoundRows,
     /// Also gets the exclusions of the current policy.
     undecided: &'r mut Vec<Undecided>,
+    /// That of the session's param record.
+    param: Serial,
     /// That of the current policy.
     position: u32,
     /// Whether the predicate of its match conditions is faster than the cache.
@@ -146,17 +157,27 @@ impl<'l> Run<'_, 'l> {
         if !self.session.eval(&policy.matches)? {
             return Some(Verdict::Allows(0));
         }
-        let Some(NamedParams { set, params }) = policy.params.as_deref() else { return self.evaluation(policy, None) };
+        match policy.selection.as_deref() {
+            None => self.validate(policy),
+            Some(selection) => self.select(policy, selection),
+        }
+    }
+
+    /// The verdict of all evaluations of a policy that matches.
+    #[inline(never)]
+    fn select(&mut self, policy: &'l Predicates, Selection { conditions, params }: &'l Selection) -> Option<Verdict> {
+        let Some(NamedParams { set, params }) = params else {
+            let conditions = conditions.as_ref()?;
+            if self.hold(conditions, conditions.without_param, None)? {
+                return self.validate(policy);
+            }
+            return self.exclude(conditions, conditions.without_param);
+        };
         let set = self.tested.params.get(*set as usize).copied()??;
         let mut evaluations = 0;
-        for NamedParam { namespace, name, matches, evaluation } in params {
-            if self.session.eval(matches)? {
-                let namespace = match namespace {
-                    Some(namespace) => namespace,
-                    None => text(self.tested.record.root(ATTRIBUTES), "namespace").ok()?,
-                };
-                // A missing param must perhaps be fetched, so the policy is left undecided.
-                match self.evaluation(policy, Some((set.get(namespace, name)?, *evaluation)))? {
+        for named in params {
+            if self.session.eval(&named.matches)? {
+                match self.evaluation(policy, conditions.as_ref(), named, set)? {
                     Verdict::Allows(more) => evaluations += more,
                     violates @ Verdict::Violates(_) => return (params.len() == 1).then_some(violates),
                 }
@@ -165,18 +186,48 @@ impl<'l> Run<'_, 'l> {
         Some(Verdict::Allows(evaluations))
     }
 
-    /// The verdict of one evaluation.
-    #[inline(always)]
-    fn evaluation(&mut self, policy: &'l Predicates, param: Option<(&'l Param, Evaluation)>) -> Option<Verdict> {
-        if let Some(conditions) = &policy.conditions
-            && self.excludes(conditions, param)?
-        {
-            return Some(Verdict::Allows(0));
+    /// The verdict of the evaluation with one param.
+    fn evaluation(
+        &mut self,
+        policy: &'l Predicates,
+        conditions: Option<&'l Conditions>,
+        named: &'l NamedParam<CompiledPredicate>,
+        set: &'l ParamSet,
+    ) -> Option<Verdict> {
+        let record = self.tested.record;
+        let cached = conditions.and_then(|conditions| conditions.cached(named.evaluation.position));
+        if cached.is_some_and(|cached| self.cache.is_excluded_with(cached, set, record, self.rows)) {
+            return self.exclude(conditions?, named.evaluation);
         }
-        if let Some((param, _)) = param {
+        let namespace = match &named.namespace {
+            Some(namespace) => namespace,
+            None => text(record.root(ATTRIBUTES), "namespace").ok()?,
+        };
+        // A missing param must perhaps be fetched, so the policy is left undecided.
+        let param = set.get(namespace, &named.name)?;
+        if let Some(conditions) = conditions
+            && !self.hold(conditions, named.evaluation, Some(param))?
+        {
+            if let Some(cached) = cached {
+                self.cache.exclude_with(cached, (set, param), record, self.rows);
+            }
+            return self.exclude(conditions, named.evaluation);
+        }
+        self.use_param(param);
+        self.validate(policy)
+    }
+
+    fn use_param(&mut self, param: &'l Param) {
+        if self.param != param.serial() {
+            self.param = param.serial();
             self.session.set_param_record(param.record());
         }
-        let mut violations = u64::from(!self.session.eval(policy.first.as_ref()?)?);
+    }
+
+    /// The verdict of one evaluation whose match conditions hold.
+    #[inline(always)]
+    fn validate(&mut self, policy: &'l Predicates) -> Option<Verdict> {
+        let mut violations = u64::from(!self.session.eval(&policy.first)?);
         for (index, validation) in (1..).zip(&policy.others) {
             if !self.session.eval(validation)? {
                 violations |= 1u64.checked_shl(index)?;
@@ -185,36 +236,25 @@ impl<'l> Run<'_, 'l> {
         Some(Violations::new(violations).map_or(Verdict::Allows(1), Verdict::Violates))
     }
 
-    /// Whether a match condition is false. If so, the exclusion is noted.
-    #[inline(never)]
-    fn excludes(&mut self, conditions: &'l Conditions, param: Option<(&'l Param, Evaluation)>) -> Option<bool> {
-        let (param, evaluation) = param.unzip();
-        let Evaluation { position, only_binding } = evaluation.unwrap_or(conditions.without_param);
-        if self.hold(conditions.hold.as_ref(), conditions.cached(position), param)? {
-            return Some(false);
-        }
-        let subject = Subject { binding: Some(only_binding?), ..conditions.exclusion.subject };
+    /// Notes that a match condition is false.
+    fn exclude(&mut self, conditions: &'l Conditions, evaluation: Evaluation) -> Option<Verdict> {
+        let subject = Subject { binding: Some(evaluation.only_binding?), ..conditions.exclusion.subject };
         let exclusion = Some(Exclusion { subject, ..conditions.exclusion });
         self.undecided.push(Undecided { exclusion, ..Undecided::at(self.position) });
-        Some(true)
+        Some(Verdict::Allows(0))
     }
 
     /// Whether all match conditions hold, by the cache or by their predicate.
-    fn hold(
-        &mut self,
-        predicate: Option<&CompiledPredicate>,
-        cached: Option<CachedBinding>,
-        param: Option<&'l Param>,
-    ) -> Option<bool> {
-        let record = self.tested.record;
+    fn hold(&mut self, conditions: &'l Conditions, evaluation: Evaluation, param: Option<&'l Param>) -> Option<bool> {
+        let (record, cached) = (self.tested.record, conditions.cached(evaluation.position));
         if let Some(hold) = cached.and_then(|cached| self.cache.get(cached, param, record, self.rows)) {
             return Some(hold);
         }
         let before = self.session.iterations();
         if let Some(param) = param {
-            self.session.set_param_record(param.record());
+            self.use_param(param);
         }
-        let hold = self.session.eval(predicate?)?;
+        let hold = self.session.eval(&conditions.hold)?;
         self.has_cheap_conditions = self.session.iterations() - before < WORTH_REMEMBERING;
         if let (Some(cached), false) = (cached, self.has_cheap_conditions) {
             let planned = self.tested.candidates.policies().get(self.position as usize)?;
@@ -246,7 +286,7 @@ mod tests {
         let plan =
             Plan::new(Arc::new(Engine::new(vec![hook], vec![Arc::new(binding)])), key.to_string().as_bytes()).unwrap();
         plan.policy_prefilter
-            .is_some_and(|prefilter| prefilter.policies[0].as_ref().is_some_and(|it| it.first.is_some()))
+            .is_some_and(|prefilter| prefilter.policies[0].as_ref().is_some_and(|it| !it.first.is_unknown()))
     }
 
     #[test]

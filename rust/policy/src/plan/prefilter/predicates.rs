@@ -20,23 +20,33 @@ use crate::request::NAMESPACE_LABELS;
 pub(super) struct Predicates<P = CompiledPredicate> {
     /// Whether the policy matches. If it is evaluated without params, one of its bindings must match, too.
     pub(super) matches: P,
-    pub(super) conditions: Option<Box<Conditions<P>>>,
-    /// The first validation. `None` if an evaluation whose match conditions hold is left to the evaluator.
-    pub(super) first: Option<P>,
+    /// `None` if the policy has neither match conditions nor params.
+    pub(super) selection: Option<Box<Selection<P>>>,
+    /// The first validation. It is unknown if an evaluation whose match conditions hold is left to the evaluator.
+    pub(super) first: P,
     /// The other validations.
     pub(super) others: Box<[P]>,
-    /// The params of the bindings; `None` if the policy is evaluated without params.
-    pub(super) params: Option<Box<NamedParams<P>>>,
     pub(super) counter: PolicyNumber,
     /// The [`version_bit`] of the version in which the policy reads the objects.
     pub(super) version: u8,
 }
 
+/// What selects the evaluations of a policy that matches.
+#[derive(Debug)]
+pub(super) struct Selection<P = CompiledPredicate> {
+    pub(super) conditions: Option<Conditions<P>>,
+    /// The params of the bindings; `None` if the policy is evaluated without params.
+    pub(super) params: Option<NamedParams<P>>,
+}
+
+/// The index of a predicate that the prefilter does not support.
+const UNSUPPORTED: usize = usize::MAX;
+
 /// The match conditions of a policy.
 #[derive(Debug)]
 pub(super) struct Conditions<P = CompiledPredicate> {
-    /// Whether all are true. `None` if the prefilter does not support them.
-    pub(super) hold: Option<P>,
+    /// Whether all are true. It is unknown if the prefilter does not support them.
+    pub(super) hold: P,
     /// The place of the first binding in the cache of outcomes. The others follow.
     first_cached: Option<CachedBinding>,
     /// Without its binding.
@@ -105,7 +115,7 @@ impl Predicates<usize> {
             let any = any_matches(builder, planned)?;
             matches = builder.and(matches, any);
         } else if !mutates {
-            params = Some(Box::new(NamedParams { set: planned.params?, params: named_params(builder, planned)? }));
+            params = Some(NamedParams { set: planned.params?, params: named_params(builder, planned)? });
         }
         let validations = validations(builder, kind, planned, params.is_some(), limit);
         let has_conditions = !program.conditions.is_empty() && (!mutates || planned.bindings_are_interchangeable);
@@ -115,24 +125,23 @@ impl Predicates<usize> {
         let conditions = has_conditions.then(|| {
             let subject = Subject { hook: planned.index, binding: None };
             let only_binding = if let [binding] = &*planned.bindings { Some(binding.index) } else { None };
-            Box::new(Conditions {
-                hold: conditions(builder, kind, (program, constraints), params.is_some(), limit),
-                first_cached: reserve(cached, planned, params.as_deref()).map(|index| CachedBinding { index, version }),
+            Conditions {
+                hold: conditions(builder, kind, (program, constraints), params.is_some(), limit).unwrap_or(UNSUPPORTED),
+                first_cached: reserve(cached, planned, params.as_ref()).map(|index| CachedBinding { index, version }),
                 exclusion: Exclusion {
                     subject,
                     counter: planned.policy.counter().number(),
                     version: mutates.then_some(version),
                 },
                 without_param: Evaluation { position: 0, only_binding },
-            })
+            }
         });
         let mut validations = validations.into_iter().flatten();
         Some(Predicates {
             matches: builder.add_predicate(matches)?,
-            conditions,
-            first: validations.next(),
+            selection: (has_conditions || params.is_some()).then(|| Box::new(Selection { conditions, params })),
+            first: validations.next().unwrap_or(UNSUPPORTED),
             others: validations.collect(),
-            params,
             counter: planned.policy.counter().number(),
             version: version_bit(version),
         })
@@ -140,30 +149,38 @@ impl Predicates<usize> {
 
     /// Replaces indices by the compiled predicates; `None` if one that selects did not fit into the prefilter.
     pub(super) fn resolve(self, predicate: impl Fn(usize) -> Option<CompiledPredicate>) -> Option<Predicates> {
+        let selection = match self.selection {
+            Some(selection) => Some(Box::new(selection.resolve(&predicate)?)),
+            None => None,
+        };
+        let others: Option<Box<[_]>> = self.others.into_iter().map(&predicate).collect();
+        Some(Predicates {
+            matches: predicate(self.matches)?,
+            selection,
+            first: predicate(self.first).filter(|_| others.is_some()).unwrap_or(CompiledPredicate::UNKNOWN),
+            others: others.unwrap_or_default(),
+            counter: self.counter,
+            version: self.version,
+        })
+    }
+}
+
+impl Selection<usize> {
+    fn resolve(self, predicate: impl Fn(usize) -> Option<CompiledPredicate>) -> Option<Selection> {
         let named = |NamedParam { namespace, name, matches, evaluation }| {
             Some(NamedParam { namespace, name, matches: predicate(matches)?, evaluation })
         };
         let params = match self.params {
-            Some(params) => {
-                let named = params.params.into_iter().map(named).collect::<Option<_>>()?;
-                Some(Box::new(NamedParams { set: params.set, params: named }))
+            Some(NamedParams { set, params }) => {
+                Some(NamedParams { set, params: params.into_iter().map(named).collect::<Option<_>>()? })
             }
             None => None,
         };
-        let conditions = self.conditions.map(|conditions| {
-            let Conditions { hold, first_cached, exclusion, without_param } = *conditions;
-            Box::new(Conditions { hold: hold.and_then(&predicate), first_cached, exclusion, without_param })
+        let conditions = self.conditions.map(|Conditions { hold, first_cached, exclusion, without_param }| {
+            let hold = predicate(hold).unwrap_or(CompiledPredicate::UNKNOWN);
+            Conditions { hold, first_cached, exclusion, without_param }
         });
-        let others: Option<Box<[_]>> = self.others.into_iter().map(&predicate).collect();
-        Some(Predicates {
-            matches: predicate(self.matches)?,
-            conditions,
-            first: self.first.and_then(&predicate).filter(|_| others.is_some()),
-            others: others.unwrap_or_default(),
-            params,
-            counter: self.counter,
-            version: self.version,
-        })
+        Some(Selection { conditions, params })
     }
 }
 
