@@ -19,7 +19,7 @@ use std::marker::PhantomData;
 
 use crate::context::EvalContext;
 use crate::cost::{SELECT_AND_IDENT, Tracker};
-use crate::plan::{Constant, Node, Program};
+use crate::plan::{Constant, Node, Program, Tracking};
 use crate::release::Release;
 use crate::value::{ConstantList, Value};
 use fold::Builder;
@@ -54,7 +54,33 @@ impl Program {
     #[inline(always)]
     fn run<'a>(&'a self, root: u32, ctx: &EvalContext<'a>, variables: &[Option<Value<'a>>]) -> Value<'a> {
         ctx.release.set(self.release);
-        let literally = self.tracked || ctx.takes_no_shortcuts;
+        if self.tracking == Tracking::AfterFailure && !ctx.takes_no_shortcuts {
+            return self.run_until_failure(root, ctx, variables);
+        }
+        self.run_machine(root, ctx, variables, self.is_tracked() || ctx.takes_no_shortcuts)
+    }
+
+    /// Runs without the tracker, and again with it if [`Machine::needs_tracker`]. Both runs are the same up to that failure, so
+    /// the first has read no lazy value that the second would not.
+    #[inline(never)]
+    fn run_until_failure<'a>(&'a self, root: u32, ctx: &EvalContext<'a>, variables: &[Option<Value<'a>>]) -> Value<'a> {
+        let start = ctx.checkpoint();
+        let value = self.run_machine(root, ctx, variables, false);
+        if !matches!(value, Value::Halt) || ctx.halted() {
+            return value;
+        }
+        ctx.rewind(start);
+        self.run_machine(root, ctx, variables, true)
+    }
+
+    #[inline(always)]
+    fn run_machine<'a>(
+        &'a self,
+        root: u32,
+        ctx: &EvalContext<'a>,
+        variables: &[Option<Value<'a>>],
+        literally: bool,
+    ) -> Value<'a> {
         match self.release {
             Release::V26 if literally => Machine::<V26<true>>::new(self, ctx, variables).node(root),
             Release::V26 => Machine::<V26<false>>::new(self, ctx, variables).node(root),
@@ -121,6 +147,12 @@ impl<'a, 'e, R: Rules> Machine<'a, 'e, R> {
             tracker: if R::TRACKED { Some(arena.alloc(Tracker::new(arena, program.ids))) } else { None },
             rules: PhantomData,
         }
+    }
+
+    /// Whether the failure of an operand ends this run, because the tracker would keep the operands before it. The result is then
+    /// [`Value::Halt`], although the context has not halted.
+    fn needs_tracker(&self) -> bool {
+        !R::TRACKED && self.program.tracking == Tracking::AfterFailure
     }
 
     /// Pushes a value onto the tracker's stack.

@@ -6,6 +6,7 @@
 mod attributes;
 mod calls;
 mod constant;
+mod dependence;
 mod fold;
 mod inputs;
 mod invariants;
@@ -25,6 +26,7 @@ pub(crate) use program::{
     Aggregate, Attribute, Base, Call, Comparison, Fold, Hint, MessageLiteral, Node, Operation, Qualifier,
     QualifierKind, Search, Span,
 };
+pub(crate) use tracking::Tracking;
 
 use std::fmt;
 
@@ -316,11 +318,11 @@ impl<'e, 'o> Planner<'e, 'o> {
             laid_out,
             node_ids: self.node_ids.into(),
             ids: self.ids,
-            tracked: false,
+            tracking: Tracking::Never,
             release: self.options.functions.release,
         };
-        program.tracked = program.release < Release::V33 && tracking::needed(&program);
-        if !program.tracked && !program.folds.is_empty() {
+        program.tracking = Tracking::of(&program);
+        if !program.is_tracked() && !program.folds.is_empty() {
             invariants::mark(&mut program);
         }
         program

@@ -337,7 +337,8 @@ fn garbage_does_not_count_for_the_limit() {
     let in_a_loop = policy("lists.range(100).all(i, ['a'.replace('a', object.a)].size() == 1)");
     for (name, spec) in [("garbage of expressions", in_expressions), ("garbage of a loop", in_a_loop)] {
         // The prefilter leaves a policy with an annotation to the evaluator.
-        let spec = json!({"validations": spec["validations"], "auditAnnotations": [{"key": "k", "valueExpression": "null"}]});
+        let spec =
+            json!({"validations": spec["validations"], "auditAnnotations": [{"key": "k", "valueExpression": "null"}]});
         assert_eq!(evaluate(name, "text", spec, LOW_LIMIT).1, "", "{name}");
     }
 }

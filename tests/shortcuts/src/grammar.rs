@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 /// The grammars by name. Each is about one part of CEL or of policies.
-pub const GRAMMARS: [(&str, &str); 9] = [
+pub const GRAMMARS: [(&str, &str); 12] = [
     ("loops", include_str!("../grammars/loops.txt")),
     ("lists", include_str!("../grammars/lists.txt")),
     ("selections", include_str!("../grammars/selections.txt")),
@@ -12,6 +12,9 @@ pub const GRAMMARS: [(&str, &str); 9] = [
     ("pairs", include_str!("../grammars/pairs.txt")),
     ("sections", include_str!("../grammars/sections.txt")),
     ("conditions", include_str!("../grammars/conditions.txt")),
+    ("maps", include_str!("../grammars/maps.txt")),
+    ("params", include_str!("../grammars/params.txt")),
+    ("failures", include_str!("../grammars/failures.txt")),
     ("traversals", include_str!("../grammars/traversals.txt")),
 ];
 

@@ -70,6 +70,10 @@ impl<'a> EvalContext<'a> {
         self.budget.steps.set(spent.steps_left);
     }
 
+    pub(super) fn set_cost(&self, cost: u64) {
+        self.budget.cost.set(cost);
+    }
+
     pub(super) fn cost_limit(&self) -> u64 {
         self.budget.cost_limit
     }

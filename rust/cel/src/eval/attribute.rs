@@ -79,8 +79,10 @@ impl<'a, R: Rules> Machine<'a, '_, R> {
             _ => None,
         };
         let path = attribute.path.of(&self.program.qualifiers);
-        let Some(Value::Record(record)) = base else {
-            return self.rest(attribute, 0, base.map(|base| self.base(base)), ident);
+        let record = match base {
+            Some(Value::Record(record)) => record,
+            Some(Value::Lazy(map)) => return self.lazy_fields(attribute, map, ident),
+            _ => return self.rest(attribute, 0, base.map(|base| self.base(base)), ident),
         };
         if let Some(paths) = &self.ctx.caches.paths
             && let Some(end) = paths.get(record, attribute.path_id.number())
@@ -94,8 +96,38 @@ impl<'a, R: Rules> Machine<'a, '_, R> {
                 PathEnd::Cell(cell) => record.value_at(cell),
             };
         }
+        self.record_fields(attribute, record, 0, ident)
+    }
+
+    /// As [`Self::fields`], for a path that begins in a lazy map, as in `variables.pod.spec`.
+    #[inline(never)]
+    fn lazy_fields(&mut self, attribute: &'a Attribute, map: &'a dyn LazyMap<'a>, ident: u64) -> Value<'a> {
+        let path = attribute.path.of(&self.program.qualifiers);
+        if let Some(first @ Qualifier { kind: QualifierKind::String(name), .. }) = path.first() {
+            match lazy_field(self.ctx, map, first, self.program.text(*name)) {
+                Found::Fail(Value::Halt) => return Value::Halt,
+                Found::Value(value) if path.len() == 1 => return self.charged_units(1 + ident, value),
+                Found::Value(Value::Record(record)) => return self.record_fields(attribute, record, 1, ident),
+                _ => {}
+            }
+        }
+        // The map has kept the value, if it has computed one.
+        self.rest(attribute, 0, Some(Value::Lazy(map)), ident)
+    }
+
+    /// Continues [`Self::fields`] in a record, which the first `steps` selections have led to.
+    #[inline(always)]
+    fn record_fields(
+        &mut self,
+        attribute: &'a Attribute,
+        record: RecordRef<'a>,
+        steps: usize,
+        ident: u64,
+    ) -> Value<'a> {
+        let path = attribute.path.of(&self.program.qualifiers);
+        let start = (steps == 0).then_some(record);
         let mut place = Place::of(record);
-        for (i, qualifier) in path.iter().enumerate() {
+        for (i, qualifier) in path.iter().enumerate().skip(steps) {
             let (name, test) = match qualifier.kind {
                 QualifierKind::String(name) => (name, false),
                 QualifierKind::Test(name) => (name, true),
@@ -110,11 +142,11 @@ impl<'a, R: Rules> Machine<'a, '_, R> {
                 let value = match if found { place.value() } else { None } {
                     Some(error @ Value::Error(_)) => error,
                     Some(_) => {
-                        self.cache_path(attribute, record, PathEnd::Cell(place.index()));
+                        self.cache_path(attribute, start, PathEnd::Cell(place.index()));
                         Value::Bool(true)
                     }
                     None if test => {
-                        self.cache_path(attribute, record, PathEnd::Missing);
+                        self.cache_path(attribute, start, PathEnd::Missing);
                         Value::Bool(false)
                     }
                     None => self.ctx.error_with("no such key: ", name),
@@ -122,17 +154,17 @@ impl<'a, R: Rules> Machine<'a, '_, R> {
                 return self.charged_units(i as u64 + 1 + ident, value);
             }
         }
-        self.cache_path(attribute, record, PathEnd::Cell(place.index()));
+        self.cache_path(attribute, start, PathEnd::Cell(place.index()));
         if !self.ctx.charge_units(path.len() as u64 + ident) {
             return Value::Halt;
         }
         place.present()
     }
 
-    /// Caches where a path ends, for other expressions. Empty paths have no number.
+    /// Caches where a path ends, for other expressions. `start` is `None` unless it begins in a record. Empty paths have no number.
     #[inline]
-    fn cache_path(&self, attribute: &Attribute, from: RecordRef<'a>, end: PathEnd) {
-        if let (Some(paths), 1..) = (&self.ctx.caches.paths, attribute.path_id.number()) {
+    fn cache_path(&self, attribute: &Attribute, start: Option<RecordRef<'a>>, end: PathEnd) {
+        if let (Some(paths), Some(from), 1..) = (&self.ctx.caches.paths, start, attribute.path_id.number()) {
             paths.insert(from, attribute.path_id.number(), end);
         }
     }

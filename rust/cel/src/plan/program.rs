@@ -6,6 +6,7 @@ use std::sync::atomic::{AtomicU32, Ordering};
 use super::constant::Constant;
 use super::names::Name;
 use super::path_id::PathId;
+use super::tracking::Tracking;
 use crate::function::{Binding, EvalFn, Properties, Shape};
 use crate::message::Message;
 use crate::ops::{contains_bytes, same_bytes};
@@ -44,8 +45,8 @@ pub struct Program {
     pub(crate) qualifiers: Box<[Qualifier]>,
     /// The buffer of all names and constant strings.
     pub(super) texts: Box<str>,
-    /// Whether counting the cost must simulate cel-go's cost tracker: see [`super::tracking`].
-    pub(crate) tracked: bool,
+    /// When counting the cost must simulate cel-go's cost tracker.
+    pub(crate) tracking: Tracking,
     /// The release of cel-go that evaluation follows.
     pub(crate) release: Release,
     pub(crate) folds: Box<[Fold]>,
@@ -101,7 +102,7 @@ impl Program {
     /// Simulates cel-go's cost tracker even where that makes no difference. For tests.
     #[must_use]
     pub fn with_tracking(mut self) -> Program {
-        self.tracked = true;
+        self.tracking = Tracking::Always;
         self
     }
 
@@ -127,9 +128,9 @@ impl Program {
         name.of(&self.texts)
     }
 
-    /// Whether counting the cost simulates cel-go's cost tracker.
+    /// Whether counting the cost always simulates cel-go's cost tracker.
     pub fn is_tracked(&self) -> bool {
-        self.tracked
+        self.tracking == Tracking::Always
     }
 }
 

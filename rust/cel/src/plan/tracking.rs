@@ -7,19 +7,43 @@
 //! the call.
 //!
 //! So the simulation is needed if, in the condition or step of a comprehension, an attribute that can stay on the stack
-//! is evaluated while an earlier argument of a call is on it.
+//! is evaluated while an earlier argument of a call is on it. The parts of a literal and the operands of a variadic call
+//! stay only if a later one fails, which is rare.
 
 use super::{Attribute, Base, Node, Program, QualifierKind, Span};
 use crate::function::Shape;
+use crate::release::Release;
 
-/// Whether the tracker can miss the cost of a call because of entries from an earlier iteration.
-pub(crate) fn needed(program: &Program) -> bool {
-    let walk = Walk { program };
-    program.folds.iter().any(|fold| walk.node(fold.condition, false) || walk.node(fold.step, false))
+/// When the tracker can miss the cost of a call because of entries from an earlier iteration.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Tracking {
+    Never,
+    /// Only once a part of a literal or an operand of a variadic call has failed. The evaluation then begins again, with the
+    /// simulation.
+    AfterFailure,
+    Always,
+}
+
+impl Tracking {
+    pub(super) fn of(program: &Program) -> Tracking {
+        let is_needed = |operands_fail| {
+            let walk = Walk { program, operands_fail };
+            program.folds.iter().any(|fold| walk.node(fold.condition, false) || walk.node(fold.step, false))
+        };
+        if program.release >= Release::V33 || !is_needed(true) {
+            Tracking::Never
+        } else if is_needed(false) {
+            Tracking::Always
+        } else {
+            Tracking::AfterFailure
+        }
+    }
 }
 
 struct Walk<'p> {
     program: &'p Program,
+    /// Whether parts of literals and operands of variadic calls can fail.
+    operands_fail: bool,
 }
 
 impl Walk<'_> {
@@ -73,7 +97,7 @@ impl Walk<'_> {
         let [earlier @ .., _] = parts else {
             return false;
         };
-        waiting && earlier.iter().any(|&part| self.is_attribute(part))
+        self.operands_fail && waiting && earlier.iter().any(|&part| self.is_attribute(part))
     }
 
     fn is_attribute(&self, node: u32) -> bool {

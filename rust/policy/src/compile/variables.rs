@@ -7,6 +7,8 @@ use celgate_cel::plan::{self, Input};
 use celgate_k8s::escaping::unescape;
 
 use super::Compiled;
+use super::inputs::Input as Slot;
+use crate::serial::Serial;
 
 #[derive(Debug)]
 pub(crate) struct Variable {
@@ -15,6 +17,8 @@ pub(crate) struct Variable {
     /// whose own name looks escaped is never found.
     pub(crate) reachable: bool,
     pub(crate) program: Result<Compiled, Box<str>>,
+    /// The key under which its value for a param is remembered. `None` if it is always evaluated.
+    pub(crate) serial: Option<Serial>,
 }
 
 /// In the order of their first declaration, each name once.
@@ -30,11 +34,30 @@ impl Variables {
                 Some(known) => known.program = program,
                 None => {
                     let reachable = unescape(name).is_some_and(|unescaped| unescaped == name);
-                    variables.push(Variable { name: name.into(), reachable, program });
+                    variables.push(Variable { name: name.into(), reachable, program, serial: None });
                 }
             }
         }
         Variables(variables.into())
+    }
+
+    /// Gives a serial number to those that compute a value from the param alone. None may read itself or a later one.
+    pub(super) fn mark_param_variables(&mut self) {
+        let mut of_param: Vec<bool> = Vec::new();
+        for variable in self.iter() {
+            let is_fixed = |slot: u32, field: Option<&str>| match (slot as usize, field) {
+                (Slot::PARAMS, _) => true,
+                (Slot::VARIABLES, Some(name)) => {
+                    self.resolve(name).is_some_and(|index| of_param.get(index) == Some(&true))
+                }
+                _ => false,
+            };
+            of_param.push(variable.program.as_ref().is_ok_and(|it| it.program().reads_only(is_fixed)));
+        }
+        for (variable, is_of_param) in self.0.iter_mut().zip(of_param) {
+            let computes = variable.program.as_ref().is_ok_and(|it| it.program().computes());
+            variable.serial = (is_of_param && computes).then(Serial::next);
+        }
     }
 
     /// The index of the variable that `variables.<name>` reads.

@@ -8,8 +8,10 @@ use celgate_cel::context::{EvalContext, Halt};
 use celgate_cel::value::{LazyMap, Value};
 use celgate_k8s::gotext::quote;
 
+use super::param_variables::Remembered;
 use crate::compile::inputs::Activation;
 use crate::compile::{COST_LIMIT_EXCEEDED, Program};
+use crate::serial::Serial;
 
 /// The greatest total depth of expressions of variables that read each other. Upstream has no limit: a variable that
 /// reads itself overflows its stack. Only a duplicate name or `dyn(variables)` makes that possible.
@@ -33,6 +35,7 @@ pub(crate) struct Variables<'a> {
     reads: Cell<u64>,
     /// The same variables with the same inputs, as earlier expressions have left them.
     earlier: Option<&'a Variables<'a>>,
+    remembered: Option<Remembered<'a>>,
 }
 
 #[derive(Clone, Copy)]
@@ -44,23 +47,25 @@ enum Slot<'a> {
 
 /// The value of a variable, with what evaluating it again would charge.
 #[derive(Clone, Copy)]
-struct Evaluated<'a> {
-    value: Value<'a>,
+pub(super) struct Evaluated<'a> {
+    pub(super) value: Value<'a>,
     /// Without that of other variables.
-    cost: i64,
+    pub(super) cost: i64,
     /// The variables that it has read, as bits.
-    reads: u64,
+    pub(super) reads: u64,
 }
 
 impl<'a> Variables<'a> {
-    /// Variables that `earlier` has are charged again, but not evaluated again. They must not depend on the order of reading.
+    /// Variables that `earlier` or `remembered` has are charged again, but not evaluated again. They must not depend on the
+    /// order of reading.
     pub(crate) fn new(
         program: &'a Program,
         arena: &'a bumpalo::Bump,
         earlier: Option<&'a Variables<'a>>,
+        remembered: Option<Remembered<'a>>,
     ) -> Variables<'a> {
         let values = arena.alloc_slice_fill_with(program.variables.len(), |_| Cell::new(Slot::Unread));
-        let earlier = earlier.filter(|_| values.len() <= u64::BITS as usize);
+        let has_bits = values.len() <= u64::BITS as usize;
         Variables {
             program,
             values,
@@ -68,7 +73,8 @@ impl<'a> Variables<'a> {
             depth: Cell::new(0),
             cost: Cell::new(0),
             reads: Cell::new(0),
-            earlier,
+            earlier: earlier.filter(|_| has_bits),
+            remembered: remembered.filter(|_| has_bits),
         }
     }
 
@@ -86,8 +92,8 @@ impl<'a> Variables<'a> {
     #[inline(never)]
     fn first_read(&self, ctx: &EvalContext<'a>, index: usize) -> Evaluated<'a> {
         let outer_reads = self.reads.replace(0);
-        let evaluated = match self.earlier.and_then(|earlier| earlier.values.get(index)).map(Cell::get) {
-            Some(Slot::Read(evaluated)) => {
+        let evaluated = match self.known(ctx, index) {
+            Some(evaluated) => {
                 let mut unread = evaluated.reads;
                 while unread != 0 {
                     self.get(ctx, unread.trailing_zeros() as usize);
@@ -95,15 +101,40 @@ impl<'a> Variables<'a> {
                 }
                 evaluated
             }
-            _ => {
+            None => {
                 let mut cost = 0;
                 let value = self.evaluate(ctx, index, &mut cost);
-                Evaluated { value, cost, reads: self.reads.get() }
+                let evaluated = Evaluated { value, cost, reads: self.reads.get() };
+                if let Some((remembered, variable)) = self.remembered(index)
+                    && !matches!(value, Value::Error(_) | Value::Halt)
+                    && ctx.is_reproducible()
+                {
+                    remembered.set(variable, evaluated);
+                }
+                evaluated
             }
         };
         self.reads.set(outer_reads);
         self.cost.set(self.cost.get().wrapping_add(evaluated.cost));
         evaluated
+    }
+
+    /// The variable as earlier expressions or earlier requests have evaluated it.
+    fn known(&self, ctx: &EvalContext<'a>, index: usize) -> Option<Evaluated<'a>> {
+        if let Some(Slot::Read(evaluated)) = self.earlier.and_then(|earlier| earlier.values.get(index)).map(Cell::get) {
+            return Some(evaluated);
+        }
+        let (remembered, variable) = self.remembered(index)?;
+        let evaluated = remembered.get(variable, ctx.arena)?;
+        // A trace has the cost of the most expensive expression.
+        let outer = ctx.enter();
+        ctx.charge(evaluated.cost.cast_unsigned());
+        ctx.leave(outer);
+        Some(evaluated)
+    }
+
+    fn remembered(&self, index: usize) -> Option<(&Remembered<'a>, Serial)> {
+        Some((self.remembered.as_ref()?, self.program.variables.get(index)?.serial?))
     }
 
     fn evaluate(&self, ctx: &EvalContext<'a>, index: usize, charged: &mut i64) -> Value<'a> {
