@@ -32,8 +32,8 @@ type Plan struct {
 	bytes    int
 }
 
-// These estimate the memory of a plan in Go and in the core: its fixed part, each policy, binding or webhook with its share of the
-// prefilter, and the projections for each byte of their JSON.
+// These estimate the memory of a plan in Go and in the core: its fixed part, each policy, binding or webhook, and the projections for
+// each byte of their JSON. The core estimates its prefilter.
 const (
 	planBytes       = 2 << 10
 	planEntryBytes  = 256
@@ -91,13 +91,14 @@ func MakePlan(engine *cabi.Engine, key *Key, options Options) (Plan, error) {
 		Projections json.RawMessage `json:"projections"`
 		Independent []uint32        `json:"independent"`
 		Entries     int             `json:"entries"`
+		Prefilter   int             `json:"prefilterBytes"`
 	}
 	if err := json.Unmarshal(data, &info); err != nil {
 		return Plan{}, fmt.Errorf("celgate: plan: %w", err)
 	}
 	plan := Plan{Plan: handle, Empty: info.Empty, Options: options, Params: info.Params, Needs: info.Needs, Independent: info.Independent}
 	plan.Sampler = newSampler()
-	plan.bytes = planBytes + planEntryBytes*info.Entries + projectionBytes*len(info.Projections)
+	plan.bytes = planBytes + planEntryBytes*info.Entries + projectionBytes*len(info.Projections) + info.Prefilter
 	if plan.read, err = wire.ParseProjections(info.Projections); err != nil {
 		return Plan{}, fmt.Errorf("celgate: plan: projections: %w", err)
 	}

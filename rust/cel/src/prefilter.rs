@@ -60,6 +60,13 @@ const _: () = {
 };
 
 impl Prefilter {
+    /// An estimate of its memory.
+    pub fn bytes(&self) -> usize {
+        // A computed slot has a call beside it.
+        let slots = 2 * size_of_val(&*self.slots.sources);
+        size_of_val(&*self.code.instructions) + self.code.strings.len() + slots + self.formulas.bytes()
+    }
+
     /// A prefilter for a single expression whose variables are the roots of the record, in this order. `None` if the
     /// expression is not supported.
     ///

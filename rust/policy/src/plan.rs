@@ -143,6 +143,8 @@ impl Plan {
         if self.shortcuts && !self.traces {
             self.policy_prefilter = PolicyPrefilter::new(&self.kind, self.candidates.policies(), limit, shares);
         }
+        self.info.prefilter_bytes = self.policy_prefilter.as_ref().map_or(0, |it| it.prefilter.bytes())
+            + self.webhook_prefilter.as_ref().map_or(0, |it| it.prefilter.bytes());
         self
     }
 

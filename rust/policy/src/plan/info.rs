@@ -27,6 +27,13 @@ pub(super) struct Info {
     independent: Vec<u32>,
     /// The number of policies, bindings and webhooks, by which a caller can estimate the plan's memory.
     entries: usize,
+    /// An estimate of the prefilter's memory, unless that is small.
+    #[serde(rename = "prefilterBytes", skip_serializing_if = "is_small")]
+    pub(super) prefilter_bytes: usize,
+}
+
+fn is_small(bytes: &usize) -> bool {
+    *bytes < 2 << 10
 }
 
 #[derive(Debug, Serialize)]
@@ -79,6 +86,7 @@ impl Info {
             independent: candidates.policies().iter().filter(is_independent).map(|planned| planned.index).collect(),
             entries: candidates.len()
                 + candidates.policies().iter().map(|planned| planned.bindings.len()).sum::<usize>(),
+            prefilter_bytes: 0,
         }
     }
 }

@@ -129,6 +129,10 @@ impl Measurements {
 }
 
 impl Formulas {
+    pub(in crate::prefilter) fn bytes(&self) -> usize {
+        size_of_val(&*self.paths) + self.steps.iter().map(|steps| size_of_val(&**steps)).sum::<usize>()
+    }
+
     /// The maximum cost by a formula, and its limit. `None` if the values cannot be measured.
     pub(in crate::prefilter) fn measure(
         &self,

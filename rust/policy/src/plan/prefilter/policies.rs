@@ -22,7 +22,7 @@ const WORTH_REMEMBERING: u64 = 16;
 /// The prefilter of a plan's policies.
 #[derive(Debug)]
 pub(crate) struct PolicyPrefilter {
-    prefilter: Prefilter,
+    pub(crate) prefilter: Prefilter,
     /// By the position of the policy in the plan; `None` for a policy that is always evaluated.
     policies: Box<[Option<Predicates>]>,
     pub(crate) cache: ConditionCache,

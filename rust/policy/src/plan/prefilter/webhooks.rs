@@ -11,7 +11,7 @@ use crate::plan::webhooks::PlannedWebhook;
 /// The prefilter of a plan's webhooks.
 #[derive(Debug)]
 pub(crate) struct WebhookPrefilter {
-    prefilter: Prefilter,
+    pub(crate) prefilter: Prefilter,
     /// By the position of the webhook in the plan; `None` for a webhook that is always evaluated.
     webhooks: Box<[Option<CompiledPredicate>]>,
 }
