@@ -16,7 +16,7 @@ use crate::ops::format::GoValueIn;
 use crate::release::Release;
 use crate::time::zone::{self, ZoneOffset, Zones};
 use crate::value::{EvalError, Value};
-use budget::Budget;
+use budget::{Budget, Spent};
 use caches::Caches;
 use interrupt::Interrupt;
 use memory::Memory;
@@ -95,7 +95,7 @@ pub struct EvalContext<'a> {
 /// See [`EvalContext::checkpoint`].
 #[derive(Clone, Copy)]
 pub(crate) struct Checkpoint {
-    cost: u64,
+    spent: Spent,
     iterations: (u64, bool),
 }
 
@@ -147,12 +147,12 @@ impl<'a> EvalContext<'a> {
 
     /// The state before a program runs.
     pub(crate) fn checkpoint(&self) -> Checkpoint {
-        Checkpoint { cost: self.cost(), iterations: self.interrupt.progress.get() }
+        Checkpoint { spent: self.spent(), iterations: self.interrupt.progress.get() }
     }
 
-    /// Prepares to run a program again. It is charged only once, but takes its steps and its memory twice.
+    /// Prepares to run a program again. Its cost and steps count only once, its memory twice.
     pub(crate) fn rewind(&self, to: Checkpoint) {
-        self.set_cost(to.cost);
+        self.refund(to.spent);
         self.interrupt.progress.set(to.iterations);
     }
 

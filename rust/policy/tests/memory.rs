@@ -389,3 +389,25 @@ fn small_policies_keep_little() {
         );
     }
 }
+
+#[test]
+fn a_plan_estimates_the_memory_of_a_large_prefilter() {
+    let tests: Vec<_> = (0..100).map(|i| format!("object.l{i}.all(e, e.a.lowerAscii() == 'a')")).collect();
+    let (engine, key) = (Arc::new(Snapshot::of(spec(&[], &tests)).engine()), common::pod_key().to_string());
+    let mut plan = None;
+    let (bytes, _) = kept(1, || plan = Some(Plan::new(engine, key.as_bytes()).unwrap()));
+    let info: Value = serde_json::from_str(&plan.unwrap().info_json()).unwrap();
+    let estimate = info["prefilterBytes"].as_u64().unwrap();
+    assert!((bytes / 4..2 * bytes).contains(&estimate), "{estimate} for {bytes}");
+}
+
+/// Lowering unrolls loops over literals. Their variables must not be copied for each element.
+#[test]
+fn planning_unrolled_loops_stays_within_its_bound() {
+    let list = |element: &str, count: usize| vec![element; count].join(",");
+    let (ones, copies, bodies) = (list("1", 1_000), list("k", 80), list("[1].map(x, x)", 1_200));
+    let nested = format!("[[size(object.a),{ones}]].all(k, [[{copies}]].all(l, [{bodies}].size() > 0))");
+    let snapshot = Snapshot::of(policy(&nested));
+    let (bytes, _) = peak(|| drop(snapshot.plan()));
+    assert!(bytes < 32 << 20, "{bytes}");
+}

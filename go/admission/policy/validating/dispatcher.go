@@ -87,6 +87,7 @@ func (d *dispatcher) evaluate(ctx context.Context, request *dispatch.Request, p 
 		return nil
 	}
 	elapsed /= time.Duration(max(evaluations, 1))
+	// A trace has other entries, too.
 	if _, isWitness := a.(Witness); !isWitness && !p.PlainMode && p.Conditions.IsExcluded(report) {
 		observer := p.Conditions.Observer(ctx, &w.Work, a.GetOperation(), elapsed)
 		observer.ExcludeAll(report)

@@ -21,6 +21,8 @@ pub(super) struct Budget {
     highest: Cell<u64>,
     /// Steps of work without cost that are left.
     steps: Cell<u64>,
+    /// Steps that may still be given back to programs that begin again.
+    refundable: Cell<u64>,
     /// Iterations of comprehensions so far.
     rounds: Cell<u64>,
 }
@@ -32,6 +34,7 @@ impl Budget {
             cost_limit,
             highest: Cell::new(0),
             steps: Cell::new(STEP_LIMIT),
+            refundable: Cell::new(STEP_LIMIT),
             rounds: Cell::new(0),
         }
     }
@@ -40,6 +43,7 @@ impl Budget {
         self.cost.set(0);
         self.highest.set(0);
         self.steps.set(STEP_LIMIT);
+        self.refundable.set(STEP_LIMIT);
         self.rounds.set(0);
     }
 }
@@ -50,6 +54,7 @@ pub(super) struct Spent {
     cost: u64,
     highest: u64,
     steps_left: u64,
+    refundable: u64,
 }
 
 impl Spent {
@@ -61,17 +66,29 @@ impl Spent {
 
 impl<'a> EvalContext<'a> {
     pub(super) fn spent(&self) -> Spent {
-        Spent { cost: self.cost(), highest: self.highest_cost(), steps_left: self.budget.steps.get() }
+        Spent {
+            cost: self.cost(),
+            highest: self.highest_cost(),
+            steps_left: self.budget.steps.get(),
+            refundable: self.budget.refundable.get(),
+        }
     }
 
     pub(super) fn set_spent(&self, spent: Spent) {
         self.budget.cost.set(spent.cost);
         self.budget.highest.set(spent.highest);
         self.budget.steps.set(spent.steps_left);
+        self.budget.refundable.set(spent.refundable);
     }
 
-    pub(super) fn set_cost(&self, cost: u64) {
-        self.budget.cost.set(cost);
+    /// Takes back the cost and the steps since an earlier state. These include the steps of lazy values, which are not computed
+    /// again, so all refunds together are limited.
+    pub(super) fn refund(&self, earlier: Spent) {
+        let Budget { cost, steps, refundable, .. } = &self.budget;
+        let refunded = earlier.steps_left.saturating_sub(steps.get()).min(refundable.get());
+        cost.set(earlier.cost);
+        steps.set(steps.get() + refunded);
+        refundable.set(refundable.get() - refunded);
     }
 
     pub(super) fn cost_limit(&self) -> u64 {

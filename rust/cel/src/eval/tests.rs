@@ -10,7 +10,7 @@ use crate::function::FunctionTable;
 use crate::library::{comprehensions, optional, standard};
 use crate::ops;
 use crate::parser::{ParseOptions, parse};
-use crate::plan::{PlanOptions, Program, plan};
+use crate::plan::{PlanOptions, Program, Tracking, plan};
 use crate::types::Type;
 use crate::value::{EvalError, LazyMap, Value};
 
@@ -171,4 +171,18 @@ fn lazy_maps_are_read_by_field() {
         };
         assert_eq!(result, expected.map_err(str::to_owned), "{text}");
     }
+}
+
+#[test]
+fn a_program_that_begins_again_with_the_tracker_takes_its_steps_once() {
+    const FAILING: &str = "x == x && [1].all(i, i != dyn([i, 1 / (i - 1), i]) || true)";
+    let (rerun, tracked) = (program(FAILING), program(FAILING).with_tracking());
+    assert_eq!(rerun.tracking, Tracking::AfterFailure);
+    let [ours, theirs] = [&rerun, &tracked].map(|program| {
+        let (arena, list) = (Bump::new(), [Value::Int(1); 1_000]);
+        let ctx = EvalContext::new(&arena, &NoHost, u64::MAX);
+        assert!(matches!(program.eval(&ctx, &[Some(Value::List(&list))]), Value::Bool(true)));
+        (ctx.cost(), ctx.steps())
+    });
+    assert!(ours == theirs && ours.1 >= 1_000, "{ours:?}, {theirs:?}");
 }

@@ -7,6 +7,8 @@ mod lists;
 mod operators;
 mod value;
 
+use std::rc::Rc;
+
 use foldhash::HashMap;
 
 use super::computation::Function;
@@ -18,11 +20,11 @@ use crate::release::Release;
 use value::AbstractValue;
 
 /// The work that any expression may take to lower. Nested conditionals can multiply it.
-const OWN_STEPS: u32 = 4_000;
+const OWN_STEPS: u32 = 6_000;
 /// Further steps for all expressions of a prefilter together. Chains of filtered lists in variables need them.
-const SHARED_STEPS: u32 = 400_000;
-/// Maximum steps of one expression, which take some 20 ms.
-const MAX_STEPS: u32 = 100_000;
+const SHARED_STEPS: u32 = 500_000;
+/// Maximum steps of one expression.
+const MAX_STEPS: u32 = 150_000;
 
 /// Maximum depth of an expression, including the variables that it reads.
 const MAX_DEPTH: u32 = 300;
@@ -241,7 +243,7 @@ impl<'l, 'p> Lowering<'l, 'p> {
             Node::OptionalOrValue(optional, default) => match self.value(scope, optional)? {
                 AbstractValue::Optional(is_present, value) => {
                     let default = self.value(scope, default)?;
-                    AbstractValue::Conditional(is_present, Box::new([*value, default]))
+                    AbstractValue::Conditional(is_present, Rc::new([(*value).clone(), default]))
                 }
                 value @ AbstractValue::Slot(_) if program.release == Release::V26 => value,
                 _ => return None,
@@ -252,7 +254,7 @@ impl<'l, 'p> Lowering<'l, 'p> {
                     return None;
                 }
                 let elements = aggregate.parts.of(&program.operands).iter().map(|&element| self.value(scope, element));
-                AbstractValue::List(elements.collect::<Option<Vec<_>>>()?)
+                AbstractValue::List(elements.collect::<Option<_>>()?)
             }
             Node::Map(aggregate) => self.map(scope, aggregate)?,
             Node::Call(call) => self.call(scope, call)?,
@@ -278,7 +280,7 @@ impl<'l, 'p> Lowering<'l, 'p> {
             evaluated = self.predicates.and(evaluated, has_value);
             entries.push((key, value));
         }
-        self.map_branches(evaluated, [Some(AbstractValue::Map(entries.into())), None], |_, map| map)
+        self.map_branches(evaluated, &[Some(AbstractValue::Map(entries.into())), None], |_, map| map)
     }
 
     /// The value of a comprehension's variable. It can have been lowered outside of the innermost loop.
@@ -305,7 +307,7 @@ impl<'l, 'p> Lowering<'l, 'p> {
     }
 
     /// Hoists all predicates that a value consists of: see [`PredicatePool::hoist`]. Each part counts as a step, as
-    /// copies of a value can double its size again and again.
+    /// a value can share its parts, and so double its size again and again.
     fn hoist(&mut self, value: &AbstractValue<'p>) -> Option<()> {
         let (predicate, parts) = match value {
             AbstractValue::Bool(predicate) => (Some(predicate), &[][..]),
@@ -383,7 +385,9 @@ impl<'l, 'p> Lowering<'l, 'p> {
             // The planner has moved the path into the branches. The cost of `has()` is not bounded here.
             Base::Conditional(condition, a, b) if !is_test => {
                 let condition = self.predicate(scope, condition)?;
-                self.map_branches(condition, [a, b], |lowering, branch| lowering.attribute(&mut scope.clone(), branch))?
+                self.map_branches(condition, &[a, b], |lowering, branch| {
+                    lowering.attribute(&mut scope.clone(), branch)
+                })?
             }
             Base::Conditional(..) | Base::Missing(_) | Base::Accumulator(..) => return None,
         };
@@ -411,7 +415,7 @@ impl<'l, 'p> Lowering<'l, 'p> {
         }
         Some(match is_present {
             Some(_) if is_test => return None,
-            Some(is_present) => AbstractValue::Optional(is_present, Box::new(value)),
+            Some(is_present) => AbstractValue::Optional(is_present, Rc::new(value)),
             None => value,
         })
     }
@@ -430,11 +434,10 @@ impl<'l, 'p> Lowering<'l, 'p> {
             (AbstractValue::List(elements), AbstractValue::Int(index)) => {
                 let element = elements.get(usize::try_from(*index).ok()?)?.clone();
                 let evaluated = self.evaluated(&container)?;
-                return self.map_branches(evaluated, [Some(element), None], |_, element| element);
+                return self.map_branches(evaluated, &[Some(element), None], |_, element| element);
             }
             (AbstractValue::Conditional(condition, branches), _) => {
-                self.step()?;
-                return self.map_branches(*condition, *branches.clone(), |it, branch| it.index(branch, key.clone()));
+                return self.map_branches(*condition, branches, |it, branch| it.index(branch, key.clone()));
             }
             _ => {}
         }
@@ -462,7 +465,7 @@ impl<'l, 'p> Lowering<'l, 'p> {
                 AbstractValue::String(strings.iter().find(|(field, _)| *field == name)?.1)
             }
             AbstractValue::Conditional(condition, branches) => {
-                self.map_branches(condition, *branches, |lowering, branch| lowering.field(branch, name))?
+                self.map_branches(condition, &branches, |lowering, branch| lowering.field(branch, name))?
             }
             _ => return None,
         })

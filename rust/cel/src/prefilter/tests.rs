@@ -215,6 +215,7 @@ fn known_results_are_those_of_the_evaluator() {
         ("x.spec.containers.exists(c, c.image.replace('r.io', '').replace('', '-') == '-/-a-:-1-')", true),
         ("{'a': x.spec.os, 'b': x.spec.paused}.a == 'Linux' && !has({'a': x.spec.os}.b)", true),
         ("v.all.map(c, {'n': c.name, 'i': 'in ' + c.image}).exists(m, m.n == 'i' && m.i == 'in docker.io/i')", true),
+        ("has({'a': 'in ' + x.spec.os + x.metadata.name}.a)", true),
         ("x.spec.containers.all(c, c.name in x.spec.init.map(i, i.name) + ['a'])", false),
         // Parts that are not supported, but that nothing reaches.
         ("!x.spec.paused || x.spec.containers == x.spec.init", true),
@@ -281,6 +282,7 @@ fn failing_and_unsupported_expressions_are_unknown() {
         "{'a': x.spec.os}.b == 'Linux'",
         "{'a': x.spec.os, 'a': x.metadata.name}.a == 'Linux'",
         "'a' in ['a'] + x.spec.replicas",
+        "has({'a': dyn('in ' + x.spec.os) + x.spec.init}.a)",
         "v.nothing.os == 'Linux'",
         "v.missing == 1",
         "v.nosuch == 1",

@@ -1,5 +1,7 @@
 //! Lowers calls of functions.
 
+use std::rc::Rc;
+
 use super::super::computation::{Argument, Function, MAX_ARGUMENTS};
 use super::super::predicate::{Number, Test};
 use super::{AbstractValue, Lowering, Scope};
@@ -13,7 +15,7 @@ impl<'p> Lowering<'_, 'p> {
         let args = call.args.of(&program.operands).iter().map(|arg| self.value(scope, *arg));
         let args = args.collect::<Option<Vec<_>>>()?;
         Some(match (program.text(call.function), args.as_slice(), &call.operation) {
-            ("_+_", [a, b], Operation::Add) => AbstractValue::Concat(Box::new([a.clone(), b.clone()])),
+            ("_+_", [a, b], Operation::Add) => AbstractValue::Concat(Rc::new([a.clone(), b.clone()])),
             ("size", [a], _) => self.size(a.clone())?,
             ("matches", [AbstractValue::Slot(text), AbstractValue::Slot(pattern)], _)
                 if !self.predicates.is_volatile(*pattern) =>
@@ -21,7 +23,7 @@ impl<'p> Lowering<'_, 'p> {
                 AbstractValue::Bool(self.predicates.test(*text, Test::MatchesPattern(*pattern)))
             }
             ("dyn", [a], _) => a.clone(),
-            ("optional.of", [a], _) => AbstractValue::Optional(self.evaluated(a)?, Box::new(a.clone())),
+            ("optional.of", [a], _) => AbstractValue::Optional(self.evaluated(a)?, Rc::new(a.clone())),
             ("hasValue", [AbstractValue::Optional(is_present, _)], _) => AbstractValue::Bool(*is_present),
             _ => self.compute(&Function::of(program, call)?, args)?,
         })
@@ -34,7 +36,7 @@ impl<'p> Lowering<'_, 'p> {
             AbstractValue::ConstantList(elements) => AbstractValue::Int(elements.len() as i64),
             AbstractValue::String(string) => AbstractValue::Int(code_points(string) as i64),
             AbstractValue::EmptyMap => AbstractValue::Int(0),
-            AbstractValue::Conditional(condition, branches) => self.map_branches(condition, *branches, Self::size)?,
+            AbstractValue::Conditional(condition, branches) => self.map_branches(condition, &branches, Self::size)?,
             _ => return None,
         })
     }
@@ -43,7 +45,7 @@ impl<'p> Lowering<'_, 'p> {
     pub(super) fn whole(&mut self, value: AbstractValue<'p>) -> Option<AbstractValue<'p>> {
         match value {
             AbstractValue::Concat(operands) => self.compute(&Function::Add, operands.to_vec()),
-            AbstractValue::Conditional(condition, branches) => self.map_branches(condition, *branches, Self::whole),
+            AbstractValue::Conditional(condition, branches) => self.map_branches(condition, &branches, Self::whole),
             other => Some(other),
         }
     }
@@ -66,7 +68,7 @@ impl<'p> Lowering<'_, 'p> {
                 AbstractValue::String(string) => Argument::String((*string).into()),
                 AbstractValue::ConstantList([]) => Argument::EmptyList,
                 AbstractValue::Conditional(condition, branches) => {
-                    return self.map_branches(*condition, *branches.clone(), |lowering, branch| {
+                    return self.map_branches(*condition, branches, |lowering, branch| {
                         let mut args = args.to_vec();
                         *args.get_mut(index)? = branch;
                         lowering.compute(function, args)

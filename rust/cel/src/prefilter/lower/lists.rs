@@ -54,7 +54,7 @@ impl<'l, 'p> Lowering<'l, 'p> {
         body: Body<'_, 'l, 'p>,
     ) -> Option<PredicateId> {
         self.step()?;
-        let elements: Vec<AbstractValue<'p>> = match list {
+        let elements: Rc<[AbstractValue<'p>]> = match list {
             AbstractValue::Slot(list) => {
                 let (element, body) = self.loop_body(*list, body)?;
                 // `exists(e, p)` is `!all(e, !p)`.
@@ -77,7 +77,7 @@ impl<'l, 'p> Lowering<'l, 'p> {
                 return Some(if is_all { self.predicates.and(a, b) } else { self.predicates.or(a, b) });
             }
             AbstractValue::Collected(list) => return self.quantify_collected(list, is_all, body),
-            AbstractValue::EmptyMap => Vec::new(),
+            AbstractValue::EmptyMap => Rc::default(),
             AbstractValue::ConstantList(constants) => {
                 constants.iter().map(AbstractValue::constant).collect::<Option<_>>()?
             }
@@ -86,8 +86,8 @@ impl<'l, 'p> Lowering<'l, 'p> {
         };
         // The elements are known, so the loop is unrolled.
         let mut result = self.predicates.constant(is_all);
-        for element in elements {
-            let body = body(self, element)?;
+        for element in elements.iter() {
+            let body = body(self, element.clone())?;
             result = if is_all { self.predicates.and(result, body) } else { self.predicates.or(result, body) };
         }
         Some(result)
@@ -171,7 +171,7 @@ impl<'l, 'p> Lowering<'l, 'p> {
             | AbstractValue::Map(_) => always,
             AbstractValue::Bool(predicate) => self.predicates.conditional(*predicate, always, always),
             AbstractValue::List(elements) => self.conjunction(elements, Self::evaluated)?,
-            AbstractValue::Concat(lists) => self.conjunction(&**lists, Self::evaluated_to_list).or_else(|| {
+            AbstractValue::Concat(_) => self.evaluated_to_list(value).or_else(|| {
                 let sum = self.whole(value.clone())?;
                 self.evaluated(&sum)
             })?,
@@ -204,10 +204,10 @@ impl<'l, 'p> Lowering<'l, 'p> {
     fn evaluated_to_list(&mut self, value: &AbstractValue<'p>) -> Option<PredicateId> {
         match value {
             AbstractValue::Slot(slot) => Some(self.predicates.test(*slot, Test::IsList)),
-            AbstractValue::ConstantList(_)
-            | AbstractValue::List(_)
-            | AbstractValue::Concat(_)
-            | AbstractValue::Collected(_) => self.evaluated(value),
+            AbstractValue::Concat(lists) => self.nested(|it| it.conjunction(&**lists, Self::evaluated_to_list)),
+            AbstractValue::ConstantList(_) | AbstractValue::List(_) | AbstractValue::Collected(_) => {
+                self.evaluated(value)
+            }
             AbstractValue::Conditional(condition, branches) => {
                 self.test_branches(*condition, branches, Self::evaluated_to_list)
             }

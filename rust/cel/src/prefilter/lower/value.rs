@@ -7,6 +7,7 @@ use super::super::slots::Slot;
 use super::Scope;
 use crate::plan::Constant;
 
+/// A copy shares its parts, and so takes no step.
 #[derive(Clone)]
 pub(super) enum AbstractValue<'p> {
     /// A value whose evaluation fails or is not supported. Whatever needs it is unknown, too.
@@ -21,13 +22,13 @@ pub(super) enum AbstractValue<'p> {
     String(&'p str),
     Bool(PredicateId),
     ConstantList(&'p [Constant]),
-    List(Vec<AbstractValue<'p>>),
+    List(Rc<[AbstractValue<'p>]>),
     /// `a + b`. Loops take it for two lists. Everything else [computes](super::Lowering::whole) it.
-    Concat(Box<[AbstractValue<'p>; 2]>),
+    Concat(Rc<[AbstractValue<'p>; 2]>),
     /// `condition ? a : b`
-    Conditional(PredicateId, Box<[AbstractValue<'p>; 2]>),
+    Conditional(PredicateId, Rc<[AbstractValue<'p>; 2]>),
     /// An optional that has a value if the predicate is true.
-    Optional(PredicateId, Box<AbstractValue<'p>>),
+    Optional(PredicateId, Rc<AbstractValue<'p>>),
     EmptyMap,
     /// A literal whose values have been evaluated without an error.
     Map(Rc<[(&'p str, AbstractValue<'p>)]>),
