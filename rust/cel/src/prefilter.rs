@@ -42,7 +42,7 @@ use codegen::{Code, Codegen, EntryPoint};
 use cost_bound::{FormulaPool, Formulas};
 use lower::Lowering;
 use predicate::{PredicatePool, Test};
-use slots::{Slot, SlotLayout, SlotTable};
+use slots::{Slot, SlotLayout, SlotSource, SlotTable};
 use strings::StringPool;
 
 /// Compiled predicates about one kind of record. Immutable and shared between threads.
@@ -62,9 +62,10 @@ const _: () = {
 impl Prefilter {
     /// An estimate of its memory.
     pub fn bytes(&self) -> usize {
-        // A computed slot has a call beside it.
-        let slots = 2 * size_of_val(&*self.slots.sources);
-        size_of_val(&*self.code.instructions) + self.code.strings.len() + slots + self.formulas.bytes()
+        let Code { instructions, strings, string_sets, .. } = &self.code;
+        let sets: usize = string_sets.iter().map(|set| size_of_val(&**set)).sum();
+        let slots: usize = self.slots.sources.iter().map(SlotSource::bytes).sum();
+        size_of_val(&**instructions) + strings.len() + sets + slots + self.formulas.bytes()
     }
 
     /// A prefilter for a single expression whose variables are the roots of the record, in this order. `None` if the

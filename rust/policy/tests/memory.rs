@@ -401,13 +401,21 @@ fn a_plan_estimates_the_memory_of_a_large_prefilter() {
     assert!((bytes / 4..2 * bytes).contains(&estimate), "{estimate} for {bytes}");
 }
 
-/// Lowering unrolls loops over literals. Their variables must not be copied for each element.
+/// Lowering unrolls loops over literals. It must not copy a variable or a constant for each element without counting that.
 #[test]
-fn planning_unrolled_loops_stays_within_its_bound() {
+fn planning_unrolled_loops_takes_little_memory() {
     let list = |element: &str, count: usize| vec![element; count].join(",");
+    let numbers = (0..80).map(|i| i.to_string()).collect::<Vec<_>>().join(",");
+    let in_loops = |body: String| format!("[{numbers}].all(i, [{numbers}].all(j, {body}))");
     let (ones, copies, bodies) = (list("1", 1_000), list("k", 80), list("[1].map(x, x)", 1_200));
-    let nested = format!("[[size(object.a),{ones}]].all(k, [[{copies}]].all(l, [{bodies}].size() > 0))");
-    let snapshot = Snapshot::of(policy(&nested));
-    let (bytes, _) = peak(|| drop(snapshot.plan()));
-    assert!(bytes < 32 << 20, "{bytes}");
+    let names = (0..10_000).map(|i| format!("'{i}'")).collect::<Vec<_>>().join(",");
+    for expression in [
+        format!("[[size(object.a),{ones}]].all(k, [[{copies}]].all(l, [{bodies}].size() > 0))"),
+        in_loops(format!("object.a.substring(i, j).split('{}').size() > 0", "x".repeat(60_000))),
+        in_loops(format!("object.a in [{names}]")),
+    ] {
+        let snapshot = Snapshot::of(policy(&expression));
+        let bytes = allocation_counter::measure(|| drop(snapshot.plan())).bytes_total;
+        assert!(bytes < 64 << 20, "{bytes} for {}", &expression[..60]);
+    }
 }

@@ -9,12 +9,12 @@ mod value;
 
 use std::rc::Rc;
 
-use foldhash::HashMap;
+use foldhash::{HashMap, HashSet};
 
 use super::computation::Function;
 use super::predicate::{Predicate, PredicateId, PredicatePool, Test};
 use super::slots::{Slot, SlotTable};
-use super::strings::StringPool;
+use super::strings::{StringPool, StringRef};
 use crate::plan::{Base, Input, Inputs, Node, Program, QualifierKind};
 use crate::release::Release;
 use value::AbstractValue;
@@ -25,6 +25,9 @@ const OWN_STEPS: u32 = 6_000;
 const SHARED_STEPS: u32 = 500_000;
 /// Maximum steps of one expression.
 const MAX_STEPS: u32 = 150_000;
+
+/// Bytes of constants that count as a step. Unrolled loops can copy or hash one many times.
+const BYTES_PER_STEP: usize = 32;
 
 /// Maximum depth of an expression, including the variables that it reads.
 const MAX_DEPTH: u32 = 300;
@@ -116,6 +119,23 @@ impl<'l, 'p> Lowering<'l, 'p> {
     fn step(&mut self) -> Option<()> {
         self.steps = self.steps.saturating_add(1);
         (self.steps <= self.max_steps).then_some(())
+    }
+
+    /// Counts the steps for reading constants of this size.
+    fn spend(&mut self, bytes: usize) -> Option<()> {
+        self.steps = self.steps.saturating_add(u32::try_from(bytes / BYTES_PER_STEP).ok()?);
+        (self.steps <= self.max_steps).then_some(())
+    }
+
+    /// Counts a step of an operation, and those for reading its operands without their parts.
+    fn step_with(&mut self, operands: &[&AbstractValue<'p>]) -> Option<()> {
+        self.spend(operands.iter().map(|operand| operand.bytes()).sum())?;
+        self.step()
+    }
+
+    fn add_string(&mut self, string: &str) -> Option<StringRef> {
+        self.spend(string.len())?;
+        self.strings.add(string)
     }
 
     /// Lowers a nested node, unless it is too deep.
@@ -269,10 +289,12 @@ impl<'l, 'p> Lowering<'l, 'p> {
     fn map(&mut self, scope: &mut Scope<'p>, aggregate: u32) -> Option<AbstractValue<'p>> {
         let program = scope.program;
         let aggregate = program.cold().aggregates.get(aggregate as usize).filter(|it| it.optional.is_empty())?;
-        let (mut entries, mut evaluated) = (Vec::new(), self.predicates.constant(true));
+        let (mut entries, mut keys) = (Vec::new(), HashSet::default());
+        let mut evaluated = self.predicates.constant(true);
         for &[key, value] in aggregate.parts.of(&program.operands).as_chunks().0 {
             let AbstractValue::String(key) = self.value(scope, key)? else { return None };
-            if entries.iter().any(|(known, _)| *known == key) {
+            self.spend(key.len())?;
+            if !keys.insert(key) {
                 return None;
             }
             let value = self.value(scope, value)?;
@@ -334,7 +356,7 @@ impl<'l, 'p> Lowering<'l, 'p> {
             Input::Null => AbstractValue::Null,
             Input::Root(root) => AbstractValue::Slot(self.slots.root(root)),
             Input::Field(root) => {
-                let (root, name) = (self.slots.root(root), self.strings.add(name)?);
+                let (root, name) = (self.slots.root(root), self.add_string(name)?);
                 AbstractValue::Slot(self.slots.field(root, name))
             }
             Input::ParamRecord => AbstractValue::Slot(self.slots.param_root()),
@@ -446,13 +468,14 @@ impl<'l, 'p> Lowering<'l, 'p> {
 
     /// `None` for a volatile parent, as the field would stay in its frame.
     fn field_slot(&mut self, parent: Slot, name: &str) -> Option<Slot> {
-        let name = self.strings.add(name).filter(|_| !self.predicates.is_volatile(parent))?;
+        let name = self.add_string(name).filter(|_| !self.predicates.is_volatile(parent))?;
         let field = self.slots.field(parent, name);
         self.selections.push(Some(field));
         Some(field)
     }
 
     fn field(&mut self, parent: AbstractValue<'p>, name: &str) -> Option<AbstractValue<'p>> {
+        self.spend(parent.bytes() + name.len())?;
         Some(match parent {
             AbstractValue::EmptyMap | AbstractValue::Null => AbstractValue::Unknown,
             AbstractValue::Slot(slot) => AbstractValue::Slot(self.field_slot(slot, name)?),
@@ -472,6 +495,7 @@ impl<'l, 'p> Lowering<'l, 'p> {
     }
 
     fn has_field(&mut self, parent: &AbstractValue<'p>, name: &str) -> Option<PredicateId> {
+        self.spend(parent.bytes() + name.len())?;
         self.selections.push(None);
         match parent {
             AbstractValue::Slot(_) => {}

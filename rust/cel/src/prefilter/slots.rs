@@ -53,6 +53,16 @@ pub(super) enum SlotSource {
     Cache,
 }
 
+impl SlotSource {
+    /// Its memory.
+    pub(super) fn bytes(&self) -> usize {
+        let SlotSource::Computed(computation) = self else { return size_of::<SlotSource>() };
+        let text = |argument: &Argument| if let Argument::String(text) = argument { text.len() } else { 0 };
+        let arguments = size_of_val(&*computation.args) + computation.args.iter().map(text).sum::<usize>();
+        size_of::<SlotSource>() + size_of::<Computation>() + arguments
+    }
+}
+
 /// Where a field was found last. Threads share it.
 ///
 /// In a value with a shape, that is the field's position in the shape, which never changes. Elsewhere it is a guess.

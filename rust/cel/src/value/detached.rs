@@ -31,7 +31,7 @@ impl Detached {
     pub const MAX_BYTES: usize = 4 << 10;
 
     /// `root` is any list or map of the record. `None` if the value is too large, or has other types than null, bool, int, string,
-    /// list and map.
+    /// list and map. It is also `None` for a constant list, which upstream can convert to Go in another way.
     pub fn new<'a>(value: Value<'a>, root: Value<'a>) -> Option<Detached> {
         let mut detaching = Detaching { root: record_of(root), bytes: 0 };
         Some(Detached { part: detaching.part(value)?, bytes: detaching.bytes })
@@ -66,9 +66,7 @@ impl<'a> Detaching<'a> {
             Value::Bool(bool) => Part::Bool(bool),
             Value::Int(int) => Part::Int(int),
             Value::String(text) => Part::String(text.into()),
-            Value::List(_) | Value::Constants(_) => {
-                Part::List(ListView::of(value)?.iter().map(|element| self.part(element)).collect::<Option<_>>()?)
-            }
+            Value::List(elements) => Part::List(elements.iter().map(|it| self.part(*it)).collect::<Option<_>>()?),
             Value::Concat(list) => {
                 let [left, right] = list.halves();
                 Part::Concat(Box::new([self.part(left.value())?, self.part(right.value())?]))

@@ -30,6 +30,7 @@ impl<'p> Lowering<'_, 'p> {
     }
 
     fn size(&mut self, value: AbstractValue<'p>) -> Option<AbstractValue<'p>> {
+        self.spend(value.bytes())?;
         Some(match self.whole(value)? {
             AbstractValue::Slot(slot) => AbstractValue::Number(Number::Size, slot),
             AbstractValue::Collected(list) => AbstractValue::SizeOfCollected(list),
@@ -59,6 +60,7 @@ impl<'p> Lowering<'_, 'p> {
     }
 
     fn compute_whole(&mut self, function: &Function, args: &[AbstractValue<'p>]) -> Option<AbstractValue<'p>> {
+        self.spend(args.iter().map(AbstractValue::bytes).sum())?;
         let mut arguments = Vec::new();
         for (index, arg) in args.iter().enumerate() {
             arguments.push(match arg {

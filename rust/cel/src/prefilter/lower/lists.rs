@@ -53,7 +53,7 @@ impl<'l, 'p> Lowering<'l, 'p> {
         is_all: bool,
         body: Body<'_, 'l, 'p>,
     ) -> Option<PredicateId> {
-        self.step()?;
+        self.step_with(&[list])?;
         let elements: Rc<[AbstractValue<'p>]> = match list {
             AbstractValue::Slot(list) => {
                 let (element, body) = self.loop_body(*list, body)?;

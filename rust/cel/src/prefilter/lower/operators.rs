@@ -9,7 +9,7 @@ impl<'p> Lowering<'_, 'p> {
     /// `a == b`
     pub(super) fn equals(&mut self, a: &AbstractValue<'p>, b: &AbstractValue<'p>) -> Option<PredicateId> {
         use AbstractValue::{Bool, Concat, Conditional, Null, Optional, Slot, String};
-        self.step()?;
+        self.step_with(&[a, b])?;
         Some(match (a, b) {
             (Conditional(condition, branches), other) | (other, Conditional(condition, branches)) => {
                 self.test_branches(*condition, branches, |lowering, branch| lowering.equals(branch, other))?
@@ -25,7 +25,7 @@ impl<'p> Lowering<'_, 'p> {
                 self.predicates.conditional(*has_a, has_equal_b, lacks_b)
             }
             (Slot(slot), String(string)) | (String(string), Slot(slot)) => {
-                let string = self.strings.add(string)?;
+                let string = self.add_string(string)?;
                 self.predicates.test(*slot, Test::EqualsString(string))
             }
             (Slot(slot), Null) | (Null, Slot(slot)) => self.predicates.test(*slot, Test::IsNull),
@@ -95,10 +95,10 @@ impl<'p> Lowering<'_, 'p> {
         string: &AbstractValue<'p>,
         part: &AbstractValue<'p>,
     ) -> Option<PredicateId> {
-        self.step()?;
+        self.step_with(&[string, part])?;
         Some(match (string, part) {
             (AbstractValue::Slot(slot), AbstractValue::String(part)) => {
-                let part = self.strings.add(part)?;
+                let part = self.add_string(part)?;
                 self.predicates.test(*slot, Test::Matches(search, part))
             }
             (AbstractValue::String(string), AbstractValue::String(part)) => {
@@ -123,7 +123,7 @@ impl<'p> Lowering<'_, 'p> {
         container: &AbstractValue<'p>,
         element: &AbstractValue<'p>,
     ) -> Option<PredicateId> {
-        self.step()?;
+        self.step_with(&[element, container])?;
         Some(match (element, container) {
             (AbstractValue::Conditional(condition, branches), _) => {
                 self.test_branches(*condition, branches, |lowering, element| lowering.contains(container, element))?
@@ -158,11 +158,12 @@ impl<'p> Lowering<'_, 'p> {
 
     /// `element in ['a', 'b']`
     pub(super) fn is_one_of(&mut self, element: &AbstractValue<'p>, strings: &[&str]) -> Option<PredicateId> {
+        self.spend(size_of_val(strings) + strings.iter().map(|string| string.len()).sum::<usize>())?;
         self.step()?;
         Some(match element {
             AbstractValue::Slot(slot) => match strings {
                 [string] => {
-                    let string = self.strings.add(string)?;
+                    let string = self.add_string(string)?;
                     self.predicates.test(*slot, Test::EqualsString(string))
                 }
                 _ => {

@@ -61,6 +61,16 @@ impl<'p> AbstractValue<'p> {
         }
     }
 
+    /// Its size without that of the values in it.
+    pub(super) fn bytes(&self) -> usize {
+        match self {
+            AbstractValue::String(string) => string.len(),
+            AbstractValue::ConstantList(elements) => size_of_val(*elements),
+            AbstractValue::Map(entries) => size_of_val(&**entries),
+            _ => 0,
+        }
+    }
+
     /// `None` if no predicate supports constants of this type.
     pub(super) fn constant(constant: &'p Constant) -> Option<AbstractValue<'p>> {
         Some(match constant {
