@@ -5,6 +5,7 @@
 mod common;
 
 use celgate_policy::Outcome;
+use celgate_testkit::request::Request;
 use common::{Run, Snapshot};
 use serde_json::{Value, json};
 
@@ -51,4 +52,36 @@ fn other_variables_are_evaluated_each_time() {
         assert!(first.0, "{variable}");
         assert_eq!(send(&mut run), first, "{variable}");
     }
+}
+
+/// The reports of the same policy for some objects in turn.
+fn reports(variables: &[String], validation: &str, objects: &[Value]) -> Vec<Vec<String>> {
+    let named = variables.iter().enumerate().map(|(i, it)| json!({"name": format!("v{i}"), "expression": it}));
+    let spec = json!({"variables": named.collect::<Vec<_>>(), "validations": [{"expression": validation}]});
+    let mut run = Run::new(Snapshot::of(spec).plan(), &common::pod());
+    let report = |object: &Value| {
+        run.request = Request::create(object.clone()).encode();
+        run.finish()
+    };
+    objects.iter().map(report).collect()
+}
+
+#[test]
+fn a_remembered_variable_counts_for_the_limit_of_steps() {
+    // Each use of the pattern takes some 12,500 steps.
+    let half = format!("lists.range(3000).all(i, !string(i).matches('b' + dyn('{}')))", "a{1000}".repeat(100));
+    let reports = reports(&[half.clone()], &format!("variables.v0 && {half}"), &[json!({}), json!({})]);
+    assert!(reports[0].concat().contains("cost limit exceeded"), "{reports:?}");
+    assert_eq!(reports[0], reports[1]);
+}
+
+#[test]
+fn a_remembered_variable_counts_for_the_limit_of_depth() {
+    let nested = |inner: String| format!("{}{inner}{}", "-(".repeat(60), " + 0)".repeat(60));
+    let chain: Vec<_> =
+        (0..30).map(|i| nested(if i == 0 { "1".into() } else { format!("variables.v{}", i - 1) })).collect();
+    let objects = [false, true, false].map(|it| json!({"a": it}));
+    let reports = reports(&chain, "(object.a ? variables.v15 : variables.v29) == 1", &objects);
+    assert!(reports[0].concat().contains("too deeply") && reports[1].is_empty(), "{reports:?}");
+    assert_eq!(reports[0], reports[2]);
 }

@@ -19,6 +19,8 @@ pub(crate) struct Variable {
     pub(crate) program: Result<Compiled, Box<str>>,
     /// The key under which its value for a param is remembered. `None` if it is always evaluated.
     pub(crate) serial: Option<Serial>,
+    /// The index of the variable that would be at this place if all were sorted by name.
+    sorted: usize,
 }
 
 /// In the order of their first declaration, each name once.
@@ -26,6 +28,10 @@ pub(crate) struct Variable {
 pub(crate) struct Variables(Box<[Variable]>);
 
 impl Variables {
+    /// The greatest total depth of expressions of variables that read each other. Upstream has no limit: a variable that
+    /// reads itself overflows its stack. Only a duplicate name or `dyn(variables)` makes that possible.
+    pub(crate) const MAX_DEPTH: u32 = 2_500;
+
     /// Upstream keeps variables by name, so the last one of a name wins, also for the variables before it.
     pub(super) fn new<'n>(declared: impl Iterator<Item = (&'n str, Result<Compiled, Box<str>>)>) -> Variables {
         let mut variables: Vec<Variable> = Vec::new();
@@ -34,15 +40,23 @@ impl Variables {
                 Some(known) => known.program = program,
                 None => {
                     let reachable = unescape(name).is_some_and(|unescaped| unescaped == name);
-                    variables.push(Variable { name: name.into(), reachable, program, serial: None });
+                    variables.push(Variable { name: name.into(), reachable, program, serial: None, sorted: 0 });
                 }
             }
         }
+        let mut order: Vec<usize> = (0..variables.len()).collect();
+        order.sort_unstable_by_key(|index| variables.get(*index).map(|variable| &variable.name));
+        variables.iter_mut().zip(order).for_each(|(variable, index)| variable.sorted = index);
         Variables(variables.into())
     }
 
     /// Gives a serial number to those that compute a value from the param alone. None may read itself or a later one.
     pub(super) fn mark_param_variables(&mut self) {
+        // One that is remembered does not count for the limit of depth.
+        let depths = self.iter().filter_map(|variable| Some(u64::from(variable.program.as_ref().ok()?.depth())));
+        if depths.sum::<u64>() >= Variables::MAX_DEPTH.into() {
+            return;
+        }
         let mut of_param: Vec<bool> = Vec::new();
         for variable in self.iter() {
             let is_fixed = |slot: u32, field: Option<&str>| match (slot as usize, field) {
@@ -63,7 +77,9 @@ impl Variables {
     /// The index of the variable that `variables.<name>` reads.
     pub(crate) fn resolve(&self, name: &str) -> Option<usize> {
         let unescaped = unescape(name)?;
-        self.iter().position(|variable| variable.reachable && *variable.name == *unescaped)
+        let name_at = |place: &Variable| self.get(place.sorted).map_or("", |variable| &variable.name);
+        let place = self.binary_search_by(|place| name_at(place).cmp(&unescaped)).ok()?;
+        self.get(place).map(|place| place.sorted).filter(|index| self.get(*index).is_some_and(|it| it.reachable))
     }
 
     /// What `variables.<name>` stands for in an analysis. It is unknown if reading it is an error.

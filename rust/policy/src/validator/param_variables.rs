@@ -32,6 +32,7 @@ struct Entry {
     /// `None` if the value cannot be kept.
     value: Option<Detached>,
     cost: i64,
+    steps: u64,
     reads: u64,
 }
 
@@ -61,16 +62,16 @@ impl<'a> Remembered<'a> {
 
     pub(super) fn get(&self, variable: Serial, arena: &'a Bump) -> Option<Evaluated<'a>> {
         let cache = self.cache.0.borrow();
-        let Entry { value, cost, reads } = cache.as_ref()?.get(&self.key(variable))?;
-        Some(Evaluated { value: value.as_ref()?.attach(arena, self.root), cost: *cost, reads: *reads })
+        let Entry { value, cost, steps, reads } = cache.as_ref()?.get(&self.key(variable))?;
+        Some(Evaluated { value: value.as_ref()?.attach(arena, self.root), cost: *cost, steps: *steps, reads: *reads })
     }
 
-    pub(super) fn set(&self, variable: Serial, Evaluated { value, cost, reads }: Evaluated<'a>) {
+    pub(super) fn set(&self, variable: Serial, Evaluated { value, cost, steps, reads }: Evaluated<'a>) {
         let mut cache = self.cache.0.borrow_mut();
         let entries = (BYTES / ENTRY_BYTES / 4) as usize;
         let cache = cache.get_or_insert_with(|| Box::new(Cache::with_weighter(entries, BYTES, ByBytes)));
         if !cache.contains_key(&self.key(variable)) {
-            cache.insert(self.key(variable), Entry { value: Detached::new(value, self.root), cost, reads });
+            cache.insert(self.key(variable), Entry { value: Detached::new(value, self.root), cost, steps, reads });
         }
     }
 }
@@ -86,7 +87,7 @@ mod tests {
         let variables: Vec<Serial> = (0..count).map(|_| Serial::next()).collect();
         let is_found = |variable: &&Serial| {
             let found = remembered.get(**variable, &arena).is_some();
-            remembered.set(**variable, Evaluated { value: Value::Null, cost: 1, reads: 0 });
+            remembered.set(**variable, Evaluated { value: Value::Null, cost: 1, steps: 0, reads: 0 });
             found
         };
         let [.., found] = [(); 4].map(|()| variables.iter().filter(is_found).count());
