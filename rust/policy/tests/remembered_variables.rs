@@ -66,11 +66,15 @@ fn reports(variables: &[String], validation: &str, objects: &[Value]) -> Vec<Vec
     objects.iter().map(report).collect()
 }
 
+/// An expression that takes a little more than half of the steps: some 12,500 for each use of its pattern.
+fn half_of_the_steps() -> String {
+    format!("lists.range(3000).all(i, !string(i).matches('b' + dyn('{}')))", "a{1000}".repeat(100))
+}
+
 #[test]
 fn a_remembered_variable_counts_for_the_limit_of_steps() {
-    // Each use of the pattern takes some 12,500 steps.
-    let half = format!("lists.range(3000).all(i, !string(i).matches('b' + dyn('{}')))", "a{1000}".repeat(100));
-    let reports = reports(&[half.clone()], &format!("variables.v0 && {half}"), &[json!({}), json!({})]);
+    let half = half_of_the_steps();
+    let reports = reports(std::slice::from_ref(&half), &format!("variables.v0 && {half}"), &[json!({}), json!({})]);
     assert!(reports[0].concat().contains("cost limit exceeded"), "{reports:?}");
     assert_eq!(reports[0], reports[1]);
 }
@@ -84,4 +88,13 @@ fn a_remembered_variable_counts_for_the_limit_of_depth() {
     let reports = reports(&chain, "(object.a ? variables.v15 : variables.v29) == 1", &objects);
     assert!(reports[0].concat().contains("too deeply") && reports[1].is_empty(), "{reports:?}");
     assert_eq!(reports[0], reports[2]);
+}
+
+#[test]
+fn a_program_that_begins_again_keeps_the_steps_of_its_variables() {
+    let half = half_of_the_steps();
+    let failing = "variables.v0 && [1].all(i, i != dyn([i, 1 / (i - 1), i]) || true)".to_owned();
+    let reports = reports(&[half.clone(), failing], &format!("variables.v1 && {half}"), &[json!({}), json!({})]);
+    assert!(reports[0].concat().contains("cost limit exceeded"), "{reports:?}");
+    assert_eq!(reports[0], reports[1]);
 }

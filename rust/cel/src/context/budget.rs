@@ -21,8 +21,8 @@ pub(super) struct Budget {
     highest: Cell<u64>,
     /// Steps of work without cost that are left.
     steps: Cell<u64>,
-    /// Steps that may still be given back to programs that begin again.
-    refundable: Cell<u64>,
+    /// Steps that lazy values have taken.
+    lazy_steps: Cell<u64>,
     /// Iterations of comprehensions so far.
     rounds: Cell<u64>,
 }
@@ -34,7 +34,7 @@ impl Budget {
             cost_limit,
             highest: Cell::new(0),
             steps: Cell::new(STEP_LIMIT),
-            refundable: Cell::new(STEP_LIMIT),
+            lazy_steps: Cell::new(0),
             rounds: Cell::new(0),
         }
     }
@@ -43,7 +43,7 @@ impl Budget {
         self.cost.set(0);
         self.highest.set(0);
         self.steps.set(STEP_LIMIT);
-        self.refundable.set(STEP_LIMIT);
+        self.lazy_steps.set(0);
         self.rounds.set(0);
     }
 }
@@ -54,7 +54,7 @@ pub(super) struct Spent {
     cost: u64,
     highest: u64,
     steps_left: u64,
-    refundable: u64,
+    lazy_steps: u64,
 }
 
 impl Spent {
@@ -70,7 +70,7 @@ impl<'a> EvalContext<'a> {
             cost: self.cost(),
             highest: self.highest_cost(),
             steps_left: self.budget.steps.get(),
-            refundable: self.budget.refundable.get(),
+            lazy_steps: self.budget.lazy_steps.get(),
         }
     }
 
@@ -78,17 +78,28 @@ impl<'a> EvalContext<'a> {
         self.budget.cost.set(spent.cost);
         self.budget.highest.set(spent.highest);
         self.budget.steps.set(spent.steps_left);
-        self.budget.refundable.set(spent.refundable);
+        self.budget.lazy_steps.set(spent.lazy_steps);
     }
 
-    /// Takes back the cost and the steps since an earlier state. These include the steps of lazy values, which are not computed
-    /// again, so all refunds together are limited.
+    /// Takes back the cost and the steps since an earlier state, except for the steps of lazy values, which are kept.
     pub(super) fn refund(&self, earlier: Spent) {
-        let Budget { cost, steps, refundable, .. } = &self.budget;
-        let refunded = earlier.steps_left.saturating_sub(steps.get()).min(refundable.get());
+        let Budget { cost, steps, lazy_steps, .. } = &self.budget;
         cost.set(earlier.cost);
-        steps.set(steps.get() + refunded);
-        refundable.set(refundable.get() - refunded);
+        steps.set(earlier.steps_left.saturating_sub(lazy_steps.get().saturating_sub(earlier.lazy_steps)));
+    }
+
+    /// Computes a value of a [`LazyMap`](crate::value::LazyMap). Its steps are not [those of the reader](Self::own_steps).
+    #[inline]
+    pub fn lazily<T>(&self, compute: impl FnOnce() -> T) -> T {
+        let own = self.own_steps();
+        let value = compute();
+        self.budget.lazy_steps.set(self.steps().saturating_sub(own));
+        value
+    }
+
+    /// As [`Self::steps`], without those of the lazy values that are finished.
+    pub fn own_steps(&self) -> u64 {
+        self.steps().saturating_sub(self.budget.lazy_steps.get())
     }
 
     pub(super) fn cost_limit(&self) -> u64 {

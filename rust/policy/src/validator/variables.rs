@@ -29,8 +29,6 @@ pub(crate) struct Variables<'a> {
     cost: Cell<i64>,
     /// The variables that the one being evaluated has read so far, as bits.
     reads: Cell<u64>,
-    /// The steps that these have taken meanwhile.
-    steps: Cell<u64>,
     /// The same variables with the same inputs, as earlier expressions have left them.
     earlier: Option<&'a Variables<'a>>,
     remembered: Option<Remembered<'a>>,
@@ -73,7 +71,6 @@ impl<'a> Variables<'a> {
             depth: Cell::new(0),
             cost: Cell::new(0),
             reads: Cell::new(0),
-            steps: Cell::new(0),
             earlier: earlier.filter(|_| has_bits),
             remembered: remembered.filter(|_| has_bits),
         }
@@ -92,11 +89,11 @@ impl<'a> Variables<'a> {
     /// Reads a variable for the first time.
     #[inline(never)]
     fn first_read(&self, ctx: &EvalContext<'a>, index: usize) -> Evaluated<'a> {
-        let (outer_reads, outer_steps, start) = (self.reads.replace(0), self.steps.replace(0), ctx.steps());
+        let outer_reads = self.reads.replace(0);
         let evaluated = self.as_earlier(ctx, index).or_else(|| self.as_remembered(ctx, index)).unwrap_or_else(|| {
-            let mut cost = 0;
+            let (mut cost, start) = (0, ctx.own_steps());
             let value = self.evaluate(ctx, index, &mut cost);
-            let steps = ctx.steps().saturating_sub(start + self.steps.get());
+            let steps = ctx.own_steps().saturating_sub(start);
             let evaluated = Evaluated { value, cost, steps, reads: self.reads.get() };
             if let Some((remembered, variable)) = self.remembered(index)
                 && !matches!(value, Value::Error(_) | Value::Halt)
@@ -107,7 +104,6 @@ impl<'a> Variables<'a> {
             evaluated
         });
         self.reads.set(outer_reads);
-        self.steps.set(outer_steps + ctx.steps().saturating_sub(start));
         self.cost.set(self.cost.get().wrapping_add(evaluated.cost));
         evaluated
     }
@@ -218,7 +214,7 @@ impl<'a> LazyMap<'a> for Variables<'a> {
             }
             Slot::Unread => {
                 slot.set(Slot::Reading);
-                let evaluated = self.first_read(ctx, index);
+                let evaluated = ctx.lazily(|| self.first_read(ctx, index));
                 slot.set(if matches!(evaluated.value, Value::Halt) { Slot::Unread } else { Slot::Read(evaluated) });
                 evaluated.value
             }

@@ -19,7 +19,7 @@ impl<'p> Lowering<'_, 'p> {
                 self.equals(&sum, other)?
             }
             // Only `==` itself compares everything with null. Within optionals, that is an error for a Go struct.
-            (Optional(has_a, a), Optional(has_b, b)) if !a.may_be_null() && !b.may_be_null() => {
+            (Optional(has_a, a), Optional(has_b, b)) if !self.may_be_null(a)? && !self.may_be_null(b)? => {
                 let (equal, lacks_b) = (self.equals(a, b)?, self.predicates.not(*has_b));
                 let has_equal_b = self.predicates.and(*has_b, equal);
                 self.predicates.conditional(*has_a, has_equal_b, lacks_b)
@@ -45,6 +45,14 @@ impl<'p> Lowering<'_, 'p> {
             (Null, Null) => self.predicates.constant(true),
             _ => self.compare_numbers(None, a, b)?,
         })
+    }
+
+    /// Whether a value is the constant `null` in any branch.
+    fn may_be_null(&mut self, value: &AbstractValue<'p>) -> Option<bool> {
+        self.step()?;
+        let AbstractValue::Conditional(_, branches) = value else { return Some(matches!(value, AbstractValue::Null)) };
+        let [a, b] = &**branches;
+        Some(self.may_be_null(a)? || self.may_be_null(b)?)
     }
 
     /// Compares two numbers. `None` as the comparison tests for equality.

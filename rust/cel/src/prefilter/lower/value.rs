@@ -53,14 +53,6 @@ pub(super) struct Collected<'p> {
 }
 
 impl<'p> AbstractValue<'p> {
-    /// Whether it is the constant `null` in any branch.
-    pub(super) fn may_be_null(&self) -> bool {
-        match self {
-            AbstractValue::Conditional(_, branches) => branches.iter().any(AbstractValue::may_be_null),
-            other => matches!(other, AbstractValue::Null),
-        }
-    }
-
     /// Its size without that of the values in it.
     pub(super) fn bytes(&self) -> usize {
         match self {
