@@ -413,6 +413,7 @@ fn planning_unrolled_loops_takes_little_memory() {
         format!("[[size(object.a),{ones}]].all(k, [[{copies}]].all(l, [{bodies}].size() > 0))"),
         in_loops(format!("object.a.substring(i, j).split('{}').size() > 0", "x".repeat(60_000))),
         in_loops(format!("object.a in [{names}]")),
+        in_loops(format!("[{}].all(l, true)", list(&format!("object{}", ".a".repeat(200)), 40))),
     ] {
         let snapshot = Snapshot::of(policy(&expression));
         let bytes = allocation_counter::measure(|| drop(snapshot.plan())).bytes_total;

@@ -20,7 +20,7 @@ use crate::release::Release;
 use value::AbstractValue;
 
 /// The work that any expression may take to lower. Nested conditionals can multiply it.
-const OWN_STEPS: u32 = 6_000;
+const OWN_STEPS: u32 = 8_000;
 /// Further steps for all expressions of a prefilter together. Chains of filtered lists in variables need them.
 const SHARED_STEPS: u32 = 500_000;
 /// Maximum steps of one expression.
@@ -222,6 +222,8 @@ impl<'l, 'p> Lowering<'l, 'p> {
         let b = self.predicate(scope, b)?;
         let guard = if let Predicate::Not(negated) = self.predicates.get(b) { negated } else { b };
         let Predicate::Test(field, Test::IsPresent) = self.predicates.get(guard) else { return Some((a, b)) };
+        // Scanning eight selections takes less than a step.
+        self.spend(of_first.len() * BYTES_PER_STEP / 8)?;
         // A test of presence in the first operand may guard the second one.
         let of_first = self.selections.get(of_first)?;
         let needs_guard = of_first.contains(&Some(field)) && !of_first.contains(&None);
@@ -475,7 +477,7 @@ impl<'l, 'p> Lowering<'l, 'p> {
     }
 
     fn field(&mut self, parent: AbstractValue<'p>, name: &str) -> Option<AbstractValue<'p>> {
-        self.spend(parent.bytes() + name.len())?;
+        self.spend(BYTES_PER_STEP + parent.bytes() + name.len())?;
         Some(match parent {
             AbstractValue::EmptyMap | AbstractValue::Null => AbstractValue::Unknown,
             AbstractValue::Slot(slot) => AbstractValue::Slot(self.field_slot(slot, name)?),
@@ -495,7 +497,7 @@ impl<'l, 'p> Lowering<'l, 'p> {
     }
 
     fn has_field(&mut self, parent: &AbstractValue<'p>, name: &str) -> Option<PredicateId> {
-        self.spend(parent.bytes() + name.len())?;
+        self.spend(BYTES_PER_STEP + parent.bytes() + name.len())?;
         self.selections.push(None);
         match parent {
             AbstractValue::Slot(_) => {}

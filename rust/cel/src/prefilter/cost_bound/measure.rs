@@ -130,7 +130,10 @@ impl Measurements {
 
 impl Formulas {
     pub(in crate::prefilter) fn bytes(&self) -> usize {
-        size_of_val(&*self.paths) + self.steps.iter().map(|steps| size_of_val(&**steps)).sum::<usize>()
+        let name = |path: &Path| if let Path::Field(_, name) = path { name.len() } else { 0 };
+        size_of_val(&*self.paths)
+            + self.paths.iter().map(name).sum::<usize>()
+            + self.steps.iter().map(|steps| size_of_val(&**steps)).sum::<usize>()
     }
 
     /// The maximum cost by a formula, and its limit. `None` if the values cannot be measured.
