@@ -80,6 +80,8 @@ pub struct EvalContext<'a> {
     /// Whether the current call costs 1. It does, whatever its function's cost is, if that belongs to an overload and the
     /// checker has found several.
     pub(crate) call_costs_one: Cell<bool>,
+    /// Whether the running program is ending in order to begin again with the simulation of cel-go's cost tracker.
+    pub(crate) needs_tracker: Cell<bool>,
     /// See [`Self::without_shortcuts`].
     pub(crate) takes_no_shortcuts: bool,
     interrupt: Interrupt<'a>,
@@ -119,6 +121,7 @@ impl<'a> EvalContext<'a> {
             hit_own_limit: Cell::new(false),
             release: Cell::new(Release::default()),
             call_costs_one: Cell::new(false),
+            needs_tracker: Cell::new(false),
             takes_no_shortcuts: false,
             interrupt: Interrupt::default(),
             caches: Caches::default(),
@@ -140,6 +143,7 @@ impl<'a> EvalContext<'a> {
         self.budget.renew();
         self.memory.renew(self.arena);
         self.halt.set(None);
+        self.needs_tracker.set(false);
         self.hit_own_limit.set(false);
         self.has_read_zones.set(false);
         self.caches.prepared.set(None);

@@ -66,7 +66,7 @@ impl Program {
     fn run_until_failure<'a>(&'a self, root: u32, ctx: &EvalContext<'a>, variables: &[Option<Value<'a>>]) -> Value<'a> {
         let start = ctx.checkpoint();
         let value = self.run_machine(root, ctx, variables, false);
-        if !matches!(value, Value::Halt) || ctx.halted() {
+        if !ctx.needs_tracker.take() || ctx.halted() {
             return value;
         }
         ctx.rewind(start);
@@ -152,7 +152,9 @@ impl<'a, 'e, R: Rules> Machine<'a, 'e, R> {
     /// Whether the failure of an operand ends this run, because the tracker would keep the operands before it. The result is then
     /// [`Value::Halt`], although the context has not halted.
     fn needs_tracker(&self) -> bool {
-        !R::TRACKED && self.program.tracking == Tracking::AfterFailure
+        let is_needed = !R::TRACKED && self.program.tracking == Tracking::AfterFailure;
+        self.ctx.needs_tracker.set(is_needed);
+        is_needed
     }
 
     /// Pushes a value onto the tracker's stack.

@@ -85,3 +85,26 @@ fn other_callers_get_the_zones_of_the_library() {
         assert_eq!(decided, Vec::<String>::new(), "{zone}");
     }
 }
+
+/// Each of these variables begins again if a part of its literal fails. A variable that misses a zone is no such failure.
+#[test]
+fn a_chain_of_variables_ends_at_a_missing_zone() {
+    let variable = |i: usize| match i {
+        0 => hours("2024-01-01T00:00:00Z", "Local", 1),
+        _ => format!("variables.v{} && object.spec.containers.all(c, c != dyn([c, c]))", i - 1),
+    };
+    let variables: Vec<_> = (0..50).map(|i| json!({"name": format!("v{i}"), "expression": variable(i)})).collect();
+    let spec = json!({"variables": variables, "validations": [{"expression": "variables.v49"}]});
+    let mut run = Run::new(plan_with_time_zones(Snapshot::of(spec)), &pod());
+    assert_eq!(run.step(&[]), Outcome::NeedsInput);
+    assert_eq!(run.step(&[period(0, NEW_YEAR, i64::MAX, 3600)]), Outcome::Done);
+    assert_eq!(run.lines(), Vec::<String>::new());
+}
+
+#[test]
+fn zones_that_make_a_literal_fail_are_asked_for_together() {
+    let expression = "['A', 'B', 'C'].all(z, z != dyn([z, string(timestamp(0).getHours(z)), z]))";
+    let mut run = Run::new(plan_with_time_zones(Snapshot::of(validation(expression))), &pod());
+    assert_eq!(run.step(&[]), Outcome::NeedsInput);
+    assert_eq!(run.output().matches("timeZone").count(), 3, "{}", run.output());
+}

@@ -29,6 +29,7 @@ struct Progress {
     halt: Option<Halt>,
     limited: bool,
     hit_own_limit: bool,
+    needs_tracker: bool,
     release: Release,
     iterations: (u64, bool),
     missing: u32,
@@ -79,6 +80,7 @@ impl<'a> EvalContext<'a> {
             halt: self.halt.get(),
             limited: self.limited.get(),
             hit_own_limit: self.hit_own_limit.get(),
+            needs_tracker: self.needs_tracker.get(),
             release: self.release.get(),
             iterations: self.interrupt.progress.get(),
             missing: self.missing.get(),
@@ -90,6 +92,7 @@ impl<'a> EvalContext<'a> {
         self.halt.set(progress.halt);
         self.limited.set(progress.limited);
         self.hit_own_limit.set(progress.hit_own_limit);
+        self.needs_tracker.set(progress.needs_tracker);
         self.release.set(progress.release);
         self.interrupt.progress.set(progress.iterations);
         self.missing.set(progress.missing);
