@@ -99,7 +99,6 @@ pub struct EvalContext<'a> {
 pub(crate) struct Checkpoint {
     spent: Spent,
     iterations: (u64, bool),
-    missing: u32,
 }
 
 /// Maximum lookups of missing data. Until then the evaluation goes on, to find out what else is missing.
@@ -152,14 +151,14 @@ impl<'a> EvalContext<'a> {
 
     /// The state before a program runs.
     pub(crate) fn checkpoint(&self) -> Checkpoint {
-        Checkpoint { spent: self.spent(), iterations: self.interrupt.progress.get(), missing: self.missing.get() }
+        Checkpoint { spent: self.spent(), iterations: self.interrupt.progress.get() }
     }
 
-    /// Prepares to run a program again. Its cost and steps count only once, its memory twice.
+    /// Prepares to run a program again. Its cost and steps count only once, its memory twice. Lookups of missing data
+    /// count twice, too: a lazy value that misses data is computed again, and only their limit ends that.
     pub(crate) fn rewind(&self, to: Checkpoint) {
         self.refund(to.spent);
         self.interrupt.progress.set(to.iterations);
-        self.missing.set(to.missing);
     }
 
     /// The result of a call. That is a halt if the call halted the evaluation or exceeded the memory limit.

@@ -89,16 +89,18 @@ fn other_callers_get_the_zones_of_the_library() {
 /// Each of these variables begins again if a part of its literal fails. A variable that misses a zone is no such failure.
 #[test]
 fn a_chain_of_variables_ends_at_a_missing_zone() {
-    let variable = |i: usize| match i {
-        0 => hours("2024-01-01T00:00:00Z", "Local", 1),
-        _ => format!("variables.v{} && object.spec.containers.all(c, c != dyn([c, c]))", i - 1),
-    };
-    let variables: Vec<_> = (0..50).map(|i| json!({"name": format!("v{i}"), "expression": variable(i)})).collect();
-    let spec = json!({"variables": variables, "validations": [{"expression": "variables.v49"}]});
-    let mut run = Run::new(plan_with_time_zones(Snapshot::of(spec)), &pod());
-    assert_eq!(run.step(&[]), Outcome::NeedsInput);
-    assert_eq!(run.step(&[period(0, NEW_YEAR, i64::MAX, 3600)]), Outcome::Done);
-    assert_eq!(run.lines(), Vec::<String>::new());
+    for link in ["$ && object.spec.containers.all(c, c != dyn([c, c]))", "[true].all(c, c != dyn([c, $]))"] {
+        let variable = |i: usize| match i {
+            0 => hours("2024-01-01T00:00:00Z", "Local", 1),
+            _ => link.replace('$', &format!("variables.v{}", i - 1)),
+        };
+        let variables: Vec<_> = (0..50).map(|i| json!({"name": format!("v{i}"), "expression": variable(i)})).collect();
+        let spec = json!({"variables": variables, "validations": [{"expression": "variables.v49"}]});
+        let mut run = Run::new(plan_with_time_zones(Snapshot::of(spec)), &pod());
+        assert_eq!(run.step(&[]), Outcome::NeedsInput);
+        assert_eq!(run.step(&[period(0, NEW_YEAR, i64::MAX, 3600)]), Outcome::Done);
+        assert_eq!(run.lines(), Vec::<String>::new());
+    }
 }
 
 #[test]
