@@ -23,7 +23,7 @@ test: server demo-program celgate-module
 
 # CI has an hour on two cores, so it leaves two checks that compile much to test-all.
 .PHONY: test-ci test-all
-test-ci: test test-go test-server test-celgate test-rust test-c conformance test-differential test-growth-sample test-examples test-restarts test-two-servers test-histories \
+test-ci: test test-go test-server test-celgate test-rust-memory test-c conformance test-differential test-growth-sample test-examples test-restarts test-two-servers test-histories \
 	test-verify-mode test-server-nocgo test-image test-alerts test-install check-races check-boundary test-versions-plugins
 test-all: test-ci check-addresses test-versions
 
@@ -63,7 +63,7 @@ lint-go: patched-apiserver
 	GOWORK="$(CURDIR)/build/lint.work" build/staticcheck $(go_modules:%=./%/...)
 	cd $(image_dir) && $(GO) vet . && "$(CURDIR)/build/staticcheck" .
 
-.PHONY: test-rust test-rust-quick
+.PHONY: test-rust test-rust-quick test-rust-memory
 test-rust:
 	$(CARGO) test --workspace --locked
 
@@ -73,6 +73,10 @@ test-rust-quick:
 	@mkdir -p build
 	MAKEFLAGS= MFLAGS= nice $(CARGO) test --workspace --locked --quiet -- --skip stays_within_its_bound >build/test-rust.log 2>&1 || { cat build/test-rust.log; exit 1; }
 	@awk '/^test result:/ { passed += $$4 } END { print "test result: ok. " passed " passed; 0 failed (Rust)" }' build/test-rust.log
+
+# What test-rust-quick leaves out.
+test-rust-memory:
+	$(CARGO) test --workspace --locked --test memory -- stays_within_its_bound
 
 # Runs the fuzz targets with their seeds, without a fuzzer. test-rust includes this.
 .PHONY: test-fuzz
