@@ -177,9 +177,6 @@ impl<'s> Session<'s> {
                 Operation::Test(test) => self.test(slot, test),
                 Operation::NextElement => self.next_element(slot),
                 Operation::CallCached(subroutine) => self.call_cached(slot, subroutine, CACHED_FALSE),
-                Operation::CallCachedWithParam(subroutine) => {
-                    self.call_cached(slot, subroutine, self.cached_false_with_param)
-                }
                 _ => self.control(instruction, code),
             }?;
             // `black_box` forces a branch instead of a conditional move: the processor then runs ahead with the
@@ -196,16 +193,15 @@ impl<'s> Session<'s> {
         match instruction.operation {
             Operation::BeginLoop(element) => self.begin_loop(slot, element),
             Operation::Skip(skipped) => self.skip(slot, code.get(usize::from(instruction.if_true))?, skipped),
+            Operation::CallCachedWithParam(subroutine) => {
+                self.call_cached(slot, subroutine, self.cached_false_with_param)
+            }
             Operation::Count => self.loops.get_mut(usize::from(slot.level)).map(|state| {
                 state.counted = state.counted.saturating_add(1);
                 true
             }),
             Operation::CountedOne => self.loops.get(usize::from(slot.level)).map(|state| state.counted == 1),
-            Operation::GiveUp
-            | Operation::Test(_)
-            | Operation::NextElement
-            | Operation::CallCached(_)
-            | Operation::CallCachedWithParam(_) => None,
+            Operation::GiveUp | Operation::Test(_) | Operation::NextElement | Operation::CallCached(_) => None,
         }
     }
 
