@@ -88,17 +88,18 @@ impl PolicyPrefilter {
             undecided,
             param: Serial::NONE,
             position: 0,
-            has_cheap_conditions: false,
+            has_cheap_conditions: None,
         };
         let is_profiled = findings.profile.is_on();
         findings.profile.start();
+        let mut earlier_iterations = 0;
         // Without an end, the range would check for an overflow at each policy.
         for (position, predicates) in (0..self.policies.len() as u32).zip(&self.policies) {
             let before = run.undecided.len();
-            let iterations = run.session.iterations();
-            run.position = position;
-            run.has_cheap_conditions = false;
-            match predicates.as_ref().and_then(|predicates| Some((run.verdict(predicates)?, predicates.counter))) {
+            match predicates
+                .as_ref()
+                .and_then(|predicates| Some((run.verdict(position, predicates)?, predicates.counter)))
+            {
                 Some((Verdict::Allows(evaluations), counter)) => {
                     findings.count(counter, evaluations);
                     if before == 0 && !run.undecided.is_empty() {
@@ -110,10 +111,14 @@ impl PolicyPrefilter {
                 }
                 None => {
                     run.undecided.truncate(before);
-                    run.undecided.push(Undecided { remembers: !run.has_cheap_conditions, ..Undecided::at(position) });
+                    run.undecided.push(Undecided {
+                        remembers: run.has_cheap_conditions != Some(position),
+                        ..Undecided::at(position)
+                    });
                 }
             }
-            if run.session.iterations() - iterations >= Incident::COSTLY {
+            let iterations = run.session.iterations();
+            if iterations.wrapping_sub(std::mem::replace(&mut earlier_iterations, iterations)) >= Incident::COSTLY {
                 findings.incident(tested.candidates.hook(position), Incident::Costly);
             }
             if is_profiled {
@@ -142,15 +147,15 @@ struct Run<'r, 'l> {
     undecided: &'r mut Vec<Undecided>,
     /// That of the session's param record.
     param: Serial,
-    /// That of the current policy.
+    /// That of the last policy with a [`Selection`].
     position: u32,
-    /// Whether the predicate of its match conditions is faster than the cache.
-    has_cheap_conditions: bool,
+    /// The same position, if the predicate of its match conditions is faster than the cache.
+    has_cheap_conditions: Option<u32>,
 }
 
 impl<'l> Run<'_, 'l> {
     #[inline]
-    fn verdict(&mut self, policy: &'l Predicates) -> Option<Verdict> {
+    fn verdict(&mut self, position: u32, policy: &'l Predicates) -> Option<Verdict> {
         if policy.version & self.tested.unconverted != 0 {
             return None;
         }
@@ -159,7 +164,10 @@ impl<'l> Run<'_, 'l> {
         }
         match policy.selection.as_deref() {
             None => self.validate(policy),
-            Some(selection) => self.select(policy, selection),
+            Some(selection) => {
+                self.position = position;
+                self.select(policy, selection)
+            }
         }
     }
 
@@ -255,8 +263,9 @@ impl<'l> Run<'_, 'l> {
             self.use_param(param);
         }
         let hold = self.session.eval(&conditions.hold)?;
-        self.has_cheap_conditions = self.session.iterations() - before < WORTH_REMEMBERING;
-        if let (Some(cached), false) = (cached, self.has_cheap_conditions) {
+        let is_cheap = self.session.iterations() - before < WORTH_REMEMBERING;
+        self.has_cheap_conditions = is_cheap.then_some(self.position);
+        if let (Some(cached), false) = (cached, is_cheap) {
             let planned = self.tested.candidates.policies().get(self.position as usize)?;
             self.cache.set(cached, (planned.policy.program(), param), record, self.rows, hold);
         }
