@@ -8,7 +8,6 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
-	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/types"
@@ -66,7 +65,8 @@ func (n *node) runPods(ctx context.Context) {
 
 	for key, stopped := queue.Get(); !stopped; key, stopped = queue.Get() {
 		if pod, exists, _ := pods.GetStore().GetByKey(key); exists {
-			if err := n.advance(ctx, pod.(*corev1.Pod)); err != nil && !apierrors.IsNotFound(err) {
+			// NotFound is retried, too: after a restart, NodeRestriction returns it until the server's informer has the Pod.
+			if err := n.advance(ctx, pod.(*corev1.Pod)); err != nil {
 				queue.AddAfter(key, time.Second)
 			}
 		}
