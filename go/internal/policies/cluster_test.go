@@ -22,6 +22,7 @@ import (
 	"k8s.io/client-go/tools/cache"
 
 	"github.com/celgate/celgate/go/internal/dispatch"
+	"github.com/celgate/celgate/go/internal/fakewatch"
 	"github.com/celgate/celgate/go/internal/wire"
 )
 
@@ -69,6 +70,8 @@ func startCluster[P, B Object](t testing.TB, kind *Kind[P, B], mapper meta.RESTM
 	c.dynamic = dynamicfake.NewSimpleDynamicClientWithCustomListKinds(runtime.NewScheme(), map[schema.GroupVersionResource]string{
 		limitKind.GroupVersion().WithResource("limits"): "LimitList", limitKind.GroupVersion().WithResource("caps"): "LimitList",
 	})
+	fakewatch.ReplayDeletions(&client.Fake, client.Tracker())
+	fakewatch.ReplayDeletions(&c.dynamic.Fake, c.dynamic.Tracker())
 	c.source = NewSource(kind, factory, c.dynamic, mapper, c.publisher.Publish)
 	c.evaluator.Namespaces = dispatch.Namespaces{Lister: factory.Core().V1().Namespaces().Lister(), Client: client}
 	factory.Start(t.Context().Done())

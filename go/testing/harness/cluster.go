@@ -18,6 +18,8 @@ import (
 	"k8s.io/client-go/kubernetes/fake"
 	clientgoscheme "k8s.io/client-go/kubernetes/scheme"
 	clienttesting "k8s.io/client-go/testing"
+
+	"github.com/celgate/celgate/go/internal/fakewatch"
 )
 
 // Plugin has the interfaces that the harness needs from an admission plugin.
@@ -77,6 +79,8 @@ func prepare(ctx context.Context, plugin Plugin, spec *ClusterSpec) (*Cluster, i
 	if err := track(dynamicClient.Tracker(), spec, typed); err != nil {
 		return nil, nil, err
 	}
+	fakewatch.ReplayDeletions(&client.Fake, client.Tracker())
+	fakewatch.ReplayDeletions(&dynamicClient.Fake, dynamicClient.Tracker())
 	factory := informers.NewSharedInformerFactory(client, 0)
 	plugin.SetExternalKubeInformerFactory(factory)
 	plugin.SetExternalKubeClientSet(client)
