@@ -42,7 +42,7 @@ release-server: export CC = $(release_cc)
 release-server:
 	$(server_build) -o "$(CURDIR)/bin/kube-apiserver-linux-$(GOARCH)" -ldflags "-s -w -buildid= $(server_link_flags) $(server_version_flags)" .
 
-# Builds and runs the programs of docs/install.md in modules outside the checkout, with a release of the last commit.
+# Builds and runs the programs of docs/server/install.md in modules outside the checkout, with a release of the last commit.
 .PHONY: test-outside-module
 test-outside-module: lib
 	GO="$(GO)" BUILD_FLAGS="$(shared_build_flags)" tests/install/run $(firstword $(upstream_$(KUBERNETES)))

@@ -117,7 +117,7 @@ go-test: lib $(if $(filter $(celgate_dir)%,$(DIR)),celgate-module,patched-apiser
 
 # Tests the plugins with each other minor version of Kubernetes, and compares them and the core with upstream's. It compares
 # few cases and builds no kube-apiserver, so that CI has time for it. The targets without -plugins also build the programs
-# of docs/install.md. test-next is an older name.
+# of docs/server/install.md. test-next is an older name.
 .PHONY: test-versions test-versions-plugins test-version test-version-plugins test-next
 test-next: test-versions
 test-versions: test-versions-plugins

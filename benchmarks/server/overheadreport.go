@@ -115,7 +115,7 @@ func (r *overheadReport) markdown() string {
 	return fmt.Sprintf("# What policies cost a whole server\n\nMeasured by `make bench-overhead` at commit %s on %s, %s. Upstream is k8s.io/apiserver %s.\n\n"+
 		"Each figure is the CPU time of the plugins as a percentage of the server's other CPU time, from a profile of %d seconds under %d concurrent clients. "+
 		"Garbage collection is divided between the two by the bytes that they allocate. After ± is the standard error from sampling. "+
-		"docs/performance.md has the method and the workloads.\n\n%s\n"+
+		"docs/server/performance.md has the method and the workloads.\n\n%s\n"+
 		"CPU time per request, and the latency that the clients saw:\n\n%s",
 		r.Commit, r.Date, r.Machine, r.Versions["k8s.io/client-go"], r.Seconds, r.Clients, r.summary(), r.details())
 }

@@ -1,6 +1,6 @@
 # Included by the Makefile at the root, after go/cmd/kube-apiserver/targets.mk.
 #
-#   make image           build/kube-apiserver-VERSION.oci.tar, which can replace upstream's image (docs/clusters.md)
+#   make image           build/kube-apiserver-VERSION.oci.tar, which can replace upstream's image (docs/server/clusters.md)
 #   make test-image      tests the program that writes the images, without building a server
 #   make test-control-plane   runs the image in a control plane that kubeadm sets up; verify mode compares VERIFIED_REQUESTS requests
 

@@ -1,4 +1,4 @@
-# Prometheus alert rules for API servers with celgate. docs/operations.md says what to do for each alert.
+# Prometheus alert rules for API servers with celgate. docs/server/operations.md says what to do for each alert.
 #
 # increase() misses what a counter had counted before its first scrape. The rules for rare events add that with `unless ... offset`.
 groups:
@@ -11,7 +11,7 @@ groups:
     labels: {severity: critical}
     annotations:
       summary: A bug in celgate left the decision to a policy's failurePolicy on {{ $labels.instance }}.
-      runbook_url: https://github.com/celgate/celgate/blob/main/docs/operations.md#celgatecorefailures
+      runbook_url: https://github.com/celgate/celgate/blob/main/docs/server/operations.md#celgatecorefailures
 
   - alert: CelgateWebhookCoreFailures
     expr: |
@@ -20,7 +20,7 @@ groups:
     labels: {severity: warning}
     annotations:
       summary: celgate failed to match webhooks because of a bug on {{ $labels.instance }}.
-      runbook_url: https://github.com/celgate/celgate/blob/main/docs/operations.md#celgatewebhookcorefailures
+      runbook_url: https://github.com/celgate/celgate/blob/main/docs/server/operations.md#celgatewebhookcorefailures
 
   - alert: CelgateLimitHits
     expr: |
@@ -29,7 +29,7 @@ groups:
     labels: {severity: warning}
     annotations:
       summary: A limit that upstream does not have ended an evaluation on {{ $labels.instance }}.
-      runbook_url: https://github.com/celgate/celgate/blob/main/docs/operations.md#celgatelimithits
+      runbook_url: https://github.com/celgate/celgate/blob/main/docs/server/operations.md#celgatelimithits
 
   - alert: CelgateCostlyPolicy
     expr: rate(celgate_policy_seconds_total[5m]) > 0.25
@@ -37,7 +37,7 @@ groups:
     labels: {severity: warning}
     annotations:
       summary: The {{ $labels.kind }} {{ $labels.policy }} takes {{ $value | humanizePercentage }} of a processor on {{ $labels.instance }}.
-      runbook_url: https://github.com/celgate/celgate/blob/main/docs/operations.md#celgatecostlypolicy
+      runbook_url: https://github.com/celgate/celgate/blob/main/docs/server/operations.md#celgatecostlypolicy
 
   - alert: CelgateCoreMemoryHigh
     expr: celgate_core_memory_bytes > 2^30
@@ -45,7 +45,7 @@ groups:
     labels: {severity: warning}
     annotations:
       summary: celgate's core holds {{ $value | humanize1024 }}B on {{ $labels.instance }}.
-      runbook_url: https://github.com/celgate/celgate/blob/main/docs/operations.md#celgatecorememoryhigh
+      runbook_url: https://github.com/celgate/celgate/blob/main/docs/server/operations.md#celgatecorememoryhigh
 
   - alert: CelgatePlainMode
     expr: celgate_mode_info{mode="plain"}
@@ -53,7 +53,7 @@ groups:
     labels: {severity: info}
     annotations:
       summary: celgate has run without its optimizations for a day on {{ $labels.instance }}.
-      runbook_url: https://github.com/celgate/celgate/blob/main/docs/operations.md#celgateplainmode
+      runbook_url: https://github.com/celgate/celgate/blob/main/docs/server/operations.md#celgateplainmode
 
 # Each kind of policy has its own metrics in verify mode, and so its own rules.
 - name: celgate-verify-mode
@@ -64,7 +64,7 @@ groups:
     labels: {severity: warning, kind: ValidatingAdmissionPolicy}
     annotations: &differences
       summary: Verify mode has the result {{ $labels.result }} on {{ $labels.instance }}.
-      runbook_url: https://github.com/celgate/celgate/blob/main/docs/operations.md#celgateverifydifferences
+      runbook_url: https://github.com/celgate/celgate/blob/main/docs/server/operations.md#celgateverifydifferences
   - alert: CelgateVerifyDifferences
     expr: celgate_verify_mutating_requests_total{result=~"different|failed"} > 0
     labels: {severity: warning, kind: MutatingAdmissionPolicy}
@@ -76,7 +76,7 @@ groups:
     labels: {severity: warning, kind: ValidatingAdmissionPolicy}
     annotations: &verdict
       summary: Because of its order, {{ $labels.denied_by }} denies requests that the other engine admits on {{ $labels.instance }}.
-      runbook_url: https://github.com/celgate/celgate/blob/main/docs/operations.md#celgateverifyorderchangesverdict
+      runbook_url: https://github.com/celgate/celgate/blob/main/docs/server/operations.md#celgateverifyorderchangesverdict
   - alert: CelgateVerifyOrderChangesVerdict
     expr: celgate_verify_mutating_order_verdicts_total > 0
     labels: {severity: warning, kind: MutatingAdmissionPolicy}
@@ -90,7 +90,7 @@ groups:
     labels: {severity: info, kind: ValidatingAdmissionPolicy}
     annotations: &order
       summary: Answers on {{ $labels.instance }} depend on upstream's random order, and can change with the switch to celgate.
-      runbook_url: https://github.com/celgate/celgate/blob/main/docs/operations.md#celgateverifyorder
+      runbook_url: https://github.com/celgate/celgate/blob/main/docs/server/operations.md#celgateverifyorder
   - alert: CelgateVerifyOrder
     expr: |
       (celgate_verify_mutating_requests_total{result="order"} > 0 and increase(celgate_verify_mutating_requests_total{result="order"}[1h]) > 0)
@@ -107,7 +107,7 @@ groups:
     labels: {severity: info, kind: ValidatingAdmissionPolicy}
     annotations: &incomplete
       summary: Verify mode cannot judge {{ $value | humanizePercentage }} of the requests on {{ $labels.instance }}.
-      runbook_url: https://github.com/celgate/celgate/blob/main/docs/operations.md#celgateverifyincomplete
+      runbook_url: https://github.com/celgate/celgate/blob/main/docs/server/operations.md#celgateverifyincomplete
   - alert: CelgateVerifyIncomplete
     expr: |
       sum without (result) (rate(celgate_verify_mutating_requests_total{result=~"out_of_sync|skipped|not_ready"}[10m]))
@@ -122,7 +122,7 @@ groups:
     labels: {severity: info, kind: ValidatingAdmissionPolicy}
     annotations: &nothingMatched
       summary: Verify mode has compared no request to which a policy applied on {{ $labels.instance }}.
-      runbook_url: https://github.com/celgate/celgate/blob/main/docs/operations.md#celgateverifynothingmatched
+      runbook_url: https://github.com/celgate/celgate/blob/main/docs/server/operations.md#celgateverifynothingmatched
   - alert: CelgateVerifyNothingMatched
     expr: celgate_mutating_policies > 0 and sum without (result) (celgate_verify_mutating_requests_total{result=~"same|order|different"}) == 0
     for: 1h

@@ -41,7 +41,7 @@ tests:
     exp_samples:
     - {labels: '{alertname="CelgateCostlyPolicy", instance="a", kind="MutatingAdmissionPolicy", policy="costly"}', value: 1}
     - {labels: '{alertname="CelgateCoreMemoryHigh", instance="a"}', value: 1}
-  # The query of docs/operations.md.
+  # The query of docs/server/operations.md.
   - expr: topk(5, sum by (kind, policy) (rate(celgate_policy_seconds_total[5m])))
     eval_time: 15m
     exp_samples:
@@ -55,14 +55,14 @@ tests:
     - exp_labels: {severity: warning, instance: a, kind: MutatingAdmissionPolicy, policy: costly}
       exp_annotations:
         summary: The MutatingAdmissionPolicy costly takes 50% of a processor on a.
-        runbook_url: https://github.com/celgate/celgate/blob/main/docs/operations.md#celgatecostlypolicy
+        runbook_url: https://github.com/celgate/celgate/blob/main/docs/server/operations.md#celgatecostlypolicy
   - alertname: CelgateCoreMemoryHigh
     eval_time: 25m
     exp_alerts:
     - exp_labels: {severity: warning, instance: a}
       exp_annotations:
         summary: celgate's core holds 2GiB on a.
-        runbook_url: https://github.com/celgate/celgate/blob/main/docs/operations.md#celgatecorememoryhigh
+        runbook_url: https://github.com/celgate/celgate/blob/main/docs/server/operations.md#celgatecorememoryhigh
 
 - name: plain mode
   interval: 4m
@@ -72,7 +72,7 @@ tests:
   - {series: 'celgate_build_info{instance="a", version="0.1.0", kubernetes="1.37"}', values: 1x400}
   - {series: 'celgate_build_info{instance="quiet", version="0.2.0", kubernetes="1.37"}', values: 1x400}
   promql_expr_test:
-  # The query of docs/operations.md.
+  # The query of docs/server/operations.md.
   - expr: count by (version, mode) (celgate_mode_info * ignoring (mode, version, kubernetes) group_left (version) celgate_build_info)
     eval_time: 1h
     exp_samples:
@@ -152,7 +152,7 @@ tests:
     - exp_labels: {severity: warning, instance: a, kind: MutatingAdmissionPolicy, denied_by: celgate}
       exp_annotations:
         summary: Because of its order, celgate denies requests that the other engine admits on a.
-        runbook_url: https://github.com/celgate/celgate/blob/main/docs/operations.md#celgateverifyorderchangesverdict
+        runbook_url: https://github.com/celgate/celgate/blob/main/docs/server/operations.md#celgateverifyorderchangesverdict
 
 - name: requests that are not judged
   interval: 1m

@@ -1,4 +1,4 @@
-// Helpers of the C programs: checks, and a request record with its plan's key. docs/record-format.md describes records.
+// Helpers of the C programs: checks, and a request record with its plan's key. docs/reference/record-format.md describes records.
 #ifndef CELGATE_TESTS_COMMON_H
 #define CELGATE_TESTS_COMMON_H
 

@@ -34,7 +34,7 @@ static struct celgate_plan *plan_of(const char *json) {
     return plan;
 }
 
-// Checks a decision in a report (docs/abi.md). An entry has kind, hook, binding, expression, action and evaluation,
+// Checks a decision in a report (docs/reference/abi.md). An entry has kind, hook, binding, expression, action and evaluation,
 // each a u32.
 static void decision(const uint8_t *report, uint32_t action, uint32_t evaluation) {
     CHECK(report[0] == 1 && report[16] == action && report[20] == evaluation);

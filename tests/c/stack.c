@@ -1,4 +1,4 @@
-// Makes calls of every kind from threads with small stacks, with input at the limits of docs/limits.md and beyond them.
+// Makes calls of every kind from threads with small stacks, with input at the limits of docs/reference/limits.md and beyond them.
 // The results must not depend on the stack.
 #define _POSIX_C_SOURCE 200809L
 #include <pthread.h>

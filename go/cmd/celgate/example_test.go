@@ -8,7 +8,7 @@ import (
 )
 
 func TestPullRequestExampleIsAsDocumented(t *testing.T) {
-	page, err := os.ReadFile("../../../docs/changes.md")
+	page, err := os.ReadFile("../../../docs/checking/changes.md")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -18,6 +18,6 @@ func TestPullRequestExampleIsAsDocumented(t *testing.T) {
 	_, changes, _ := strings.Cut(string(output), "Changes:\n")
 	changes, _, _ = strings.Cut(changes, "\n\n")
 	if example.ProcessState.ExitCode() != 1 || !strings.Contains(string(page), "Changes:\n"+changes+"\n```") {
-		t.Errorf("docs/changes.md has other changes than the example (%v):\n%s", err, output)
+		t.Errorf("docs/checking/changes.md has other changes than the example (%v):\n%s", err, output)
 	}
 }

@@ -138,14 +138,14 @@ func TestOutputSchema(t *testing.T) {
 }
 
 func TestFieldsOfCheckAreExplained(t *testing.T) {
-	page, err := os.ReadFile("../../../docs/output.md")
+	page, err := os.ReadFile("../../../docs/reference/output.md")
 	if err != nil {
 		t.Fatal(err)
 	}
 	for name, definition := range outputSchema(false, "check")["definitions"].(jsonObject) {
 		for field := range definition.(jsonObject)["properties"].(jsonObject) {
 			if !strings.Contains(string(page), "`"+field+"`") {
-				t.Errorf("docs/output.md lacks the field %s of %s", field, name)
+				t.Errorf("docs/reference/output.md lacks the field %s of %s", field, name)
 			}
 		}
 	}

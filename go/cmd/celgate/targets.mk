@@ -54,7 +54,7 @@ tools:
 CELGATE_REQUESTS ?= 5000
 # CELGATE_PAIRS pairs of files are compared with what kubectl makes of them.
 CELGATE_PAIRS ?= 2000
-celgate_docs := $(addprefix docs/,lint-rules.md upstream-behaviour.md clusters.md reference.md output.md output.schema.json celgate.schema.json)
+celgate_docs := $(addprefix docs/,reference/*.md server/clusters.md checking/*.md output.schema.json celgate.schema.json)
 celgate_test = cd $(celgate_dir) && PATH="$$PATH:$(conda)/bin" CELGATE_KUBE_APISERVER="$(CURDIR)/bin/kube-apiserver" CELGATE_REQUESTS=$(CELGATE_REQUESTS) CELGATE_SEED=$(SEED) \
 	CELGATE_ETCD="$(CURDIR)/bin/etcd" CELGATE_KUBECTL="$(CURDIR)/bin/kubectl" CELGATE_PAIRS=$(CELGATE_PAIRS) \
 	$(call go_test,bin/kube-apiserver $(celgate_docs) action.yml .pre-commit-hooks.yaml packaging) $(celgate_build_flags)

@@ -66,7 +66,7 @@ func TestUpgradeFindsEachCause(t *testing.T) {
 		err = yaml.UnmarshalStrict(text, &cases)
 	}
 	if err == nil {
-		text, err = os.ReadFile("../../../docs/upstream-behaviour.md")
+		text, err = os.ReadFile("../../../docs/reference/upstream-behaviour.md")
 	}
 	if err != nil {
 		t.Fatal(err)
@@ -81,7 +81,7 @@ func TestUpgradeFindsEachCause(t *testing.T) {
 		t.Run(c.Cause, func(t *testing.T) {
 			t.Parallel()
 			if !bytes.Contains(text, []byte("`"+c.Cause+"`")) {
-				t.Error("docs/upstream-behaviour.md does not name the cause")
+				t.Error("docs/reference/upstream-behaviour.md does not name the cause")
 			}
 			command := exec.Command("celgate", "upgrade", "--to", c.To, "-o", "json", "-")
 			command.Stdin = bytes.NewReader(c.documents())

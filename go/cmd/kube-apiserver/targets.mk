@@ -113,7 +113,7 @@ run: progress
 	bin/kube-apiserver --embedded-etcd --data-dir=build/run $(RUN_FLAGS)
 
 server_test = cd $(server_dir) && CELGATE_KUBE_APISERVER="$(CURDIR)/bin/kube-apiserver" \
-	$(call go_test,bin/kube-apiserver docs/operations.md docs/clusters.md packaging/prometheus) $(server_build_flags)
+	$(call go_test,bin/kube-apiserver docs/server/operations.md docs/server/clusters.md packaging/prometheus) $(server_build_flags)
 test-server: server
 	$(server_test) ./...
 

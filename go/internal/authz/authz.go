@@ -12,7 +12,7 @@ import (
 	"k8s.io/apiserver/pkg/authorization/authorizer"
 )
 
-// Check is an authorization check, as the core asks for it (docs/abi.md, "Questions and answers").
+// Check is an authorization check, as the core asks for it (docs/reference/abi.md, "Questions and answers").
 type Check struct {
 	Account       *ServiceAccount `json:"serviceAccount"`
 	Verb          string          `json:"verb"`

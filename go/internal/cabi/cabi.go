@@ -162,7 +162,7 @@ func NewWebhook(json []byte) (*Webhook, error) {
 	return webhook, nil
 }
 
-// NewParams returns a new set with a batch of changes (docs/abi.md, "Param batches") applied to previous. previous is
+// NewParams returns a new set with a batch of changes (docs/reference/abi.md, "Param batches") applied to previous. previous is
 // nil for an empty set. It does not change, and both sets share the other params.
 func NewParams(previous *Params, batch []byte) (*Params, error) {
 	var ptr, from *C.celgate_params

@@ -24,7 +24,7 @@ const bindingJSON = `{"apiVersion":"admissionregistration.k8s.io/v1","kind":"Val
 const keyJSON = `{"resource":{"group":"example.com","version":"v1","resource":"widgets"},"subresource":"","operation":"CREATE","namespaced":false,
 "kind":{"group":"example.com","version":"v1","kind":"Widget"},"equivalents":[]}`
 
-// request is a record (docs/record-format.md) of a request that creates {"replicas": replicas}.
+// request is a record (docs/reference/record-format.md) of a request that creates {"replicas": replicas}.
 func request(replicas int64) []byte {
 	const key = "replicas"
 	cell := func(b []byte, tag byte, size uint32, payload uint64) []byte {

@@ -3,7 +3,7 @@
 // Threads: all handles except the scratch are immutable, and any number of threads may use them at once. A scratch
 // serves one call at a time. Free a handle when no call on it is in progress. Handles made from it stay valid.
 // Memory: inputs are borrowed during the call and never kept. Results are written to the caller's buffer.
-// docs/abi.md and docs/record-format.md define the numbers and formats.
+// docs/reference/abi.md and docs/reference/record-format.md define the numbers and formats.
 //
 // "any thread" in a comment means that threads may share the handle without a lock.
 
@@ -176,7 +176,7 @@ celgate_status celgate_engine_of_webhooks(const struct celgate_webhook *const *w
 // `engine` came from `celgate_engine_new`, no call on it is in progress, and it is not used again.
 void celgate_engine_free(struct celgate_engine *engine);
 
-// Creates an environment from JSON (docs/abi.md, "Expressions").
+// Creates an environment from JSON (docs/reference/abi.md, "Expressions").
 //
 // Returns `CELGATE_STATUS_OK` and a handle to free with `celgate_environment_free`, or `CELGATE_STATUS_INVALID` with a
 // message.
@@ -219,7 +219,7 @@ celgate_status celgate_expression_new(const struct celgate_environment *environm
 // `expression` came from `celgate_expression_new`, no call on it is in progress, and it is not used again.
 void celgate_expression_free(struct celgate_expression *expression);
 
-// Writes which parts of `object` and `oldObject` an expression reads, as JSON (docs/abi.md, "Projections").
+// Writes which parts of `object` and `oldObject` an expression reads, as JSON (docs/reference/abi.md, "Projections").
 //
 // Returns `CELGATE_STATUS_OK`, or `CELGATE_STATUS_BUFFER_TOO_SMALL` when `*text_len_out` bytes do not fit.
 //
@@ -233,7 +233,7 @@ celgate_status celgate_expression_projections(const struct celgate_expression *e
 // Evaluates an expression, or continues with the answers to its questions. `record` has one root for each declared
 // variable.
 //
-// Returns `CELGATE_STATUS_OK` with the result as a line of text (docs/abi.md, "Expressions"),
+// Returns `CELGATE_STATUS_OK` with the result as a line of text (docs/reference/abi.md, "Expressions"),
 // `CELGATE_STATUS_NEEDS_INPUT` with questions, `CELGATE_STATUS_INVALID` with a message,
 // `CELGATE_STATUS_BUFFER_TOO_SMALL` when the output did not fit in `out` and waits in the scratch, or
 // `CELGATE_STATUS_PANIC`.
@@ -253,7 +253,7 @@ celgate_status celgate_expression_evaluate(const struct celgate_expression *expr
                                            size_t *out_len_out);
 
 // Reads a ValidatingAdmissionPolicy or a ValidatingAdmissionPolicyBinding of any API version, and writes what was read
-// to `out` as JSON (docs/abi.md, "Objects").
+// to `out` as JSON (docs/reference/abi.md, "Objects").
 //
 // Returns `CELGATE_STATUS_OK` with the JSON; `CELGATE_STATUS_BUFFER_TOO_SMALL` when `out` is too small, to be called
 // again with `*out_len_out` bytes; `CELGATE_STATUS_INVALID` with a message in `out` when the input is not such an
@@ -267,7 +267,7 @@ celgate_status celgate_object_read(const uint8_t *json,
                                    size_t out_cap,
                                    size_t *out_len_out);
 
-// Creates a param set from a previous one (NULL for none) and a batch of changes (docs/abi.md, "Param batches"). Both
+// Creates a param set from a previous one (NULL for none) and a batch of changes (docs/reference/abi.md, "Param batches"). Both
 // sets share the params that did not change.
 //
 // Returns `CELGATE_STATUS_OK` and a handle to free with `celgate_params_free`, or `CELGATE_STATUS_INVALID` with a
@@ -293,7 +293,7 @@ void celgate_params_free(struct celgate_params *params);
 // Returns the totals.
 struct celgate_totals celgate_read_totals(void);
 
-// Creates the plan for one kind of request. `key` and the result in `info` are JSON (docs/abi.md, "Plan").
+// Creates the plan for one kind of request. `key` and the result in `info` are JSON (docs/reference/abi.md, "Plan").
 //
 // Returns `CELGATE_STATUS_OK` with a handle to free with `celgate_plan_free`; `CELGATE_STATUS_BUFFER_TOO_SMALL`
 // without a handle when `info` is too small for `*info_len_out` bytes; `CELGATE_STATUS_INVALID` with a message in
@@ -316,7 +316,7 @@ celgate_status celgate_plan_new(const struct celgate_engine *engine,
 // `plan` came from `celgate_plan_new`, no call on it is in progress, and it is not used again.
 void celgate_plan_free(struct celgate_plan *plan);
 
-// Decides one request, or continues with the answers to its questions (docs/abi.md, "Evaluate"). May return every
+// Decides one request, or continues with the answers to its questions (docs/reference/abi.md, "Evaluate"). May return every
 // status.
 //
 // `params[i]` is the current param set with number i, or NULL when that set has not synced. `result_out->len` is the
@@ -376,7 +376,7 @@ celgate_status celgate_policy_new_for(uint32_t minor,
 // `policy` is NULL or live.
 uint64_t celgate_policy_evaluations(const struct celgate_policy *policy);
 
-// Writes the expressions of a policy that do not compile to `out`, as JSON (docs/abi.md, "Handles").
+// Writes the expressions of a policy that do not compile to `out`, as JSON (docs/reference/abi.md, "Handles").
 //
 // Returns `CELGATE_STATUS_OK`; `CELGATE_STATUS_BUFFER_TOO_SMALL` when `out` is too small, to be called again with
 // `*out_len_out` bytes; `CELGATE_STATUS_INVALID` with a message in `out` when `policy` is NULL.
@@ -474,7 +474,7 @@ celgate_status celgate_scratch_result(struct celgate_scratch *scratch,
 void celgate_scratch_free(struct celgate_scratch *scratch);
 
 // Checks a policy's expressions against the types that its resource rules name. `json` and the result in `out` are
-// JSON (docs/abi.md, "Type checking").
+// JSON (docs/reference/abi.md, "Type checking").
 //
 // Returns `CELGATE_STATUS_OK` with the warnings; `CELGATE_STATUS_BUFFER_TOO_SMALL` when `out` is too small, to be
 // called again with `*out_len_out` bytes; `CELGATE_STATUS_INVALID` with a message in `out` when the JSON is malformed.

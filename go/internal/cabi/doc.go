@@ -1,4 +1,4 @@
-// Package cabi calls the Rust core through its C ABI (celgate.h, docs/abi.md). Only this package and its
+// Package cabi calls the Rust core through its C ABI (celgate.h, docs/reference/abi.md). Only this package and its
 // subpackage expression import "C".
 //
 // Each handle type stands for a type of the core. All handles except [Scratch] are immutable, and any number of

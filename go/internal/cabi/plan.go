@@ -37,7 +37,7 @@ func (p *Plan) free() { release(&p.ptr, p.cleanup, freePlan) }
 
 func freePlan(ptr *C.celgate_plan) { C.celgate_plan_free(ptr) }
 
-// NewPlan makes the plan for one kind of request. key and info are JSON (docs/abi.md, "Plan").
+// NewPlan makes the plan for one kind of request. key and info are JSON (docs/reference/abi.md, "Plan").
 func (e *Engine) NewPlan(key []byte) (plan *Plan, info []byte, err error) {
 	buffer := make([]byte, 4096)
 	for {
@@ -120,7 +120,7 @@ func (s *Scratch) Reset() {
 }
 
 // Rewind has the next Evaluate continue the request after a mutation of the last report, with a record of the changed
-// object (docs/abi.md, "Mutations").
+// object (docs/reference/abi.md, "Mutations").
 func (s *Scratch) Rewind(mutation int) error {
 	status := Status(C.celgate_scratch_rewind(s.ptr, C.size_t(mutation)))
 	runtime.KeepAlive(s)
@@ -135,7 +135,7 @@ func (s *Scratch) Rewind(mutation int) error {
 // param.
 func (s *Scratch) Evaluations() uint64 { return s.evaluations }
 
-// Evaluate decides one request, or continues with the answers to its questions (docs/abi.md, "Evaluate").
+// Evaluate decides one request, or continues with the answers to its questions (docs/reference/abi.md, "Evaluate").
 //
 // request is the request's record, the same in every call for one request. params[i] is the current param set with
 // number i, or nil if that set has not synced. out is the report, the questions or the error message, depending on

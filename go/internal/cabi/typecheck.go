@@ -8,7 +8,7 @@ import "C"
 import "runtime"
 
 // TypeCheck checks a policy's expressions against the types that its resource rules name. input and warnings are JSON
-// (docs/abi.md, "Type checking").
+// (docs/reference/abi.md, "Type checking").
 func TypeCheck(input []byte) (warnings []byte, err error) {
 	if mismatch != nil {
 		return nil, mismatch
@@ -18,7 +18,7 @@ func TypeCheck(input []byte) (warnings []byte, err error) {
 	})
 }
 
-// CompileErrors returns the expressions that do not compile, as JSON (docs/abi.md, "Handles").
+// CompileErrors returns the expressions that do not compile, as JSON (docs/reference/abi.md, "Handles").
 func (p *Policy) CompileErrors() ([]byte, error) {
 	defer runtime.KeepAlive(p)
 	return withResult("compile errors", func(out *C.uint8_t, size C.size_t, length *C.size_t) C.celgate_status {

@@ -74,7 +74,7 @@ func sample(text string) uint32 {
 	return uint32(text[0]) | uint32(text[len(text)/2])<<8 | uint32(text[len(text)-1])<<16 | uint32(len(text))<<24
 }
 
-// kindRef, resourceRef, equivalentRef and keyRef are a key as the core reads it (docs/abi.md, "Plan").
+// kindRef, resourceRef, equivalentRef and keyRef are a key as the core reads it (docs/reference/abi.md, "Plan").
 type kindRef struct {
 	Group   string `json:"group"`
 	Version string `json:"version"`

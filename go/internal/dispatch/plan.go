@@ -10,7 +10,7 @@ import (
 	"github.com/celgate/celgate/go/internal/wire"
 )
 
-// Plan is the core's plan for one kind of request, with its description (docs/abi.md, "Plan").
+// Plan is the core's plan for one kind of request, with its description (docs/reference/abi.md, "Plan").
 type Plan struct {
 	*cabi.Plan
 	// Empty says that nothing can match.

@@ -9,7 +9,7 @@ import (
 	"github.com/celgate/celgate/go/internal/timezone"
 )
 
-// Question is something that only Go can answer (docs/abi.md, "Questions and answers").
+// Question is something that only Go can answer (docs/reference/abi.md, "Questions and answers").
 type Question struct {
 	ID   uint32 `json:"id"`
 	Kind string `json:"kind"`
@@ -36,7 +36,7 @@ const (
 	AskParamSync = "paramSync"
 )
 
-// answers are the kinds of questions that the core asks only if it is told that they are answered (docs/abi.md,
+// answers are the kinds of questions that the core asks only if it is told that they are answered (docs/reference/abi.md,
 // "Plan").
 var answers = []string{timezone.Kind, askConvert}
 

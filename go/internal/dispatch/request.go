@@ -36,7 +36,7 @@ func (r *Request) Release() {
 // Views returns what expressions read in place of object and oldObject in a version, nil for the objects themselves.
 type Views func(schema.GroupVersionKind) (object, oldObject runtime.Object)
 
-// Encode writes the request record with the roots that the plan needs (docs/record-format.md, "The request record"), and
+// Encode writes the request record with the roots that the plan needs (docs/reference/record-format.md, "The request record"), and
 // reports whether it differs from the previous one. Selectors see the request's own labels, whatever policies have changed.
 // views may be nil.
 func (r *Request) Encode(plan *Plan, namespaces *Namespaces, views Views) (differs bool) {

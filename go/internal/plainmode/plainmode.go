@@ -1,5 +1,5 @@
 // Package plainmode reads whether the plugins run in plain mode, with every optimization that could change an answer switched
-// off (docs/operations.md, "Plain mode"). The mode is unrelated to plain values, which are objects read as unstructured content.
+// off (docs/server/operations.md, "Plain mode"). The mode is unrelated to plain values, which are objects read as unstructured content.
 package plainmode
 
 import (

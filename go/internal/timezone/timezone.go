@@ -12,7 +12,7 @@ import (
 	"github.com/celgate/celgate/go/internal/wire"
 )
 
-// Kind is the questions' kind (docs/abi.md, "Questions and answers").
+// Kind is the questions' kind (docs/reference/abi.md, "Questions and answers").
 const Kind = "timeZone"
 
 // locations are the zones that were found. Without the cache, Go would read a zone's file each time. Policies name few zones,

@@ -14,7 +14,7 @@ const (
 	Failed AnswerStatus = 2
 )
 
-// Answers encodes the answers to one call's questions (docs/abi.md, "Questions and answers"). The zero value has none.
+// Answers encodes the answers to one call's questions (docs/reference/abi.md, "Questions and answers"). The zero value has none.
 type Answers struct {
 	data  []byte
 	count uint32

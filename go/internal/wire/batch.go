@@ -2,7 +2,7 @@ package wire
 
 import "encoding/binary"
 
-// Operations of a param batch (docs/abi.md, "Param batches").
+// Operations of a param batch (docs/reference/abi.md, "Param batches").
 const (
 	batchPut    = 0
 	batchDelete = 1

@@ -1,5 +1,5 @@
 // Package wire writes the records in which objects, params, namespaces and request attributes cross from Go to the
-// core. docs/record-format.md defines their layout.
+// core. docs/reference/record-format.md defines their layout.
 //
 // A record holds the values that CEL expressions see upstream, computed ahead of evaluation:
 //

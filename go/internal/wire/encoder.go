@@ -8,7 +8,7 @@ import (
 	"github.com/celgate/celgate/go/internal/serverversion"
 )
 
-// Roots of a request record, in the order of docs/record-format.md.
+// Roots of a request record, in the order of docs/reference/record-format.md.
 const (
 	RootRequest = iota
 	RootNamespace

@@ -52,7 +52,7 @@ func TestParamsAreUpstreamsValues(t *testing.T) {
 		&corev1.ConfigMap{TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: "ConfigMap"}, Data: map[string]string{"a": "1"}},
 	} {
 		if obj == broken && !serverversion.HasTypedValues() {
-			continue // docs/differences.md
+			continue // docs/reference/differences.md
 		}
 		record, err := EncodeParam(nil, obj, "v1", "Anything")
 		if err != nil {

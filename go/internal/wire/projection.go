@@ -6,7 +6,7 @@ import (
 	"sync/atomic"
 )
 
-// Projection is the parts of an object that the core reads (docs/abi.md, "Projections"). nil is the whole object. It is
+// Projection is the parts of an object that the core reads (docs/reference/abi.md, "Projections"). nil is the whole object. It is
 // safe for concurrent use.
 type Projection struct {
 	// nonempty says that a map or struct with entries must not look empty.

@@ -7,7 +7,7 @@ import (
 	"github.com/celgate/celgate/go/internal/trace"
 )
 
-// EntryKind is the kind of a report entry; values are those of docs/abi.md, "The report".
+// EntryKind is the kind of a report entry; values are those of docs/reference/abi.md, "The report".
 type EntryKind uint32
 
 const (

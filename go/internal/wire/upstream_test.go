@@ -42,7 +42,7 @@ func compareWithUpstream(t testing.TB, obj any) {
 	}
 	got, want := encodeObject(t, obj), fromCEL(celgo.ValueOf(celgo.Input(obj)))
 	if _, whole := want.(failure); whole && !serverversion.HasTypedValues() {
-		// Upstream fails for the whole object, and the record has the error where it is (docs/differences.md).
+		// Upstream fails for the whole object, and the record has the error where it is (docs/reference/differences.md).
 		if !conversionError.MatchString(fmt.Sprint(got)) {
 			t.Errorf("no error in %v, want %v", got, want)
 		}

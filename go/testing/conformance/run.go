@@ -232,7 +232,7 @@ func ours(compiled *differential.Compiled, scratch *expression.Scratch, t *test.
 // Same reports whether both results are the same. The core has its own texts of syntax errors.
 func (o Outcome) Same() bool {
 	const syntax = "Syntax error"
-	// The test program links more messages than a server does, and cel-go knows them in an Any (docs/differences.md).
+	// The test program links more messages than a server does, and cel-go knows them in an Any (docs/reference/differences.md).
 	if strings.Contains(o.Upstream, "\tunknown type: 'cel.expr.conformance.") {
 		return strings.Contains(o.Ours, "\tunsupported conversion to ref.Val: (*dynamicpb.Message)type_url:")
 	}

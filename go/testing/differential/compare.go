@@ -100,7 +100,7 @@ type agreement int
 
 const (
 	same agreement = iota
-	// known is a difference that docs/differences.md lists.
+	// known is a difference that docs/reference/differences.md lists.
 	known
 	// varying means that upstream's result depends on the order of Go maps or on addresses, and ours is one of the possible results.
 	varying

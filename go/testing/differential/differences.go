@@ -5,7 +5,7 @@ import (
 	"strings"
 )
 
-// isKnown reports whether docs/differences.md lists the difference.
+// isKnown reports whether docs/reference/differences.md lists the difference.
 func (c *Compiled) isKnown(upstream, ours string) bool {
 	if strings.HasSuffix(upstream, outOfMemory) {
 		return strings.HasSuffix(ours, "actual cost limit exceeded")

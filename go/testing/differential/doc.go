@@ -3,6 +3,6 @@
 // value, error and cost.
 //
 // Expressions come from case files, and from a generator that follows the declarations of cel-go's environment. A
-// difference is reduced to a small expression and reported. Differences that docs/differences.md lists are allowed:
+// difference is reduced to a small expression and reported. Differences that docs/reference/differences.md lists are allowed:
 // see differences.go.
 package differential

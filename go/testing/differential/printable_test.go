@@ -56,7 +56,7 @@ func TestPrintableCodePoints(t *testing.T) {
 	}
 }
 
-// needUnicode15 skips a test if Go's tables are not of the version that the core has (docs/differences.md).
+// needUnicode15 skips a test if Go's tables are not of the version that the core has (docs/reference/differences.md).
 func needUnicode15(t *testing.T) {
 	t.Helper()
 	if unicode.Version != "15.0.0" {

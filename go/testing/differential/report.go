@@ -144,7 +144,7 @@ func (r *Report) Print(out io.Writer, all bool) {
 	percent := func(n int) float64 { return 100 * float64(n) / float64(max(cases, 1)) }
 	fmt.Fprintf(out, "%d cases in %s: %.1f%% values, %.1f%% errors, %.2f%% over the cost limit, %.1f%% not compiled\n",
 		cases, r.Elapsed.Round(time.Second), percent(r.values), percent(r.errors), percent(r.costs), percent(r.refused))
-	fmt.Fprintf(out, "%d known differences (docs/differences.md), %d results that vary upstream, %d timeouts of upstream; %d new differences\n",
+	fmt.Fprintf(out, "%d known differences (docs/reference/differences.md), %d results that vary upstream, %d timeouts of upstream; %d new differences\n",
 		r.known, r.varying, r.slow, len(r.found))
 	if all && r.exercised != nil {
 		r.exercised.print(out)

@@ -45,7 +45,7 @@ func compileUpstream(env *cel.Env, source string) (ast *cel.Ast, program cel.Pro
 // panicked is the beginning of the error if upstream panics.
 const panicked = "panic: "
 
-// EvaluateUpstream returns the result as a line of text in the core's format (docs/abi.md, "Expressions").
+// EvaluateUpstream returns the result as a line of text in the core's format (docs/reference/abi.md, "Expressions").
 func EvaluateUpstream(program cel.Program, activation map[string]any) string {
 	ctx, cancel := context.WithTimeout(context.Background(), evaluationTimeout)
 	defer cancel()

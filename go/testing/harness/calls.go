@@ -36,7 +36,7 @@ type Call struct {
 	What string
 	// Failed says that the request's outage has hit the call.
 	Failed bool
-	// mayBeExtra says that docs/differences.md allows celgate this call without upstream.
+	// mayBeExtra says that docs/reference/differences.md allows celgate this call without upstream.
 	mayBeExtra bool
 }
 

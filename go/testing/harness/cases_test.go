@@ -154,12 +154,12 @@ func upstreamOutcome(ctx context.Context, pair *Pair, c *Case, request *Request)
 // runDifferent runs a request for which the case expects another answer of upstream's.
 func runDifferent(ctx context.Context, t *testing.T, pair *Pair, c *Case, path string, index int) {
 	r := &c.Requests[index]
-	documented, err := os.ReadFile(filepath.Join("..", "..", "..", "docs", "differences.md"))
+	documented, err := os.ReadFile(filepath.Join("..", "..", "..", "docs", "reference", "differences.md"))
 	if err != nil {
 		t.Fatal(err)
 	}
 	if r.Differs.Because == "" || !strings.Contains(string(documented), "\n| "+r.Differs.Because) {
-		t.Errorf("docs/differences.md has no row that begins with %q", r.Differs.Because)
+		t.Errorf("docs/reference/differences.md has no row that begins with %q", r.Differs.Because)
 	}
 	request, err := r.Request()
 	if err != nil {

@@ -31,7 +31,7 @@ type Expect struct {
 
 // Differs describes an answer of upstream's that is not the right one.
 type Differs struct {
-	// Because is the beginning of a row in docs/differences.md.
+	// Because is the beginning of a row in docs/reference/differences.md.
 	Because string `json:"because"`
 	// Does is what upstream does instead of answering: "hangs", "dies", or "varies" between requests.
 	Does string `json:"does"`

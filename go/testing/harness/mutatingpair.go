@@ -132,7 +132,7 @@ func (p *MutatingPair) mutate(ctx context.Context, mutator Mutator, request *Req
 }
 
 // checkingAhead is a Mutator that marks the passes in which celgate may make more authorization checks than upstream
-// (docs/differences.md).
+// (docs/reference/differences.md).
 type checkingAhead struct {
 	Mutator
 	state *State

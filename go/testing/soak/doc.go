@@ -29,7 +29,7 @@
 //     Requests run again while the plugin takes the change over.
 //   - Changes that informers have not heard of are made only to objects that informers do not know. While the informer
 //     of a paramKind starts, celgate reads a named param from the API server and so sees a change before upstream does
-//     (docs/differences.md, kubernetes#141367).
+//     (docs/reference/differences.md, kubernetes#141367).
 //
 // Half of the requests go to the plugin for MutatingAdmissionPolicies, and their answer includes the changed object. They make
 // one pass only, because the cluster may change before a second one. Upstream makes some of their errors in the random order

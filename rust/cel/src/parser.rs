@@ -3,7 +3,7 @@
 //!
 //! Parsing has three steps: tokens ([`crate::lexer`]), a parse tree, and the AST with expanded macros.
 //!
-//! A syntax error has the position of cel-go's first error and a message of our own (`docs/differences.md`). cel-go's
+//! A syntax error has the position of cel-go's first error and a message of our own (`docs/reference/differences.md`). cel-go's
 //! messages come from its parser generator, which also guesses further errors.
 
 mod build;

@@ -1,4 +1,4 @@
-//! The record format, in which Go passes objects to Rust. Records are read in place. `docs/record-format.md` defines
+//! The record format, in which Go passes objects to Rust. Records are read in place. `docs/reference/record-format.md` defines
 //! them.
 
 mod child;

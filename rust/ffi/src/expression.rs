@@ -20,7 +20,7 @@ const _: () = {
     assert_shared::<celgate_expression>();
 };
 
-/// Creates an environment from JSON (docs/abi.md, "Expressions").
+/// Creates an environment from JSON (docs/reference/abi.md, "Expressions").
 ///
 /// Returns `CELGATE_STATUS_OK` and a handle to free with `celgate_environment_free`, or `CELGATE_STATUS_INVALID` with a
 /// message.
@@ -112,7 +112,7 @@ pub unsafe extern "C" fn celgate_expression_free(expression: *mut celgate_expres
     });
 }
 
-/// Writes which parts of `object` and `oldObject` an expression reads, as JSON (docs/abi.md, "Projections").
+/// Writes which parts of `object` and `oldObject` an expression reads, as JSON (docs/reference/abi.md, "Projections").
 ///
 /// Returns `CELGATE_STATUS_OK`, or `CELGATE_STATUS_BUFFER_TOO_SMALL` when `*text_len_out` bytes do not fit.
 ///
@@ -139,7 +139,7 @@ pub unsafe extern "C" fn celgate_expression_projections(
 /// Evaluates an expression, or continues with the answers to its questions. `record` has one root for each declared
 /// variable.
 ///
-/// Returns `CELGATE_STATUS_OK` with the result as a line of text (docs/abi.md, "Expressions"),
+/// Returns `CELGATE_STATUS_OK` with the result as a line of text (docs/reference/abi.md, "Expressions"),
 /// `CELGATE_STATUS_NEEDS_INPUT` with questions, `CELGATE_STATUS_INVALID` with a message,
 /// `CELGATE_STATUS_BUFFER_TOO_SMALL` when the output did not fit in `out` and waits in the scratch, or
 /// `CELGATE_STATUS_PANIC`.

@@ -1,6 +1,6 @@
 //! Gives every call enough stack, and stops a panic before it unwinds into C.
 //!
-//! The core recurses as deeply as the limits of docs/limits.md allow, and nothing else looks at the stack. Callers have
+//! The core recurses as deeply as the limits of docs/reference/limits.md allow, and nothing else looks at the stack. Callers have
 //! 8 MiB of stack with glibc and 128 KiB with musl. So each thread gets a second stack for the calls that may need
 //! more. It keeps that stack, because mapping one takes longer than deciding a request.
 

@@ -1,4 +1,4 @@
-//! The C ABI of celgate (docs/abi.md).
+//! The C ABI of celgate (docs/reference/abi.md).
 //!
 //! This is the only crate with `unsafe`. Only [`raw`] turns C memory into Rust references. The body of every exported
 //! function runs inside [`guard`]. Nothing here keeps a pointer that C passed in. All handles except the scratch are

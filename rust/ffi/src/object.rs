@@ -7,7 +7,7 @@ use crate::raw::{self, Buffer};
 use crate::status::celgate_status;
 
 /// Reads a ValidatingAdmissionPolicy or a ValidatingAdmissionPolicyBinding of any API version, and writes what was read
-/// to `out` as JSON (docs/abi.md, "Objects").
+/// to `out` as JSON (docs/reference/abi.md, "Objects").
 ///
 /// Returns `CELGATE_STATUS_OK` with the JSON; `CELGATE_STATUS_BUFFER_TOO_SMALL` when `out` is too small, to be called
 /// again with `*out_len_out` bytes; `CELGATE_STATUS_INVALID` with a message in `out` when the input is not such an

@@ -12,7 +12,7 @@ pub struct celgate_params(pub(crate) ParamSet);
 /// The param sets of one call, indexed by number.
 pub(crate) type ParamRefs<'a> = Vec<Option<&'a ParamSet>>;
 
-/// Creates a param set from a previous one (NULL for none) and a batch of changes (docs/abi.md, "Param batches"). Both
+/// Creates a param set from a previous one (NULL for none) and a batch of changes (docs/reference/abi.md, "Param batches"). Both
 /// sets share the params that did not change.
 ///
 /// Returns `CELGATE_STATUS_OK` and a handle to free with `celgate_params_free`, or `CELGATE_STATUS_INVALID` with a

@@ -62,7 +62,7 @@ pub extern "C" fn celgate_read_totals() -> celgate_totals {
     read
 }
 
-/// Creates the plan for one kind of request. `key` and the result in `info` are JSON (docs/abi.md, "Plan").
+/// Creates the plan for one kind of request. `key` and the result in `info` are JSON (docs/reference/abi.md, "Plan").
 ///
 /// Returns `CELGATE_STATUS_OK` with a handle to free with `celgate_plan_free`; `CELGATE_STATUS_BUFFER_TOO_SMALL`
 /// without a handle when `info` is too small for `*info_len_out` bytes; `CELGATE_STATUS_INVALID` with a message in
@@ -121,7 +121,7 @@ pub unsafe extern "C" fn celgate_plan_free(plan: *mut celgate_plan) {
     });
 }
 
-/// Decides one request, or continues with the answers to its questions (docs/abi.md, "Evaluate"). May return every
+/// Decides one request, or continues with the answers to its questions (docs/reference/abi.md, "Evaluate"). May return every
 /// status.
 ///
 /// `params[i]` is the current param set with number i, or NULL when that set has not synced. `result_out->len` is the

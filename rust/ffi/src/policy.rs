@@ -77,7 +77,7 @@ pub unsafe extern "C" fn celgate_policy_evaluations(policy: *const celgate_polic
     evaluations
 }
 
-/// Writes the expressions of a policy that do not compile to `out`, as JSON (docs/abi.md, "Handles").
+/// Writes the expressions of a policy that do not compile to `out`, as JSON (docs/reference/abi.md, "Handles").
 ///
 /// Returns `CELGATE_STATUS_OK`; `CELGATE_STATUS_BUFFER_TOO_SMALL` when `out` is too small, to be called again with
 /// `*out_len_out` bytes; `CELGATE_STATUS_INVALID` with a message in `out` when `policy` is NULL.

@@ -7,7 +7,7 @@ use crate::raw::{self, Buffer};
 use crate::status::celgate_status;
 
 /// Checks a policy's expressions against the types that its resource rules name. `json` and the result in `out` are
-/// JSON (docs/abi.md, "Type checking").
+/// JSON (docs/reference/abi.md, "Type checking").
 ///
 /// Returns `CELGATE_STATUS_OK` with the warnings; `CELGATE_STATUS_BUFFER_TOO_SMALL` when `out` is too small, to be
 /// called again with `*out_len_out` bytes; `CELGATE_STATUS_INVALID` with a message in `out` when the JSON is malformed.

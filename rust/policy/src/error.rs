@@ -2,7 +2,7 @@
 
 use std::fmt;
 
-/// The error of a malformed request record or of malformed answers (docs/record-format.md, docs/abi.md).
+/// The error of a malformed request record or of malformed answers (docs/reference/record-format.md, docs/reference/abi.md).
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct InvalidRequest(String);
 

@@ -78,7 +78,7 @@ impl fmt::Debug for Expression {
 const AUTHORIZER: [&str; 2] = ["authorizer", "authorizer.requestResource"];
 
 impl Environment {
-    /// Reads declarations in JSON (docs/abi.md, "Expressions").
+    /// Reads declarations in JSON (docs/reference/abi.md, "Expressions").
     pub fn from_json(json: &[u8]) -> Result<Environment, String> {
         let declared: Declarations = serde_json::from_slice(json).map_err(|error| error.to_string())?;
         let (mut all, types) = declared.variables()?;
@@ -130,7 +130,7 @@ impl Expression {
         &self.output
     }
 
-    /// The parts of `object` and `oldObject` that the expression can read, as JSON (docs/abi.md, "Projections").
+    /// The parts of `object` and `oldObject` that the expression can read, as JSON (docs/reference/abi.md, "Projections").
     pub fn projections_json(&self) -> String {
         serde_json::to_string(&self.projections).unwrap_or_default()
     }
@@ -139,7 +139,7 @@ impl Expression {
     /// not bound.
     ///
     /// `cost_limit` is the greatest cost allowed. After [`Outcome::Done`] the scratch's output is a line in the format
-    /// of docs/abi.md, "Expressions". After [`Outcome::NeedsInput`] it is the questions. The scratch must not be used
+    /// of docs/reference/abi.md, "Expressions". After [`Outcome::NeedsInput`] it is the questions. The scratch must not be used
     /// for anything else until the evaluation is done or the scratch is reset.
     pub fn evaluate(
         &self,

@@ -32,7 +32,7 @@
 //!     "kind": {"version": "v1", "kind": "Pod"}});
 //! let plan = Plan::new(Arc::new(engine), key.to_string().as_bytes())?;
 //!
-//! // A request is a record (docs/record-format.md). Test helpers write this one.
+//! // A request is a record (docs/reference/record-format.md). Test helpers write this one.
 //! let request = Request::create(json!({"metadata": {"name": "web"}, "spec": {"hostNetwork": true}})).encode();
 //! let mut scratch = Scratch::new();
 //! assert_eq!(plan.evaluate(&mut scratch, &request, &[], &[])?, Outcome::Done);
@@ -43,10 +43,10 @@
 //! [`Policy`], [`Binding`] and [`Webhook`] are compiled once. An [`Engine`] is an immutable snapshot of them. A
 //! [`Plan`] is the part of an engine that can match one kind of request. [`Plan::evaluate`] decides a request. If it
 //! needs facts that only the caller has, such as the answer of an authorizer, it asks for them and is called again
-//! (docs/abi.md, "Questions and answers").
+//! (docs/reference/abi.md, "Questions and answers").
 //!
 //! A [`Policy`] is validating or mutating. This crate never changes an object: it reports each mutation as a patch,
-//! which the caller applies (docs/abi.md, "Mutations").
+//! which the caller applies (docs/reference/abi.md, "Mutations").
 //!
 //! Tests compare all results with `k8s.io/apiserver/pkg/admission/plugin/{policy,webhook}`.
 #![forbid(unsafe_code)]

@@ -18,7 +18,7 @@ pub struct Param {
 }
 
 impl Param {
-    /// Checks a param record (docs/record-format.md). The error says what is malformed.
+    /// Checks a param record (docs/reference/record-format.md). The error says what is malformed.
     pub fn parse(bytes: &[u8]) -> Result<Param, String> {
         let record = OwnedRecord::parse(bytes).map_err(|error| format!("param record: {error:?}"))?;
         match record.as_record().roots() {
@@ -99,7 +99,7 @@ impl ParamSet {
         ParamSet::default()
     }
 
-    /// The set after a batch of changes (docs/abi.md, "Param batches"). A malformed batch changes nothing; the error
+    /// The set after a batch of changes (docs/reference/abi.md, "Param batches"). A malformed batch changes nothing; the error
     /// says where it is malformed.
     pub fn apply(&self, batch: &[u8]) -> Result<ParamSet, String> {
         let mut set = ParamSet { namespaces: self.namespaces.clone(), serial: Serial::next() };

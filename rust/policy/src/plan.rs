@@ -43,7 +43,7 @@ pub struct Plan {
     pub(crate) traces_costs: bool,
     /// False in the plain mode, which reads whole objects, has no prefilter and shares no results.
     pub(crate) shortcuts: bool,
-    /// Whether a report stops before an evaluation that one of its patches may make stale (docs/abi.md, "Mutations").
+    /// Whether a report stops before an evaluation that one of its patches may make stale (docs/reference/abi.md, "Mutations").
     pub(crate) is_lazy: bool,
     pub(crate) limits: CostLimits,
     /// The bytes that the evaluation of a policy with one param may take.
@@ -86,7 +86,7 @@ struct Caller {
 }
 
 impl Plan {
-    /// Makes the plan for one kind of request. The key is JSON (docs/abi.md, "Plan"). The error says how the key is
+    /// Makes the plan for one kind of request. The key is JSON (docs/reference/abi.md, "Plan"). The error says how the key is
     /// malformed.
     pub fn new(engine: Arc<Engine>, key_json: &[u8]) -> Result<Plan, String> {
         let malformed = |error| format!("plan key: {error}");
@@ -168,7 +168,7 @@ impl Plan {
         self.with_prefilters(false)
     }
 
-    /// What the caller must know about the plan, as JSON (docs/abi.md, "Plan").
+    /// What the caller must know about the plan, as JSON (docs/reference/abi.md, "Plan").
     pub fn info_json(&self) -> String {
         serde_json::to_string(&self.info).unwrap_or_default()
     }

@@ -62,7 +62,7 @@ impl Policy {
         self.counter.total()
     }
 
-    /// The expressions that do not compile, as JSON (docs/abi.md, "Handles").
+    /// The expressions that do not compile, as JSON (docs/reference/abi.md, "Handles").
     pub fn compile_errors_json(&self) -> String {
         let errors = self.program.errors().map(|(field, error)| serde_json::json!({"field": field, "error": error}));
         serde_json::Value::from_iter(errors).to_string()

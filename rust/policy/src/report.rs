@@ -1,4 +1,4 @@
-//! The report of the decisions, in upstream's order of events (docs/abi.md, "The report").
+//! The report of the decisions, in upstream's order of events (docs/reference/abi.md, "The report").
 
 use crate::api::FailurePolicy;
 
@@ -76,7 +76,7 @@ impl<T> Patch<T> {
 pub(crate) enum Incident {
     /// A bug in this library.
     Panic = 0,
-    /// A limit that upstream does not have has ended a part of an evaluation (docs/limits.md).
+    /// A limit that upstream does not have has ended a part of an evaluation (docs/reference/limits.md).
     Limit = 1,
     /// An evaluation has taken at least [`Incident::COSTLY`]. A sample of requests would miss it if it is rare.
     Costly = 2,

@@ -1,4 +1,4 @@
-//! The request record (docs/record-format.md, "The request record") as evaluations read it.
+//! The request record (docs/reference/record-format.md, "The request record") as evaluations read it.
 
 pub(crate) mod answers;
 pub(crate) mod host;

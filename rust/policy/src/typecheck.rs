@@ -33,7 +33,7 @@ struct ExpressionWarning {
     warning: String,
 }
 
-/// Checks a policy. docs/abi.md, "Type checking" has the formats of `json` and of the result. The error is about the
+/// Checks a policy. docs/reference/abi.md, "Type checking" has the formats of `json` and of the result. The error is about the
 /// JSON.
 pub fn type_check(json: &[u8]) -> Result<Vec<u8>, String> {
     let failed = |error| format!("type checking: {error}");

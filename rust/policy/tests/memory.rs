@@ -1,4 +1,4 @@
-//! Peak memory of hostile policies with an object of 3 MiB, as stated in docs/limits.md, and memory that small policies
+//! Peak memory of hostile policies with an object of 3 MiB, as stated in docs/reference/limits.md, and memory that small policies
 //! keep.
 //!
 //! `cargo test --release -p celgate-policy --test memory -- --nocapture` also prints times. `ONLY=<name>` runs a single

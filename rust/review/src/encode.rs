@@ -1,4 +1,4 @@
-//! Writes the record of a request (docs/record-format.md, "The request record").
+//! Writes the record of a request (docs/reference/record-format.md, "The request record").
 
 use std::collections::HashMap;
 use std::sync::LazyLock;

@@ -62,7 +62,7 @@ struct Question {
     fields: Value,
 }
 
-/// Answers questions (docs/abi.md, "Questions and answers").
+/// Answers questions (docs/reference/abi.md, "Questions and answers").
 fn answer(questions: &[u8], request: &Request, authorizer: Option<&dyn Authorizer>) -> Result<Vec<u8>, Error> {
     let internal = |error: serde_json::Error| Error::Internal(error.to_string());
     let questions: Vec<Question> = serde_json::from_slice(questions).map_err(internal)?;

@@ -58,7 +58,7 @@ fn group_of(object: &Value) -> &str {
     object["apiVersion"].as_str().and_then(|text| text.split_once('/')).map_or("", |(group, _)| group)
 }
 
-/// Appends a param to a batch (docs/abi.md, "Param batches").
+/// Appends a param to a batch (docs/reference/abi.md, "Param batches").
 fn add(batch: &mut Vec<u8>, object: &Value, kind: &GroupVersionKind, namespaced: bool) -> Result<(), Error> {
     let name = name_of(object)?;
     let own_namespace = object.pointer("/metadata/namespace").and_then(Value::as_str).unwrap_or_default();

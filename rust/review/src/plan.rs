@@ -31,7 +31,7 @@ pub(crate) struct RequestPlan {
     pub(crate) info: Info,
 }
 
-/// What the core says about a plan (docs/abi.md, "Plan").
+/// What the core says about a plan (docs/reference/abi.md, "Plan").
 #[derive(Debug, Deserialize)]
 pub(crate) struct Info {
     empty: bool,

@@ -1,4 +1,4 @@
-//! Writes JSON as records (docs/record-format.md).
+//! Writes JSON as records (docs/reference/record-format.md).
 
 use celgate_cel::record::{MAGIC, Tag, flags};
 use serde_json::{Map, Value};

@@ -1,4 +1,4 @@
-//! Reads the core's reports (docs/abi.md, "The report").
+//! Reads the core's reports (docs/reference/abi.md, "The report").
 
 use crate::error::Error;
 

@@ -1,4 +1,4 @@
-//! Writes records (docs/record-format.md) from JSON.
+//! Writes records (docs/reference/record-format.md) from JSON.
 
 use std::collections::VecDeque;
 
@@ -43,7 +43,7 @@ struct Cell {
 struct Pending<'v> {
     cell: usize,
     value: &'v Value,
-    /// The parts to write (docs/abi.md, "Projections").
+    /// The parts to write (docs/reference/abi.md, "Projections").
     projection: &'v Value,
     typed: bool,
     go_map: bool,
@@ -134,7 +134,7 @@ pub fn encode(roots: &[Root]) -> Vec<u8> {
     encode_projected(&roots.iter().map(|root| (root, &WHOLE)).collect::<Vec<_>>())
 }
 
-/// As [`encode`], but writes as little of each root as its projection allows (docs/abi.md, "Projections").
+/// As [`encode`], but writes as little of each root as its projection allows (docs/reference/abi.md, "Projections").
 pub fn encode_projected(roots: &[(&Root, &Value)]) -> Vec<u8> {
     let mut writer = Writer::default();
     for (root, projection) in roots {

@@ -1,4 +1,4 @@
-//! Decodes reports (docs/abi.md) into lines that tests can compare.
+//! Decodes reports (docs/reference/abi.md) into lines that tests can compare.
 
 /// Returns each entry of a report as a line, such as `decision 0/1 expression 0 deny denied Invalid: text`.
 pub fn lines(report: &[u8]) -> Vec<String> {

@@ -70,7 +70,7 @@ impl Request {
         encode(&roots)
     }
 
-    /// Encodes only what a plan needs. `info` is the plan's description of itself (docs/abi.md, "Plan").
+    /// Encodes only what a plan needs. `info` is the plan's description of itself (docs/reference/abi.md, "Plan").
     pub fn encode_for(&self, info: &Value) -> Vec<u8> {
         let (attributes, null) = (Root::Typed(self.attributes.clone()), Root::Plain(Value::Null));
         let needed = |name: &str, root, otherwise| {

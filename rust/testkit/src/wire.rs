@@ -1,4 +1,4 @@
-//! Encodes answers and param batches (docs/abi.md).
+//! Encodes answers and param batches (docs/reference/abi.md).
 
 use serde_json::Value;
 

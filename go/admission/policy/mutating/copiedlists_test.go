@@ -109,7 +109,7 @@ func admitAs(t *testing.T, plugin admission.MutationInterface, name string, obje
 }
 
 // sameError compares errors without addresses, and their lines in any order. Of a struct that cel-go cannot convert, only upstream
-// prints the content (docs/differences.md).
+// prints the content (docs/reference/differences.md).
 func sameError(ours, theirs error) bool {
 	lines := func(err error) []string {
 		text, _, _ := strings.Cut(fmt.Sprint(err), "unsupported conversion to ref.Val")

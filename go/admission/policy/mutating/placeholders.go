@@ -7,7 +7,7 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 )
 
-// placeholderKey marks an object in an apply configuration that stands for a Go value that is not JSON (docs/abi.md).
+// placeholderKey marks an object in an apply configuration that stands for a Go value that is not JSON (docs/reference/abi.md).
 const placeholderKey = "$go"
 
 // opaqueStruct stands for a Go struct of the request's object. Every way of printing it shows its name.

@@ -223,7 +223,7 @@ func TestPoliciesSeeEarlierChanges(t *testing.T) {
 func TestRawJSONComparesAsUpstream(t *testing.T) {
 	texts := []string{"", "null", "{}", `{"a":{},"b":{}}`, `{"b":{},"a":{}}`, `{"a":{}, "b":{}}`, `{"a":{},"a":{}}`, `{"a":{},"a": {}}`, `"a"`, `"\u0061"`}
 	if serverversion.HasTypedValues() {
-		texts = append(texts, "{") // docs/differences.md
+		texts = append(texts, "{") // docs/reference/differences.md
 	}
 	with := func(text string) *corev1.Pod {
 		object := pod()

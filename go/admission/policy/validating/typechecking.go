@@ -26,7 +26,7 @@ type TypeChecker struct {
 	written writtenSchemas
 }
 
-// typeCheckInput is the engine's input (docs/abi.md, "Type checking").
+// typeCheckInput is the engine's input (docs/reference/abi.md, "Type checking").
 type typeCheckInput struct {
 	Policy struct {
 		Spec *v1.ValidatingAdmissionPolicySpec `json:"spec"`

@@ -1,4 +1,4 @@
-# A case for each cause in docs/upstream-behaviour.md, "What depends on the version". `celgate upgrade --to TO` must report it as
+# A case for each cause in docs/reference/upstream-behaviour.md, "What depends on the version". `celgate upgrade --to TO` must report it as
 # `change`, which defaults to a decision. `validation` or `mutation` is the expression of a policy for Pods, `spec` adds fields to it,
 # and `binding` to its binding. `pod` is merged into a small Pod. `more` are further documents.
 # With `stored`, the policy is one that was read from a server.

@@ -24,7 +24,7 @@ type Type struct {
 	Parameters []Type
 }
 
-// MarshalJSON writes the type as docs/abi.md, "Expressions", describes it.
+// MarshalJSON writes the type as docs/reference/abi.md, "Expressions", describes it.
 func (t Type) MarshalJSON() ([]byte, error) {
 	if len(t.Parameters) == 0 {
 		return json.Marshal(t.Name)
@@ -119,7 +119,7 @@ type CompileError struct{ Text string }
 
 func (e *CompileError) Error() string { return e.Text }
 
-// Projections returns the parts of object and oldObject that the expression reads, as JSON (docs/abi.md,
+// Projections returns the parts of object and oldObject that the expression reads, as JSON (docs/reference/abi.md,
 // "Projections").
 func (x *Expression) Projections() (string, error) {
 	text, status := withText(func(text *C.uint8_t, size C.size_t, length *C.size_t) C.celgate_status {
@@ -143,10 +143,10 @@ func NewScratch() *Scratch {
 	return scratch
 }
 
-// Evaluate evaluates the expression over a record, and returns the result as a line of text (docs/abi.md,
+// Evaluate evaluates the expression over a record, and returns the result as a line of text (docs/reference/abi.md,
 // "Expressions"). The line is valid until the scratch's next use.
 //
-// answer gets the core's questions, and returns the encoded answers (docs/abi.md, "Questions and answers"). It may be
+// answer gets the core's questions, and returns the encoded answers (docs/reference/abi.md, "Questions and answers"). It may be
 // nil if the environment has no authorizer and no Answers.
 func (x *Expression) Evaluate(scratch *Scratch, record []byte, costLimit uint64, answer func(questions []byte) ([]byte, error)) ([]byte, error) {
 	defer C.celgate_scratch_reset(scratch.ptr)

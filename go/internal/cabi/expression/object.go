@@ -10,7 +10,7 @@ type ObjectError struct{ Text string }
 
 func (e *ObjectError) Error() string { return e.Text }
 
-// ReadObject reads a policy or binding of any API version, and returns what the core has read as JSON (docs/abi.md,
+// ReadObject reads a policy or binding of any API version, and returns what the core has read as JSON (docs/reference/abi.md,
 // "Objects").
 func ReadObject(json []byte) ([]byte, error) {
 	text, status := withText(func(text *C.uint8_t, size C.size_t, length *C.size_t) C.celgate_status {

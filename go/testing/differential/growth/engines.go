@@ -72,7 +72,7 @@ func (e *Engines) compileOurs(source string) (_ program, free func(), _ error) {
 	}, compiled.Free, nil
 }
 
-// parseResult reads a line in the format of docs/abi.md, "Expressions".
+// parseResult reads a line in the format of docs/reference/abi.md, "Expressions".
 func parseResult(line string) result {
 	kind, rest, _ := strings.Cut(line, "\t")
 	digits, text, _ := strings.Cut(rest, "\t")

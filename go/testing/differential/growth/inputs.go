@@ -184,7 +184,7 @@ func (v *values) record(roots []int, n, rounds int) []byte {
 	if v.records[name] == nil {
 		v.records[name] = v.encode(roots, n)
 	}
-	// Encoding again would take longer than most evaluations. docs/record-format.md has the place of a root's payload.
+	// Encoding again would take longer than most evaluations. docs/reference/record-format.md has the place of a root's payload.
 	for root, count := range split(rounds) {
 		binary.LittleEndian.PutUint64(v.records[name][16+16*root+8:], uint64(count))
 	}

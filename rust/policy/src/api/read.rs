@@ -83,7 +83,7 @@ struct Shown<T> {
     strict: Vec<String>,
 }
 
-/// Reads a policy or binding, which must name its version and kind, and returns the object as JSON (docs/abi.md,
+/// Reads a policy or binding, which must name its version and kind, and returns the object as JSON (docs/reference/abi.md,
 /// "Objects").
 pub fn show(json: &[u8]) -> Result<Vec<u8>, String> {
     let json = checked(json)?;

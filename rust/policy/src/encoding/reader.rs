@@ -1,4 +1,4 @@
-//! Reads the flat buffers of the C ABI (docs/abi.md): little-endian numbers, and bytes after their length.
+//! Reads the flat buffers of the C ABI (docs/reference/abi.md): little-endian numbers, and bytes after their length.
 
 /// A cursor over bytes. A read beyond the end gives `None`.
 pub(crate) struct Reader<'a> {

@@ -93,7 +93,7 @@ impl Rules {
     }
 }
 
-/// A kind of request, for which a plan is made (docs/abi.md, "Plan").
+/// A kind of request, for which a plan is made (docs/reference/abi.md, "Plan").
 #[derive(Debug, Clone, Default, Deserialize)]
 pub struct Key {
     /// The requested resource.

@@ -1,4 +1,4 @@
-//! What the caller must know about a plan (docs/abi.md, "Plan").
+//! What the caller must know about a plan (docs/reference/abi.md, "Plan").
 
 use serde::Serialize;
 

@@ -1,4 +1,4 @@
-//! Questions to the caller about facts that only it can know, and its answers (docs/abi.md, "Questions and answers").
+//! Questions to the caller about facts that only it can know, and its answers (docs/reference/abi.md, "Questions and answers").
 
 use std::fmt::Write as _;
 use std::sync::Arc;
@@ -70,7 +70,7 @@ impl QuestionKind {
     }
 
     /// Whether a caller answers these questions. `kinds` are the kinds of questions that it answers besides those that
-    /// every caller must answer (docs/abi.md, "Plan").
+    /// every caller must answer (docs/reference/abi.md, "Plan").
     pub(crate) fn is_among(self, kinds: &[String]) -> bool {
         kinds.iter().any(|kind| kind == self.name())
     }

@@ -59,7 +59,7 @@ impl TimeZones {
         Some(Ok(ZoneOffset { east: period.east, abbreviation: &period.abbreviation }))
     }
 
-    /// Adds an answer (docs/abi.md, "Questions and answers"). `fields` are those of its question.
+    /// Adds an answer (docs/reference/abi.md, "Questions and answers"). `fields` are those of its question.
     pub(crate) fn add(&mut self, fields: &str, status: u32, content: &[u8]) -> Result<(), String> {
         let Question { name, seconds } =
             serde_json::from_str(&format!("{{{fields}}}")).map_err(|error| error.to_string())?;

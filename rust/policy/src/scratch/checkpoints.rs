@@ -50,7 +50,7 @@ impl Scratch {
     ///
     /// The next report ends with the next mutation that applies. The caller rewinds to that one in turn, until a report has
     /// none. So changes of the object, however many, add at most one evaluation of each expression. The reports of a lazy
-    /// plan end later, and say whether anything is left (docs/abi.md, "Mutations").
+    /// plan end later, and say whether anything is left (docs/reference/abi.md, "Mutations").
     pub fn rewind(&mut self, mutation: usize) -> Result<(), InvalidRequest> {
         let checkpoint = self.checkpoints.after_mutations.get(mutation).filter(|_| self.output == Output::Report);
         let Some(&Checkpoint { progress, read_by_conditions }) = checkpoint else {

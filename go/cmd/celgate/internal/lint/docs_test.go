@@ -18,21 +18,21 @@ import (
 	"github.com/celgate/celgate/go/cmd/celgate/internal/manifests"
 )
 
-var updateDocs = flag.Bool("update", false, "write docs/lint-rules.md instead of comparing it")
+var updateDocs = flag.Bool("update", false, "write docs/reference/lint-rules.md instead of comparing it")
 
-const docsPath = "../../../../../docs/lint-rules.md"
+const docsPath = "../../../../../docs/reference/lint-rules.md"
 
 const docsIntroduction = `<!-- Generated from rules.go and testdata/advice.yaml in go/cmd/celgate/internal/lint. CONTRIBUTING.md says how to update it. -->
 
 # Lint rules
 
-[celgate lint](policies.md#mistakes-that-a-server-accepts) has these rules. Each section shows a policy with the mistake, the effect and advice that
+[celgate lint](../checking/policies.md#mistakes-that-a-server-accepts) has these rules. Each section shows a policy with the mistake, the effect and advice that
 the linter prints for it, and the corrected policy. The examples show only the fields that matter. Unless they say otherwise, the policy is named p,
 its failurePolicy is Fail, and it has a binding, with the action Deny if it validates.
 
 `
 
-// TestDocs checks that docs/lint-rules.md shows the first case of each rule in testdata/advice.yaml, which TestAdvice verifies.
+// TestDocs checks that docs/reference/lint-rules.md shows the first case of each rule in testdata/advice.yaml, which TestAdvice verifies.
 func TestDocs(t *testing.T) {
 	var cases []adviceCase
 	must(0, yaml.UnmarshalStrict(must(os.ReadFile("testdata/advice.yaml")), &cases))
@@ -51,7 +51,7 @@ func TestDocs(t *testing.T) {
 	if *updateDocs {
 		must(0, os.WriteFile(docsPath, []byte(page), 0o644))
 	} else if string(must(os.ReadFile(docsPath))) != page {
-		t.Error("docs/lint-rules.md is stale: run `make go-test DIR=go/cmd/celgate/internal/lint ARGS=-update`")
+		t.Error("docs/reference/lint-rules.md is stale: run `make go-test DIR=go/cmd/celgate/internal/lint ARGS=-update`")
 	}
 }
 

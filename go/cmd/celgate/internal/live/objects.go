@@ -18,7 +18,7 @@ func resources(group string, names ...string) (all []schema.GroupResource) {
 }
 
 // Resources whose objects affect the admission of other objects. A new list belongs in the ClusterRole of
-// docs/clusters.md, and in its test.
+// docs/server/clusters.md, and in its test.
 var (
 	Definitions = resources("apiextensions.k8s.io", "customresourcedefinitions")
 	Policies    = resources("admissionregistration.k8s.io", "validatingadmissionpolicies", "validatingadmissionpolicybindings",

@@ -13,7 +13,7 @@ import (
 )
 
 func TestDocumentedRoleListsExactlyWhatIsRead(t *testing.T) {
-	page, err := os.ReadFile("../../../../../docs/clusters.md")
+	page, err := os.ReadFile("../../../../../docs/server/clusters.md")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -33,9 +33,9 @@ func TestDocumentedRoleListsExactlyWhatIsRead(t *testing.T) {
 	granted := sets.New(documented...)
 	read := sets.New(slices.Concat(Definitions, Policies, Webhooks, Namespaces, Roles, References, Services)...)
 	for resource := range read.Difference(granted) {
-		t.Errorf("the ClusterRole in docs/clusters.md lacks %s", resource)
+		t.Errorf("the ClusterRole in docs/server/clusters.md lacks %s", resource)
 	}
 	for resource := range granted.Difference(read) {
-		t.Errorf("the ClusterRole in docs/clusters.md does not need %s", resource)
+		t.Errorf("the ClusterRole in docs/server/clusters.md does not need %s", resource)
 	}
 }

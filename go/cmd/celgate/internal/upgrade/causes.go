@@ -12,7 +12,7 @@ import (
 
 // Explanation says why something changes, and what to do about it.
 type Explanation struct {
-	// Cause is the name of a row in docs/upstream-behaviour.md.
+	// Cause is the name of a row in docs/reference/upstream-behaviour.md.
 	Cause  string `json:"cause,omitempty"`
 	Reason string `json:"reason,omitempty"`
 	Fix    string `json:"fix,omitempty"`

@@ -18,7 +18,7 @@ import (
 const (
 	alertsFile     = "packaging/prometheus/alerts.yaml"
 	alertTestsFile = "packaging/prometheus/alerts_test.yaml"
-	operationsPage = "docs/operations.md"
+	operationsPage = "docs/server/operations.md"
 )
 
 // projectFile returns the content of a file, whose path starts at the repository's root.
@@ -147,7 +147,7 @@ func enginesWith(s selector) []string {
 // Each metric, label and label value that the rules and the docs name exists on a real server in the modes concerned, and the docs
 // name each of celgate's metrics.
 func TestNamedMetricsExist(t *testing.T) {
-	documented := selectorsIn(projectFile(t, operationsPage) + projectFile(t, "docs/clusters.md"))
+	documented := selectorsIn(projectFile(t, operationsPage) + projectFile(t, "docs/server/clusters.md"))
 	selectors := slices.Clone(documented)
 	for _, rule := range alertRules(t) {
 		named := selectorsIn(rule.Expr)

@@ -22,7 +22,7 @@ var verifiedRequests = flag.Int("verified-requests", 50000, "the number of reque
 // Only some teams work at a time, as verify mode skips requests while many comparisons are running.
 const nodeCount, teamCount, activeTeams = 3, 8, 4
 
-// imagePatch is the patch of docs/clusters.md, for a tag and an engine.
+// imagePatch is the patch of docs/server/clusters.md, for a tag and an engine.
 const imagePatch = `spec:
   containers:
   - name: kube-apiserver

@@ -25,7 +25,7 @@ import (
 	"sigs.k8s.io/yaml"
 )
 
-// imageRepository is where docs/clusters.md puts the image.
+// imageRepository is where docs/server/clusters.md puts the image.
 const imageRepository = "localhost/celgate/kube-apiserver"
 
 // controlPlaneNode is the simulated node that testdata/controlplane/kubeadm.yaml names.
@@ -211,7 +211,7 @@ func (p *controlPlane) imageFlags(t *testing.T, name, image string) []string {
 	return flags
 }
 
-// switchServer follows the steps of docs/clusters.md, and does the kubelet's part. An empty patch removes the file.
+// switchServer follows the steps of docs/server/clusters.md, and does the kubelet's part. An empty patch removes the file.
 func (p *controlPlane) switchServer(t *testing.T, patch string) {
 	t.Helper()
 	const name = "etc/kubernetes/patches/kube-apiserver+strategic.yaml"

@@ -31,7 +31,7 @@ const MAX_DEPTH: u32 = 256;
 /// The evaluator copies lists that are joined more than 1,000 deep. A longer list may thus be a joined one upstream.
 const MAX_UNJOINED_LEN: usize = 1000;
 
-/// The only key of an object that stands for a Go value that is not JSON (docs/abi.md, "Mutations").
+/// The only key of an object that stands for a Go value that is not JSON (docs/reference/abi.md, "Mutations").
 const PLACEHOLDER: &str = "$go";
 
 /// Writes a patch.
