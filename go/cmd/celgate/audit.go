@@ -18,15 +18,16 @@ func newAuditCommand(s *settings.Settings) *cobra.Command {
 	command := &cobra.Command{
 		Use:   "audit [-p POLICIES]",
 		Short: "Check the objects of a cluster against policies",
-		Long: `Check the existing objects of a cluster against its admission policies, or against policies in files before you
-deploy them. The command is read-only: it sends no write requests, not even dry runs.
+		Long: `Check the existing objects of a cluster against its admission policies, or against policies in files
+before you deploy them. The command is read-only: it sends no write requests, not even dry runs.
 
-An object violates a policy if a no-op update would fail. For a policy that matches only CREATE, the object is checked
-as if it were created again. Violations of bindings with the action Warn or Audit are listed too, because Deny would
-deny them. The changes that mutating policies would make in the same requests are also listed. Messages and values that
-involve Secrets are omitted.
+An object violates a policy if a no-op update would fail. For a policy that matches only CREATE, the
+object is checked as if it were created again. Violations of bindings with the action Warn or Audit
+are listed too, because Deny would deny them. The changes that mutating policies would make in the
+same requests are also listed. Messages and values that involve Secrets are omitted.
 
-The exit status is 0 if no object violates an enforced policy, 1 if any does, and 2 if something could not be checked.`,
+The exit status is 0 if no object violates an enforced policy, 1 if any does, and 2 if something
+could not be checked.`,
 		Example: `  celgate audit
   celgate audit -p policies/ --context staging
   celgate audit -n shop --kinds deployments.apps,pods

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"os"
 	"slices"
 
 	"github.com/spf13/cobra"
@@ -22,24 +23,27 @@ import (
 
 func newCheckCommand(s *settings.Settings) *cobra.Command {
 	command := &cobra.Command{
-		Use:   "check [-p POLICIES] FILE...",
+		Use:   "check [-p POLICIES] [FILE...]",
 		Short: "Check manifests as the API server would",
-		Long: `Check the objects in files, directories or standard input ("-") as kubectl apply and the API server would.
+		Long: `Check the objects in files, directories or standard input ("-") as kubectl apply and the API server
+would. Defaults to the current directory.
 
-Each object is sent by kubectl's own code, and decoded, defaulted, validated and admitted by the API server's own code.
-Policies, namespaces and CRDs may be in the same files. In directories, kustomizations are built, Helm installs charts,
-the objects of Flux and Argo CD are followed, and other files are skipped.
-For each workload, the Pod that its controller would create is checked, too.
+Each object is sent by kubectl's own code, and decoded, defaulted, validated and admitted by the API
+server's own code. Policies, namespaces and CRDs may be in the same files. In directories,
+kustomizations are built, Helm installs charts, the objects of Flux and Argo CD are followed, and
+other files are skipped. For each workload, the Pod that its controller would create is checked,
+too.
 
-With --base, the files are deployed over those of a git revision. The report then lists what changes, and the findings that the
-base has, too, do not count.
+With --base, the files are deployed over those of a git revision. The report then lists what
+changes, and the findings that the base has, too, do not count.
 
 Settings come from the closest celgate.yaml, which celgate init writes. Flags override them.
 
-The summary begins with what was not checked. The exit status is 2 if any object cannot be decided, otherwise 1 if any is
-denied, and otherwise 0.`,
-		Example: `  celgate check --skip-unknown .
-  celgate check --base main .
+The summary begins with what was not checked. The exit status is 2 if any object cannot be decided,
+otherwise 1 if any is denied, and otherwise 0.`,
+		Example: `  celgate check
+  celgate check --base main
+  celgate check --skip-unknown apps/
   celgate check -p policies/ --pods overlays/production
   helm template chart | celgate check -p policies/ -
   celgate check -p policies/ --as alice --as-group developers web.yaml
@@ -70,12 +74,12 @@ denied, and otherwise 0.`,
 	flags.BoolVar(&s.Pods, "pods", false, "Let the Pods of workloads change the exit status. Otherwise they are only reported")
 	flags.BoolVar(&s.Strict, "strict", false, "Exit with status 2 if anything is not checked, unless it is excluded or has an exception")
 	flags.BoolVarP(&s.Verbose, "verbose", "v", false, "List every finding and change, and everything that is skipped")
-	flags.StringVar(&s.FailOn, "fail-on", s.FailOn, "When to exit with status 1: \"deny\" if an object is denied, \"warn\" also if there are warnings")
+	flags.StringVar(&s.FailOn, "fail-on", s.FailOn, "When to exit with status 1: \"deny\" if an object is denied, \"warn\" also if the server or celgate warns about one")
 	return command
 }
 
 func check(command *cobra.Command, s *settings.Settings, paths []string, markdown io.Writer) (findings.Status, error) {
-	if err := resolveWithPaths(command, s, paths); err != nil {
+	if err := resolve(command, s, pathsToCheck(command, paths)); err != nil {
 		return findings.Incomplete, err
 	}
 	closeBase, err := s.OpenBase()
@@ -113,6 +117,18 @@ func check(command *cobra.Command, s *settings.Settings, paths []string, markdow
 		return findings.Incomplete, fmt.Errorf("writing the summary: %w", err)
 	}
 	return summary.Status(), nil
+}
+
+// pathsToCheck defaults to the working directory. A pipe on stdin may mean that "-" was forgotten, but it is neither read nor
+// an error: CI runners and git hooks pass pipes that are empty, never end, or have other data.
+func pathsToCheck(command *cobra.Command, paths []string) []string {
+	if len(paths) > 0 || command.Flags().Changed("filename") {
+		return paths
+	}
+	if stdin, err := os.Stdin.Stat(); err == nil && (stdin.Mode()&os.ModeNamedPipe != 0 || stdin.Size() > 0 && stdin.Mode().IsRegular()) {
+		warn(command, `the current directory is checked, and standard input is not read. Specify "-" or "." to choose`)
+	}
+	return []string{"."}
 }
 
 // newCheckReport returns the writer for findings. With -o yaml, stdout has only objects.

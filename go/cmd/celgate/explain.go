@@ -32,8 +32,9 @@ func newExplainCommand(s *settings.Settings) *cobra.Command {
 		Short: "Show which policies match an object, why they fail, and what they change",
 		Long: `Show which policies match an object, the values of their subexpressions, and the changes they make.
 
-Violated policies are listed first. For a long policy, only the subexpressions that decide the result are shown, unless
---full is set. With --tree, it shows instead what Flux, Argo CD, Helm and kubectl deploy from a repository.
+Violated policies are listed first. For a long policy, only the subexpressions that decide the
+result are shown, unless --full is set. With --tree, it shows instead what Flux, Argo CD, Helm and
+kubectl deploy from a repository.
 
 The exit status is 0 if every object has a verdict, even a denial, and 2 otherwise.`,
 		Example: `  celgate explain -p policies/ web.yaml

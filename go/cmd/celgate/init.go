@@ -26,13 +26,14 @@ func newInitCommand(s *settings.Settings) *cobra.Command {
 	command := &cobra.Command{
 		Use:   "init [DIR]",
 		Short: "Write a first " + settings.FileName + " for a repository",
-		Long: `Look at the manifests, kustomizations and charts of a directory, and write a ` + settings.FileName + ` for them. Defaults to the
-current directory.
+		Long: `Look at the manifests, kustomizations and charts of a directory, and write a ` + settings.FileName + ` for them.
+Defaults to the current directory.
 
-It skips custom resources without a CRD. It excludes templates, test data, and files that a policy test expects to be
-denied. It lists the entry points of Flux and Argo CD, and a release for each ci/*-values.yaml of a chart. For a build
-that needs a download or a plugin, it adds an exception for just that cause. It prints each decision.`,
-		Example: "  celgate init && celgate check .",
+It skips custom resources without a CRD. It excludes templates, test data, and files that a policy
+test expects to be denied. It lists the entry points of Flux and Argo CD, and a release for each
+ci/*-values.yaml of a chart. For a build that needs a download or a plugin, it adds an exception for
+just that cause. It prints each decision.`,
+		Example: "  celgate init && celgate check",
 		Args:    cobra.MaximumNArgs(1),
 		RunE: func(command *cobra.Command, args []string) error {
 			dir := cmp.Or(strings.Join(args, ""), ".")

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/spf13/cobra"
+	"k8s.io/kubectl/pkg/util/term"
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/apiserver"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/display"
@@ -24,13 +25,16 @@ func newLintCommand(s *settings.Settings) *cobra.Command {
 	command := &cobra.Command{
 		Use:   "lint [POLICIES...]",
 		Short: "Find policy mistakes that the API server accepts",
-		Long: `Find mistakes that the API server accepts in ValidatingAdmissionPolicies, MutatingAdmissionPolicies and their bindings.
-Input is read from files, directories or standard input ("-"), and defaults to the current directory.
+		Long: `Find mistakes that the API server accepts in ValidatingAdmissionPolicies, MutatingAdmissionPolicies
+and their bindings. Input is read from files, directories or standard input ("-"), and defaults to
+the current directory.
 
 ` + rules() + `
-Referenced policies and params are looked up in all files. If you supply any object of a kind, supply all of them.
+Referenced policies and params are looked up in all files. If you supply any object of a kind,
+supply all of them.
 
-The exit status is 0 without findings, 1 with findings, and 2 if something cannot be read or a policy is invalid.`,
+The exit status is 0 without findings, 1 with findings, and 2 if something cannot be read or a
+policy is invalid.`,
 		Example: `  celgate lint policies/
   helm template chart | celgate lint -
   celgate lint policies/ -w definitions/ --ignore ` + lint.Finalizer + `
@@ -168,9 +172,12 @@ func result(finding *lint.Finding) report.Result {
 
 // rules lists the rules for --help.
 func rules() string {
+	const indent = 30
 	var list strings.Builder
 	for _, rule := range lint.Rules {
-		fmt.Fprintf(&list, "  %-27s %s\n", rule.Name, rule.Summary)
+		var summary strings.Builder
+		fmt.Fprint(term.NewWordWrapWriter(&summary, helpWidth-indent), rule.Summary)
+		fmt.Fprintf(&list, "%-*s%s\n", indent, "  "+rule.Name, strings.ReplaceAll(summary.String(), "\n", "\n"+strings.Repeat(" ", indent)))
 	}
 	return list.String()
 }

@@ -19,6 +19,7 @@ import (
 	"k8s.io/klog/v2"
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/apiserver"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/debuglog"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/display"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/files"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/findings"
@@ -80,6 +81,13 @@ func newCommand() *cobra.Command {
 	}
 	s := settings.New()
 	s.AddVersionFlag(root.PersistentFlags())
+	logs := root.PersistentFlags().Bool("debug", false, "Log each build and each request to the in-process API server to stderr, without the contents of objects")
+	root.PersistentPreRun = func(command *cobra.Command, _ []string) {
+		if *logs {
+			debuglog.Enable(command.ErrOrStderr())
+		}
+	}
+	setUsage(root)
 	root.AddCommand(newCheckCommand(s), newTestCommand(s), newExplainCommand(s), newLintCommand(s), newAuditCommand(s), newUpgradeCommand(s),
 		newInitCommand(s), newPullCommand(s), newSnapshotCommand(s))
 	return root

@@ -28,12 +28,13 @@ func newPullCommand(s *settings.Settings) *cobra.Command {
 	command := &cobra.Command{
 		Use:   "pull [DIRECTORY...]",
 		Short: "Download remote charts, bases and files, so that check can use them offline",
-		Long: `Download what a repository refers to into a cache: charts and their dependencies, the remote bases, files and helmCharts
-of kustomizations, and the sources of CRDs. The default is the working directory.
+		Long: `Download what a repository refers to into a cache: charts and their dependencies, the remote bases,
+files and helmCharts of kustomizations, the charts, git repositories and OCI artifacts that Flux and
+Argo CD deploy from, and the sources of CRDs. Defaults to the current directory.
 
-Versions and digests are recorded in celgate.lock, which you should commit. Later pulls get the same content, or fail.
-The logins of Helm, Docker and git are used. $CELGATE_CACHE names another directory for the cache.
-$CELGATE_MIRRORS can list values for --mirror, separated by commas.
+Versions and digests are recorded in celgate.lock, which you should commit. Later pulls get the same
+content, or fail. The logins of Helm, Docker and git are used. $CELGATE_CACHE names another
+directory for the cache. $CELGATE_MIRRORS can list values for --mirror, separated by commas.
 
 The exit status is 2 if any download fails, and otherwise 0.`,
 		Example: `  celgate pull

@@ -59,16 +59,19 @@ func writeKeys(t *testing.T, page io.Writer) {
 	}
 	fmt.Fprint(page, "\n## celgate.yaml\n\nA flag replaces its key, also if the value is a list. [celgate.schema.json](../celgate.schema.json) is the schema for editors.\n"+
 		"`test` uses most keys only for [suites that need them](../checking/policies.md#share-settings-between-suites). `lint` takes only the version\n"+
-		"from `snapshot`, and only the CRDs from `with`.\n\n| key | flag | used by | meaning |\n| --- | --- | --- | --- |\n")
+		"from `snapshot`, and only the CRDs from `with`. It does not build the kustomizations and charts that it lints: `charts` and\n"+
+		"`loadRestrictor` serve only to build those CRDs.\n\n| key | flag | used by | meaning |\n| --- | --- | --- | --- |\n")
 	for _, key := range settings.Keys {
 		users := slices.DeleteFunc(slices.Sorted(maps.Keys(keysOf)), func(name string) bool { return !slices.Contains(keysOf[name], key.Name) })
 		flag := strings.TrimPrefix("`--"+key.Flag+"`", "`--`")
 		described := root.Properties[key.Name]
 		fmt.Fprintf(page, "| `%s` | %s | %s | %s |\n", key.Name, flag, strings.Join(users, ", "), described.Description)
-		if items := described.Items; items != nil {
-			for _, field := range slices.Sorted(maps.Keys(items.Properties)) {
-				fmt.Fprintf(page, "| `%s[].%s` | | | %s |\n", key.Name, field, items.Properties[field].Description)
-			}
+		parent, fields := key.Name, described.Properties
+		if described.Items != nil {
+			parent, fields = key.Name+"[]", described.Items.Properties
+		}
+		for _, field := range slices.Sorted(maps.Keys(fields)) {
+			fmt.Fprintf(page, "| `%s.%s` | | | %s |\n", parent, field, fields[field].Description)
 		}
 	}
 }

@@ -26,11 +26,13 @@ func newSnapshotCommand(s *settings.Settings) *cobra.Command {
 	command := &cobra.Command{
 		Use:   "snapshot [DIR]",
 		Short: "Save what verdicts depend on from a cluster, to check without it",
-		Long: `Save a cluster's version, CRDs, namespaces, policies, bindings and params to a directory that can be committed. So that
-Pods and users get the cluster's verdicts, it also has ServiceAccounts, roles and their bindings, LimitRanges, ServiceCIDRs and
-the classes for priority, runtime, storage and ingress. It never has Secrets. The command is read-only.
+		Long: `Save a cluster's version, CRDs, namespaces, policies, bindings and params to a directory that can be
+committed. So that Pods and users get the cluster's verdicts, it also has ServiceAccounts, roles and
+their bindings, LimitRanges, ServiceCIDRs and the classes for priority, runtime, storage and
+ingress. It never has Secrets. The command is read-only.
 
-DIR defaults to the snapshot of ` + settings.FileName + `, or ` + snapshot.DefaultDir + `. An earlier snapshot there is replaced.`,
+DIR defaults to the snapshot of ` + settings.FileName + `, or ` + snapshot.DefaultDir + `. An earlier snapshot there is
+replaced.`,
 		Example: `  celgate snapshot --context production
   celgate check --snapshot ` + snapshot.DefaultDir + ` .`,
 		Args: cobra.MaximumNArgs(1),

@@ -9,6 +9,7 @@ import (
 	"golang.org/x/term"
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/debuglog"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/display"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/findings"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/pipeline"
@@ -77,7 +78,8 @@ func resolveForPolicies(command *cobra.Command, s *settings.Settings, paths []st
 }
 
 func newPipeline(command *cobra.Command, s *settings.Settings) *pipeline.Pipeline {
-	return pipeline.New(s, display.NewProgress(command.ErrOrStderr(), term.IsTerminal(int(os.Stderr.Fd()))))
+	updatesLine := term.IsTerminal(int(os.Stderr.Fd())) && !debuglog.IsEnabled() // the log would continue the line of progress
+	return pipeline.New(s, display.NewProgress(command.ErrOrStderr(), updatesLine))
 }
 
 func newReport(command *cobra.Command, s *settings.Settings) (report.Writer, error) {

@@ -24,7 +24,8 @@ func newTestCommand(s *settings.Settings) *cobra.Command {
 	command := &cobra.Command{
 		Use:   "test [DIR...]",
 		Short: "Test policies against expectations in " + suite.FileName,
-		Long: `Run the tests in the ` + suite.FileName + ` files of the given directories, recursively. Defaults to the current directory.
+		Long: `Run the tests in the ` + suite.FileName + ` files of the given directories, recursively. Defaults to the
+current directory.
 
   policies: [policies/]
   with: [cluster.yaml]                 # namespaces, params, roles
@@ -43,7 +44,8 @@ func newTestCommand(s *settings.Settings) *cobra.Command {
     pods: true                         # the expectation is about the Pod
     stored: expected/pod.yaml          # the whole object, exactly; --update writes it
 
-The version of Kubernetes comes from celgate.yaml. So do the policies and the other objects, for a suite that names none.
+The version of Kubernetes comes from celgate.yaml. So do the policies and the other objects, for a
+suite that names none.
 
 The exit status is 0 if all tests pass, 1 if any fails, and 2 if they cannot run.`,
 		Example: `  celgate test

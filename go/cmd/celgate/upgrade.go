@@ -19,15 +19,17 @@ func newUpgradeCommand(s *settings.Settings) *cobra.Command {
 	command := &cobra.Command{
 		Use:   "upgrade [--from VERSION] --to VERSION [-p POLICIES] [FILE...]",
 		Short: "Show what changes for policies in another version of Kubernetes",
-		Long: `Evaluate policies as two versions of Kubernetes do, and list what changes, with the cause and the fix: decisions,
-messages, mutations, policies that no longer compile or are no longer served, and costs that come close to a limit.
+		Long: `Evaluate policies as two versions of Kubernetes do, and list what changes, with the cause and the
+fix: decisions, messages, mutations, policies that no longer compile or are no longer served, and
+costs that come close to a limit.
 
-Objects come from files, directories or standard input ("-") as for check, with kustomizations, charts and celgate.yaml,
-and from the test suites among them. The Pods of workloads in files are compared, too. Policies are also tried on the
-typical objects of lint.
+Objects come from files, directories or standard input ("-") as for check, with kustomizations,
+charts and celgate.yaml, and from the test suites among them. The Pods of workloads in files are
+compared, too. Policies are also tried on the typical objects of lint.
 
-Without FILE and -p, the directory of celgate.yaml is compared. Without that file, or with -p cluster, --context or -A,
-the objects come from the cluster as for audit. Nothing is written to a cluster.
+Without FILE and -p, the directory of celgate.yaml is compared. Without that file, or with -p
+cluster, --context or -A, the objects come from the cluster as for audit. Nothing is written to a
+cluster.
 
 The exit status is 0 if no decision changes, 1 if any does, and 2 if that cannot be told.`,
 		Example: `  celgate upgrade --to 1.37

@@ -10,6 +10,7 @@ import (
 	"net/http"
 	"slices"
 	"sync"
+	"time"
 
 	admissionregistrationv1 "k8s.io/api/admissionregistration/v1"
 	"k8s.io/apiextensions-apiserver/pkg/apis/apiextensions"
@@ -35,7 +36,12 @@ type Session struct {
 	// Administrator is a user who may do anything, or "".
 	Administrator string
 	// Expected has objects such as "serviceaccounts shop/web" that a deployment is to create. They are not unknown, but absent.
-	Expected  map[string]bool
+	Expected map[string]bool
+	// Subject is what the debug log says that the requests are for. It omits the names of their objects if HasSecretNames is
+	// true, as a template can compute a name from a Secret in ways that no search for its values finds.
+	Subject        string
+	HasSecretNames bool
+
 	preparing bool
 	restores  []func()
 	// picked are the addresses and ports that the server has picked for Services.
@@ -286,7 +292,9 @@ func (s *Session) do(r *http.Request) (answer *Answer, received *response, err e
 		s.server.current.Store(current)
 		defer s.server.current.Store(nil)
 		received = &response{header: http.Header{}}
+		started := time.Now()
 		s.server.handler.ServeHTTP(received, sent)
+		s.log(sent, received.code, started)
 		current.answer.Annotations = audit.AuditContextFrom(ctx).GetEventAnnotations()
 		s.server.noteUnknowns(current)
 		answer, err = current.finish(received)

@@ -29,6 +29,8 @@ type Reader struct {
 	// Assumptions are those of all lookups so far. Secrets has the values that they have returned.
 	Assumptions []apiserver.Assumption
 	Secrets     secrets.Values
+	// hasLookedUpSecret also covers the Secrets that this run has deployed, whose values are not recorded.
+	hasLookedUpSecret bool
 }
 
 // Read answers a GET request.
@@ -76,6 +78,7 @@ func (r *Reader) read(ctx context.Context, raw kubeclient.RawRequest) (kubeclien
 	}
 	session := server.Begin()
 	defer session.End()
+	session.HasSecretNames = r.hasLookedUpSecret || !r.Secrets.IsEmpty()
 	r.Request.authorize(session)
 	if err := server.AssumeNamespace(r.Namespace); err != nil {
 		return notFound, nil, err
@@ -129,6 +132,7 @@ func (r *Reader) protectSecrets(body []byte) ([]byte, error) {
 		all = append(all, *decoded)
 	}
 	for _, secret := range all {
+		r.hasLookedUpSecret = true
 		key := objectKey{"secrets", cache.MetaObjectToName(&secret).String()}
 		switch old := r.Cluster.oldVersions[key]; {
 		case r.Cluster.isRealSecret(key):

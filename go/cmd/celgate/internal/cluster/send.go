@@ -256,6 +256,8 @@ func (c *Cluster) attempt(
 	v.session = c.server.Begin()
 	defer v.session.End()
 	v.session.Expected = c.expected
+	v.session.Subject = document.Place.String()
+	v.session.HasSecretNames = len(document.Secrets) > 0 || r.Inherited != nil && !r.Inherited.IsEmpty()
 	if r.IsTenant && !c.server.Complete {
 		v.Assumptions = append(v.Assumptions, apiserver.Assumption{
 			Fact: "these ServiceAccounts may write the objects that they deploy", Advice: "--complete checks their roles",

@@ -15,28 +15,40 @@ import (
 	"github.com/celgate/celgate/go/cmd/celgate/internal/startup"
 )
 
+// Deployed describes an install or upgrade for the debug log.
+type Deployed struct {
+	Objects     int
+	LacksCharts bool
+}
+
+// ObjectCount includes hooks and CRDs.
+func (d *Deployed) ObjectCount() int { return d.Objects }
+
+// HasFailed reports whether a download is missing. Helm's own failures are errors.
+func (d *Deployed) HasFailed() bool { return d.LacksCharts }
+
 // deploy does what Helm's command line does around its actions.
-func deploy(_ context.Context, r *Release) (*struct{}, error) {
+func deploy(_ context.Context, r *Release) (*Deployed, error) {
 	loaded, err := load(r.Source)
 	if err != nil {
 		return nil, helmError(err)
 	}
-	return nil, Run(r, loaded)
+	return Run(r, loaded)
 }
 
 // Run installs or upgrades a loaded chart. It is for a task that has Handlers.
-func Run(r *Release, loaded *charts.Loaded) (err error) {
+func Run(r *Release, loaded *charts.Loaded) (_ *Deployed, err error) {
 	startup.Economize(workerBudget)
 	inputs := Inputs{loaded.Used, loaded.Missing}
 	if loaded.Chart == nil {
 		begin.Send(Start{Inputs: inputs})
-		return nil
+		return &Deployed{LacksCharts: true}, nil
 	}
 	defer warnAboutUnknownHooks()()
 	kube.ManagedFieldsManager = r.FieldManager
 	config := action.NewConfiguration()
 	if err := config.Init(newConnection(Record), r.StorageNamespace(), "secret"); err != nil {
-		return helmError(err)
+		return nil, helmError(err)
 	}
 	c := newClient(r, loaded.Chart)
 	history := &records{Driver: config.Releases.Driver, client: c}
@@ -45,7 +57,7 @@ func Run(r *Release, loaded *charts.Loaded) (err error) {
 	config.Releases = storage.Init(history)
 	last := history.last()
 	if last != nil && last.Info == nil {
-		return fmt.Errorf("the Secret of revision %d of the release is damaged", last.Version)
+		return nil, fmt.Errorf("the Secret of revision %d of the release is damaged", last.Version)
 	}
 	c.isUpgrade = last != nil && last.Info.Status != common.StatusUninstalled
 	begin.Send(Start{inputs, c.isUpgrade})
@@ -67,10 +79,11 @@ func Run(r *Release, loaded *charts.Loaded) (err error) {
 	default:
 		_, err = newInstall(config, r).Run(loaded.Chart, loaded.Values)
 	}
-	if err == nil {
-		c.tryDormant()
+	if err != nil {
+		return nil, helmError(err)
 	}
-	return helmError(err)
+	c.tryDormant()
+	return &Deployed{Objects: c.objects - len(c.previous), LacksCharts: len(loaded.Missing) > 0}, nil
 }
 
 func load(source charts.Source) (*charts.Loaded, error) {

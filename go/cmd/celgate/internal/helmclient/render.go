@@ -39,6 +39,12 @@ type Rendered struct {
 	Error string
 }
 
+// ObjectCount is for the debug log.
+func (r *Rendered) ObjectCount() int { return len(r.CRDs) + len(r.Hooks) + len(r.Manifest) }
+
+// HasFailed is for the debug log.
+func (r *Rendered) HasFailed() bool { return r.Error != "" || len(r.Missing) > 0 }
+
 var renderTask = worker.Register("helm template", render)
 
 // Render is like `helm template`.

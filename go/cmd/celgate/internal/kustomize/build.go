@@ -46,6 +46,12 @@ type Result struct {
 	ChartUse
 }
 
+// ObjectCount is for the debug log.
+func (r *Result) ObjectCount() int { return len(r.Objects) }
+
+// HasFailed is for the debug log.
+func (r *Result) HasFailed() bool { return r.Failure != nil }
+
 // Object is a built object.
 type Object struct {
 	JSON json.RawMessage

@@ -8,6 +8,7 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/cause"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/debuglog"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/deployment"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/files"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/manifests"
@@ -33,7 +34,7 @@ func (s *Set) Build(ctx context.Context, dir string, loadAnywhere bool) *Output 
 	if k := s.At(dir); k != nil {
 		output.place = manifests.Place{File: k.File.Name, Line: 1}
 	}
-	result, err := buildTask.Run(ctx, s.workers, request)
+	result, err := buildTask.Run(debuglog.For(ctx, output.dir), s.workers, request)
 	if err != nil {
 		result = &Result{Failure: &deployment.Failure{Cause: cause.BuildFailed, Text: err.Error()}}
 	}

@@ -9,6 +9,8 @@ import (
 	"slices"
 	"sync/atomic"
 	"time"
+
+	"github.com/celgate/celgate/go/cmd/celgate/internal/debuglog"
 )
 
 // Pool has up to a fixed number of workers, which it starts when they are needed. It is safe for concurrent use.
@@ -52,15 +54,19 @@ func (p *Pool) Close() {
 	}
 }
 
-// exchange sends a call to a worker and returns its result. Its errors complete a sentence that begins with the task.
-func (p *Pool) exchange(ctx context.Context, call message, handlers []Handler) (*message, error) {
+// acquire waits until another task may run.
+func (p *Pool) acquire() (release func()) {
 	select {
 	case p.busy <- struct{}{}:
-		defer func() { <-p.busy }()
+		return func() { <-p.busy }
 	case p.reserve <- struct{}{}:
-		defer func() { <-p.reserve }()
 		p.usedReserve.Store(true)
+		return func() { <-p.reserve }
 	}
+}
+
+// exchange sends a call to a worker and returns its result. Its errors complete a sentence that begins with the task.
+func (p *Pool) exchange(ctx context.Context, call message, handlers []Handler) (*message, error) {
 	if ctx.Err() != nil {
 		return nil, fmt.Errorf("was cancelled: %w", ctx.Err())
 	}
@@ -79,6 +85,11 @@ func (p *Pool) exchange(ctx context.Context, call message, handlers []Handler) (
 			return answer, nil
 		}
 		remaining -= time.Since(started)
+		if answer.Name == logEvent {
+			debuglog.Relay(answer.Value.([]byte))
+			call = message{}
+			continue
+		}
 		handler := handlers[slices.IndexFunc(handlers, func(h Handler) bool { return h.name == answer.Name })]
 		reply, err := handler.do(answer.Value)
 		if err != nil {
@@ -157,6 +168,7 @@ func start(limits Limits) (*process, error) {
 		return nil, err
 	}
 	worker := &process{command, gob.NewEncoder(calls), gob.NewDecoder(results)}
+	limits.Logs = debuglog.IsEnabled()
 	if err := worker.calls.Encode(limits); err != nil {
 		worker.stop()
 		return nil, err

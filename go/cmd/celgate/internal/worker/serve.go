@@ -8,6 +8,8 @@ import (
 	"runtime/debug"
 	"runtime/metrics"
 	"time"
+
+	"github.com/celgate/celgate/go/cmd/celgate/internal/debuglog"
 )
 
 // argument makes the program a worker.
@@ -27,6 +29,9 @@ func ServeIfRequested() {
 	var limits Limits
 	if calls.Decode(&limits) != nil {
 		os.Exit(1)
+	}
+	if limits.Logs {
+		debuglog.Enable(logWriter{}, "worker", os.Getpid())
 	}
 	confine(limits)
 	go watchMemory(limits.Memory)

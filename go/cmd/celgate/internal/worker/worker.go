@@ -18,6 +18,8 @@ type Limits struct {
 	Time   time.Duration
 	// Network is true if the worker and its programs may use the network.
 	Network bool
+	// Logs is true if the worker sends a debug log. The pool sets it.
+	Logs bool
 }
 
 // Task is a function that runs in a worker. Its request and its reply travel as JSON.
@@ -48,6 +50,9 @@ func (t Task[Request, Reply]) Run(ctx context.Context, pool *Pool, request *Requ
 	if err != nil {
 		return nil, fmt.Errorf("encoding the request for %s: %w", t.name, err)
 	}
+	defer pool.acquire()()
+	started := time.Now()
+	defer func() { logTask(ctx, t.name, started, reply, err != nil) }()
 	result, err := pool.exchange(ctx, message{Name: t.name, Value: encoded}, handlers)
 	if err != nil {
 		return nil, fmt.Errorf("%s %w", t.name, err)

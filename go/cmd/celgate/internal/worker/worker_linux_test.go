@@ -102,7 +102,7 @@ func TestNetworkMustBeAllowed(t *testing.T) {
 	}
 	defer listener.Close()
 	for allowed, want := range map[bool]string{true: "connected", false: "operation not permitted"} {
-		pool := NewPool(1, Limits{limits.Memory, limits.Time, allowed})
+		pool := NewPool(1, Limits{Memory: limits.Memory, Time: limits.Time, Network: allowed})
 		expect(t, pool, want, "dial", listener.Addr().String())
 		pool.Close()
 	}

@@ -57,6 +57,12 @@ type rendered struct {
 	KustomizeVersion string
 }
 
+// ObjectCount is for the debug log.
+func (r *rendered) ObjectCount() int { return len(r.Tasks) }
+
+// HasFailed is for the debug log.
+func (r *rendered) HasFailed() bool { return len(r.Problems) > 0 }
+
 var renderTask = worker.Register("rendering the Application", func(_ context.Context, request *renderRequest) (*rendered, error) {
 	output := request.run()
 	// Argo CD would download the schema.

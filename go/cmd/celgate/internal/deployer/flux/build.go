@@ -50,6 +50,12 @@ type buildReply struct {
 	UnknownField string
 }
 
+// ObjectCount is for the debug log.
+func (r *buildReply) ObjectCount() int { return len(r.Objects) }
+
+// HasFailed is for the debug log.
+func (r *buildReply) HasFailed() bool { return len(r.Failures) > 0 }
+
 func (r *buildReply) fail(place manifests.Place, err error) {
 	r.Failures = append(r.Failures, &deployment.Failure{Place: place, Cause: cause.BuildFailed, Text: err.Error()})
 }

@@ -64,6 +64,11 @@ type renderedRelease struct {
 	Derived map[string][][]string
 }
 
+// HasFailed is for the debug log.
+func (reply *renderedRelease) HasFailed() bool {
+	return reply.Fatal != "" || reply.Error != "" || len(reply.Downloads) > 0
+}
+
 // releaseBudget is the memory in which a worker handles typical releases. Post-rendering makes much garbage.
 const releaseBudget = 144 << 20
 
@@ -260,7 +265,7 @@ type releaseInstall struct {
 	Sources valueSources
 }
 
-var releaseInstallTask = worker.Register("installing the HelmRelease", func(ctx context.Context, r *releaseInstall) (*struct{}, error) {
+var releaseInstallTask = worker.Register("installing the HelmRelease", func(ctx context.Context, r *releaseInstall) (*helmclient.Deployed, error) {
 	startup.Economize(releaseBudget)
 	built, err := r.Chart.load()
 	if err != nil {
@@ -271,5 +276,5 @@ var releaseInstallTask = worker.Register("installing the HelmRelease", func(ctx 
 		return nil, err
 	}
 	built.Values = values.Tree
-	return nil, helmclient.Run(r.Release, &built.Loaded)
+	return helmclient.Run(r.Release, &built.Loaded)
 })

@@ -7,6 +7,7 @@ import (
 	"maps"
 	"slices"
 
+	"github.com/celgate/celgate/go/cmd/celgate/internal/debuglog"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/deployment"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/lists"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/manifests"
@@ -248,7 +249,9 @@ func (w *follower) buildNext(ctx context.Context, outdated []*unit) {
 		u.build = w.reuse(u, s)
 		if u.build == nil {
 			environment := &Environment{Workspace: w.Workspace, Cache: &w.cache, state: s, answers: answers{root: s.root}}
-			result := u.controller.Build(ctx, environment, u.Document())
+			document := u.Document()
+			subject := u.parent.secrets().Hide(KeyOf(document.Object).String())
+			result := u.controller.Build(debuglog.For(ctx, subject), environment, document)
 			u.build = &build{result, environment.answers}
 		}
 		return u

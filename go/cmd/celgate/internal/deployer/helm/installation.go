@@ -15,6 +15,7 @@ import (
 	utiljson "k8s.io/apimachinery/pkg/util/json"
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/debuglog"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/deployer"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/deployment"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/helmclient"
@@ -91,9 +92,11 @@ func (in *installation) run() error {
 
 func (in *installation) runHelm(arguments *helmclient.Release) error {
 	if in.managed == nil {
+		in.ctx = debuglog.For(in.ctx, in.title())
 		return helmclient.Deploy(in.ctx, in.workspace.Workers, arguments, in)
 	}
 	in.reader.Secrets.AddAll(in.target.Request.Inherited)
+	in.ctx = debuglog.For(in.ctx, in.reader.Secrets.Hide(in.title()))
 	arguments.FurtherKinds = in.furtherKinds()
 	return in.managed.Run(in.ctx, arguments, helmclient.Handlers(in))
 }

@@ -2,6 +2,7 @@ package helm
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"os"
 	"path/filepath"
@@ -9,6 +10,7 @@ import (
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/charts"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/debuglog"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/deployer"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/deployment"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/helmclient"
@@ -123,7 +125,7 @@ var loadTask = worker.Register("loading the chart", func(_ context.Context, sour
 // Load loads a chart without its values.
 func Load(ctx context.Context, workers *worker.Pool, source charts.Source) (*Inputs, error) {
 	source.Values = nil
-	return loadTask.Run(ctx, workers, &source)
+	return loadTask.Run(debuglog.For(ctx, cmp.Or(source.Dir, source.Remote.String())), workers, &source)
 }
 
 // Remove implements deployer.Deployer. The upgrade has deleted all that Helm deletes.
