@@ -55,7 +55,9 @@ impl Machine {
         self.seen.resize(program.instructions.len(), 0);
         self.current.clear();
         self.round += 1;
-        let (mut at, mut found) = (text.ceil_char_boundary(from), None);
+        // str::ceil_char_boundary needs Rust 1.91.
+        let mut at = (from..text.len()).find(|&at| text.is_char_boundary(at)).unwrap_or(text.len());
+        let mut found = None;
         let mut rest = text.get(at..).unwrap_or_default().chars();
         loop {
             if let Some(prefilter) = &prefilter
