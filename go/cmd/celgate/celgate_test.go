@@ -3,6 +3,7 @@ package main
 import (
 	"errors"
 	"flag"
+	"fmt"
 	"os/exec"
 	"path/filepath"
 	"slices"
@@ -11,6 +12,8 @@ import (
 	"testing"
 
 	"github.com/rogpeppe/go-internal/testscript"
+
+	"github.com/celgate/celgate/go/cmd/celgate/internal/apiserver"
 )
 
 func TestMain(m *testing.M) {
@@ -20,7 +23,7 @@ func TestMain(m *testing.M) {
 // TestCommands runs the scripts of testdata. Each has its files, its commands and what they print.
 func TestCommands(t *testing.T) {
 	testscript.Run(t, testscript.Params{
-		Dir: "testdata", RequireExplicitExec: true, UpdateScripts: *update,
+		Dir: "testdata", RequireExplicitExec: true, UpdateScripts: *update, Condition: coreCondition,
 		Cmds: map[string]func(*testscript.TestScript, bool, []string){"status": status, "edit": edit},
 		Setup: func(env *testscript.Env) error {
 			self, err := exec.LookPath("celgate")
@@ -28,6 +31,14 @@ func TestCommands(t *testing.T) {
 			return err
 		},
 	})
+}
+
+// coreCondition gives scripts the condition [core], which does not hold in the build that macOS gets.
+func coreCondition(name string) (bool, error) {
+	if name != "core" {
+		return false, fmt.Errorf("unknown condition %q", name)
+	}
+	return apiserver.Engine() == "celgate", nil
 }
 
 var update = flag.Bool("update", false, "write what the scripts' commands print into their files, and the generated docs")

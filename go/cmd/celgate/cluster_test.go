@@ -29,6 +29,7 @@ import (
 func TestCommandsWithCluster(t *testing.T) {
 	testscript.Run(t, testscript.Params{
 		Dir: "testdata/cluster", RequireExplicitExec: true, Cmds: map[string]func(*testscript.TestScript, bool, []string){"status": status},
+		Condition: coreCondition,
 		Setup: func(env *testscript.Env) error {
 			server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 				text, err := os.ReadFile(filepath.Join(env.WorkDir, "server", r.URL.Path+".json"))

@@ -7,5 +7,6 @@
 //
 // The #cgo noescape and nocallback directives are correct because the core keeps no Go pointer and never calls Go.
 //
-// Without cgo, the package compiles, and [Available] returns an error.
+// Without cgo, and on systems other than Linux, the package compiles without the core, and [Available] returns an
+// error. The build tag celgate_pkgconfig links an installed library on any system.
 package cabi

@@ -1,4 +1,4 @@
-//go:build cgo && !mutants && !celgate_pkgconfig
+//go:build cgo && linux && !mutants && !celgate_pkgconfig
 
 package cabi
 
@@ -7,7 +7,7 @@ package cabi
 #cgo linux,arm64 LDFLAGS: ${SRCDIR}/libcelgate_linux_arm64.a
 #cgo LDFLAGS: -lm -ldl -lpthread
 
-#if !defined __linux__ || !(defined __x86_64__ || defined __aarch64__)
+#if !(defined __x86_64__ || defined __aarch64__)
 #error "celgate has no library for this system: install one with 'make install' in celgate's checkout, and build with -tags celgate_pkgconfig"
 #elif defined __x86_64__ && __has_include("libcelgate_linux_amd64.a")
 #elif defined __aarch64__ && __has_include("libcelgate_linux_arm64.a")

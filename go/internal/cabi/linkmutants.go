@@ -1,4 +1,4 @@
-//go:build cgo && mutants
+//go:build cgo && linux && mutants
 
 package cabi
 

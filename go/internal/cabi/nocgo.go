@@ -1,13 +1,21 @@
-//go:build !cgo
+//go:build !cgo || !(linux || celgate_pkgconfig)
 
 package cabi
 
 import (
 	"errors"
+	"runtime"
 	"time"
 )
 
-var errMissing = errors.New("celgate: the engine is missing: this binary was built without cgo")
+var errMissing = errors.New("celgate: the engine is missing: " + whyMissing())
+
+func whyMissing() string {
+	if runtime.GOOS == "linux" {
+		return "this binary was built without cgo"
+	}
+	return "it is available only for Linux"
+}
 
 // Available returns an error, as this build has no Rust core.
 func Available() error { return errMissing }

@@ -1,4 +1,4 @@
-//go:build cgo && !gcstress
+//go:build cgo && (linux || celgate_pkgconfig) && !gcstress
 
 package cabi
 

@@ -1,3 +1,5 @@
+//go:build cgo && (linux || celgate_pkgconfig)
+
 package expression
 
 // #include "celgate.h"

@@ -27,7 +27,7 @@ import (
 	"github.com/celgate/celgate/go/cmd/celgate/internal/upstream"
 )
 
-// Engine returns the name of the policy engine: "celgate", or "upstream" in a build without cgo.
+// Engine returns the name of the policy engine: "celgate", or "upstream" in a build without the core.
 var Engine = sync.OnceValue(func() string {
 	if _, err := validatingpolicy.NewPlugin(nil); err != nil {
 		return "upstream"
