@@ -24,7 +24,7 @@ inputs:
     description: Whether to keep the downloads in GitHub's cache, which the workflows of pull requests can read
     default: "true"
   version:
-    description: Release to download, such as 0.2.0. Without it, celgate comes from PATH, or is built from the action's source
+    description: Release to download, such as 0.2.0. Without it, celgate comes from PATH, or is built from the action's source and cached
     default: ""
   releases:
     description: URL of the releases, for a mirror
@@ -32,6 +32,23 @@ inputs:
 runs:
   using: composite
   steps:
+  - name: Choose the cache key of the build
+    id: build
+    shell: bash
+    env:
+      VERSION: ${{ inputs.version }}
+    run: |
+      if [ -z "$VERSION" ] && ! command -v celgate >/dev/null; then
+        key=$("$GITHUB_ACTION_PATH/packaging/cache-key")
+        echo "key=$key" >>"$GITHUB_OUTPUT"
+      fi
+  - name: Restore the build
+    id: restore
+    if: steps.build.outputs.key != ''
+    uses: actions/cache/restore@v4
+    with:
+      path: ${{ runner.temp }}/celgate/celgate
+      key: ${{ steps.build.outputs.key }}
   - name: Install celgate
     shell: bash
     env:
@@ -41,6 +58,13 @@ runs:
       celgate=$("$GITHUB_ACTION_PATH/packaging/command" "$VERSION" "$RUNNER_TEMP/celgate")
       dirname "$celgate" >>"$GITHUB_PATH"
       echo "CELGATE_CACHE=${CELGATE_CACHE:-$RUNNER_TEMP/celgate-cache}" >>"$GITHUB_ENV"
+  # actions/cache would save the build only at the end of a job without findings.
+  - name: Save the build
+    if: steps.build.outputs.key != '' && steps.restore.outputs.cache-hit != 'true'
+    uses: actions/cache/save@v4
+    with:
+      path: ${{ runner.temp }}/celgate/celgate
+      key: ${{ steps.build.outputs.key }}
   - name: Cache downloads
     if: inputs.pull == 'true' && inputs.cache == 'true' && hashFiles('**/celgate.lock') != ''
     uses: actions/cache@v4

@@ -79,7 +79,7 @@ func runAction(t *testing.T, workspace string, with map[string]string) (log stri
 		}
 		added := strings.ReplaceAll(string(must(os.ReadFile(temp+"/path"))), "\n", ":")
 		env := []string{"GITHUB_ACTION_PATH=" + must(filepath.Abs(projectRoot)), "RUNNER_TEMP=" + temp, "GITHUB_PATH=" + temp + "/path", "PATH=" + added + os.Getenv("PATH")}
-		env = append(append(env, "GITHUB_ENV="+temp+"/env", "GITHUB_STEP_SUMMARY="+temp+"/summary"), strings.Fields(string(must(os.ReadFile(temp+"/env"))))...)
+		env = append(append(env, "GITHUB_ENV="+temp+"/env", "GITHUB_OUTPUT="+temp+"/output", "GITHUB_STEP_SUMMARY="+temp+"/summary"), strings.Fields(string(must(os.ReadFile(temp+"/env"))))...)
 		for name, expression := range step.Env {
 			input := regexp.MustCompile(`^\$\{\{ (?:inputs\.)?([\w.-]+)(?: \|\| \S+)? \}\}$`).FindStringSubmatch(expression)[1]
 			value, given := with[input]
@@ -160,6 +160,41 @@ func TestActionComparesWithTheBase(t *testing.T) {
 		if status != test.status || !regexp.MustCompile(test.log).MatchString(log) {
 			t.Errorf("%+v: exit status %d\n%s", test, status, log)
 		}
+	}
+}
+
+// TestActionKeepsItsBuild runs the action's scripts in a checkout whose Makefile writes a script as the command.
+func TestActionKeepsItsBuild(t *testing.T) {
+	t.Parallel()
+	if _, status := runIn(".", []string{"PATH=/usr/bin:/bin"}, "sh", "-c", "command -v make && ! command -v celgate"); status != 0 {
+		t.Skip("skipped: it needs make, and no celgate, in /usr/bin")
+	}
+	files := map[string]string{"Makefile": "celgate:\n\tmkdir bin && echo 'echo built' >bin/celgate && chmod +x bin/celgate\n"}
+	for _, name := range strings.Fields("versions.mk Cargo.toml Cargo.lock build.rs go/main.go include/celgate.h patches/a.patch rust/lib.rs") {
+		files[name] = ""
+	}
+	for _, name := range []string{"packaging/command", "packaging/cache-key"} {
+		files[name] = string(must(os.ReadFile(filepath.Join(projectRoot, name))))
+	}
+	checkout, cache := writeFiles(t, t.TempDir(), files), filepath.Join(t.TempDir(), "celgate")
+	run := func(script string) string {
+		t.Helper()
+		output, status := runIn(checkout, []string{"PATH=/usr/bin:/bin", "MAKEFLAGS=", "CACHE=" + cache}, "sh", "-ec", script)
+		if status != 0 {
+			t.Fatalf("%s: %s", script, output)
+		}
+		return output
+	}
+	key := run("packaging/cache-key")
+	run(`packaging/command "" "$CACHE"`)
+	if again := run("echo changed | tee README.md >packaging/commit; packaging/cache-key"); again != key {
+		t.Errorf("a build and a commit of docs change the key from %s to %s", key, again)
+	}
+	if run("echo changed >rust/lib.rs; packaging/cache-key") == key {
+		t.Error("a change of the source keeps the key")
+	}
+	if output := run(`rm -r bin Makefile; "$(packaging/command "" "$CACHE")"`); output != "built\n" {
+		t.Errorf("the cached command prints %q", output)
 	}
 }
 
