@@ -8,6 +8,8 @@ CC ?= cc
 export CELGATE_CORPUS ?= $(abspath $(or $(wildcard ../shared/corpus),build/corpus))
 # All programs are built here.
 BIN := bin
+# On systems other than Linux, `make celgate` builds the command without the core. macOS has make 3.81 and BSD's tools.
+system := $(shell uname -s)
 
 .DEFAULT_GOAL := help
 
@@ -29,6 +31,10 @@ Test
   make lint                     formatting and linters
   make test-all                 make test, long comparisons, sanitizers, installation, and the other Kubernetes versions
   make test-ci                  test-all, but no plugins under AddressSanitizer, and no installation for other versions
+  make test-oldest-rust         build the core with Rust $(oldest_rust)
+  make test-celgate-without-core  the command's scripts with the build that macOS gets, and its compilation for macOS
+  make check-celgate-races      the command under the race detector
+  make check-vulnerabilities    known vulnerabilities of Go modules and Rust crates
 
 Search for differences from upstream (SEED=1)
   make differential             generated expressions: CASES=100000
@@ -75,8 +81,8 @@ help:
 
 .PHONY: prerequisites
 prerequisites: upstream
-	@missing=; for tool in $(CARGO) $(GO) $(CC); do command -v $$tool >/dev/null 2>&1 || missing="$$missing $$tool"; done; \
-	if [ -n "$$missing" ]; then echo "missing:$$missing. celgate needs Rust 1.90 or newer (cargo), Go 1.26 or newer and a C compiler" >&2; exit 1; fi
+	@missing=; for tool in $(GO) $(if $(filter Linux,$(system)),$(CARGO) $(CC)); do command -v $$tool >/dev/null 2>&1 || missing="$$missing $$tool"; done; \
+	if [ -n "$$missing" ]; then echo "missing:$$missing. celgate needs Go $(go_version) or newer, and on Linux also Rust $(oldest_rust) or newer (cargo) and a C compiler" >&2; exit 1; fi
 
 include versions.mk
 include packaging/targets.mk

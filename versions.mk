@@ -4,6 +4,16 @@ upstream_1.36 := v0.36.8 v1.36.8
 upstream_1.37 := v0.37.4 v1.37.3
 upstream_1.38 := v0.38.0 v1.38.0-rc.0
 
+# CI uses exactly this Rust, as each release of clippy has new warnings. Builds need only the oldest one, of Cargo.toml.
+pinned_rust := 1.95.0
+oldest_rust = $(shell sed -n 's/^rust-version = "\(.*\)"/\1/p' Cargo.toml)
+go_version = $(shell sed -n 's/^go \(1\.[0-9]*\).*/\1/p' go/go.mod)
+
+# The linters and scanners.
+staticcheck := honnef.co/go/tools/cmd/staticcheck@v0.8.2
+govulncheck := golang.org/x/vuln/cmd/govulncheck@v1.11.0
+cargo_deny := cargo-deny=0.19.0
+
 all_kubernetes := $(sort $(patsubst upstream_%,%,$(filter upstream_1.%,$(.VARIABLES))))
 # The default is the version that the committed Go files and go.mod files are for.
 default_kubernetes := $(shell sed -n 's|^	k8s.io/apiserver v0\(\.[0-9]*\).*|1\1|p' go/go.mod)
@@ -11,7 +21,7 @@ other_kubernetes := $(filter-out $(default_kubernetes),$(all_kubernetes))
 
 # For the server's image, VERSION=v1.36.3 selects a patch version, and with it the minor version.
 image_release = $(word 2,$(upstream_$(KUBERNETES)))
-ifneq (,$(and $(VERSION),$(filter image image-programs test-control-plane,$(MAKECMDGOALS))))
+ifneq (,$(and $(VERSION),$(filter image image-licenses image-programs test-control-plane,$(MAKECMDGOALS))))
 image_release := v$(VERSION:v%=%)
 image_minor := $(filter $(all_kubernetes),$(shell echo '$(image_release)' | sed -nE 's/^v(1\.[0-9]+)\.[0-9]+(-(alpha|beta|rc)\.[0-9]+)?$$/\1/p'))
 ifeq ($(image_minor),)
@@ -40,6 +50,12 @@ export GOTOOLCHAIN := $(call go_of,$(go_mod))
 endif
 export GOFLAGS := $(shell $(GO) env GOFLAGS) -overlay=$(CURDIR)/build/kubernetes-$(KUBERNETES)/overlay.json
 endif
+
+# Prints the compilers of CI as environment variables.
+.PHONY: toolchains
+toolchains:
+	@echo RUSTUP_TOOLCHAIN=$(pinned_rust)
+	@echo GO_VERSION=$(go_version)
 
 .PHONY: upstream
 upstream:

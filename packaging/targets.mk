@@ -20,6 +20,12 @@ LIBDIR ?= $(PREFIX)/lib
 INCLUDEDIR ?= $(PREFIX)/include
 version = $(shell sed -n 's/^version = "\(.*\)"/\1/p' Cargo.toml)
 
+# The commit that programs report. In a source archive, git has written it into packaging/commit.
+git_here = $(if $(wildcard .git),$(shell git $(1)))
+commit = $(or $(call git_here,rev-parse HEAD),$(shell grep -x '[0-9a-f]*' packaging/commit))
+tree_state = $(if $(wildcard .git),$(if $(call git_here,--no-optional-locks status --porcelain),dirty,clean),archive)
+short_commit = $(shell echo $(commit) | cut -c 1-12)$(if $(filter dirty,$(tree_state)),-dirty)
+
 .PHONY: install
 install: lib
 	install -d "$(DESTDIR)$(INCLUDEDIR)" "$(DESTDIR)$(LIBDIR)/pkgconfig"
@@ -40,7 +46,8 @@ release-server: export CGO_ENABLED = 1
 release_cc = $(if $(filter $(GOARCH),$(shell GOARCH= $(GO) env GOHOSTARCH)),cc,$(if $(filter arm64,$(GOARCH)),aarch64,x86_64)-linux-gnu-gcc)
 release-server: export CC = $(release_cc)
 release-server:
-	$(server_build) -o "$(CURDIR)/bin/kube-apiserver-linux-$(GOARCH)" -ldflags "-s -w -buildid= $(server_link_flags) $(server_version_flags)" .
+	$(server_build) -o "$(CURDIR)/bin/kube-apiserver-linux-$(GOARCH)" -ldflags "-s -w -buildid= $(server_link_flags) \
+		$(call version_flags,gitVersion=$(server_k8s_version)+celgate gitCommit=$(commit) gitTreeState=$(tree_state))" .
 
 # Builds and runs the programs of docs/server/install.md in modules outside the checkout, with a release of the last commit.
 .PHONY: test-outside-module
@@ -56,9 +63,10 @@ test-install: server test-outside-module
 # Makes the krew plugin and the image of this machine's command, and checks them as `make release` does.
 .PHONY: test-packages
 test-packages: celgate image-writer
-	rm -rf build/packages && mkdir build/packages && cp LICENSE build/packages/LICENSES.txt && cp bin/celgate build/packages/celgate-linux-$(GOARCH)
+	rm -rf build/packages && mkdir build/packages && cp bin/celgate build/packages/celgate-linux-$(GOARCH)
+	$(or $(call collect_licenses,build/packages/LICENSES.txt,$(celgate_dir) $(celgate_build_flags) .),cp "$(IMAGE_LICENSES)" build/packages/LICENSES.txt)
 	packaging/krew $(version) build/packages
-	bin/image command --version=$(version) --licenses=LICENSE --output=build/packages/celgate-$(version).oci.tar bin/celgate
+	bin/image command --version=$(version) --licenses=build/packages/LICENSES.txt --output=build/packages/celgate-$(version).oci.tar bin/celgate
 	tests/install/packages $(version) build/packages
 
 # Puts celgate into a Kubernetes tree that is made of released modules, builds kube-apiserver there, and runs the demo on

@@ -1,7 +1,5 @@
 # The test targets, cheapest first. The Makefile at the root includes this file.
 
-staticcheck := honnef.co/go/tools/cmd/staticcheck@v0.8.2
-
 # These compile Kubernetes' libraries with the server's flags, and so share its build cache.
 lint-go test-quick test-go test-plugins check-races check-boundary check-addresses conformance differential differential-cases differential-frontend differential-admission \
 differential-webhooks differential-gatekeeper test-growth differential-mutants differential-admission-mutants soak soak-race soak-asan soak-mutants: \
@@ -62,6 +60,32 @@ lint-go: patched-apiserver
 	GOWORK="$(CURDIR)/build/lint.work" $(GO) vet $(go_modules:%=./%/...)
 	GOWORK="$(CURDIR)/build/lint.work" build/staticcheck $(go_modules:%=./%/...)
 	cd $(image_dir) && $(GO) vet . && "$(CURDIR)/build/staticcheck" .
+
+# These two download the databases of advisories. govulncheck reports only functions that our code can reach.
+.PHONY: check-vulnerabilities check-go-vulnerabilities check-rust-vulnerabilities
+check-vulnerabilities: check-rust-vulnerabilities check-go-vulnerabilities
+
+VULNERABILITY_MODULES ?= go $(server_dir) $(celgate_dir) $(image_dir)
+check-go-vulnerabilities: prerequisites
+	@$(library_placeholder)
+	GOBIN="$(CURDIR)/build" $(GO) install $(govulncheck)
+	status=0; for module in $(VULNERABILITY_MODULES); do build/govulncheck -C $$module $(GOVULNCHECK_FLAGS) ./... || status=1; done; exit $$status
+
+# Also checks the licences and the origins of the crates.
+DENY_CHECKS ?= advisories licenses sources
+deny_dir := $(CURDIR)/build/tools/$(subst =,-,$(cargo_deny))
+check-rust-vulnerabilities: prerequisites
+	command -v cargo-deny >/dev/null || [ -e $(deny_dir)/bin/cargo-deny ] || micromamba create --yes --quiet --prefix $(deny_dir) --channel conda-forge $(cargo_deny)
+	PATH="$$PATH:$(deny_dir)/bin" cargo-deny --locked check --config packaging/deny.toml $(DENY_CHECKS)
+
+# Builds the core with the oldest Rust that Cargo.toml allows, and checks that the tests compile. Without rustup, put that
+# Rust into PATH, and set OLDEST_CARGO=cargo.
+OLDEST_CARGO ?= rustup run --install $(oldest_rust) cargo
+.PHONY: test-oldest-rust
+test-oldest-rust:
+	$(OLDEST_CARGO) --version | grep '^cargo $(oldest_rust)\.'
+	$(OLDEST_CARGO) check --workspace --all-targets --locked --target-dir target/oldest-rust
+	$(OLDEST_CARGO) build --lib --locked --target-dir target/oldest-rust
 
 .PHONY: test-rust test-rust-quick test-rust-memory
 test-rust:

@@ -18,29 +18,33 @@ test-image:
 image_work = build/image/$(image_release)
 image_archive = build/kube-apiserver-$(image_release).oci.tar
 ARCHITECTURES ?= $(GOARCH)
-IMAGE_LICENSES ?= LICENSE
+# IMAGE_LICENSES names a file that replaces the licences which packaging/licenses collects.
+image_licenses = $(or $(IMAGE_LICENSES),$(image_work)/LICENSES.txt)
+collect_licenses = $(if $(IMAGE_LICENSES),,GO="$(GO)" CARGO="$(CARGO)" packaging/licenses $(1) '$(strip $(2))')
 
 # Upstream's tags (hack/lib/golang.sh) and ours. notest changes apimachinery, so little of the build cache is shared with
 # other targets. The released k8s.io/apiserver is enough, as the server registers its plugins itself.
-image_build_flags = -modfile="$(CURDIR)/$(image_work)/server.mod" -mod=mod $(subst -tags=,-tags=selinux$(comma)notest$(comma)grpcnotrace$(comma),$(shared_build_flags))
+image_build_flags = -modfile=../../../$(image_work)/server.mod -mod=mod $(subst -tags=,-tags=selinux$(comma)notest$(comma)grpcnotrace$(comma),$(shared_build_flags))
 image_build = cd $(server_dir) && GOGC=400 $(GO) build $(VERBOSE) $(image_build_flags)
+log_runner := k8s.io/component-base/logs/kube-log-runner
 
 # The variables of upstream's hack/lib/version.sh, for the version $(1). Commit, state and date are those of celgate's
-# checkout, so that the same commit gives the same image. A source archive has no commit.
-git_here = $(if $(wildcard .git),$(shell git $(1)))
+# checkout, so that the same commit gives the same image.
 source_date = $(or $(SOURCE_DATE_EPOCH),$(call git_here,log -1 --format=%ct),0)
-tree_state = $(if $(wildcard .git),$(if $(call git_here,status --porcelain),dirty,clean),archive)
-image_version_flags = $(call version_flags,gitVersion=$(1) gitCommit=$(call git_here,rev-parse HEAD) gitTreeState=$(tree_state) \
+image_version_flags = $(call version_flags,gitVersion=$(1) gitCommit=$(commit) gitTreeState=$(tree_state) \
 	buildDate=$(shell date -u -d @$(source_date) +%Y-%m-%dT%H:%M:%SZ))
 image_version = $(image_release)+celgate.$(version)
 
-.PHONY: image image-module image-programs release-images
-image: image-writer
+.PHONY: image image-licenses image-module image-programs release-images
+image: image-writer image-licenses
 	@for arch in $(ARCHITECTURES); do \
 		case $$arch in amd64 | arm64) ;; *) echo "make image: the architecture is '$$arch', but must be amd64 or arm64" >&2; exit 2 ;; esac; \
 		$(MAKE) --no-print-directory GOARCH=$$arch image-programs || exit; done
-	SOURCE_DATE_EPOCH=$(source_date) bin/image server --version=$(image_version) --licenses="$(IMAGE_LICENSES)" --output=$(image_archive) \
+	SOURCE_DATE_EPOCH=$(source_date) bin/image server --version=$(image_version) --licenses="$(image_licenses)" --output=$(image_archive) \
 		$(addprefix $(image_work)/,$(ARCHITECTURES))
+
+image-licenses: image-module
+	$(call collect_licenses,$(image_licenses),$(server_dir) $(image_build_flags) . $(log_runner))
 
 image-module: prerequisites
 	@cd / && $(GO) mod download k8s.io/kubernetes@$(image_release) || { echo "make image: Kubernetes $(image_release) cannot be downloaded: check VERSION" >&2; exit 1; }
@@ -49,8 +53,7 @@ image-module: prerequisites
 image-programs: image-module static-libc lib
 	export CGO_ENABLED=1 CC=$(release_cc) && $(image_build) -o "$(CURDIR)/$(image_work)/$(GOARCH)/kube-apiserver" \
 		-ldflags "-s -w -buildid= $(server_link_flags) $(call image_version_flags,$(image_version))" .
-	export CGO_ENABLED=0 && $(image_build) -o "$(CURDIR)/$(image_work)/$(GOARCH)/kube-log-runner" -ldflags "-s -w -buildid=" \
-		k8s.io/component-base/logs/kube-log-runner
+	export CGO_ENABLED=0 && $(image_build) -o "$(CURDIR)/$(image_work)/$(GOARCH)/kube-log-runner" -ldflags "-s -w -buildid=" $(log_runner)
 
 # The images of a release: one for each line of versions.mk.
 release-images:

@@ -9,16 +9,13 @@ import (
 	"os"
 	"os/signal"
 	"path/filepath"
-	"runtime/debug"
 	"strings"
 	"syscall"
 	_ "time/tzdata" // as kube-apiserver does, for CronJobs. The image has no zoneinfo
 
 	"github.com/spf13/cobra"
-	baseversion "k8s.io/component-base/version"
 	"k8s.io/klog/v2"
 
-	"github.com/celgate/celgate/go/cmd/celgate/internal/apiserver"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/debuglog"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/display"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/files"
@@ -27,15 +24,6 @@ import (
 	_ "github.com/celgate/celgate/go/cmd/celgate/internal/startup"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/worker"
 )
-
-// version is set by the linker, or by `go install`.
-var version = "from source"
-
-func init() {
-	if info, ok := debug.ReadBuildInfo(); ok && strings.HasPrefix(info.Main.Version, "v") && version == "from source" {
-		version = info.Main.Version[1:]
-	}
-}
 
 func main() {
 	klog.SetLogger(klog.Logger{})
@@ -72,7 +60,7 @@ func newCommand() *cobra.Command {
 	root := &cobra.Command{
 		Use:           "celgate",
 		Short:         "Check Kubernetes objects with the API server's own code, locally and in CI",
-		Version:       fmt.Sprintf("%s (Kubernetes %s, policies evaluated by %s)", version, baseversion.DefaultKubeBinaryVersion, apiserver.Engine()),
+		Version:       versionText(),
 		SilenceUsage:  true,
 		SilenceErrors: true,
 	}

@@ -1,9 +1,10 @@
 # Included by the Makefile at the root, after go/cmd/kube-apiserver/targets.mk.
 #
-#   make celgate         bin/celgate: the verdicts of an API server, without a server
+#   make celgate         bin/celgate: the verdicts of an API server, without a server. Only on Linux it has the core
 #   make release-celgate bin/celgate-$GOOS-$GOARCH. Only Linux has the library; elsewhere upstream's engine evaluates policies
 #   make tools           installs helm, pre-commit, skopeo and bubblewrap with micromamba, and promtool with apt, for the tests that need them
 #   make test-celgate    tests it, and compares its answers with those of bin/kubectl, bin/helm and bin/kube-apiserver
+#   make test-celgate-without-core   runs its scripts with the build that macOS gets, and compiles it for macOS
 #   make test-base       compares `check --base` with bin/kubectl and bin/helm on generated commits; ARGS adds flags of go test
 #   make test-charts     compares it with bin/helm on the charts of CELGATE_CHARTS; ARGS adds flags of go test
 #   make test-flux       compares it with Flux's controllers; ARGS=-update records their results for test-celgate
@@ -20,16 +21,23 @@ celgate-module: patched-apiserver
 	$(call patched_module,$(celgate_dir),celgate,../../..)
 
 celgate_build = @mkdir -p bin && cd $(celgate_dir) && $(GO) build $(VERBOSE) $(celgate_build_flags) -o "$(CURDIR)/bin/$(1)" \
-	-ldflags "-s -w $(2) $(server_version_flags) -X main.version=$(version)" .
+	-ldflags "-s -w $(2) $(server_version_flags) -X main.version=$(version) -X main.sourceCommit=$(short_commit)" .
 
 celgate: progress
 	$(call progress_of,celgate-program,.,$(celgate_dir),$(celgate_build_flags),bin/celgate)
 
+ifeq ($(system),Linux)
 celgate-packages: static-libc celgate-module
 	$(call compile_imports_of,.,$(celgate_dir),$(celgate_build_flags),bin/celgate)
 
 celgate-program: lib celgate-packages
 	$(call celgate_build,celgate,$(server_link_flags))
+else
+# Upstream's engine evaluates the policies, so Go is the only compiler.
+celgate celgate-program: export CGO_ENABLED = 0
+celgate-program: celgate-module
+	$(call celgate_build,celgate)
+endif
 
 # For any GOOS and GOARCH on make's command line. `lib` and `celgate-module` come first.
 GOOS ?= $(shell $(GO) env GOOS)
@@ -63,6 +71,12 @@ celgate_test = cd $(celgate_dir) && PATH="$$PATH:$(conda)/bin" CELGATE_KUBE_APIS
 check-celgate-races: lib celgate-module
 	export GOMAXPROCS=4 && $(celgate_test) -race ./internal/parallel ./internal/pipeline
 	export GOMAXPROCS=4 && $(celgate_test) -race -run=TestComparisons .
+
+# Each of the three builds compiles all of Kubernetes again, so this is not part of test-all either.
+.PHONY: test-celgate-without-core
+test-celgate-without-core: celgate-module
+	export CGO_ENABLED=0 && $(celgate_test) -run='^(TestCommands|TestCommandsWithCluster|TestComparisons|TestAction.*|TestPreCommit)$$' .
+	for arch in amd64 arm64; do $(MAKE) --no-print-directory release-celgate GOOS=darwin GOARCH=$$arch || exit; done
 
 # CELGATE_RELEASES generated charts are installed or upgraded by both helm and the command. 52 include each kind of mistake.
 CELGATE_RELEASES ?= 200
