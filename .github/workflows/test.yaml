@@ -1,3 +1,4 @@
+# .ci/run names the targets, so that a developer can run the same checks.
 name: test
 on:
   push:
@@ -5,18 +6,16 @@ on:
   pull_request:
 permissions:
   contents: read
+concurrency:
+  group: test-${{ github.event.pull_request.number || github.sha }}
+  cancel-in-progress: true
 jobs:
-  make:
-    runs-on: ubuntu-latest
+  ci:
+    runs-on: ubuntu-24.04
     timeout-minutes: 120
-    strategy:
-      fail-fast: false
-      matrix:
-        target: [lint, test-all]
     steps:
     - uses: actions/checkout@v4
-    - uses: actions/setup-go@v5
       with:
-        go-version-file: go/go.mod
-        cache-dependency-path: "**/go.sum"
-    - run: make ${{ matrix.target }}
+        persist-credentials: false
+    - uses: ./.github/actions/setup
+    - run: .ci/run
