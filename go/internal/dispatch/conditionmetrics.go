@@ -74,15 +74,7 @@ type ConditionObserver struct {
 // match every resource, most reports do.
 func (m *ConditionMetrics) IsExcluded(report []byte) bool {
 	reader := wire.NewReport(report)
-	if !reader.ExclusionsOnly() {
-		return false
-	}
-	for number, ok := reader.Exclusion(); ok; number, ok = reader.Exclusion() {
-		if uint64(number) >= uint64(len(m.Labels)) {
-			return false // parsing the full report returns the error
-		}
-	}
-	return true
+	return reader.ExclusionsOnly(len(m.Labels)) // if a number is too large, parsing the full report returns the error
 }
 
 // Observer returns the observer of a request. elapsed is the time for each policy or webhook.

@@ -91,7 +91,7 @@ func MakePlan(engine *cabi.Engine, key *Key, options Options) (Plan, error) {
 		Projections json.RawMessage `json:"projections"`
 		Independent []uint32        `json:"independent"`
 		Entries     int             `json:"entries"`
-		Prefilter   int             `json:"prefilterBytes"`
+		Prefilter   int             `json:"prefilterBytes"` // omitted below 2 KiB
 	}
 	if err := json.Unmarshal(data, &info); err != nil {
 		return Plan{}, fmt.Errorf("celgate: plan: %w", err)

@@ -151,15 +151,18 @@ func (r *Report) Next(entry *Entry) bool {
 	return r.err == nil
 }
 
-// ExclusionsOnly reports whether match conditions exclude the request from all policies, without an error. Exclusion then
-// reads the entries.
-func (r *Report) ExclusionsOnly() bool {
+// ExclusionsOnly reports whether match conditions exclude the request from all policies, without an error, and all
+// their numbers are below hooks. Exclusion then reads the entries.
+func (r *Report) ExclusionsOnly(hooks int) bool {
 	if len(r.data)%exclusionBytes != 0 {
 		return false
 	}
 	for at := 0; at < len(r.data); at += exclusionBytes {
 		entry := r.data[at : at+exclusionBytes]
 		if number(entry, 0) != uint32(EntryMatchConditions) || number(entry, 3) != 0 || number(entry, 4) != 0 || number(entry, 5) != 1 {
+			return false
+		}
+		if uint64(number(entry, 1)) >= uint64(hooks) {
 			return false
 		}
 	}

@@ -126,7 +126,7 @@ func TestAnswers(t *testing.T) {
 func TestExclusions(t *testing.T) {
 	excluded := append(numbers(5, 6, 9, 0, 0, 1), numbers(5, 8, 10, 0, 0, 1)...)
 	report := NewReport(excluded)
-	if !report.ExclusionsOnly() {
+	if !report.ExclusionsOnly(9) {
 		t.Fatal("there are only exclusions")
 	}
 	var hooks []uint32
@@ -141,8 +141,9 @@ func TestExclusions(t *testing.T) {
 		"an error":      numbers(5, 6, 9, 0, 1, 1),
 		"a failure":     numbers(5, 6, 9, 1, 0, 1),
 		"truncated":     excluded[:20],
+		"unknown hook":  numbers(5, 9, 9, 0, 0, 1),
 	} {
-		if report := NewReport(data); report.ExclusionsOnly() {
+		if report := NewReport(data); report.ExclusionsOnly(9) {
 			t.Errorf("%s: taken for exclusions", name)
 		}
 	}

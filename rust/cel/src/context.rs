@@ -80,7 +80,7 @@ pub struct EvalContext<'a> {
     /// Whether the current call costs 1. It does, whatever its function's cost is, if that belongs to an overload and the
     /// checker has found several.
     pub(crate) call_costs_one: Cell<bool>,
-    /// Whether the running program is ending in order to begin again with the simulation of cel-go's cost tracker.
+    /// Whether the running program is ending for a rerun with the simulation of cel-go's cost tracker.
     pub(crate) needs_tracker: Cell<bool>,
     /// See [`Self::without_shortcuts`].
     pub(crate) takes_no_shortcuts: bool,

@@ -60,8 +60,8 @@ impl Program {
         self.run_machine(root, ctx, variables, self.is_tracked() || ctx.takes_no_shortcuts)
     }
 
-    /// Runs without the tracker, and again with it if [`Machine::needs_tracker`]. Both runs are the same up to that failure, so
-    /// the first has read no lazy value that the second would not.
+    /// Runs without the tracker, and again with it after [`Machine::stop_for_tracker`]. Both runs are the same up to that
+    /// failure, so the first has read no lazy value that the second would not.
     #[inline(never)]
     fn run_until_failure<'a>(&'a self, root: u32, ctx: &EvalContext<'a>, variables: &[Option<Value<'a>>]) -> Value<'a> {
         let start = ctx.checkpoint();
@@ -149,9 +149,9 @@ impl<'a, 'e, R: Rules> Machine<'a, 'e, R> {
         }
     }
 
-    /// Whether the failure of an operand ends this run, because the tracker would keep the operands before it. The result is then
-    /// [`Value::Halt`], although the context has not halted.
-    fn needs_tracker(&self) -> bool {
+    /// After an operand has failed, asks for a rerun if the tracker would keep the operands before it. If this returns true,
+    /// the caller ends the run with [`Value::Halt`], although the context has not halted.
+    fn stop_for_tracker(&self) -> bool {
         let is_needed = !R::TRACKED && self.program.tracking == Tracking::AfterFailure;
         self.ctx.needs_tracker.set(is_needed);
         is_needed

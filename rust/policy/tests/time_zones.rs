@@ -86,7 +86,7 @@ fn other_callers_get_the_zones_of_the_library() {
     }
 }
 
-/// Each of these variables begins again if a part of its literal fails. A variable that misses a zone is no such failure.
+/// Each of these variables is rerun if a part of its literal fails. A variable that misses a zone is no such failure.
 #[test]
 fn a_chain_of_variables_ends_at_a_missing_zone() {
     for link in ["$ && object.spec.containers.all(c, c != dyn([c, c]))", "[true].all(c, c != dyn([c, $]))"] {

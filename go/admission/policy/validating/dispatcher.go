@@ -10,7 +10,6 @@ import (
 
 	"github.com/celgate/celgate/go/internal/dispatch"
 	"github.com/celgate/celgate/go/internal/policies"
-	"github.com/celgate/celgate/go/internal/trace"
 )
 
 // epoch is an arbitrary moment. time.Since(epoch) takes half as long as time.Now().
@@ -88,7 +87,7 @@ func (d *dispatcher) evaluate(ctx context.Context, request *dispatch.Request, p 
 		return nil
 	}
 	elapsed /= time.Duration(max(evaluations, 1))
-	if _, isWitness := a.(Witness); !isWitness && trace.Of(a) == nil && !p.PlainMode && p.Conditions.IsExcluded(report) {
+	if !isUncounted(a) && !p.PlainMode && p.Conditions.IsExcluded(report) {
 		observer := p.Conditions.Observer(ctx, &w.Work, a.GetOperation(), elapsed)
 		observer.ExcludeAll(report)
 		return nil

@@ -28,7 +28,7 @@ type reportReplayer struct {
 	attributes admission.Attributes
 	// witness is the attributes if they implement Witness.
 	witness Witness
-	// uncounted says that upstream's metrics leave the request out: it has a witness or a trace.
+	// uncounted is the result of isUncounted.
 	uncounted bool
 	canShard  bool
 	plan      *plan
@@ -55,6 +55,12 @@ type Witness interface {
 	Denied(err error)
 }
 
+// isUncounted reports whether upstream's metrics leave a request out: it has a witness or a trace.
+func isUncounted(a admission.Attributes) bool {
+	_, isWitness := a.(Witness)
+	return isWitness || trace.Of(a) != nil
+}
+
 // replay turns a report into the request's outcome.
 func (d *dispatcher) replay(
 	ctx context.Context, a admission.Attributes, o admission.ObjectInterfaces, p *plan, w *policies.Work, report []byte,
@@ -65,7 +71,7 @@ func (d *dispatcher) replay(
 	defer func() { w.Buffer = r.failures.json }()
 	r.witness, _ = a.(Witness)
 	traced := trace.Of(a)
-	r.uncounted = r.witness != nil || traced != nil
+	r.uncounted = isUncounted(a)
 	reader := wire.NewReport(report)
 	var entry wire.Entry
 	for reader.Next(&entry) {

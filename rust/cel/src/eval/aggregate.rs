@@ -123,7 +123,7 @@ impl<'a, R: Rules> Machine<'a, '_, R> {
     fn charge_parts(&mut self, aggregate: &'a Aggregate, cost: u64, value: Result<Value<'a>, Value<'a>>) -> Value<'a> {
         let value = match value {
             Err(failure) if R::STOPS_AT_ERRORS => return failure,
-            Err(Value::Error(_)) if self.needs_tracker() => return Value::Halt,
+            Err(Value::Error(_)) if self.stop_for_tracker() => return Value::Halt,
             Ok(value) | Err(value) => value,
         };
         if let Value::Halt = value {

@@ -76,7 +76,7 @@ impl<'a, R: Rules> Machine<'a, '_, R> {
             }
             *place = arg;
             if !call.non_strict && arg.is_error() {
-                if self.needs_tracker() {
+                if self.stop_for_tracker() {
                     return Value::Halt;
                 }
                 if !R::TRACKED && i + 1 < operands.len() {

@@ -18,7 +18,7 @@ use crate::release::Release;
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Tracking {
     Never,
-    /// Only once a part of a literal or an operand of a variadic call has failed. The evaluation then begins again, with the
+    /// Only once a part of a literal or an operand of a variadic call has failed. The evaluation is then rerun, with the
     /// simulation.
     AfterFailure,
     Always,

@@ -41,6 +41,7 @@ pub(super) struct Lowering<'l, 'p> {
     /// Loops around the current node.
     loop_level: u8,
     steps: u32,
+    /// Set by [`Self::lower`].
     max_steps: u32,
     depth: u32,
     /// The fields that have been selected, and `None` for each test of a field's presence.
@@ -87,7 +88,7 @@ impl<'l, 'p> Lowering<'l, 'p> {
             inputs,
             loop_level: 0,
             steps: 0,
-            max_steps: OWN_STEPS,
+            max_steps: 0,
             depth: 0,
             selections,
             filters,
@@ -117,8 +118,7 @@ impl<'l, 'p> Lowering<'l, 'p> {
 
     /// Counts a step. `None` when there are too many.
     fn step(&mut self) -> Option<()> {
-        self.steps = self.steps.saturating_add(1);
-        (self.steps <= self.max_steps).then_some(())
+        self.spend(BYTES_PER_STEP)
     }
 
     /// Counts the steps for reading constants of this size.
@@ -128,7 +128,7 @@ impl<'l, 'p> Lowering<'l, 'p> {
     }
 
     /// Counts a step of an operation, and those for reading its operands without their parts.
-    fn step_with(&mut self, operands: &[&AbstractValue<'p>]) -> Option<()> {
+    fn step_with(&mut self, operands: &[&AbstractValue<'_>]) -> Option<()> {
         self.spend(operands.iter().map(|operand| operand.bytes()).sum())?;
         self.step()
     }
@@ -477,7 +477,7 @@ impl<'l, 'p> Lowering<'l, 'p> {
     }
 
     fn field(&mut self, parent: AbstractValue<'p>, name: &str) -> Option<AbstractValue<'p>> {
-        self.spend(BYTES_PER_STEP + parent.bytes() + name.len())?;
+        self.step_with(&[&parent, &AbstractValue::String(name)])?;
         Some(match parent {
             AbstractValue::EmptyMap | AbstractValue::Null => AbstractValue::Unknown,
             AbstractValue::Slot(slot) => AbstractValue::Slot(self.field_slot(slot, name)?),
@@ -497,7 +497,7 @@ impl<'l, 'p> Lowering<'l, 'p> {
     }
 
     fn has_field(&mut self, parent: &AbstractValue<'p>, name: &str) -> Option<PredicateId> {
-        self.spend(BYTES_PER_STEP + parent.bytes() + name.len())?;
+        self.step_with(&[parent, &AbstractValue::String(name)])?;
         self.selections.push(None);
         match parent {
             AbstractValue::Slot(_) => {}

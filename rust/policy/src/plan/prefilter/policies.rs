@@ -5,7 +5,7 @@ use celgate_cel::record::Record;
 use celgate_cel::regex::Patterns;
 
 use super::condition_cache::{CachedBinding, ConditionCache, FoundRows};
-use super::predicates::{Conditions, Evaluation, NamedParam, NamedParams, Predicates, Selection};
+use super::predicates::{Conditions, Evaluation, Evaluations, NamedParam, NamedParams, Predicates};
 use super::{Undecided, Violations};
 use crate::findings::{Exclusion, Findings};
 use crate::params::{Param, ParamSet};
@@ -66,8 +66,8 @@ impl PolicyPrefilter {
 
     /// The place in the cache for a binding, by its position and that of its policy.
     pub(crate) fn cached(&self, policy: u32, binding: usize) -> Option<CachedBinding> {
-        let selection = self.policies.get(policy as usize)?.as_ref()?.selection.as_ref()?;
-        selection.conditions.as_ref()?.cached(if selection.params.is_some() { binding as u32 } else { 0 })
+        let evaluations = self.policies.get(policy as usize)?.as_ref()?.evaluations.as_ref()?;
+        evaluations.conditions.as_ref()?.cached(if evaluations.params.is_some() { binding as u32 } else { 0 })
     }
 
     /// Reports the policies that are excluded, up to the first about which the report may say something else. That one and
@@ -88,7 +88,7 @@ impl PolicyPrefilter {
             undecided,
             param: Serial::NONE,
             position: 0,
-            has_cheap_conditions: None,
+            last_with_cheap_conditions: None,
         };
         let is_profiled = findings.profile.is_on();
         findings.profile.start();
@@ -112,7 +112,7 @@ impl PolicyPrefilter {
                 None => {
                     run.undecided.truncate(before);
                     run.undecided.push(Undecided {
-                        remembers: run.has_cheap_conditions != Some(position),
+                        remembers: run.last_with_cheap_conditions != Some(position),
                         ..Undecided::at(position)
                     });
                 }
@@ -147,10 +147,10 @@ struct Run<'r, 'l> {
     undecided: &'r mut Vec<Undecided>,
     /// That of the session's param record.
     param: Serial,
-    /// That of the last policy with a [`Selection`].
+    /// The position of the last policy with [`Evaluations`].
     position: u32,
     /// The same position, if the predicate of its match conditions is faster than the cache.
-    has_cheap_conditions: Option<u32>,
+    last_with_cheap_conditions: Option<u32>,
 }
 
 impl<'l> Run<'_, 'l> {
@@ -162,18 +162,22 @@ impl<'l> Run<'_, 'l> {
         if !self.session.eval(&policy.matches)? {
             return Some(Verdict::Allows(0));
         }
-        match policy.selection.as_deref() {
+        match policy.evaluations.as_deref() {
             None => self.validate(policy),
-            Some(selection) => {
+            Some(evaluations) => {
                 self.position = position;
-                self.select(policy, selection)
+                self.select(policy, evaluations)
             }
         }
     }
 
     /// The verdict of all evaluations of a policy that matches.
     #[inline(never)]
-    fn select(&mut self, policy: &'l Predicates, Selection { conditions, params }: &'l Selection) -> Option<Verdict> {
+    fn select(
+        &mut self,
+        policy: &'l Predicates,
+        Evaluations { conditions, params }: &'l Evaluations,
+    ) -> Option<Verdict> {
         let Some(NamedParams { set, params }) = params else {
             let conditions = conditions.as_ref()?;
             if self.hold(conditions, conditions.without_param, None)? {
@@ -264,7 +268,7 @@ impl<'l> Run<'_, 'l> {
         }
         let hold = self.session.eval(&conditions.hold)?;
         let is_cheap = self.session.iterations() - before < WORTH_REMEMBERING;
-        self.has_cheap_conditions = is_cheap.then_some(self.position);
+        self.last_with_cheap_conditions = is_cheap.then_some(self.position);
         if let (Some(cached), false) = (cached, is_cheap) {
             let planned = self.tested.candidates.policies().get(self.position as usize)?;
             self.cache.set(cached, (planned.policy.program(), param), record, self.rows, hold);

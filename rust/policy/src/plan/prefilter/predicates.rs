@@ -21,7 +21,7 @@ pub(super) struct Predicates<P = CompiledPredicate> {
     /// Whether the policy matches. If it is evaluated without params, one of its bindings must match, too.
     pub(super) matches: P,
     /// `None` if the policy has neither match conditions nor params.
-    pub(super) selection: Option<Box<Selection<P>>>,
+    pub(super) evaluations: Option<Box<Evaluations<P>>>,
     /// The first validation. It is unknown if an evaluation whose match conditions hold is left to the evaluator.
     pub(super) first: P,
     /// The other validations.
@@ -31,9 +31,9 @@ pub(super) struct Predicates<P = CompiledPredicate> {
     pub(super) version: u8,
 }
 
-/// What selects the evaluations of a policy that matches.
+/// Which evaluations a policy that matches has: one for each param whose match conditions hold.
 #[derive(Debug)]
-pub(super) struct Selection<P = CompiledPredicate> {
+pub(super) struct Evaluations<P = CompiledPredicate> {
     pub(super) conditions: Option<Conditions<P>>,
     /// The params of the bindings; `None` if the policy is evaluated without params.
     pub(super) params: Option<NamedParams<P>>,
@@ -139,7 +139,7 @@ impl Predicates<usize> {
         let mut validations = validations.into_iter().flatten();
         Some(Predicates {
             matches: builder.add_predicate(matches)?,
-            selection: (has_conditions || params.is_some()).then(|| Box::new(Selection { conditions, params })),
+            evaluations: (has_conditions || params.is_some()).then(|| Box::new(Evaluations { conditions, params })),
             first: validations.next().unwrap_or(UNSUPPORTED),
             others: validations.collect(),
             counter: planned.policy.counter().number(),
@@ -149,14 +149,14 @@ impl Predicates<usize> {
 
     /// Replaces indices by the compiled predicates; `None` if one that selects did not fit into the prefilter.
     pub(super) fn resolve(self, predicate: impl Fn(usize) -> Option<CompiledPredicate>) -> Option<Predicates> {
-        let selection = match self.selection {
-            Some(selection) => Some(Box::new(selection.resolve(&predicate)?)),
+        let evaluations = match self.evaluations {
+            Some(evaluations) => Some(Box::new(evaluations.resolve(&predicate)?)),
             None => None,
         };
         let others: Option<Box<[_]>> = self.others.into_iter().map(&predicate).collect();
         Some(Predicates {
             matches: predicate(self.matches)?,
-            selection,
+            evaluations,
             first: predicate(self.first).filter(|_| others.is_some()).unwrap_or(CompiledPredicate::UNKNOWN),
             others: others.unwrap_or_default(),
             counter: self.counter,
@@ -165,8 +165,8 @@ impl Predicates<usize> {
     }
 }
 
-impl Selection<usize> {
-    fn resolve(self, predicate: impl Fn(usize) -> Option<CompiledPredicate>) -> Option<Selection> {
+impl Evaluations<usize> {
+    fn resolve(self, predicate: impl Fn(usize) -> Option<CompiledPredicate>) -> Option<Evaluations> {
         let named = |NamedParam { namespace, name, matches, evaluation }| {
             Some(NamedParam { namespace, name, matches: predicate(matches)?, evaluation })
         };
@@ -180,7 +180,7 @@ impl Selection<usize> {
             let hold = predicate(hold).unwrap_or(CompiledPredicate::UNKNOWN);
             Conditions { hold, first_cached, exclusion, without_param }
         });
-        Some(Selection { conditions, params })
+        Some(Evaluations { conditions, params })
     }
 }
 
