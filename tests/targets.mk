@@ -48,17 +48,25 @@ lint-core:
 	tests/house-rules
 	for minor in $(other_kubernetes); do tests/install/overlay $$minor || exit; done
 
-# One workspace has all modules, so that the linters analyse Kubernetes once. The program that writes the images stays
-# outside, as its requirements would upgrade those of Kubernetes. lint-celgate is an older name.
-go_modules := go go/testing $(server_dir) $(celgate_dir) benchmarks
+# Runs the command $(1) in each Go module, with the go.mod file that builds use. The program that writes the images imports
+# nothing of Kubernetes, and is left out.
+in_modules = for module in go: go/testing: $(server_dir):server $(celgate_dir):celgate benchmarks:benchmarks; do \
+	file=$${module\#*:}; (cd $${module%:*} && export GOFLAGS="$$GOFLAGS $${file:+-modfile=$(CURDIR)/build/$$file.mod}" && $(1)) || exit; done
+
+# If two modules had different versions of a package, Go would compile all that imports it twice.
+.PHONY: check-compiled-once
+check-compiled-once: celgate-module
+	@$(library_placeholder)
+	@$(call in_modules,$(GO) list -deps -f '{{with .Module}}{{$$.ImportPath}} {{.Version}}{{end}}' ./...) >build/packages
+	@twice=$$(grep -v '^github.com/celgate/' build/packages | sort -u | cut -d' ' -f1 | uniq -d); \
+	[ -z "$$twice" ] || { echo "the Go modules require different versions of these packages (see build/packages):" $$twice >&2; exit 1; }
+
+# lint-celgate is an older name.
 .PHONY: lint-go lint-celgate
 lint-celgate: lint-go
-lint-go: patched-apiserver
-	@$(library_placeholder)
-	@printf '%s\n' "$$(grep '^go ' go/go.mod)" $(foreach module,$(go_modules),'use ../$(module)') 'replace k8s.io/apiserver => ./apiserver' >build/lint.work
+lint-go: check-compiled-once
 	GOBIN="$(CURDIR)/build" $(GO) install $(staticcheck)
-	GOWORK="$(CURDIR)/build/lint.work" $(GO) vet $(go_modules:%=./%/...)
-	GOWORK="$(CURDIR)/build/lint.work" build/staticcheck $(go_modules:%=./%/...)
+	$(call in_modules,$(GO) vet ./... && "$(CURDIR)/build/staticcheck" ./...)
 	cd $(image_dir) && $(GO) vet . && "$(CURDIR)/build/staticcheck" .
 
 # These two download the databases of advisories. govulncheck reports only functions that our code can reach.

@@ -11,14 +11,14 @@
 #   make helm            bin/helm, in the version of the command's Helm libraries
 
 celgate_dir := go/cmd/celgate
-# It shares the server's flags and patched module, and so most of its build cache.
+# It shares the server's flags, patched module and versions of libraries, and so most of its build cache.
 # kubectl's libraries import kustomize, whose Go plugins would need dlopen and keep the linker from dropping unused code.
 celgate_build_flags := -modfile=../../../build/celgate.mod $(subst -tags=,-tags=kustomize_disable_go_plugin_support$(comma),$(shared_build_flags))
 
 .PHONY: celgate celgate-packages celgate-program release-celgate celgate-module test-celgate
 celgate-module: patched-apiserver
 	@[ -e $(celgate_dir)/$(go_mod).mod ] || { echo "the command is not built with Kubernetes $(KUBERNETES): build it without KUBERNETES, and pass --kubernetes $(KUBERNETES)" >&2; exit 2; }
-	$(call patched_module,$(celgate_dir),celgate,../../..)
+	@pinned=$$(GO="$(GO)" packaging/pinned-versions $(celgate_dir) $(go_mod)) && $(call patched_module,$(celgate_dir),celgate,../../..,$$pinned)
 
 celgate_build = @mkdir -p bin && cd $(celgate_dir) && $(GO) build $(VERBOSE) $(celgate_build_flags) -o "$(CURDIR)/bin/$(1)" \
 	-ldflags "-s -w $(2) $(server_version_flags) -X main.version=$(version) -X main.sourceCommit=$(short_commit)" .
@@ -62,7 +62,7 @@ tools:
 CELGATE_REQUESTS ?= 5000
 # CELGATE_PAIRS pairs of files are compared with what kubectl makes of them.
 CELGATE_PAIRS ?= 2000
-celgate_docs := $(addprefix docs/,reference/*.md server/clusters.md checking/*.md output.schema.json celgate.schema.json)
+celgate_docs := README.md $(addprefix docs/,reference/*.md server/clusters.md checking/*.md output.schema.json celgate.schema.json)
 celgate_test = cd $(celgate_dir) && PATH="$$PATH:$(conda)/bin" CELGATE_KUBE_APISERVER="$(CURDIR)/bin/kube-apiserver" CELGATE_REQUESTS=$(CELGATE_REQUESTS) CELGATE_SEED=$(SEED) \
 	CELGATE_ETCD="$(CURDIR)/bin/etcd" CELGATE_KUBECTL="$(CURDIR)/bin/kubectl" CELGATE_PAIRS=$(CELGATE_PAIRS) \
 	$(call go_test,bin/kube-apiserver $(celgate_docs) action.yml .pre-commit-hooks.yaml packaging) $(celgate_build_flags)

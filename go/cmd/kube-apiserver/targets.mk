@@ -60,12 +60,13 @@ compile_imports = $(call compile_imports_of,$(1),$(server_dir),$(server_build_fl
 # these copies, in which the patched module replaces it. Go resolves relative paths from the committed file's directory.
 patched-apiserver: prerequisites
 	@cd go/testing && $(GO) run $(shared_build_flags) ./cmd/patched-apiserver --patch=../../patches/kubernetes-$(KUBERNETES).patch ../../build/apiserver
-	$(call patched_module,$(server_dir),server,../../..)
-	$(call patched_module,benchmarks,benchmarks,..)
+	@$(call patched_module,$(server_dir),server,../../..)
+	@$(call patched_module,benchmarks,benchmarks,..)
 
-# Another make may be reading the files, so each is replaced at once.
-patched_module = @cp $(1)/$(go_mod).sum build/$$$$.sum && mv build/$$$$.sum build/$(2).sum && \
-	$(GO) mod edit -print -replace=k8s.io/apiserver=$(3)/build/apiserver $(1)/$(go_mod).mod >build/$$$$.mod && mv build/$$$$.mod build/$(2).mod
+# Writes build/$(2).mod for the module in $(1), from which $(3) is the root. $(4) are more flags of `go mod edit`. Another make may
+# be reading the files, so each is replaced at once.
+patched_module = sort -u go/$(go_mod).sum $(1)/$(go_mod).sum >build/$$$$.sum && mv build/$$$$.sum build/$(2).sum && \
+	$(GO) mod edit -print -replace=k8s.io/apiserver=$(3)/build/apiserver $(4) $(1)/$(go_mod).mod >build/$$$$.mod && mv build/$$$$.mod build/$(2).mod
 
 # Not every system has the static C library. Without this check, the linker would miss it only at the end.
 static-libc: prerequisites
