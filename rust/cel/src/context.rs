@@ -88,8 +88,6 @@ pub struct EvalContext<'a> {
     pub(crate) caches: Caches<'a>,
     /// The time zones of the caller's machine.
     zones: Option<&'a dyn Zones<'a>>,
-    /// Whether a time zone has been read since the context was renewed.
-    has_read_zones: Cell<bool>,
     /// Lookups of data that must be fetched first. If there are any, the result of the evaluation is void.
     missing: Cell<u32>,
 }
@@ -125,7 +123,6 @@ impl<'a> EvalContext<'a> {
             interrupt: Interrupt::default(),
             caches: Caches::default(),
             zones: None,
-            has_read_zones: Cell::new(false),
             missing: Cell::new(0),
         }
     }
@@ -144,7 +141,6 @@ impl<'a> EvalContext<'a> {
         self.halt.set(None);
         self.needs_tracker.set(false);
         self.hit_own_limit.set(false);
-        self.has_read_zones.set(false);
         self.caches.prepared.set(None);
         self.missing.set(0);
     }
@@ -179,7 +175,6 @@ impl<'a> EvalContext<'a> {
 
     /// The offset of a time zone at `seconds` since the epoch, or the error of Go's `time.LoadLocation`.
     pub(crate) fn in_zone(&self, name: &str, seconds: i64) -> Result<ZoneOffset<'a>, Value<'a>> {
-        self.has_read_zones.set(true);
         let Some(zones) = self.zones else { return zone::bundled(self, name, seconds) };
         match zones.at(name, seconds) {
             Some(known) => known.map_err(|message| Value::Error(EvalError { message })),
@@ -242,12 +237,6 @@ impl<'a> EvalContext<'a> {
     /// Whether a limit which cel-go does not have has ended a part of an evaluation since the context was renewed.
     pub fn has_hit_own_limit(&self) -> bool {
         self.hit_own_limit.get()
-    }
-
-    /// Whether programs would have the same results in another context with the same inputs, cost limit, host and interrupt. That is not
-    /// known once they have read a time zone or hit an own limit, until the context is renewed.
-    pub fn is_reproducible(&self) -> bool {
-        !self.hit_own_limit.get() && !self.has_read_zones.get()
     }
 
     /// Whether a limit has been noted since the last call. An evaluator without these limits may not finish then.

@@ -6,7 +6,6 @@
 mod attributes;
 mod calls;
 mod constant;
-mod dependence;
 mod fold;
 mod inputs;
 mod invariants;

@@ -1,12 +1,10 @@
 //! Values at run time. They are `Copy` and have at most 24 bytes. They borrow from the request record, the program or
 //! the arena of the evaluation.
 
-mod detached;
 mod kind;
 mod list;
 mod map;
 
-pub use detached::Detached;
 pub use kind::Traits;
 pub use list::{ConcatList, ConstantList, ListIter, ListView};
 pub(crate) use map::MapBuilder;

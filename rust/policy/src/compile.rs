@@ -191,7 +191,7 @@ impl Program {
     }
 
     fn new(
-        mut variables: Variables,
+        variables: Variables,
         conditions: Box<[Expression]>,
         validations: Box<[Validation]>,
         annotations: Box<[Annotation]>,
@@ -203,13 +203,8 @@ impl Program {
             .chain(annotations.iter().map(|annotation| &annotation.expression))
             .chain(mutations.iter().map(|mutation| &mutation.expression))
             .filter_map(Expression::planned);
-        let analysis = analysis::analyze(&Input::NAMES, &variables, expressions.clone());
+        let analysis = analysis::analyze(&Input::NAMES, &variables, expressions);
         let may_have_cycles = analysis.is_none() && !variables.is_empty();
-        let has_identity_keys =
-            expressions.chain(variables.programs().map(|(_, program)| program)).any(plan::Program::has_identity_keys);
-        if !may_have_cycles && !has_identity_keys {
-            variables.mark_param_variables();
-        }
         let (reads, projections) = analysis.unwrap_or_else(|| (Reads::ALL, Packed::whole()));
         let has_messages = validations.iter().any(|validation| validation.message_expression.is_some());
         Program {

@@ -27,7 +27,6 @@ use crate::request::{RequestView, Unanswered};
 use crate::scratch::{Checkpoints, Output, Progress, Scratch, reset_arena};
 use crate::validator;
 use crate::validator::activation::MatchedRequest;
-use crate::validator::param_variables::ParamVariables;
 use crate::validator::results::Results;
 
 /// Cost after which a call returns [`Outcome::Yield`], so that the caller can check whether the request is cancelled.
@@ -179,7 +178,6 @@ impl Plan {
             webhook_session: prefilter
                 .map(|prefilter| prefilter.session(record, &mut scratch.prefilter_cache, &scratch.caches.patterns)),
             found_rows: &mut scratch.found_rows,
-            param_variables: &scratch.caches.variables,
             results: &mut scratch.results,
             findings: &mut scratch.findings,
             ctx: validator::context(arena, &scratch.caches, self, request),
@@ -217,7 +215,6 @@ struct Dispatcher<'s, 'a> {
     checkpoints: &'s mut Checkpoints,
     webhook_session: Option<WebhookSession<'a>>,
     found_rows: &'s mut FoundRows,
-    param_variables: &'a ParamVariables,
     results: &'s mut Results,
     findings: &'s mut Findings,
     ctx: EvalContext<'a>,

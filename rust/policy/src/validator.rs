@@ -5,7 +5,6 @@ mod audit_annotations;
 mod budget;
 pub(crate) mod match_conditions;
 mod mutations;
-pub(crate) mod param_variables;
 pub(crate) mod results;
 mod variables;
 
@@ -28,10 +27,8 @@ use crate::plan::Plan;
 use crate::plan::prefilter::Violations;
 use crate::report::{Action, Conditions, Evaluation, Patch};
 use crate::request::{RequestView, Unanswered};
-use crate::serial::Serial;
 use activation::{ExpressionKind, MatchedRequest};
 use budget::{BudgetedEvaluation, Evaluated, OUT_OF_BUDGET, Stop};
-use param_variables::{ParamVariables, Remembered};
 use results::Unfinished;
 use variables::Variables;
 
@@ -50,7 +47,6 @@ pub(crate) struct Caches {
     pub(crate) patterns: Patterns,
     /// Results of field paths in the record of the current request.
     pub(crate) paths: PathCache,
-    pub(crate) variables: ParamVariables,
 }
 
 /// A program to evaluate, and for what.
@@ -70,7 +66,6 @@ pub(crate) struct Invocation<'a> {
     pub(crate) omits_mutations: bool,
     /// Whether the match conditions hold, if that is known without evaluating them.
     pub(crate) conditions_hold: Option<bool>,
-    pub(crate) param_variables: &'a ParamVariables,
 }
 
 /// How many mutations are evaluated.
@@ -264,7 +259,7 @@ impl<'p, 'a> Evaluator<'p, 'a> {
         }
         let arena = self.ctx.arena;
         let variables: Option<&'a Variables<'a>> = if reads_variables {
-            Some(arena.alloc(Variables::new(self.invocation.program, arena, earlier, self.remembered())))
+            Some(arena.alloc(Variables::new(self.invocation.program, arena, earlier)))
         } else {
             None
         };
@@ -284,17 +279,6 @@ impl<'p, 'a> Evaluator<'p, 'a> {
             variables.bind(inputs);
         }
         BudgetedEvaluation::new(self.ctx, inputs, variables, budget)
-    }
-
-    /// An evaluation that is interrupted can have other values.
-    fn remembered(&self) -> Option<Remembered<'a>> {
-        let Invocation { matched, param, param_variables, .. } = *self.invocation;
-        (matched.plan.shortcuts && matched.request.host.answers.ended().is_none()).then(|| Remembered {
-            cache: param_variables,
-            param: param.map_or(Serial::NONE, Param::serial),
-            root: self.policy_inputs.params.unwrap_or(Value::Null),
-            cost_limit: self.invocation.limits().expression,
-        })
     }
 
     fn conditions(&self) -> Result<(match_conditions::Outcome<'a>, u64), Unanswered> {

@@ -88,7 +88,7 @@ impl<'a> EvalContext<'a> {
         steps.set(earlier.steps_left.saturating_sub(lazy_steps.get().saturating_sub(earlier.lazy_steps)));
     }
 
-    /// Computes a value of a [`LazyMap`](crate::value::LazyMap). Its steps are not [those of the reader](Self::own_steps).
+    /// Computes a value of a [`LazyMap`](crate::value::LazyMap). Its steps are not those of the reader.
     #[inline]
     pub fn lazily<T>(&self, compute: impl FnOnce() -> T) -> T {
         let own = self.own_steps();
@@ -98,7 +98,7 @@ impl<'a> EvalContext<'a> {
     }
 
     /// As [`Self::steps`], without those of the lazy values that are finished.
-    pub fn own_steps(&self) -> u64 {
+    pub(crate) fn own_steps(&self) -> u64 {
         self.steps().saturating_sub(self.budget.lazy_steps.get())
     }
 

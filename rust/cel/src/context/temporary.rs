@@ -60,7 +60,6 @@ impl<'a> EvalContext<'a> {
         self.hand_over(&inner);
         let result = work(&bridge, &inner).filter(|_| !inner.memory.is_exhausted.get());
         let after = inner.progress();
-        self.has_read_zones.set(self.has_read_zones.get() || inner.has_read_zones.get());
         if result.is_some() {
             self.resume(after);
         } else {

@@ -7,8 +7,6 @@ use celgate_cel::plan::{self, Input};
 use celgate_k8s::escaping::unescape;
 
 use super::Compiled;
-use super::inputs::Input as Slot;
-use crate::serial::Serial;
 
 #[derive(Debug)]
 pub(crate) struct Variable {
@@ -17,8 +15,6 @@ pub(crate) struct Variable {
     /// whose own name looks escaped is never found.
     pub(crate) reachable: bool,
     pub(crate) program: Result<Compiled, Box<str>>,
-    /// The key under which its value for a param is remembered. `None` if it is always evaluated.
-    pub(crate) serial: Option<Serial>,
     /// The index of the variable that would be at this place if all were sorted by name.
     sorted: usize,
 }
@@ -28,10 +24,6 @@ pub(crate) struct Variable {
 pub(crate) struct Variables(Box<[Variable]>);
 
 impl Variables {
-    /// The greatest total depth of expressions of variables that read each other. Upstream has no limit: a variable that
-    /// reads itself overflows its stack. Only a duplicate name or `dyn(variables)` makes that possible.
-    pub(crate) const MAX_DEPTH: u32 = 2_500;
-
     /// Upstream keeps variables by name, so the last one of a name wins, also for the variables before it.
     pub(super) fn new<'n>(declared: impl Iterator<Item = (&'n str, Result<Compiled, Box<str>>)>) -> Variables {
         let mut variables: Vec<Variable> = Vec::new();
@@ -40,7 +32,7 @@ impl Variables {
                 Some(known) => known.program = program,
                 None => {
                     let reachable = unescape(name).is_some_and(|unescaped| unescaped == name);
-                    variables.push(Variable { name: name.into(), reachable, program, serial: None, sorted: 0 });
+                    variables.push(Variable { name: name.into(), reachable, program, sorted: 0 });
                 }
             }
         }
@@ -48,30 +40,6 @@ impl Variables {
         order.sort_unstable_by_key(|index| variables.get(*index).map(|variable| &variable.name));
         variables.iter_mut().zip(order).for_each(|(variable, index)| variable.sorted = index);
         Variables(variables.into())
-    }
-
-    /// Gives a serial number to those that compute a value from the param alone. None may read itself or a later one.
-    pub(super) fn mark_param_variables(&mut self) {
-        // One that is remembered does not count for the limit of depth.
-        let depths = self.iter().filter_map(|variable| Some(u64::from(variable.program.as_ref().ok()?.depth())));
-        if depths.sum::<u64>() >= Variables::MAX_DEPTH.into() {
-            return;
-        }
-        let mut of_param: Vec<bool> = Vec::new();
-        for variable in self.iter() {
-            let is_fixed = |slot: u32, field: Option<&str>| match (slot as usize, field) {
-                (Slot::PARAMS, _) => true,
-                (Slot::VARIABLES, Some(name)) => {
-                    self.resolve(name).is_some_and(|index| of_param.get(index) == Some(&true))
-                }
-                _ => false,
-            };
-            of_param.push(variable.program.as_ref().is_ok_and(|it| it.program().reads_only(is_fixed)));
-        }
-        for (variable, is_of_param) in self.0.iter_mut().zip(of_param) {
-            let computes = variable.program.as_ref().is_ok_and(|it| it.program().computes());
-            variable.serial = (is_of_param && computes).then(Serial::next);
-        }
     }
 
     /// The index of the variable that `variables.<name>` reads.

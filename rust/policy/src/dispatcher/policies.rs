@@ -264,7 +264,6 @@ impl<'a> Dispatcher<'_, 'a> {
             extent: self.extent(planned),
             omits_mutations: planned.omits_mutations,
             conditions_hold: remembered,
-            param_variables: self.param_variables,
         };
         let violations = self.undecided.get(self.progress.candidate).and_then(|undecided| undecided.violations);
         let mut unfinished = self.results.begin();

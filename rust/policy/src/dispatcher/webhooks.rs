@@ -87,7 +87,6 @@ impl<'a> Dispatcher<'_, 'a> {
             extent: Extent::All,
             omits_mutations: false,
             conditions_hold: None,
-            param_variables: self.param_variables,
         };
         match catch_unwind(AssertUnwindSafe(|| validator::evaluate_conditions(&self.ctx, &invocation))) {
             Ok(evaluated) => {

@@ -4,14 +4,16 @@
 
 use std::cell::Cell;
 
-use celgate_cel::context::{EvalContext, Halt, STEP_LIMIT};
+use celgate_cel::context::{EvalContext, Halt};
 use celgate_cel::value::{LazyMap, Value};
 use celgate_k8s::gotext::quote;
 
-use super::param_variables::Remembered;
 use crate::compile::inputs::Activation;
-use crate::compile::{self, COST_LIMIT_EXCEEDED, Program};
-use crate::serial::Serial;
+use crate::compile::{COST_LIMIT_EXCEEDED, Program};
+
+/// The greatest total depth of expressions of variables that read each other. Upstream has no limit: a variable that
+/// reads itself overflows its stack. Only a duplicate name or `dyn(variables)` makes that possible.
+const MAX_DEPTH: u32 = 2_500;
 
 /// A cost in the type of upstream's budgets.
 pub(super) fn signed(cost: u64) -> i64 {
@@ -31,7 +33,6 @@ pub(crate) struct Variables<'a> {
     reads: Cell<u64>,
     /// The same variables with the same inputs, as earlier expressions have left them.
     earlier: Option<&'a Variables<'a>>,
-    remembered: Option<Remembered<'a>>,
 }
 
 #[derive(Clone, Copy)]
@@ -43,24 +44,21 @@ enum Slot<'a> {
 
 /// The value of a variable, with what evaluating it again would charge.
 #[derive(Clone, Copy)]
-pub(super) struct Evaluated<'a> {
-    pub(super) value: Value<'a>,
+struct Evaluated<'a> {
+    value: Value<'a>,
     /// Without that of other variables.
-    pub(super) cost: i64,
-    /// Without those of other variables, too.
-    pub(super) steps: u64,
+    cost: i64,
     /// The variables that it has read, as bits.
-    pub(super) reads: u64,
+    reads: u64,
 }
 
 impl<'a> Variables<'a> {
-    /// Variables that `earlier` or `remembered` has are charged again, but not evaluated again. They must not depend on the
+    /// Variables that `earlier` has are charged again, but not evaluated again. They must not depend on the
     /// order of reading.
     pub(crate) fn new(
         program: &'a Program,
         arena: &'a bumpalo::Bump,
         earlier: Option<&'a Variables<'a>>,
-        remembered: Option<Remembered<'a>>,
     ) -> Variables<'a> {
         let values = arena.alloc_slice_fill_with(program.variables.len(), |_| Cell::new(Slot::Unread));
         let has_bits = values.len() <= u64::BITS as usize;
@@ -72,7 +70,6 @@ impl<'a> Variables<'a> {
             cost: Cell::new(0),
             reads: Cell::new(0),
             earlier: earlier.filter(|_| has_bits),
-            remembered: remembered.filter(|_| has_bits),
         }
     }
 
@@ -90,18 +87,10 @@ impl<'a> Variables<'a> {
     #[inline(never)]
     fn first_read(&self, ctx: &EvalContext<'a>, index: usize) -> Evaluated<'a> {
         let outer_reads = self.reads.replace(0);
-        let evaluated = self.as_earlier(ctx, index).or_else(|| self.as_remembered(ctx, index)).unwrap_or_else(|| {
-            let (mut cost, start) = (0, ctx.own_steps());
+        let evaluated = self.as_earlier(ctx, index).unwrap_or_else(|| {
+            let mut cost = 0;
             let value = self.evaluate(ctx, index, &mut cost);
-            let steps = ctx.own_steps().saturating_sub(start);
-            let evaluated = Evaluated { value, cost, steps, reads: self.reads.get() };
-            if let Some((remembered, variable)) = self.remembered(index)
-                && !matches!(value, Value::Error(_) | Value::Halt)
-                && ctx.is_reproducible()
-            {
-                remembered.set(variable, evaluated);
-            }
-            evaluated
+            Evaluated { value, cost, reads: self.reads.get() }
         });
         self.reads.set(outer_reads);
         self.cost.set(self.cost.get().wrapping_add(evaluated.cost));
@@ -111,36 +100,12 @@ impl<'a> Variables<'a> {
     /// The variable as earlier expressions have evaluated it.
     fn as_earlier(&self, ctx: &EvalContext<'a>, index: usize) -> Option<Evaluated<'a>> {
         let Slot::Read(evaluated) = self.earlier?.values.get(index)?.get() else { return None };
-        self.read_all(ctx, evaluated.reads);
-        Some(evaluated)
-    }
-
-    /// The variable as an earlier request has evaluated it. It takes the same steps, so that their limit does not depend on the
-    /// cache. `None` also if it would reach that limit.
-    fn as_remembered(&self, ctx: &EvalContext<'a>, index: usize) -> Option<Evaluated<'a>> {
-        let (remembered, variable) = self.remembered(index)?;
-        let evaluated = remembered.get(variable, ctx.arena)?;
-        self.read_all(ctx, evaluated.reads);
-        if ctx.has_hit_own_limit() || ctx.steps() + evaluated.steps > STEP_LIMIT {
-            return None;
+        let mut unread = evaluated.reads;
+        while unread != 0 {
+            self.get(ctx, unread.trailing_zeros() as usize);
+            unread &= unread - 1;
         }
-        ctx.step(evaluated.steps);
-        // A trace has the cost of the most expensive expression.
-        let outer = ctx.enter();
-        ctx.charge(evaluated.cost.cast_unsigned());
-        ctx.leave(outer);
         Some(evaluated)
-    }
-
-    fn read_all(&self, ctx: &EvalContext<'a>, mut bits: u64) {
-        while bits != 0 {
-            self.get(ctx, bits.trailing_zeros() as usize);
-            bits &= bits - 1;
-        }
-    }
-
-    fn remembered(&self, index: usize) -> Option<(&Remembered<'a>, Serial)> {
-        Some((self.remembered.as_ref()?, self.program.variables.get(index)?.serial?))
     }
 
     fn evaluate(&self, ctx: &EvalContext<'a>, index: usize, charged: &mut i64) -> Value<'a> {
@@ -161,7 +126,7 @@ impl<'a> Variables<'a> {
             ctx.errorf(format_args!("composited variable {} fails to evaluate: {message}", quote(&variable.name)))
         };
         let depth = self.depth.get();
-        if depth >= compile::Variables::MAX_DEPTH {
+        if depth >= MAX_DEPTH {
             ctx.note_limit();
             return failed("variables read each other too deeply");
         }
