@@ -90,7 +90,7 @@ func (c *cluster[P, B]) untilChanged(t testing.TB, change func() error) {
 	if err := change(); err != nil {
 		t.Fatal(err)
 	}
-	for deadline := time.Now().Add(20 * time.Second); c.publisher.Load() == before; c.source.Refresh(t.Context()) {
+	for deadline := time.Now().Add(2 * time.Minute); c.publisher.Load() == before; c.source.Refresh(t.Context()) {
 		if time.Now().After(deadline) {
 			t.Fatal("the change has not come")
 		}

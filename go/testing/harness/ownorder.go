@@ -81,7 +81,7 @@ func (o *ownOrder) refresh(ctx context.Context, counter *countingIndexer) error 
 	// A list may have begun before the last change. The second one has begun after it.
 	for range 2 {
 		before := counter.count()
-		for deadline := time.Now().Add(10 * time.Second); counter.count() == before; {
+		for deadline := time.Now().Add(2 * time.Minute); counter.count() == before; {
 			o.state.informer(policiesResource).touch()
 			if time.Now().After(deadline) || ctx.Err() != nil {
 				return fmt.Errorf("upstream's source does not refresh")

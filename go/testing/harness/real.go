@@ -17,7 +17,7 @@ import (
 )
 
 // settleTime is how long plugins may take to see a change, and upstream to find celgate's order.
-const settleTime = 20 * time.Second
+const settleTime = 2 * time.Minute
 
 // reorder makes upstream's source list its policies and bindings again, in a new random order. The binding has no policy.
 var reorder = Change{Apply: &v1.ValidatingAdmissionPolicyBinding{

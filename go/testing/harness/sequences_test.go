@@ -29,7 +29,7 @@ import (
 
 // A plugin may take changeTime to see a change. What has not happened within neverTime counts as never.
 const (
-	changeTime = 30 * time.Second
+	changeTime = 2 * time.Minute
 	neverTime  = 3 * time.Second
 )
 

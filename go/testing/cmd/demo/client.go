@@ -147,7 +147,7 @@ func newRequest(ctx context.Context, method, target string, body []byte) (*http.
 
 // apply creates an object, and waits until its kind is served.
 func (c *client) apply(ctx context.Context, object *unstructured.Unstructured) error {
-	deadline := time.Now().Add(20 * time.Second)
+	deadline := time.Now().Add(2 * time.Minute)
 	for {
 		res, err := c.send(ctx, "", "create", object, false)
 		switch {

@@ -69,7 +69,7 @@ func (d *demo) apply(ctx context.Context, scenarios []*examples.Scenario) error 
 // waitForPolicies repeats the requests that a scenario's policies or webhooks act on, until they do. The server reads
 // new policies once a second.
 func (d *demo) waitForPolicies(ctx context.Context, s *examples.Scenario) error {
-	deadline := time.Now().Add(20 * time.Second)
+	deadline := time.Now().Add(time.Minute)
 	for i := range s.Requests {
 		request := &s.Requests[i]
 		if request.Expect == examples.Allowed {

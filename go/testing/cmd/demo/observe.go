@@ -21,7 +21,7 @@ type auditEvent struct {
 // annotations returns the audit annotations that policies and webhooks made for a request. It waits for them, as the
 // server writes the log after it has answered.
 func annotations(ctx context.Context, log, auditID string) (map[string]string, error) {
-	deadline := time.Now().Add(5 * time.Second)
+	deadline := time.Now().Add(2 * time.Minute)
 	for {
 		found, ok, err := findEvent(log, auditID)
 		if err != nil || ok {

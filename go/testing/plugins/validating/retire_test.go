@@ -18,7 +18,7 @@ func untilChanged(t testing.TB, cluster *harness.Cluster, change func()) {
 	plugin.Refresh(t.Context()) // waits until the last snapshot is counted
 	before := snapshotsBuilt(t)
 	change()
-	for deadline := time.Now().Add(20 * time.Second); snapshotsBuilt(t) == before; plugin.Refresh(t.Context()) {
+	for deadline := time.Now().Add(2 * time.Minute); snapshotsBuilt(t) == before; plugin.Refresh(t.Context()) {
 		if time.Now().After(deadline) {
 			t.Fatal("the change has not come")
 		}

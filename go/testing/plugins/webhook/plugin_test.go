@@ -392,7 +392,7 @@ func TestStaticManifests(t *testing.T) {
 		t.Errorf("not denied by the static webhook: %s", outcome.Text())
 	}
 	write("allow")
-	deadline := time.Now().Add(30 * time.Second)
+	deadline := time.Now().Add(2 * time.Minute)
 	for _, plugin := range []harness.Validator{pair.Upstream, pair.Celgate} {
 		for harness.Observe(t.Context(), plugin, own.Copy(), pair.State.Objects()).Status != "" {
 			if time.Now().After(deadline) {

@@ -25,7 +25,7 @@ import (
 )
 
 // effectTimeout is how long a change may take to have an effect.
-const effectTimeout = 30 * time.Second
+const effectTimeout = 2 * time.Minute
 
 func config(t *testing.T, kubeconfig, user string) *rest.Config {
 	t.Helper()

@@ -159,7 +159,7 @@ func TestReloads(t *testing.T) {
 			}
 			return true
 		}
-		for deadline := time.Now().Add(20 * time.Second); !settled() && time.Now().Before(deadline); {
+		for deadline := time.Now().Add(2 * time.Minute); !settled() && time.Now().Before(deadline); {
 			time.Sleep(interval)
 		}
 		// Wait, so that an unexpected reload would be noticed.

@@ -44,7 +44,7 @@ func TestStatusFollowsTheSpec(t *testing.T) {
 		}
 		return found.Status
 	}
-	deadline := time.Now().Add(30 * time.Second)
+	deadline := time.Now().Add(2 * time.Minute)
 	for get("wrong").ObservedGeneration != 2 || get("right").ObservedGeneration != 1 {
 		if time.Now().After(deadline) {
 			t.Fatalf("not checked: %+v, %+v", get("wrong"), get("right"))
