@@ -8,6 +8,7 @@ import (
 	"path/filepath"
 	"slices"
 
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/util/json"
 	"k8s.io/apimachinery/pkg/util/yaml"
 )
@@ -45,7 +46,7 @@ func publicLibraries() (all []*Workload, err error) {
 	}
 	for _, path := range paths {
 		if source := filepath.Base(filepath.Dir(path)); len(all) == 0 || all[len(all)-1].Source != source {
-			w, err := parse(source, "rollout", []byte(paramCRDs[source]))
+			w, err := newLibrary(filepath.Dir(path))
 			if err != nil {
 				return nil, err
 			}
@@ -61,6 +62,19 @@ func publicLibraries() (all []*Workload, err error) {
 		}
 	}
 	return slices.DeleteFunc(all, func(w *Workload) bool { return len(w.Policies) == 0 }), nil
+}
+
+// newLibrary returns a workload without policies. The directory's optional crds.yaml defines the kinds of their params.
+func newLibrary(directory string) (*Workload, error) {
+	source := filepath.Base(directory)
+	crds, err := os.ReadFile(filepath.Join(directory, "crds.yaml"))
+	if errors.Is(err, fs.ErrNotExist) {
+		crds, err = []byte(paramCRDs[source]), nil
+	}
+	if err != nil {
+		return nil, err
+	}
+	return parse(source, "rollout", crds)
 }
 
 // addValidating adds the policy of a file, with the params of its first case.
@@ -90,7 +104,8 @@ func (w *Workload) addValidating(path string) error {
 	file.Policy.SetUID("")
 	file.Policy.SetManagedFields(nil)
 	w.Policies = append(w.Policies, file.Policy)
-	if len(file.Cases) > 0 && file.Cases[0].Params != nil {
+	_, takesParam, _ := unstructured.NestedMap(file.Policy.Object, "spec", "paramKind")
+	if takesParam && len(file.Cases) > 0 && file.Cases[0].Params != nil {
 		file.Cases[0].Params.SetName(file.Policy.GetName() + "-params")
 		w.Setup = append(w.Setup, file.Cases[0].Params)
 	}

@@ -63,3 +63,29 @@ func TestEachPodIsCreatedInEachNamespace(t *testing.T) {
 		t.Errorf("got %d pairs of Pod and namespace, want %d", len(seen), want)
 	}
 }
+
+func TestALibraryHasItsCRDsAndOnlyTheParamsThatItTakes(t *testing.T) {
+	const file = `{"cases": [{"params": {"apiVersion": "example.com/v1", "kind": "Limit"}}],
+		"policy": {"apiVersion": "v1", "kind": "ValidatingAdmissionPolicy", "metadata": {"name": %q},
+		"spec": {%s "matchConstraints": {"resourceRules": [{"resources": ["pods"]}]}}}}`
+	corpus := t.TempDir()
+	if err := os.CopyFS(corpus, fstest.MapFS{
+		"mine/a.json":    {Data: fmt.Appendf(nil, file, "a", `"paramKind": {"kind": "Limit"},`)},
+		"mine/b.json":    {Data: fmt.Appendf(nil, file, "b", "")},
+		"mine/crds.yaml": {Data: []byte("apiVersion: v1\nkind: CustomResourceDefinition\nmetadata: {name: limits}\n")},
+	}); err != nil {
+		t.Fatal(err)
+	}
+	t.Setenv("CELGATE_CORPUS", corpus)
+	libraries, err := publicLibraries()
+	if err != nil {
+		t.Fatal(err)
+	}
+	var names []string
+	for _, object := range libraries[0].Setup {
+		names = append(names, object.GetName())
+	}
+	if got, want := strings.Join(names, " "), "limits a-params"; got != want {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}

@@ -190,6 +190,11 @@ func (r *overheadRun) satisfiedPolicies(ctx context.Context, scenario *realistic
 		return err
 	})
 	satisfied := library.Admitted(s.wasViolated)
+	for _, policy := range library.Policies {
+		if s.wasViolated(policy.GetName()) {
+			fmt.Fprintf(os.Stderr, "%s: %s is not measured, as a Pod violates it\n", scenario.Name, policy.GetName())
+		}
+	}
 	if err == nil && len(satisfied.Policies) == 0 {
 		err = errors.New("the Pods violate all validating policies, so none is left to measure")
 	}
