@@ -38,7 +38,7 @@ pub struct Reads {
 pub struct Known<'k, 'p> {
     /// By their slots. `None` for the others.
     pub values: &'k [Option<Value<'p>>],
-    /// Evaluates the conditions that read nothing else. They share its cost limit.
+    /// Evaluates the conditions that read nothing else. They share its limits.
     pub ctx: &'k EvalContext<'p>,
 }
 
@@ -149,7 +149,9 @@ impl<'a, 'p> Analysis<'a, 'p> {
     fn condition(&mut self, program: &'p Program, node: u32) -> Option<Option<bool>> {
         let before = self.unknowns;
         self.whole(program, &[node])?;
-        let known = self.known.filter(|known| self.unknowns == before && !known.ctx.halted());
+        // Even an evaluation without cost takes memory, in proportion to the size of the program.
+        let can_evaluate = |ctx: &EvalContext<'_>| !ctx.halted() && ctx.no_room(0).is_none();
+        let known = self.known.filter(|known| self.unknowns == before && can_evaluate(known.ctx));
         Some(match known.map(|Known { values, ctx }| program.eval_node(node, ctx, values)) {
             Some(Value::Bool(result)) => Some(result),
             _ => None,

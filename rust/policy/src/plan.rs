@@ -27,7 +27,8 @@ use info::Info;
 use prefilter::{PolicyPrefilter, WebhookPrefilter};
 use request_kind::RequestKind;
 
-/// The part of an [`Engine`] that can match one kind of request. It is immutable and may be shared between threads.
+/// The part of an [`Engine`] that can match one kind of request. It may be shared between threads: only its
+/// cache of outcomes changes.
 #[derive(Debug)]
 pub struct Plan {
     pub(crate) kind: RequestKind,

@@ -118,3 +118,24 @@ fn each_version_has_its_own_key() {
         assert_eq!(run.finish().len(), usize::from(!on));
     }
 }
+
+/// The analysis evaluates what reads only the param, also in branches that no request reaches.
+#[test]
+fn the_analysis_takes_little_memory() {
+    let joined = vec!["params.s"; 200].join(" + ");
+    let costless = format!("{}true || [{}1] == []", "false || ".repeat(5_000), "1,".repeat(25_000));
+    for condition in [format!("object.metadata.name != 'never' || ({joined} == '' || true)"), costless] {
+        let conditions = [&condition, "{1: object.metadata.name != ''}[1]"];
+        let spec = json!({
+            "paramKind": {"apiVersion": "v1", "kind": "Rules"},
+            "matchConditions": conditions.map(|it| json!({"name": "c", "expression": it})),
+            "validations": [{"expression": "false", "message": "no"}],
+        });
+        let binding = json!({"paramRef": {"name": "rules"}});
+        let plan =
+            Snapshot::default().policy("p", spec, vec![binding]).hook(|hook| hook.namespaced_params = false).plan();
+        let mut run = Run::new(plan, &common::pod()).params(&[("", "rules", json!({"s": "s".repeat(100_000)}))]);
+        let peak = allocation_counter::measure(|| assert!(send(&mut run, "web", "a").1.ends_with(": no"))).bytes_max;
+        assert!(peak < 64 << 20, "{peak} bytes for {}", &condition[..40]);
+    }
+}

@@ -1,4 +1,4 @@
-//! Variables count for celgate's limits of steps and depth, whatever the scratch has evaluated before.
+//! Variables count for celgate's limits of steps and depth.
 #![allow(clippy::unwrap_used, reason = "a test that cannot go on has failed")]
 
 mod common;

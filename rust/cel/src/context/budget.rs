@@ -98,7 +98,7 @@ impl<'a> EvalContext<'a> {
     }
 
     /// As [`Self::steps`], without those of the lazy values that are finished.
-    pub(crate) fn own_steps(&self) -> u64 {
+    fn own_steps(&self) -> u64 {
         self.steps().saturating_sub(self.budget.lazy_steps.get())
     }
 

@@ -1,4 +1,4 @@
-//! Remembers the evaluator's outcome of a binding's match conditions, by its param and the values that they can read.
+//! Remembers the outcome of a binding's match conditions, by its param and the values that they can read.
 //!
 //! Generated policies match every request, and select in conditions that loop over lists of their param. With a given param,
 //! these read only a few values that recur, such as the namespace. An outcome is remembered only if no condition before the first
@@ -21,6 +21,8 @@ use crate::serial::Serial;
 
 /// The cost, and the steps, that the analysis may spend on conditions about the param alone. No request may reach these.
 const ANALYSIS_WORK: u64 = 10_000;
+/// The memory for the same. Joining strings of the param can fill gigabytes at almost no cost.
+const ANALYSIS_BYTES: usize = 16 << 20;
 
 /// The bits of an entry of [`ConditionCache::bindings`] that number its inputs.
 const INPUT_BITS: u32 = 12;
@@ -155,7 +157,8 @@ impl ConditionCache {
     fn analyze(&self, binding: CachedBinding, program: &Program, param: Option<&Param>) -> usize {
         let (arena, record) = (Bump::new(), param.map(Param::record));
         let value = record.as_ref().and_then(|record| record.root(0)).unwrap_or(Value::Null);
-        let ctx = EvalContext::new(&arena, &NoHost, ANALYSIS_WORK).without_shortcuts();
+        let ctx =
+            EvalContext::new(&arena, &NoHost, ANALYSIS_WORK).with_memory_limit(ANALYSIS_BYTES).without_shortcuts();
         ctx.step(STEP_LIMIT - ANALYSIS_WORK);
         let selections = analysis::selections(program, value, &ctx);
         let number = selections.and_then(|selections| self.intern(Inputs { version: binding.version, selections }));
