@@ -93,7 +93,7 @@ struct Analysis<'a, 'p> {
     /// The variables of the current program's comprehensions.
     locals: Vec<Local>,
     known: Option<Known<'a, 'p>>,
-    /// Counts what known inputs do not determine: other inputs, variables of comprehensions, and impure calls.
+    /// Counts what known inputs do not determine: other inputs, variables of comprehensions, and most calls.
     unknowns: usize,
 }
 
@@ -124,6 +124,7 @@ impl<'a, 'p> Analysis<'a, 'p> {
             let value = self.program(program)?;
             self.parts.read_whole(&value);
         }
+        self.within_limit()?;
         Some(Reads { parts: self.parts, slots: self.slots })
     }
 
@@ -133,7 +134,12 @@ impl<'a, 'p> Analysis<'a, 'p> {
     }
 
     fn step(&mut self) -> Option<()> {
-        (self.parts.count_steps(1) <= MAX_STEPS).then_some(())
+        self.parts.count_steps(1);
+        self.within_limit()
+    }
+
+    fn within_limit(&mut self) -> Option<()> {
+        (self.parts.count_steps(0) <= MAX_STEPS).then_some(())
     }
 
     /// Reads the values of nodes as a whole. The result comes from no place.
@@ -235,9 +241,10 @@ impl<'a, 'p> Analysis<'a, 'p> {
 
     fn call(&mut self, program: &'p Program, call: &Call) -> Option<AbstractValue> {
         let args = call.args.of(&program.operands);
-        // The result of a replacement can be huge at no cost.
-        self.unknowns += usize::from(!call.properties.is_pure || call.properties.output == Output::Replaced);
-        if call.properties.inspects == Inspects::Everything {
+        // Calls are charged after they have run, so only those that look at no more than sizes are safe to evaluate.
+        let inspects_everything = call.properties.inspects == Inspects::Everything;
+        self.unknowns += usize::from(!call.properties.is_pure || inspects_everything);
+        if inspects_everything {
             return self.whole(program, args);
         }
         let mut any = AbstractValue::default();
@@ -316,6 +323,7 @@ impl<'a, 'p> Analysis<'a, 'p> {
             },
         };
         for qualifier in path {
+            self.within_limit()?;
             let selected = match qualifier.kind {
                 QualifierKind::String(name) | QualifierKind::Test(name) => self.parts.field(&value, program.text(name)),
                 QualifierKind::Constant(_) => self.parts.element(&value),

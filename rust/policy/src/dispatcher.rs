@@ -92,6 +92,7 @@ impl Plan {
         let is_first_call = !scratch.prefiltered;
         let is_new_record = is_first_call || scratch.pending.get_mut().has(QuestionKind::Convert);
         let outcome = self.resume(scratch, request, params, answers);
+        scratch.caches.patterns.trim();
         if self.reports_incidents && outcome == Ok(Outcome::Done) {
             scratch.findings.report_incidents();
         }

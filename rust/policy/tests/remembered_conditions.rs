@@ -139,3 +139,34 @@ fn the_analysis_takes_little_memory() {
         assert!(peak < 64 << 20, "{peak} bytes for {}", &condition[..40]);
     }
 }
+
+/// Sends a request to a policy with one condition and the param `{"s": "aaa…"}`. Returns the peak of memory, and how much stays.
+/// The scratch alone takes about 550 KB, and keeps half.
+fn memory_of_first_request(condition: &str) -> (u64, i64) {
+    let mut spec = with_condition(condition);
+    spec["paramKind"] = json!({"apiVersion": "v1", "kind": "Rules"});
+    let binding = json!({"paramRef": {"name": "rules"}});
+    let plan = Snapshot::default().policy("p", spec, vec![binding]).hook(|hook| hook.namespaced_params = false).plan();
+    let mut run = Run::new(plan, &common::pod()).params(&[("", "rules", json!({"s": "a".repeat(1_000)}))]);
+    let memory = allocation_counter::measure(|| assert_eq!(send(&mut run, "web", "a").1, EXCLUDED));
+    (memory.bytes_max, memory.bytes_current)
+}
+
+/// Compiling the pattern would take megabytes, and matching a large param seconds.
+#[test]
+fn the_analysis_matches_no_pattern() {
+    let pattern = r"\pL".repeat(2_000);
+    let condition = format!("object.metadata.name == 'never' && (''.matches(params.s + r'{pattern}') ? true : false)");
+    let (peak, _) = memory_of_first_request(&condition);
+    assert!(peak < 1 << 20, "{peak} bytes");
+}
+
+#[test]
+fn a_plan_does_not_keep_many_names_of_fields() {
+    for (places, name) in [(2_000, "z".repeat(20_000)), (2_000, "z".repeat(100))] {
+        let list = (0..places).map(|i| format!("object.a{i}")).collect::<Vec<_>>().join(",");
+        let (peak, kept) =
+            memory_of_first_request(&format!("object.metadata.name == 'never' && has([{list}][0].{name})"));
+        assert!(peak < 8 << 20 && kept < 400_000, "{peak} bytes, {kept} kept, with a name of {}", name.len());
+    }
+}

@@ -1,8 +1,8 @@
 // Package poddefaults recognizes changes after which a Pod needs neither defaults nor a round trip (package roundtrip), if it
 // needed none before. These take longer than the change itself, and most policies for Pods set only such fields.
 //
-// A change qualifies if it only sets the fields below, has no null and no empty list or map, and adds no container. A test in
-// go/cmd/kube-apiserver/internal/mutations checks the fields against Kubernetes' defaults.
+// A change qualifies if it only sets the fields below, has no null and no empty string, list or map, and adds no container. A
+// test in go/cmd/kube-apiserver/internal/mutations checks the fields against Kubernetes' defaults.
 package poddefaults
 
 import (
@@ -13,7 +13,8 @@ import (
 	"github.com/celgate/celgate/go/internal/mutation/jsonpatch"
 )
 
-// fields has the members of an object that a change may set. nil allows any value. The key element is for those of a list.
+// fields has the members of an object that a change may set. nil allows any value that is filled. The key element is for
+// those of a list.
 type fields map[string]fields
 
 const element = "*"

@@ -29,6 +29,11 @@ impl Selection {
         Selection::within(part, MAX_DEPTH)
     }
 
+    /// The memory that it takes.
+    pub fn bytes(&self) -> usize {
+        self.fields.iter().map(|field| size_of_val(field) + field.0.len() + field.1.bytes()).sum()
+    }
+
     fn within(part: Part<'_>, depth: u32) -> Selection {
         if part.is_whole() || part.reads_entries() || part.elements().is_some() || depth == 0 {
             return Selection { extent: Extent::Everything, fields: Box::default() };

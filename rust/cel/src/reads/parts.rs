@@ -2,7 +2,10 @@
 
 use std::collections::BTreeMap;
 
+use super::MAX_STEPS;
 use super::value::{AbstractValue, Place};
+
+const NAME_BYTES_PER_STEP: usize = 128;
 
 #[derive(Debug, Default)]
 struct Node {
@@ -101,6 +104,10 @@ impl Parts {
 
     /// A field of a value. If an expression made the map, the field can be any of its values.
     pub(super) fn field(&mut self, value: &AbstractValue, name: &str) -> AbstractValue {
+        // Each place gets a copy of the name. After too many steps, the analysis gives up whatever this returns.
+        if self.count_steps(value.places.len().saturating_mul(name.len() / NAME_BYTES_PER_STEP)) > MAX_STEPS {
+            return AbstractValue::default();
+        }
         self.children(value, |node, next| *node.fields.entry(name.into()).or_insert(next))
     }
 

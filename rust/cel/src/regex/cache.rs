@@ -46,6 +46,14 @@ impl Weighter<Box<str>, Entry> for ByBytes {
 }
 
 impl Patterns {
+    /// Frees the last pattern used if it is too large for the cache.
+    #[inline]
+    pub fn trim(&mut self) {
+        if let Some(kept) = self.kept.get_mut() {
+            kept.last.take_if(|last| last.bytes > BYTES);
+        }
+    }
+
     pub(super) fn get(&self, pattern: &str) -> Result<Arc<Regex>, String> {
         let mut kept = self.kept.borrow_mut();
         let kept = kept.get_or_insert_with(|| {
@@ -103,6 +111,17 @@ mod tests {
         assert_eq!(hit_rate(fitting * 9 / 10), 1.0);
         let rate = hit_rate(2 * fitting);
         assert!((0.3..=0.5).contains(&rate), "{rate}");
+    }
+
+    #[test]
+    fn a_pattern_that_is_too_large_stays_until_it_is_trimmed() {
+        let mut patterns = Patterns::default();
+        for (pattern, stays) in [(r"\pL".repeat(2_000), false), ("a+".to_owned(), true)] {
+            let regex = Arc::downgrade(&patterns.get(&pattern).unwrap());
+            assert!(regex.upgrade().is_some());
+            patterns.trim();
+            assert_eq!(regex.upgrade().is_some(), stays);
+        }
     }
 
     #[test]

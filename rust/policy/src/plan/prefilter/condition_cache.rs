@@ -23,6 +23,8 @@ use crate::serial::Serial;
 const ANALYSIS_WORK: u64 = 10_000;
 /// The memory for the same. Joining strings of the param can fill gigabytes at almost no cost.
 const ANALYSIS_BYTES: usize = 16 << 20;
+/// The most memory of one binding's [`Inputs`]: some 40 fields. The plan keeps them for its whole life.
+const SELECTION_BYTES: usize = 2 << 10;
 
 /// The bits of an entry of [`ConditionCache::bindings`] that number its inputs.
 const INPUT_BITS: u32 = 12;
@@ -160,7 +162,8 @@ impl ConditionCache {
         let ctx =
             EvalContext::new(&arena, &NoHost, ANALYSIS_WORK).with_memory_limit(ANALYSIS_BYTES).without_shortcuts();
         ctx.step(STEP_LIMIT - ANALYSIS_WORK);
-        let selections = analysis::selections(program, value, &ctx);
+        let selections = analysis::selections(program, value, &ctx)
+            .filter(|selections| selections.iter().map(Selection::bytes).sum::<usize>() <= SELECTION_BYTES);
         let number = selections.and_then(|selections| self.intern(Inputs { version: binding.version, selections }));
         let number = number.unwrap_or(NO_INPUTS);
         if let Some(entry) = self.bindings.get(binding.index as usize) {
