@@ -93,7 +93,7 @@ struct Analysis<'a, 'p> {
     /// The variables of the current program's comprehensions.
     locals: Vec<Local>,
     known: Option<Known<'a, 'p>>,
-    /// Counts what known inputs do not determine: other inputs, variables of comprehensions, and most calls.
+    /// Counts what known inputs do not determine: other inputs, variables of comprehensions, and nearly all calls.
     unknowns: usize,
 }
 
@@ -181,6 +181,12 @@ impl<'a, 'p> Analysis<'a, 'p> {
     /// The parser limits the depth of this recursion.
     fn node(&mut self, program: &'p Program, node: u32) -> Option<AbstractValue> {
         self.step()?;
+        let value = self.interpret(program, node)?;
+        self.parts.count_steps(value.steps());
+        Some(value)
+    }
+
+    fn interpret(&mut self, program: &'p Program, node: u32) -> Option<AbstractValue> {
         let nowhere = AbstractValue::default();
         let aggregate = |index: u32| program.cold().aggregates.get(index as usize);
         Some(match *program.nodes.get(node as usize)? {
@@ -198,7 +204,11 @@ impl<'a, 'p> Analysis<'a, 'p> {
             Node::Equal(a, b) | Node::NotEqual(a, b) | Node::Compare(_, _, a, b) => self.whole(program, &[a, b])?,
             Node::Or(a, b) => self.logical(program, [a, b], true)?,
             Node::And(a, b) => self.logical(program, [a, b], false)?,
-            Node::Not(a) | Node::InSet(a, _) => self.whole(program, &[a])?,
+            Node::Not(a) => self.whole(program, &[a])?,
+            Node::InSet(a, _) => {
+                self.unknowns += 1; // hashing a large param has no cost
+                self.whole(program, &[a])?
+            }
             Node::In(_, call, element, container) => {
                 let call = program.calls.get(call as usize)?;
                 let Node::Text(key) = *program.nodes.get(element as usize)? else { return self.call(program, call) };
@@ -225,6 +235,7 @@ impl<'a, 'p> Analysis<'a, 'p> {
             self.whole(program, whole)?;
             for &value in passed_on {
                 items = items.or(self.node(program, value)?);
+                self.parts.count_steps(items.steps());
             }
         }
         Some(AbstractValue::containing(self.within_nesting(items, MAX_NESTING - 1)))
@@ -322,6 +333,7 @@ impl<'a, 'p> Analysis<'a, 'p> {
                 None => self.attribute(program, a)?.or(self.attribute(program, b)?),
             },
         };
+        self.parts.count_steps(value.steps());
         for qualifier in path {
             self.within_limit()?;
             let selected = match qualifier.kind {
@@ -358,6 +370,7 @@ impl<'a, 'p> Analysis<'a, 'p> {
             }
             // The names can be computed, so this can read all variables.
             (Input::Fields, _) => {
+                self.parts.count_steps(self.variables.len());
                 self.variables.iter().for_each(|(_, value)| self.parts.read_whole(value));
                 self.has_all_variables.then_some(nowhere)
             }

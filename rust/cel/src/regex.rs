@@ -96,6 +96,11 @@ impl Regex {
         }
     }
 
+    /// The bytes of its program, and of the automaton if that is built by now.
+    pub(crate) fn current_memory(&self) -> usize {
+        self.engine.current_memory()
+    }
+
     /// Returns the leftmost match (Go `FindString`).
     pub fn find<'t>(&self, text: &'t str) -> Option<&'t str> {
         self.engine.find(&self.pattern, text).and_then(|found| text.get(found))

@@ -5,6 +5,7 @@
 
 mod common;
 
+use allocation_counter::AllocationInfo;
 use celgate_policy::Outcome;
 use celgate_testkit::record::Root;
 use celgate_testkit::request::Request;
@@ -140,16 +141,15 @@ fn the_analysis_takes_little_memory() {
     }
 }
 
-/// Sends a request to a policy with one condition and the param `{"s": "aaa…"}`. Returns the peak of memory, and how much stays.
-/// The scratch alone takes about 550 KB, and keeps half.
-fn memory_of_first_request(condition: &str) -> (u64, i64) {
+/// Sends a request to a policy with one condition and the param `{"s": "aaa…"}`. The scratch alone takes
+/// about 550 KB, and keeps half.
+fn memory_of_first_request(condition: &str) -> AllocationInfo {
     let mut spec = with_condition(condition);
     spec["paramKind"] = json!({"apiVersion": "v1", "kind": "Rules"});
     let binding = json!({"paramRef": {"name": "rules"}});
     let plan = Snapshot::default().policy("p", spec, vec![binding]).hook(|hook| hook.namespaced_params = false).plan();
     let mut run = Run::new(plan, &common::pod()).params(&[("", "rules", json!({"s": "a".repeat(1_000)}))]);
-    let memory = allocation_counter::measure(|| assert_eq!(send(&mut run, "web", "a").1, EXCLUDED));
-    (memory.bytes_max, memory.bytes_current)
+    allocation_counter::measure(|| assert_eq!(send(&mut run, "web", "a").1, EXCLUDED))
 }
 
 /// Compiling the pattern would take megabytes, and matching a large param seconds.
@@ -157,7 +157,7 @@ fn memory_of_first_request(condition: &str) -> (u64, i64) {
 fn the_analysis_matches_no_pattern() {
     let pattern = r"\pL".repeat(2_000);
     let condition = format!("object.metadata.name == 'never' && (''.matches(params.s + r'{pattern}') ? true : false)");
-    let (peak, _) = memory_of_first_request(&condition);
+    let peak = memory_of_first_request(&condition).bytes_max;
     assert!(peak < 1 << 20, "{peak} bytes");
 }
 
@@ -165,8 +165,26 @@ fn the_analysis_matches_no_pattern() {
 fn a_plan_does_not_keep_many_names_of_fields() {
     for (places, name) in [(2_000, "z".repeat(20_000)), (2_000, "z".repeat(100))] {
         let list = (0..places).map(|i| format!("object.a{i}")).collect::<Vec<_>>().join(",");
-        let (peak, kept) =
+        let AllocationInfo { bytes_max: peak, bytes_current: kept, .. } =
             memory_of_first_request(&format!("object.metadata.name == 'never' && has([{list}][0].{name})"));
         assert!(peak < 8 << 20 && kept < 400_000, "{peak} bytes, {kept} kept, with a name of {}", name.len());
     }
+}
+
+/// Each `x` stands for 2,000 places. The bytes of all copies show the work without a clock.
+#[test]
+fn the_analysis_counts_the_places_that_it_copies() {
+    let list = (0..2_000).map(|i| format!("object.a{i}")).collect::<Vec<_>>().join(",");
+    let condition = format!("object.metadata.name == 'never' && [{list}].all(x, size([{}x]) > 0)", "x,".repeat(5_000));
+    let total = memory_of_first_request(&condition).bytes_total;
+    assert!(total < 32 << 20, "{total} bytes");
+}
+
+#[test]
+fn the_prefilter_does_not_keep_large_patterns() {
+    let spec = json!({"validations": [{"expression": "object.patterns.all(p, !object.name.matches(p))"}]});
+    let patterns: Vec<_> = (0..32).map(|i| format!("{}{i}", r"\pL".repeat(1_000))).collect();
+    let mut run = Run::new(Snapshot::of(spec).plan(), &Request::create(json!({"name": "a", "patterns": patterns})));
+    let peak = allocation_counter::measure(|| assert_eq!(run.finish(), [""; 0])).bytes_max;
+    assert!(peak < 32 << 20, "{peak} bytes");
 }

@@ -85,12 +85,13 @@ impl Parts {
     }
 
     fn mark(&mut self, value: &AbstractValue, mark: impl Fn(&mut Node)) {
+        self.count_steps(value.steps());
         value.places.iter().for_each(|&place| self.nodes.get_mut(place).into_iter().for_each(&mark));
     }
 
     /// The children of a value. `child` returns the place of one, or adds it at the place that it is given.
     fn children(&mut self, value: &AbstractValue, child: impl Fn(&mut Node, Place) -> Place) -> AbstractValue {
-        self.count_steps(value.places.len());
+        self.count_steps(value.places.len() + value.steps());
         let mut places = Vec::with_capacity(value.places.len());
         for &parent in &value.places {
             let next = self.nodes.len();

@@ -5,6 +5,8 @@ use crate::plan::{Qualifier, QualifierKind};
 /// A part of an input: an index of [`Parts`](super::parts::Parts).
 pub(super) type Place = usize;
 
+const PLACES_PER_STEP: usize = 32;
+
 /// The default comes from no place. An optional comes from where its value does.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub(super) struct AbstractValue {
@@ -52,6 +54,11 @@ impl AbstractValue {
             QualifierKind::Test(_) => AbstractValue::default(),
             _ => self,
         }
+    }
+
+    /// The steps that copying or merging it counts as. Those of ordinary values are part of their node's step.
+    pub(super) fn steps(&self) -> usize {
+        self.places.len() / PLACES_PER_STEP + self.items.as_ref().map_or(0, |items| items.steps())
     }
 
     /// The levels of lists and maps that expressions have made.

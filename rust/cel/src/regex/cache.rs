@@ -83,7 +83,7 @@ impl Kept {
 
 /// The memory of a pattern as it is now, with its key.
 fn bytes_of(regex: &Regex) -> u64 {
-    (size_of::<Regex>() + 2 * regex.pattern.len() + regex.engine.current_memory()) as u64
+    (size_of::<Regex>() + 2 * regex.pattern.len() + regex.current_memory()) as u64
 }
 
 impl std::fmt::Debug for Patterns {

@@ -21,6 +21,8 @@ pub(super) struct Computed<'s> {
 
 /// Maximum patterns that a session keeps.
 const MAX_PATTERNS: usize = 32;
+/// Larger patterns are left to the cache, which counts their bytes.
+const MAX_PATTERN_BYTES: usize = 128 << 10;
 
 impl<'s> Session<'s> {
     fn computed(&mut self) -> &mut Computed<'s> {
@@ -51,7 +53,7 @@ impl<'s> Session<'s> {
         let Computed { ctx, patterns, .. } = self.computed();
         let regex = regex::get(ctx, pattern).ok().filter(|_| !ctx.halted())?;
         let is_match = regex.is_match(text);
-        if patterns.len() < MAX_PATTERNS {
+        if patterns.len() < MAX_PATTERNS && regex.current_memory() <= MAX_PATTERN_BYTES {
             patterns.push((state, regex));
         }
         Some(is_match)
