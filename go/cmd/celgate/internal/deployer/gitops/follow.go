@@ -249,9 +249,9 @@ func (w *follower) buildNext(ctx context.Context, outdated []*unit) {
 		u.build = w.reuse(u, s)
 		if u.build == nil {
 			environment := &Environment{Workspace: w.Workspace, Cache: &w.cache, state: s, answers: answers{root: s.root}}
-			document := u.Document()
-			subject := u.parent.secrets().Hide(KeyOf(document.Object).String())
-			result := u.controller.Build(debuglog.For(ctx, subject), environment, document)
+			// The unit's name may contain a secret of its parent, which may be being built again.
+			subject := u.Key.Kind + " at " + u.Origin.Place.String()
+			result := u.controller.Build(debuglog.For(ctx, subject), environment, u.Document())
 			u.build = &build{result, environment.answers}
 		}
 		return u
