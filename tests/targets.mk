@@ -61,12 +61,17 @@ check-compiled-once: celgate-module
 	@twice=$$(grep -v '^github.com/celgate/' build/packages | sort -u | cut -d' ' -f1 | uniq -d); \
 	[ -z "$$twice" ] || { echo "the Go modules require different versions of these packages (see build/packages):" $$twice >&2; exit 1; }
 
-# lint-celgate is an older name.
+# staticcheck does not work with -modfile, so one workspace has all modules. It has the newer libraries that Helm asks for.
+# The program that writes the images stays outside, as its requirements would upgrade those of Kubernetes. lint-celgate is an
+# older name.
+go_modules := go go/testing $(server_dir) $(celgate_dir) benchmarks
 .PHONY: lint-go lint-celgate
 lint-celgate: lint-go
 lint-go: check-compiled-once
+	@printf '%s\n' "$$(grep '^go ' go/go.mod)" $(foreach module,$(go_modules),'use ../$(module)') 'replace k8s.io/apiserver => ./apiserver' >build/lint.work
 	GOBIN="$(CURDIR)/build" $(GO) install $(staticcheck)
-	$(call in_modules,$(GO) vet ./... && "$(CURDIR)/build/staticcheck" ./...)
+	GOWORK="$(CURDIR)/build/lint.work" $(GO) vet $(go_modules:%=./%/...)
+	GOWORK="$(CURDIR)/build/lint.work" build/staticcheck $(go_modules:%=./%/...)
 	cd $(image_dir) && $(GO) vet . && "$(CURDIR)/build/staticcheck" .
 
 # These two download the databases of advisories. govulncheck reports only functions that our code can reach.
