@@ -98,3 +98,12 @@ func runShownCommands(t *testing.T, dir, commands, shown string) {
 		t.Errorf("%sprints (%v):\n%s\nbut the page shows:\n%s", commands, err, output, shown)
 	}
 }
+
+// TestGuides compares only the output of the example. Its denied update must also fail the check.
+func TestPullRequestExampleFails(t *testing.T) {
+	example := exec.Command("sh", filepath.Join(checkoutRoot, "examples/pull-request/try.sh"))
+	example.Env = append(os.Environ(), "CELGATE=celgate")
+	if output, err := example.CombinedOutput(); example.ProcessState.ExitCode() != 1 {
+		t.Errorf("the example must exit with status 1 (%v):\n%s", err, output)
+	}
+}
