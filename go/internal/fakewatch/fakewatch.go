@@ -16,7 +16,8 @@ import (
 // ReplayDeletions makes each new watch report the listed objects that no longer exist.
 //
 // An informer counts as synced before its watch starts. A fake client replays what was created or updated in between, but
-// not what was deleted, so the informer would keep such an object forever.
+// not what was deleted, so the informer would keep such an object forever. From Kubernetes 1.38 on, the fake client replays
+// deletions itself, and a watch reports them twice. Informers ignore the second event.
 func ReplayDeletions(client *clienttesting.Fake, tracker clienttesting.ObjectTracker) {
 	r := &replayer{tracker: tracker, listed: map[objectID]runtime.Object{}}
 	client.PrependReactor("list", "*", r.list)

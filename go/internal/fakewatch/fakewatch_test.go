@@ -1,6 +1,7 @@
 package fakewatch
 
 import (
+	"slices"
 	"testing"
 
 	corev1 "k8s.io/api/core/v1"
@@ -30,10 +31,15 @@ func TestAWatchReportsADeletionSinceTheList(t *testing.T) {
 	defer events.Stop()
 	must(namespaces.Create(t.Context(), namespace("gone"), metav1.CreateOptions{}))
 
-	for _, want := range []watch.EventType{watch.Deleted, watch.Added} {
-		event := <-events.ResultChan()
-		if name := event.Object.(*corev1.Namespace).Name; event.Type != want || name != "gone" {
-			t.Fatalf("got %s %s, want %s gone", event.Type, name, want)
+	var got []string
+	for event := range events.ResultChan() {
+		got = append(got, string(event.Type)+" "+event.Object.(*corev1.Namespace).Name)
+		if event.Type != watch.Deleted {
+			break
 		}
+	}
+	// From Kubernetes 1.38 on, the fake client reports the deletion, too.
+	if want := []string{"DELETED gone", "ADDED gone"}; !slices.Equal(slices.Compact(got), want) {
+		t.Fatalf("got %q, want %q", got, want)
 	}
 }
