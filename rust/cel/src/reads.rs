@@ -138,8 +138,8 @@ impl<'a, 'p> Analysis<'a, 'p> {
         self.within_limit()
     }
 
-    fn within_limit(&mut self) -> Option<()> {
-        (self.parts.count_steps(0) <= MAX_STEPS).then_some(())
+    fn within_limit(&self) -> Option<()> {
+        self.parts.is_within_limit().then_some(())
     }
 
     /// Reads the values of nodes as a whole. The result comes from no place.
@@ -252,7 +252,7 @@ impl<'a, 'p> Analysis<'a, 'p> {
 
     fn call(&mut self, program: &'p Program, call: &Call) -> Option<AbstractValue> {
         let args = call.args.of(&program.operands);
-        // Calls are charged after they have run, so only those that look at no more than sizes are safe to evaluate.
+        // Calls are charged after they have run. So a pure call is evaluated only if its arguments cannot make it slow.
         let inspects_everything = call.properties.inspects == Inspects::Everything;
         self.unknowns += usize::from(!call.properties.is_pure || inspects_everything);
         if inspects_everything {

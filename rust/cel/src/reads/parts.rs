@@ -78,10 +78,12 @@ impl Parts {
         ((root as usize) < self.roots).then(|| AbstractValue::at(vec![root as usize]))
     }
 
-    /// Adds steps of work. Returns all steps so far.
-    pub(super) fn count_steps(&mut self, steps: usize) -> usize {
+    pub(super) fn count_steps(&mut self, steps: usize) {
         self.steps = self.steps.saturating_add(steps);
-        self.steps
+    }
+
+    pub(super) fn is_within_limit(&self) -> bool {
+        self.steps <= MAX_STEPS
     }
 
     fn mark(&mut self, value: &AbstractValue, mark: impl Fn(&mut Node)) {
@@ -106,7 +108,8 @@ impl Parts {
     /// A field of a value. If an expression made the map, the field can be any of its values.
     pub(super) fn field(&mut self, value: &AbstractValue, name: &str) -> AbstractValue {
         // Each place gets a copy of the name. After too many steps, the analysis gives up whatever this returns.
-        if self.count_steps(value.places.len().saturating_mul(name.len() / NAME_BYTES_PER_STEP)) > MAX_STEPS {
+        self.count_steps(value.places.len().saturating_mul(name.len() / NAME_BYTES_PER_STEP));
+        if !self.is_within_limit() {
             return AbstractValue::default();
         }
         self.children(value, |node, next| *node.fields.entry(name.into()).or_insert(next))
