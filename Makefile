@@ -34,6 +34,7 @@ Test
   make test-oldest-rust         build the core with Rust $(oldest_rust)
   make test-celgate-without-core  the command's scripts with the build that macOS gets, and its compilation for macOS
   make check-celgate-races      the command under the race detector
+  make test-release             rehearse a release, and use all that it publishes
   make check-vulnerabilities    known vulnerabilities of Go modules and Rust crates
 
 Search for differences from upstream (SEED=1)
@@ -70,7 +71,8 @@ Maintain
   make bench-expressions        measure the evaluator alone
   make record                   record examples/*/expected.json from upstream's engine
   make go-mod                   write the versions of versions.mk into all go.mod files
-  make release                  make all files of a release: VERSION=0.2.0 RELEASE_REPOSITORY=<a bare git repository>
+  make release-tag              commit and tag a version, for the release workflow: VERSION=0.2.0
+  make release                  make a release on this machine: VERSION=0.2.0 RELEASE_REPOSITORY=<a bare git repository>
 
 KUBERNETES=$(firstword $(other_kubernetes)) selects the version of upstream to build and compare with, one of $(all_kubernetes). The default is $(default_kubernetes).
 endef
@@ -89,6 +91,7 @@ include packaging/targets.mk
 include go/cmd/kube-apiserver/targets.mk
 include go/cmd/celgate/targets.mk
 include packaging/image/targets.mk
+include packaging/release/targets.mk
 
 .PHONY: demo
 demo: progress

@@ -34,21 +34,6 @@ install: lib
 	sed 's|@PREFIX@|$(PREFIX)|; s|@INCLUDEDIR@|$(INCLUDEDIR)|; s|@LIBDIR@|$(LIBDIR)|; s|@VERSION@|$(version)|' packaging/celgate.pc.in \
 		>"$(DESTDIR)$(LIBDIR)/pkgconfig/celgate.pc"
 
-# Makes all files of a release, and pushes the Go module to RELEASE_REPOSITORY (docs/maintaining.md).
-.PHONY: release
-release: prerequisites
-	@[ -n "$(VERSION)" ] && [ -n "$(RELEASE_REPOSITORY)" ] || { echo "usage: make release VERSION=0.2.0 RELEASE_REPOSITORY=<a bare git repository>" >&2; exit 2; }
-	@GO="$(GO)" CARGO="$(CARGO)" packaging/release "$(VERSION)" "$(RELEASE_REPOSITORY)"
-
-# The static kube-apiserver of a release, for any GOARCH. `lib` and `patched-apiserver` come first.
-.PHONY: release-server
-release-server: export CGO_ENABLED = 1
-release_cc = $(if $(filter $(GOARCH),$(shell GOARCH= $(GO) env GOHOSTARCH)),cc,$(if $(filter arm64,$(GOARCH)),aarch64,x86_64)-linux-gnu-gcc)
-release-server: export CC = $(release_cc)
-release-server:
-	$(server_build) -o "$(CURDIR)/bin/kube-apiserver-linux-$(GOARCH)" -ldflags "-s -w -buildid= $(server_link_flags) \
-		$(call version_flags,gitVersion=$(server_k8s_version)+celgate gitCommit=$(commit) gitTreeState=$(tree_state))" .
-
 # Builds and runs the programs of docs/server/install.md in modules outside the checkout, with a release of the last commit.
 .PHONY: test-outside-module
 test-outside-module: lib

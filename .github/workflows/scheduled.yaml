@@ -28,7 +28,7 @@ jobs:
         - test-upstream
         - test-versions
         - test-kubernetes-tree
-        - tools test-packages
+        - tools test-release
         - tools test-control-plane
         - soak TIME=30m
     steps:

@@ -55,7 +55,7 @@ image-programs: image-module static-libc lib
 		-ldflags "-s -w -buildid= $(server_link_flags) $(call image_version_flags,$(image_version))" .
 	export CGO_ENABLED=0 && $(image_build) -o "$(CURDIR)/$(image_work)/$(GOARCH)/kube-log-runner" -ldflags "-s -w -buildid=" $(log_runner)
 
-# The images of a release: one for each line of versions.mk.
+# An image for each line of versions.mk.
 release-images:
 	for release in $(foreach minor,$(all_kubernetes),$(word 2,$(upstream_$(minor)))); do \
 		$(MAKE) --no-print-directory image VERSION=$$release ARCHITECTURES='amd64 arm64' || exit; done

@@ -1,5 +1,9 @@
 name: setup
-description: Install the compilers of versions.mk and the public policies on a runner for Linux
+description: Install the compilers of versions.mk on a runner for Linux, and what tests or a release need
+inputs:
+  purpose:
+    description: tests or release
+    default: tests
 runs:
   using: composite
   steps:
@@ -23,7 +27,13 @@ runs:
       go-version: ${{ env.GO_VERSION }}
       check-latest: true
       cache: false
-  - uses: mamba-org/setup-micromamba@v2
-  - name: Download the public policies
+  - if: inputs.purpose == 'tests'
+    uses: mamba-org/setup-micromamba@v2
+  - if: inputs.purpose == 'tests'
+    name: Download the public policies
     shell: bash
     run: make corpus
+  - if: inputs.purpose == 'release'
+    name: Install the compiler and the emulator for arm64
+    shell: bash
+    run: sudo apt-get update && sudo apt-get install --yes gcc-aarch64-linux-gnu qemu-user-static skopeo

@@ -8,7 +8,7 @@ import (
 
 const module = "github.com/celgate/celgate/go"
 
-// sourceVersion is the version in Cargo.toml. packaging/release sets both.
+// sourceVersion is the version in Cargo.toml. packaging/release/tag sets both.
 const sourceVersion = "0.1.0"
 
 // version returns celgate's version.
