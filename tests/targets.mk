@@ -16,7 +16,7 @@ go_test = $(GO) test -vet=off -timeout=30m -parallel=8 -skip='inputs-$(call test
 
 .PHONY: test
 test: server demo-program celgate-module
-	@$(MAKE) --no-print-directory -j2 -o lib -o server -o demo-program -o celgate-module test-rust-quick test-quick
+	@$(MAKE) --no-print-directory -j2 -o lib -o server -o demo-program -o celgate-module test-rust-quick test-image test-quick
 	@echo "make test: all tests passed"
 
 # CI has an hour on two cores, so it leaves two checks that compile much to test-all.
@@ -25,14 +25,14 @@ test-ci: test test-go test-server test-celgate test-rust-memory test-c conforman
 	test-verify-mode test-server-nocgo test-image test-alerts test-install check-races check-boundary test-versions-plugins
 test-all: test-ci check-addresses test-versions
 
-# Whole packages with the flags of their full targets, which then find the results in Go's cache.
+# All Go packages, with the flags of their full targets, which then find the results in Go's cache.
 .PHONY: test-quick
 test-quick: server demo-program celgate-module
 	cd go && $(go_test) ./...
-	cd go/testing && $(go_test) ./harness ./plugins/...
-	cd benchmarks && $(go_test) ./corpus ./realistic ./server
-	$(server_test) . ./internal/bootstrap ./internal/controllers ./internal/e2e ./internal/manifests ./internal/policystatus
-	$(celgate_test) . $(addprefix ./internal/,changes files lint live manifests pipeline policyset repository secrets settings worker)
+	cd go/testing && $(go_test) ./...
+	cd benchmarks && $(go_test) ./...
+	$(server_test) ./...
+	$(celgate_test) ./...
 	$(compare_cases) --sample=23
 	$(BIN)/demo
 

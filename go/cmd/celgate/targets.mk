@@ -58,14 +58,15 @@ tools:
 	command -v promtool >/dev/null || [ -e $(promtool_dir)/promtool ] || packaging/prometheus/install-promtool $(promtool_dir) || \
 		echo "promtool is not installed: put it into PATH, or 'make test-alerts' skips" >&2
 
-# CELGATE_REQUESTS requests are compared with a server's answers, from seed SEED.
-CELGATE_REQUESTS ?= 5000
+# CELGATE_REQUESTS requests are compared with a server's answers, from seed SEED. `make test` sends fewer.
+test-celgate: CELGATE_REQUESTS ?= 5000
 # CELGATE_PAIRS pairs of files are compared with what kubectl makes of them.
 CELGATE_PAIRS ?= 2000
 celgate_docs := README.md $(addprefix docs/,reference/*.md server/clusters.md checking/*.md output.schema.json celgate.schema.json)
 celgate_test = cd $(celgate_dir) && PATH="$$PATH:$(conda)/bin" CELGATE_KUBE_APISERVER="$(CURDIR)/bin/kube-apiserver" CELGATE_REQUESTS=$(CELGATE_REQUESTS) CELGATE_SEED=$(SEED) \
-	CELGATE_ETCD="$(CURDIR)/bin/etcd" CELGATE_KUBECTL="$(CURDIR)/bin/kubectl" CELGATE_PAIRS=$(CELGATE_PAIRS) \
-	$(call go_test,bin/kube-apiserver $(celgate_docs) action.yml .pre-commit-hooks.yaml packaging) $(celgate_build_flags)
+	$(1) $(call go_test,bin/kube-apiserver $(celgate_docs) action.yml .pre-commit-hooks.yaml packaging) $(celgate_build_flags)
+# `make test` does not build these programs. Go runs a test again if a variable that it reads has changed.
+with_kubectl = CELGATE_ETCD="$(CURDIR)/bin/etcd" CELGATE_KUBECTL="$(CURDIR)/bin/kubectl" CELGATE_PAIRS=$(CELGATE_PAIRS)
 # Deployments are checked concurrently. This compiles all of Kubernetes again, so it is not part of test-all.
 .PHONY: check-celgate-races
 check-celgate-races: lib celgate-module
@@ -85,10 +86,11 @@ helm_test = cd $(celgate_dir) && CELGATE_COMMAND="$(CURDIR)/bin/celgate" CELGATE
 	CELGATE_KUBE_APISERVER="$(CURDIR)/bin/kube-apiserver" CELGATE_CHARTS="$(abspath $(CELGATE_CHARTS))" CELGATE_RELEASES=$(CELGATE_RELEASES) CELGATE_SEED=$(SEED) \
 	CELGATE_KUBECTL="$(CURDIR)/bin/kubectl" CELGATE_COMMITS=$(CELGATE_COMMITS) $(1) $(GO) test -vet=off -count=1 -timeout=3h $(celgate_build_flags) ./internal/helmtest
 
-# The cached result of TestPull may come from `make test`, which lacks bin/kubectl.
+# Of the root package, only TestPull uses kubectl. The results of its other tests may be in the cache, from `make test`.
 test-celgate: server etcd kubectl helm celgate-program
-	$(celgate_test) ./...
-	$(celgate_test) -count=1 -run='^TestPull$$' .
+	$(celgate_test) .
+	$(call celgate_test,$(with_kubectl)) -run='^TestPull$$' .
+	$(call celgate_test,$(with_kubectl)) ./internal/...
 	$(call helm_test) -run='TestSameResultsAsHelm|TestSameChangesAsTools'
 	cd $(celgate_dir) && CELGATE_COMMAND="$(CURDIR)/bin/celgate" $(GO) test -vet=off -count=1 $(celgate_build_flags) ./internal/fluxtest
 
