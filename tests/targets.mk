@@ -315,7 +315,8 @@ differential-frontend: prerequisites
 		$(GO) test -vet=off -count=1 -v ./differential/frontend
 
 .PHONY: test-examples
-test-examples: server demo-program
+test-examples: server demo-program kubectl
+	tests/guides/verify-mode
 	$(BIN)/demo --without-server
 	$(BIN)/demo
 	$(BIN)/demo --admission-engine=plain
