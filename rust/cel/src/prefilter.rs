@@ -13,11 +13,12 @@
 //! | module | stage |
 //! | --- | --- |
 //! | `cost_bound` | bounds the cost by the sizes of the values in a record |
-//! | `lower` | lowers the program to a [predicate](predicate::Predicate) over [slots](slots::Slot), some of which are [computed](computation) |
+//! | `lower` | lowers the program to a [predicate](predicate::Predicate) over [slots](slots::Slot), some of which are [computed](computation), within a [budget] |
 //! | `cse` | caches the results of predicates that several expressions have |
 //! | `codegen` | generates branching code |
 //! | `exec` | runs the code for a record |
 
+mod budget;
 mod codegen;
 mod computation;
 mod cost_bound;
@@ -37,7 +38,10 @@ pub use predicate::PredicateId;
 
 pub use crate::plan::{Input, Inputs};
 
+use std::ops::Range;
+
 use crate::plan::Program;
+use budget::Budget;
 use codegen::{Code, Codegen, EntryPoint};
 use cost_bound::{FormulaPool, Formulas};
 use lower::Lowering;
@@ -134,8 +138,7 @@ pub struct Builder {
     /// The predicates to compile.
     outputs: Vec<Output>,
     formulas: FormulaPool,
-    /// See [`Lowering::lower`].
-    shared_steps: u32,
+    budget: Budget,
 }
 
 /// A [`CompiledPredicate`] without its code.
@@ -143,6 +146,8 @@ struct Output {
     predicate: PredicateId,
     cost_bound: CostBound,
     formula: u32,
+    /// With the subroutines that it is the first to call.
+    max_instructions: u32,
 }
 
 impl Builder {
@@ -203,14 +208,14 @@ impl Builder {
 
     /// Compiles a predicate. Returns its index in the result of [`Self::build`], or `None` if it is too deep.
     pub fn add_predicate(&mut self, predicate: PredicateId) -> Option<usize> {
-        self.add_output(predicate, CostBound::UNLIMITED)
+        self.add_output(predicate, CostBound::UNLIMITED, u32::MAX)
     }
 
-    fn add_output(&mut self, predicate: PredicateId, cost_bound: CostBound) -> Option<usize> {
+    fn add_output(&mut self, predicate: PredicateId, cost_bound: CostBound, max_instructions: u32) -> Option<usize> {
         if self.predicates.properties(predicate).depth > MAX_DEPTH {
             return None;
         }
-        self.outputs.push(Output { predicate, cost_bound, formula: NO_FORMULA });
+        self.outputs.push(Output { predicate, cost_bound, formula: NO_FORMULA, max_instructions });
         Some(self.outputs.len() - 1)
     }
 
@@ -223,13 +228,25 @@ impl Builder {
         expressions: impl IntoIterator<Item = (&'p Program, &'i dyn Inputs<'p>)>,
         cost_bound: CostBound,
     ) -> Option<usize> {
+        self.budget.begin_group();
+        self.add_conjunction(expressions, cost_bound)
+    }
+
+    fn add_conjunction<'i, 'p: 'i>(
+        &mut self,
+        expressions: impl IntoIterator<Item = (&'p Program, &'i dyn Inputs<'p>)>,
+        cost_bound: CostBound,
+    ) -> Option<usize> {
         let mut conjunction = self.predicates.constant(true);
+        let mut all_steps = 0;
         for (program, inputs) in expressions {
             let lowering = Lowering::new(&mut self.predicates, &mut self.slots, &mut self.strings, inputs);
-            let predicate = lowering.lower(program, &mut self.shared_steps)?;
+            let (predicate, steps) = lowering.lower(program, &mut self.budget)?;
             conjunction = self.predicates.and(conjunction, predicate);
+            all_steps += steps;
         }
-        self.add_output(conjunction, cost_bound)
+        // The code of a shared predicate may be generated at each use. Public policies take over three steps for an instruction.
+        self.add_output(conjunction, cost_bound, 16 + all_steps / 2)
     }
 
     /// As [`Self::add_expressions`], for all records for which `cost` gives at most `limit`.
@@ -247,10 +264,31 @@ impl Builder {
         Some(output)
     }
 
-    fn keep_formula(&mut self, output: usize, cost: CostFormula, limit: u64) {
-        if let Some(output) = self.outputs.get_mut(output) {
-            output.formula = self.formulas.add(cost, limit).unwrap_or(NO_FORMULA);
+    /// As [`Self::add_expressions_within`], but each expression becomes a predicate of its own.
+    pub fn add_each_within<'p>(
+        &mut self,
+        expressions: &[&'p Program],
+        inputs: &dyn Inputs<'p>,
+        cost: CostFormula,
+        limit: u64,
+    ) -> Option<Range<usize>> {
+        let bound = CostBound::of(&cost, limit)?;
+        let first = self.outputs.len();
+        self.budget.begin_group();
+        if !expressions.iter().all(|program| self.add_conjunction([(*program, inputs)], bound).is_some()) {
+            self.outputs.truncate(first);
+            return None;
         }
+        if !bound.is_wide() {
+            self.keep_formula(first, cost, limit);
+        }
+        Some(first..self.outputs.len())
+    }
+
+    /// Gives a formula to the outputs from `first` on.
+    fn keep_formula(&mut self, first: usize, cost: CostFormula, limit: u64) {
+        let formula = self.formulas.add(cost, limit).unwrap_or(NO_FORMULA);
+        self.outputs.iter_mut().skip(first).for_each(|output| output.formula = formula);
     }
 
     /// Returns the prefilter and its predicates. A predicate is `None` if its code is too long. `share` runs the
@@ -260,8 +298,8 @@ impl Builder {
         let caches = cse::cache_slots(&self.predicates, roots, share, &mut self.slots);
         let (slots, final_indexes) = self.slots.finish()?;
         let mut codegen = Codegen::new(&self.predicates, &final_indexes, &caches);
-        let compile = |&Output { predicate, cost_bound, formula }| {
-            Some(CompiledPredicate { entry: codegen.compile(predicate)?, cost_bound, formula })
+        let compile = |&Output { predicate, cost_bound, formula, max_instructions }| {
+            Some(CompiledPredicate { entry: codegen.compile(predicate, max_instructions)?, cost_bound, formula })
         };
         let compiled = self.outputs.iter().map(compile).collect();
         let (instructions, subroutines) = codegen.finish();

@@ -420,3 +420,47 @@ fn planning_unrolled_loops_takes_little_memory() {
         assert!(bytes < 64 << 20, "{bytes} for {}", &expression[..60]);
     }
 }
+
+/// A conditional with `2^depth` different branches.
+fn branches(depth: u32, first: u32, branch: &impl Fn(u32) -> String) -> String {
+    let Some(inner) = depth.checked_sub(1) else { return branch(first) };
+    let (a, b) = (branches(inner, 2 * first, branch), branches(inner, 2 * first + 1, branch));
+    format!("(has(object.b{depth}) ? {a} : {b})")
+}
+
+/// Each kind of request has a plan, so a policy's text must not be multiplied in it, nor in the work of making it.
+#[test]
+fn hostile_policies_give_small_plans() {
+    let many = |count: usize, each: &dyn Fn(usize) -> String| (0..count).map(each).collect::<Vec<_>>();
+    let long = |length: usize| "z".repeat(length);
+    let fields_of = |policy: usize, name: usize| {
+        let fields = many(200, &|i| format!("object.p{policy}a{i}")).join(",");
+        vec![self::policy(&format!("has([{fields}][0].{})", long(name)))]
+    };
+    let cases = [
+        (
+            "a large variable in each validation",
+            vec![spec(
+                &[branches(9, 0, &|i| format!("'{i}'"))],
+                &many(1000, &|i| format!("variables.v0 != object.f{i}")),
+            )],
+        ),
+        ("a large formula of costs", vec![spec(&[], &many(1500, &|i| format!("object.f{i} == object.g{i}")))]),
+        (
+            "a long name in each branch",
+            vec![policy(&format!("{}.{}", branches(10, 0, &|i| format!("object.f{i}")), long(50_000)))],
+        ),
+        ("a long name in many fields", fields_of(0, 11_000)),
+        ("names in the fields of many policies", (0..50).flat_map(|policy| fields_of(policy, 100)).collect()),
+    ];
+    for (name, policies) in cases {
+        let add = |snapshot: Snapshot, (i, spec)| snapshot.policy(&format!("p{i}"), spec, vec![json!({})]);
+        let snapshot = policies.into_iter().enumerate().fold(Snapshot::default(), add);
+        let (engine, key) = (Arc::new(snapshot.engine()), common::pod_key().to_string());
+        let mut plan = None;
+        let counted = allocation_counter::measure(|| plan = Plan::new(Arc::clone(&engine), key.as_bytes()).ok());
+        let described = plan.unwrap().info_json().len();
+        assert!(counted.bytes_current < 2 << 20 && counted.bytes_total < 96 << 20, "{name}: {counted:?}");
+        assert!(described < 128 << 10, "{name}: a description of {described} bytes");
+    }
+}

@@ -96,6 +96,8 @@ pub(super) struct Codegen<'p> {
     subroutine_indexes: HashMap<PredicateId, u32>,
     subroutines: Vec<EntryPoint>,
     instructions: Vec<Instruction>,
+    /// The instructions that the current predicate may still add.
+    allowed: u32,
 }
 
 impl<'p> Codegen<'p> {
@@ -105,11 +107,20 @@ impl<'p> Codegen<'p> {
         caches: &'p HashMap<PredicateId, (Slot, Validity)>,
     ) -> Codegen<'p> {
         let (subroutines, instructions) = (Vec::new(), Vec::new());
-        Codegen { predicates, slots, caches, subroutine_indexes: HashMap::default(), subroutines, instructions }
+        Codegen {
+            predicates,
+            slots,
+            caches,
+            subroutine_indexes: HashMap::default(),
+            subroutines,
+            instructions,
+            allowed: 0,
+        }
     }
 
-    /// `None` if the code is too long.
-    pub(super) fn compile(&mut self, predicate: PredicateId) -> Option<EntryPoint> {
+    /// `None` if the code is too long, or has more than `max_instructions` with its new subroutines.
+    pub(super) fn compile(&mut self, predicate: PredicateId, max_instructions: u32) -> Option<EntryPoint> {
+        self.allowed = max_instructions;
         let mut code = Vec::new();
         let start = self.emit(&mut code, predicate, TRUE, FALSE)?;
         Some(self.append(code, start))
@@ -135,7 +146,7 @@ impl<'p> Codegen<'p> {
             Validity::Frame => Operation::CallCached(self.subroutine(id)?),
             Validity::Param => Operation::CallCachedWithParam(self.subroutine(id)?),
         };
-        push(code, Instruction::new(operation, self.slots.slot(cache), if_true, if_false))
+        self.push(code, Instruction::new(operation, self.slots.slot(cache), if_true, if_false))
     }
 
     /// As [`Self::emit`], but does not call a subroutine for the predicate itself, only for its operands.
@@ -152,14 +163,14 @@ impl<'p> Codegen<'p> {
             (id, if_true, if_false) = match self.predicates.get(id) {
                 Predicate::Constant(value) => return Some(if value { if_true } else { if_false }),
                 Predicate::Unknown => {
-                    return push(
+                    return self.push(
                         code,
                         Instruction::new(Operation::GiveUp, Slot { index: 0, level: 0 }, if_true, if_false),
                     );
                 }
                 Predicate::Test(slot, test) => {
                     let operation = Operation::Test(test.map_operand(|slot| self.slots.slot(slot)));
-                    return push(code, Instruction::new(operation, self.slots.slot(slot), if_true, if_false));
+                    return self.push(code, Instruction::new(operation, self.slots.slot(slot), if_true, if_false));
                 }
                 Predicate::Not(a) => (a, if_false, if_true),
                 Predicate::And(a, b) => (a, self.emit(code, b, if_true, if_false)?, if_false),
@@ -169,15 +180,15 @@ impl<'p> Codegen<'p> {
                 }
                 Predicate::All(list, element, body) => {
                     let element = self.slots.slot(element);
-                    let next = push(code, Instruction::new(Operation::NextElement, element, FALSE, if_true))?;
+                    let next = self.push(code, Instruction::new(Operation::NextElement, element, FALSE, if_true))?;
                     let body = self.emit(code, body, next, if_false)?;
                     return self.close_loop(code, list, next, body, if_true);
                 }
                 Predicate::ExistsOne(list, element, body) => {
                     let element = self.slots.slot(element);
-                    let end = push(code, Instruction::new(Operation::CountedOne, element, if_true, if_false))?;
-                    let next = push(code, Instruction::new(Operation::NextElement, element, FALSE, end))?;
-                    let count = push(code, Instruction::new(Operation::Count, element, next, next))?;
+                    let end = self.push(code, Instruction::new(Operation::CountedOne, element, if_true, if_false))?;
+                    let next = self.push(code, Instruction::new(Operation::NextElement, element, FALSE, end))?;
+                    let count = self.push(code, Instruction::new(Operation::Count, element, next, next))?;
                     let body = self.emit(code, body, count, next)?;
                     return self.close_loop(code, list, next, body, if_false);
                 }
@@ -189,14 +200,21 @@ impl<'p> Codegen<'p> {
     }
 
     /// Emits the beginning of a loop. The body and the instruction `next`, which advances the loop, jump to each other.
-    fn close_loop(&self, code: &mut Vec<Instruction>, list: Slot, next: u16, body: u16, if_empty: u16) -> Option<u16> {
+    fn close_loop(
+        &mut self,
+        code: &mut Vec<Instruction>,
+        list: Slot,
+        next: u16,
+        body: u16,
+        if_empty: u16,
+    ) -> Option<u16> {
         let (element, end) = code.get(usize::from(next)).map(|next| (next.slot(), next.if_false))?;
         let body = match code.get(usize::from(body)).and_then(|first| first.skipped_result(element, next)) {
-            Some(skipped) => push(code, Instruction::new(Operation::Skip(skipped), element, body, end))?,
+            Some(skipped) => self.push(code, Instruction::new(Operation::Skip(skipped), element, body, end))?,
             None => body,
         };
         code.get_mut(usize::from(next))?.if_true = body;
-        push(code, Instruction::new(Operation::BeginLoop(element), self.slots.slot(list), body, if_empty))
+        self.push(code, Instruction::new(Operation::BeginLoop(element), self.slots.slot(list), body, if_empty))
     }
 
     fn subroutine(&mut self, id: PredicateId) -> Option<u32> {
@@ -211,12 +229,13 @@ impl<'p> Codegen<'p> {
         self.subroutine_indexes.insert(id, index);
         Some(index)
     }
-}
 
-fn push(code: &mut Vec<Instruction>, instruction: Instruction) -> Option<u16> {
-    if code.len() >= MAX_INSTRUCTIONS {
-        return None;
+    fn push(&mut self, code: &mut Vec<Instruction>, instruction: Instruction) -> Option<u16> {
+        self.allowed = self.allowed.checked_sub(1)?;
+        if code.len() >= MAX_INSTRUCTIONS {
+            return None;
+        }
+        code.push(instruction);
+        Some(code.len() as u16 - 1)
     }
-    code.push(instruction);
-    Some(code.len() as u16 - 1)
 }

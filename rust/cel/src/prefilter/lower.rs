@@ -11,6 +11,7 @@ use std::rc::Rc;
 
 use foldhash::{HashMap, HashSet};
 
+use super::budget::Budget;
 use super::computation::Function;
 use super::predicate::{Predicate, PredicateId, PredicatePool, Test};
 use super::slots::{Slot, SlotTable};
@@ -18,13 +19,6 @@ use super::strings::{StringPool, StringRef};
 use crate::plan::{Base, Input, Inputs, Node, Program, QualifierKind};
 use crate::release::Release;
 use value::AbstractValue;
-
-/// The work that any expression may take to lower. Nested conditionals can multiply it.
-const OWN_STEPS: u32 = 8_000;
-/// Further steps for all expressions of a prefilter together. Chains of filtered lists in variables need them.
-const SHARED_STEPS: u32 = 500_000;
-/// Maximum steps of one expression.
-const MAX_STEPS: u32 = 150_000;
 
 /// Bytes of constants that count as a step. Unrolled loops can copy or hash one many times.
 const BYTES_PER_STEP: usize = 32;
@@ -96,14 +90,13 @@ impl<'l, 'p> Lowering<'l, 'p> {
         }
     }
 
-    /// Lowers a program whose result is a bool. `None` if the result would never be known. `shared_steps` counts those of
-    /// [`SHARED_STEPS`] that are used up.
-    pub(super) fn lower(mut self, program: &'p Program, shared_steps: &mut u32) -> Option<PredicateId> {
-        self.max_steps = MAX_STEPS.min(OWN_STEPS + SHARED_STEPS - *shared_steps);
+    /// Lowers a program whose result is a bool, and returns the steps that it took. `None` if the result would never be known.
+    pub(super) fn lower(mut self, program: &'p Program, budget: &mut Budget) -> Option<(PredicateId, u32)> {
+        self.max_steps = budget.available();
         let predicate = self.predicate(&mut Scope::new(program), program.root);
-        *shared_steps += self.steps.min(self.max_steps).saturating_sub(OWN_STEPS);
+        budget.spend(self.steps.min(self.max_steps));
         let predicate = predicate?;
-        (self.predicates.get(predicate) != Predicate::Unknown).then_some(predicate)
+        (self.predicates.get(predicate) != Predicate::Unknown).then_some((predicate, self.steps))
     }
 
     /// Stands in for a predicate that is not supported. `None` after too many steps, which ends the lowering.

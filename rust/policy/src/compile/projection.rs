@@ -19,6 +19,13 @@ const FIELDS: usize = 16;
 /// Values deeper than this in an object are read as a whole, because all readers of projections are recursive.
 pub(super) const MAX_DEPTH: u32 = 100;
 
+/// Beyond this size, whole objects are read. A short expression can name thousands of fields, and each plan has a copy.
+const MAX_BYTES: usize = 64 << 10;
+/// What each policy adds to that limit in a plan.
+const BYTES_PER_POLICY: usize = 128;
+/// What a field or the elements of a list count for, besides the field's name.
+const BYTES_PER_PART: usize = 16;
+
 /// The parts of a value that are written. A projection may contain more than is read, but never less.
 ///
 /// A scalar is always written. Of a map or struct, the entries in `fields` are written, or all entries if `entries` is
@@ -72,21 +79,27 @@ impl Projection {
         self.elements.iter_mut().for_each(|elements| elements.add_shapes(shapes));
     }
 
-    /// Adds the next packed projection.
-    fn merge(&mut self, other: &mut Unpacker<'_>) {
+    /// Adds the next packed projection. Returns the bytes of the parts that are new.
+    fn merge(&mut self, other: &mut Unpacker<'_>) -> usize {
         let head = other.number();
+        let mut bytes = 0;
         self.whole |= head & WHOLE != 0;
         self.nonempty |= head & NONEMPTY != 0;
         self.entries |= head & ENTRIES != 0;
         for _ in 0..head / FIELDS {
-            self.field(other.text()).into_iter().for_each(|field| field.merge(other));
+            let (name, before) = (other.text(), self.fields.len());
+            bytes += self.field(name).map_or(0, |field| field.merge(other));
+            bytes += (self.fields.len() - before) * (BYTES_PER_PART + name.len());
         }
         if head & ELEMENTS != 0 {
-            self.elements.get_or_insert_default().merge(other);
+            bytes += if self.elements.is_none() { BYTES_PER_PART } else { 0 };
+            bytes += self.elements.get_or_insert_default().merge(other);
         }
         if self.whole {
             *self = Projection::whole();
+            return 0;
         }
+        bytes
     }
 }
 
@@ -130,6 +143,9 @@ pub(crate) struct Projections {
     pub(crate) object: Projection,
     pub(crate) old_object: Projection,
     pub(crate) request: Projection,
+    /// The size of all parts, less the allowances of the policies.
+    #[serde(skip)]
+    bytes: usize,
 }
 
 impl Projections {
@@ -142,11 +158,16 @@ impl Projections {
         shapes
     }
 
+    /// Adds the projections of one policy or webhook.
     pub(crate) fn merge(&mut self, other: &Packed) {
         let mut other = Unpacker::new(&other.0);
-        self.object.merge(&mut other);
-        self.old_object.merge(&mut other);
-        self.request.merge(&mut other);
+        let roots = [&mut self.object, &mut self.old_object, &mut self.request];
+        let added: usize = roots.into_iter().map(|root| root.merge(&mut other)).sum();
+        self.bytes = (self.bytes + added).saturating_sub(BYTES_PER_POLICY);
+        if self.bytes > MAX_BYTES {
+            let whole = Projection::whole;
+            *self = Projections { object: whole(), old_object: whole(), request: whole(), bytes: 0 };
+        }
     }
 }
 
@@ -158,7 +179,8 @@ impl Packed {
     pub(super) fn new(roots: [Part<'_>; 3]) -> Packed {
         let mut packer = Packer::default();
         roots.into_iter().for_each(|root| pack(root, 0, &mut packer));
-        Packed(packer.finish())
+        let packed = packer.finish();
+        if packed.len() > MAX_BYTES { Packed::whole() } else { Packed(packed) }
     }
 
     /// Both objects and the request as a whole.

@@ -3,11 +3,15 @@
 use super::amount::{Amount, Amounts, Path};
 use super::size::{AnyCall, Size};
 use crate::cost::{Cost, LIST_CREATE, MAP_CREATE};
-use crate::plan::{Base, Call, Input, Inputs, Node, Program, Qualifier, QualifierKind};
+use crate::plan::{Base, Call, Constant, Input, Inputs, Node, Program, Qualifier, QualifierKind};
 use crate::prefilter::macros::Macro;
 
-/// Maximum visits of a program's nodes and attributes. The branches of a conditional share its path, which can multiply them.
-const MAX_VISITS: u32 = 20_000;
+/// Maximum steps for all programs: visits of nodes, fields and parts of constants, and the terms and paths of the formula. The
+/// branches of a conditional share its path, which can multiply them.
+const MAX_STEPS: usize = 20_000;
+
+/// The formula has copies of the names of fields.
+const NAME_BYTES_PER_STEP: usize = 32;
 
 /// The maximum cost of evaluating a node, and the maximum size of its value.
 #[derive(Clone, Default)]
@@ -28,7 +32,7 @@ impl Estimate {
 pub(super) struct Estimator<'e, 'p> {
     amounts: Amounts,
     total: Amount,
-    visits: u32,
+    visits: usize,
     inputs: &'e dyn Inputs<'p>,
     variables_slot: u32,
     /// The [computed variables](super::ComputedVariables) so far.
@@ -63,14 +67,14 @@ impl<'e, 'p> Estimator<'e, 'p> {
     /// The estimate holds for [tracked](Program::is_tracked) programs, too. The tracker can miss a call or charge it for the
     /// arguments of an earlier iteration, and sizes are bounded for all iterations at once.
     fn program(&mut self, program: &Program) -> Estimate {
-        self.visits = 0;
         self.locals = vec![Size::UNBOUNDED; program.locals as usize];
         self.node(program, program.root)
     }
 
-    fn visit(&mut self) -> Option<()> {
-        self.visits = self.visits.saturating_add(1);
-        (self.visits <= MAX_VISITS).then_some(())
+    /// `None` after too many steps.
+    fn visit(&mut self, visits: usize) -> Option<()> {
+        self.visits += visits;
+        (self.visits + self.amounts.terms.items.len() + self.amounts.paths.items.len() <= MAX_STEPS).then_some(())
     }
 
     fn node(&mut self, program: &Program, node: u32) -> Estimate {
@@ -90,14 +94,16 @@ impl<'e, 'p> Estimator<'e, 'p> {
     }
 
     fn bounded_node(&mut self, program: &Program, node: u32) -> Option<Estimate> {
-        self.visit()?;
+        self.visit(1)?;
         let free = |size| Estimate { cost: Amount::default(), size };
         let node = *program.nodes.get(node as usize)?;
         Some(match node {
             Node::Bool(_) | Node::Int(_) => Estimate::default(),
             Node::Text(name) => free(Size::of_string(Amount::of(program.text(name).len() as u64))),
             Node::Constant(constant) | Node::ConstantList(constant) => {
-                free(self.amounts.of_constant(program.cold().constants.get(constant as usize)?))
+                let constant = program.cold().constants.get(constant as usize)?;
+                self.visit(parts_of(constant))?;
+                free(self.amounts.of_constant(constant))
             }
             Node::Local(local) => Estimate { cost: Amount::of(1), size: self.locals.get(local as usize)?.clone() },
             Node::Invariant(node, _) => self.node(program, node),
@@ -168,9 +174,11 @@ impl<'e, 'p> Estimator<'e, 'p> {
     }
 
     fn attribute(&mut self, program: &Program, attribute: u32) -> Option<Estimate> {
-        self.visit()?;
+        self.visit(1)?;
         let attribute = program.attributes.get(attribute as usize)?;
         let mut path = attribute.path.of(&program.qualifiers);
+        let name_bytes: usize = path.iter().filter_map(|it| it.kind.name()).map(|name| program.text(name).len()).sum();
+        self.visit(name_bytes / NAME_BYTES_PER_STEP)?;
         let selections = path.len() as u64;
         let Estimate { mut cost, mut size } = match attribute.base {
             Base::Slot(slot, _) => Estimate { cost: Amount::default(), size: self.input(program, slot, &mut path) },
@@ -188,6 +196,7 @@ impl<'e, 'p> Estimator<'e, 'p> {
             }
         };
         for qualifier in path {
+            self.visit(1)?;
             size = match qualifier.kind {
                 // After an optional, the last selection of `has()` gives the field itself.
                 QualifierKind::String(name) | QualifierKind::Test(name) => {
@@ -226,5 +235,14 @@ impl<'e, 'p> Estimator<'e, 'p> {
             _ => Path::Any,
         };
         self.amounts.at(root)
+    }
+}
+
+/// The number of elements, keys and values in a constant, at any depth.
+fn parts_of(constant: &Constant) -> usize {
+    match constant {
+        Constant::List(elements) => elements.iter().map(|element| 1 + parts_of(element)).sum(),
+        Constant::Map(entries) => entries.iter().map(|(_, value)| 2 + parts_of(value)).sum(),
+        _ => 0,
     }
 }

@@ -1,6 +1,7 @@
 //! The predicates that decide whether a policy allows a request, and how they are built.
 
 use std::collections::BTreeMap;
+use std::ops::Range;
 
 use celgate_cel::prefilter::{self, Builder, CompiledPredicate, ComputedVariables, CostFormula, PredicateId};
 
@@ -254,7 +255,7 @@ fn validations(
     planned: &PlannedPolicy,
     has_param: bool,
     limit: u64,
-) -> Option<Vec<usize>> {
+) -> Option<Range<usize>> {
     let program = planned.policy.program();
     let matched = kind.matches.get(planned.constraints.as_ref()?.only_match()? as usize)?;
     if !program.annotations.is_empty() || !program.mutations.is_empty() || program.validations.is_empty() {
@@ -270,9 +271,8 @@ fn validations(
     // Validations and messageExpressions each evaluate the variables anew.
     let variables = ComputedVariables { slot: VARIABLES, programs: &variables, times: 2 };
     let cost = CostFormula::new(variables, expressions.iter().copied().chain(messages), &inputs)?;
-    let inputs: &dyn prefilter::Inputs<'_> = &inputs;
     // The limit is not above any of the budgets that several expressions share.
-    expressions.into_iter().map(|it| builder.add_expressions_within([(it, inputs)], cost.clone(), limit)).collect()
+    builder.add_each_within(&expressions, &inputs, cost, limit)
 }
 
 /// Adds a predicate that is true if all match conditions of a policy or webhook are. False means that one is false and none
