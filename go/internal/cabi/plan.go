@@ -39,7 +39,8 @@ func freePlan(ptr *C.celgate_plan) { C.celgate_plan_free(ptr) }
 
 // NewPlan makes the plan for one kind of request. key and info are JSON (docs/reference/abi.md, "Plan").
 func (e *Engine) NewPlan(key []byte) (plan *Plan, info []byte, err error) {
-	buffer := make([]byte, 4096)
+	// If the description does not fit, the core makes the plan twice.
+	buffer := make([]byte, 64<<10)
 	for {
 		var ptr *C.celgate_plan
 		var length C.size_t

@@ -1,6 +1,7 @@
 package dispatch
 
 import (
+	"runtime"
 	"sync"
 
 	"github.com/celgate/celgate/go/internal/bounded"
@@ -21,6 +22,8 @@ type Cache[P Sized] struct {
 	entries bounded.Cache[Entry[P]]
 	// lock keeps concurrent requests from making the same plan.
 	lock sync.Mutex
+	// uncollected estimates the bytes of the cached plans and of the evicted ones that may not be freed yet.
+	uncollected int
 }
 
 // Entry is a plan with its key.
@@ -56,6 +59,12 @@ func (c *Cache[P]) Set(key *Key, plan P) {
 	c.entries.Limit = maxPlanBytes
 	bytes := keyBytes + key.textBytes() + plan.Bytes()
 	c.entries.Add(uint64(key.hash()), func(e *Entry[P]) bool { return e.Key == *key }, Entry[P]{*key, plan}, bytes)
+	// The garbage collector does not see the core's memory, and might not run for minutes.
+	c.uncollected += bytes
+	if c.uncollected > 2*maxPlanBytes {
+		c.uncollected = maxPlanBytes
+		go runtime.GC()
+	}
 }
 
 // Entries returns all plans.

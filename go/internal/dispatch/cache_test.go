@@ -3,7 +3,10 @@ package dispatch
 import (
 	"errors"
 	"fmt"
+	"runtime"
+	"runtime/debug"
 	"testing"
+	"time"
 
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apiserver/pkg/admission"
@@ -62,4 +65,21 @@ func TestPlanCacheHasNoCliff(t *testing.T) {
 		}
 		return hit
 	})
+}
+
+func TestEvictedPlansAreCollected(t *testing.T) {
+	defer debug.SetGCPercent(debug.SetGCPercent(-1))
+	var cache Cache[*Plan]
+	collected := make(chan int, 10)
+	for i := range cap(collected) {
+		plan := &Plan{bytes: maxPlanBytes / 4}
+		runtime.AddCleanup(plan, func(i int) { collected <- i }, i)
+		cache.Set(cacheKey(i), plan)
+	}
+	select {
+	case <-collected:
+	case <-time.After(2 * time.Minute):
+		t.Error("no evicted plan was collected")
+	}
+	runtime.KeepAlive(&cache)
 }

@@ -81,7 +81,8 @@ func (c *changes) affect(key *dispatch.Key, exempt *Exemptions) (bool, error) {
 	if resource := key.Resource.GroupResource(); exempt.FromAll(resource) || exempt.FromAPI(resource) {
 		return false, nil
 	}
-	plan, err := dispatch.MakePlan(c.engine, key, dispatch.Options{})
+	// Only the matching is needed, and a plan for the plain mode has nothing else that takes time.
+	plan, err := dispatch.MakePlan(c.engine, key, dispatch.Options{PlainMode: true})
 	if err != nil {
 		return false, err
 	}
