@@ -1,8 +1,8 @@
 // Package poddefaults recognizes changes after which a Pod needs neither defaults nor a round trip (package roundtrip), if it
 // needed none before. These take longer than the change itself, and most policies for Pods set only such fields.
 //
-// A change qualifies if it only sets the fields below, has no null and no empty string, list or map, and adds no container. A
-// test in go/cmd/kube-apiserver/internal/mutations checks the fields against Kubernetes' defaults.
+// A change qualifies if it only sets the fields below, none of them to an empty string, has no null and no empty list or map,
+// and adds no container. A test in go/cmd/kube-apiserver/internal/mutations checks the fields against Kubernetes' defaults.
 package poddefaults
 
 import (
