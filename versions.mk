@@ -4,6 +4,9 @@ upstream_1.36 := v0.36.8 v1.36.8
 upstream_1.37 := v0.37.4 v1.37.3
 upstream_1.38 := v0.38.0 v1.38.0-rc.0
 
+# The Go of the images, for versions that need a newer one than go/go.mod names. Otherwise they would get its first release.
+image_go_1.38 := go1.27.1
+
 # CI uses exactly this Rust, as each release of clippy has new warnings. Builds need only the oldest one, of Cargo.toml.
 pinned_rust := 1.95.0
 oldest_rust = $(shell sed -n 's/^rust-version = "\(.*\)"/\1/p' Cargo.toml)

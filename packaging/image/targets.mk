@@ -8,7 +8,7 @@ image_dir := packaging/image
 
 # The program is for this machine, whatever the images are for.
 .PHONY: image-writer test-image
-image-writer:
+image-writer: upstream
 	@cd $(image_dir) && GOOS= GOARCH= $(GO) build $(shared_build_flags) -o "$(CURDIR)/bin/image" .
 
 test-image:
@@ -35,6 +35,10 @@ image_version_flags = $(call version_flags,gitVersion=$(1) gitCommit=$(commit) g
 	buildDate=$(shell date -u -d @$(source_date) +%Y-%m-%dT%H:%M:%SZ))
 image_version = $(image_release)+celgate.$(version)
 
+ifdef image_go_$(KUBERNETES)
+image-licenses image-programs: export GOTOOLCHAIN := $(image_go_$(KUBERNETES))
+endif
+
 .PHONY: image image-licenses image-module image-programs release-images
 image: image-writer image-licenses
 	@for arch in $(ARCHITECTURES); do \
@@ -55,7 +59,7 @@ image-programs: image-module static-libc lib
 		-ldflags "-s -w -buildid= $(server_link_flags) $(call image_version_flags,$(image_version))" .
 	export CGO_ENABLED=0 && $(image_build) -o "$(CURDIR)/$(image_work)/$(GOARCH)/kube-log-runner" -ldflags "-s -w -buildid=" $(log_runner)
 
-# An image for each line of versions.mk.
+# An image for each line of versions.mk. Unlike release-server-images, it needs no tag, and checks nothing.
 release-images:
 	for release in $(foreach minor,$(all_kubernetes),$(word 2,$(upstream_$(minor)))); do \
 		$(MAKE) --no-print-directory image VERSION=$$release ARCHITECTURES='amd64 arm64' || exit; done

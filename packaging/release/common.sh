@@ -15,6 +15,8 @@ fail() { echo "packaging/release/${0##*/}: $1" >&2; exit 1; }
 step() { echo "== $1" >&2; }
 make() { command make --no-print-directory "$@"; }
 
+is_prerelease() { [ "$version" != "${version%-*}" ]; }
+
 require_clean_checkout() {
   [ -z "$(git status --porcelain)" ] || fail 'commit your changes first: a release is made of the last commit'
 }
