@@ -57,7 +57,8 @@ func (c *Cache[P]) Add(key *Key, create func() (P, error)) (P, error) {
 // Set adds a plan. Calls must not be concurrent: Add holds the lock, and a new cache has no other users.
 func (c *Cache[P]) Set(key *Key, plan P) {
 	c.entries.Limit = maxPlanBytes
-	bytes := keyBytes + key.textBytes() + plan.Bytes()
+	// A plan that is not kept would be made again for each request.
+	bytes := min(keyBytes+key.textBytes()+plan.Bytes(), maxPlanBytes/2)
 	c.entries.Add(uint64(key.hash()), func(e *Entry[P]) bool { return e.Key == *key }, Entry[P]{*key, plan}, bytes)
 	// The garbage collector does not see the core's memory, and might not run for minutes.
 	c.uncollected += bytes

@@ -83,3 +83,11 @@ func TestEvictedPlansAreCollected(t *testing.T) {
 	}
 	runtime.KeepAlive(&cache)
 }
+
+func TestAPlanAboveTheLimitIsKept(t *testing.T) {
+	var cache Cache[*Plan]
+	cache.Set(cacheKey(0), &Plan{bytes: 2 * maxPlanBytes})
+	if _, found := cache.Find(cacheKey(0)); !found {
+		t.Error("the plan is not in the cache")
+	}
+}

@@ -53,15 +53,17 @@ const INSTRUCTIONS_PER_STEP: usize = 8;
 
 /// Compiles `pattern` or finds it in the cache. Fails with the text of Go's error.
 pub fn get<'a>(ctx: &EvalContext<'a>, pattern: &str) -> Result<RegexRef<'a>, String> {
-    match ctx.caches.prepared.get() {
-        Some(prepared) if *prepared.pattern == *pattern => Ok(RegexRef::Prepared(prepared)),
+    let regex = match ctx.caches.prepared.get() {
+        Some(prepared) if *prepared.pattern == *pattern => RegexRef::Prepared(prepared),
         _ => {
             let computed = ctx.patterns().get(pattern)?;
             // If this exceeds the limit, the evaluation halts, and the result of the call does not matter.
-            ctx.step(1 + (computed.engine.instructions() / INSTRUCTIONS_PER_STEP) as u64);
-            Ok(RegexRef::Computed(computed))
+            ctx.step(1 + (computed.instructions() / INSTRUCTIONS_PER_STEP) as u64);
+            RegexRef::Computed(computed)
         }
-    }
+    };
+    ctx.caches.last_pattern_instructions.set(regex.instructions());
+    Ok(regex)
 }
 
 impl Regex {
@@ -80,6 +82,11 @@ impl Regex {
         // The characters that Go's `QuoteMeta` escapes.
         let is_literal = !pattern.bytes().any(|byte| br"\.+*?()|[]{}^$".contains(&byte));
         Regex { pattern: Box::from(pattern), is_literal, engine }
+    }
+
+    /// The size of its program, or 0 if it has only an automaton.
+    pub(crate) fn instructions(&self) -> usize {
+        self.engine.instructions()
     }
 
     /// Bytes that the compiled pattern takes now or may take later.

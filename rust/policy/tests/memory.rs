@@ -437,6 +437,11 @@ fn hostile_policies_give_small_plans() {
         let fields = many(200, &|i| format!("object.p{policy}a{i}")).join(",");
         vec![self::policy(&format!("has([{fields}][0].{})", long(name)))]
     };
+    let mut chain = vec![format!("[{}][0]", many(32, &|i| format!("params.a{i}")).join(","))];
+    chain.extend(many(6, &|i| format!("variables.v{i}.{}", long(95_000))));
+    chain.push("variables.v6.all(x, object.l.all(y, y == 1))".into());
+    let mut below_the_param = spec(&chain, &["object.a != 1".into()]);
+    below_the_param["paramKind"] = json!({"apiVersion": "v1", "kind": "ConfigMap"});
     let cases = [
         (
             "a large variable in each validation",
@@ -450,11 +455,13 @@ fn hostile_policies_give_small_plans() {
             "a long name in each branch",
             vec![policy(&format!("{}.{}", branches(10, 0, &|i| format!("object.f{i}")), long(50_000)))],
         ),
+        ("long names below many fields of the param", vec![below_the_param]),
         ("a long name in many fields", fields_of(0, 11_000)),
         ("names in the fields of many policies", (0..50).flat_map(|policy| fields_of(policy, 100)).collect()),
     ];
+    let binding = json!({"paramRef": {"name": "p", "parameterNotFoundAction": "Deny"}});
     for (name, policies) in cases {
-        let add = |snapshot: Snapshot, (i, spec)| snapshot.policy(&format!("p{i}"), spec, vec![json!({})]);
+        let add = |snapshot: Snapshot, (i, spec)| snapshot.policy(&format!("p{i}"), spec, vec![binding.clone()]);
         let snapshot = policies.into_iter().enumerate().fold(Snapshot::default(), add);
         let (engine, key) = (Arc::new(snapshot.engine()), common::pod_key().to_string());
         let mut plan = None;

@@ -53,8 +53,9 @@ impl Instruction {
 #[derive(Debug, Clone, Copy)]
 pub(super) enum Operation {
     Test(Test),
-    /// Begins a loop over the list in the instruction's slot. The element is in this slot. True if there is an element.
-    BeginLoop(Slot),
+    /// Begins a loop over the list in the instruction's slot. The element is in this slot, and the body has this many
+    /// instructions. True if there is an element.
+    BeginLoop(Slot, u16),
     /// Advances the loop whose element is in the instruction's slot. True if there is another element.
     NextElement,
     /// Advances that loop as long as the test at `if_true` has this result. True if there is an element left.
@@ -214,7 +215,8 @@ impl<'p> Codegen<'p> {
             None => body,
         };
         code.get_mut(usize::from(next))?.if_true = body;
-        self.push(code, Instruction::new(Operation::BeginLoop(element), self.slots.slot(list), body, if_empty))
+        let begin = Operation::BeginLoop(element, code.len() as u16 - next);
+        self.push(code, Instruction::new(begin, self.slots.slot(list), body, if_empty))
     }
 
     fn subroutine(&mut self, id: PredicateId) -> Option<u32> {

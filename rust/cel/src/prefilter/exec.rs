@@ -55,7 +55,14 @@ const CACHED_FALSE: u32 = 1;
 const MAX_SLOTS: usize = 1 << 16;
 
 /// Iterations after which a session begins no loop and calls no function. Unlike an evaluation, it cannot pause.
+///
+/// The cost bound does not limit a session's time: it counts a variable once, but the variable's code runs at each use. So all
+/// work that grows with the record or with the code counts as iterations.
 const MAX_ITERATIONS: u64 = 1 << 22;
+/// The instructions of a loop's body that count as one more iteration.
+const INSTRUCTIONS_PER_ITERATION: u64 = 16;
+/// The bytes of a string that count as an iteration.
+const BYTES_PER_ITERATION: usize = 64;
 
 /// The progress of a loop.
 #[derive(Debug, Clone, Copy, Default)]
@@ -191,7 +198,7 @@ impl<'s> Session<'s> {
     fn control(&mut self, instruction: &Instruction, code: &[Instruction]) -> Option<bool> {
         let slot = instruction.slot();
         match instruction.operation {
-            Operation::BeginLoop(element) => self.begin_loop(slot, element),
+            Operation::BeginLoop(element, instructions) => self.begin_loop(slot, element, instructions),
             Operation::Skip(skipped) => self.skip(slot, code.get(usize::from(instruction.if_true))?, skipped),
             Operation::CallCachedWithParam(subroutine) => {
                 self.call_cached(slot, subroutine, self.cached_false_with_param)
@@ -233,7 +240,7 @@ impl<'s> Session<'s> {
     }
 
     /// Begins a loop over the elements of a list or the keys of a map. Returns false if there are none.
-    fn begin_loop(&mut self, list: Slot, element: Slot) -> Option<bool> {
+    fn begin_loop(&mut self, list: Slot, element: Slot, instructions: u16) -> Option<bool> {
         let state = self.state(list);
         let (len, first_cell, over_map) = match self.cell(list) {
             Some((_, cell)) if cell.tag == Tag::LIST => (cell.len, cell.payload as u32, false),
@@ -279,7 +286,7 @@ impl<'s> Session<'s> {
             remaining: len,
             counted: 0,
         };
-        self.spend(len.into()).map(|()| true)
+        self.spend(u64::from(len) * (1 + u64::from(instructions) / INSTRUCTIONS_PER_ITERATION)).map(|()| true)
     }
 
     /// Counts iterations, or work that takes as long. `None` if there are too many.
@@ -287,6 +294,12 @@ impl<'s> Session<'s> {
     fn spend(&mut self, iterations: u64) -> Option<()> {
         self.iterations = self.iterations.saturating_add(iterations);
         (self.iterations <= MAX_ITERATIONS).then_some(())
+    }
+
+    /// Counts a pass over a string. Short ones are part of their instruction.
+    #[inline(always)]
+    fn spend_on_bytes(&mut self, len: usize) -> Option<()> {
+        if len < 4 * BYTES_PER_ITERATION { Some(()) } else { self.spend((len / BYTES_PER_ITERATION) as u64) }
     }
 
     /// Counts the search in a list of `len` elements, and returns whether it has found a position.

@@ -341,6 +341,33 @@ fn long_sessions_give_up() {
     assert_eq!(known, (1 << 22) / (250 * 251));
 }
 
+/// The cost counts a variable once, but its code runs in each iteration.
+#[test]
+fn repeated_work_of_variables_ends_a_session() {
+    let numbers = |each: &dyn Fn(u32) -> String| (0..2_000).map(each).collect::<Vec<_>>();
+    let (long, short) = ("a".repeat(1 << 20), "é".repeat(100));
+    for (variable, text, iterations) in [
+        ("x.text.contains('b')".to_owned(), &long, 300),
+        ("x.text != x.text".to_owned(), &long, 300),
+        ("size(x.text) == 0".to_owned(), &long, 300),
+        ("x.text.matches(x.pattern)".to_owned(), &short, 100),
+        (format!("x.text in [{}]", numbers(&|i| format!("'{i}'")).join(",")), &short, 20_000),
+        (numbers(&|i| format!("x.n == {i}")).join(" || "), &short, 40_000),
+    ] {
+        let x = json!({"text": text, "pattern": r"\pL{999}1", "n": -1});
+        let (inputs, used) = ([("a", program(&variable))], program("y.all(e, !v.a)"));
+        let mut builder = Builder::default();
+        builder.add_expressions([(&used, &TestInputs(&inputs) as &dyn Inputs<'_>)], CostBound::UNLIMITED).unwrap();
+        let (prefilter, predicates) = builder.build(true).unwrap();
+        let result = |len: usize| {
+            let bytes = encode(&[Root::Plain(x.clone()), Root::Plain(json!(vec![0; len]))]);
+            let (record, mut cache) = (Record::parse(&bytes).unwrap(), SlotCache::default());
+            prefilter.session(&record, &mut cache).eval(&predicates[0].unwrap())
+        };
+        assert_eq!((result(2), result(iterations)), (Some(true), None), "{variable:.40}");
+    }
+}
+
 /// Copies of a value must not double its size without a limit.
 #[test]
 fn values_that_double_are_refused() {

@@ -10,7 +10,7 @@ use crate::prefilter::macros::Macro;
 /// branches of a conditional share its path, which can multiply them.
 const MAX_STEPS: usize = 20_000;
 
-/// The formula has copies of the names of fields.
+/// The name of a variable is looked up at each visit.
 const NAME_BYTES_PER_STEP: usize = 32;
 
 /// The maximum cost of evaluating a node, and the maximum size of its value.

@@ -10,6 +10,9 @@ use crate::plan::Constant;
 /// Maximum paths of a value. With more, it counts as any value of the record.
 const MAX_PATHS: usize = 32;
 
+/// A field with a longer name counts as any field, because each path has a copy of the name.
+const MAX_NAME_BYTES: usize = 128;
+
 /// Maximum bytes of `string(x)` where `x` is a scalar but no string.
 const MAX_SCALAR_BYTES: u64 = 512;
 
@@ -95,6 +98,7 @@ impl Amounts {
             return Size::UNBOUNDED;
         }
         let any = self.paths.add(Path::Any);
+        let name = name.filter(|name| name.len() <= MAX_NAME_BYTES);
         let child = |&parent: &PathId| match name {
             _ if parent == any => any,
             Some(name) => self.paths.add(Path::Field(parent, name.into())),

@@ -24,6 +24,10 @@ const MAX_PATTERNS: usize = 32;
 /// Larger patterns are left to the cache, which counts their bytes.
 const MAX_PATTERN_BYTES: usize = 128 << 10;
 
+/// Up to this number of instructions, a search with a pattern counts an iteration for each byte of the text.
+const SMALL_PATTERN: usize = 16;
+const PATTERN_INSTRUCTIONS_PER_ITERATION: usize = 4;
+
 impl<'s> Session<'s> {
     fn computed(&mut self) -> &mut Computed<'s> {
         self.computed.get_or_insert_with(|| {
@@ -42,21 +46,30 @@ impl<'s> Session<'s> {
     pub(super) fn matches_pattern(&mut self, text: &str, pattern: Slot) -> Option<bool> {
         self.spend(text.len() as u64)?;
         let state = self.state(pattern);
-        match self.computed().patterns.iter().find(|(known, _)| *known == state) {
-            Some((_, regex)) => Some(regex.is_match(text)),
-            None => self.matches_new_pattern(text, pattern),
-        }
+        let (is_match, instructions) = match self.computed().patterns.iter().find(|(known, _)| *known == state) {
+            Some((_, regex)) => (regex.is_match(text), regex.instructions()),
+            None => self.matches_new_pattern(text, pattern)?,
+        };
+        self.spend_on_pattern(text.len(), instructions).map(|()| is_match)
     }
 
-    fn matches_new_pattern(&mut self, text: &str, pattern: Slot) -> Option<bool> {
+    /// Counts a search with a large pattern, which can run each of its instructions for each byte of the text.
+    fn spend_on_pattern(&mut self, bytes: usize, instructions: usize) -> Option<()> {
+        self.spend(
+            bytes as u64 * (instructions.saturating_sub(SMALL_PATTERN) / PATTERN_INSTRUCTIONS_PER_ITERATION) as u64,
+        )
+    }
+
+    /// Also returns the instructions of the pattern.
+    fn matches_new_pattern(&mut self, text: &str, pattern: Slot) -> Option<(bool, usize)> {
         let (state, pattern) = (self.state(pattern), self.string(pattern)?);
         let Computed { ctx, patterns, .. } = self.computed();
         let regex = regex::get(ctx, pattern).ok().filter(|_| !ctx.halted())?;
-        let is_match = regex.is_match(text);
+        let result = (regex.is_match(text), regex.instructions());
         if patterns.len() < MAX_PATTERNS && regex.current_memory() <= MAX_PATTERN_BYTES {
             patterns.push((state, regex));
         }
-        Some(is_match)
+        Some(result)
     }
 
     /// The states of the param record's cells stand for other patterns when it is replaced.
@@ -77,10 +90,12 @@ impl<'s> Session<'s> {
         ListView::of(self.computed_value(state)?)
     }
 
-    pub(super) fn computed_number(&self, state: u32, number: Number) -> Option<i64> {
+    pub(super) fn computed_number(&mut self, state: u32, number: Number) -> Option<i64> {
         match (number, self.computed_value(state)?) {
             (Number::Int, Value::Int(int)) => Some(int),
-            (Number::Size, Value::String(string)) => Some(code_points(string) as i64),
+            (Number::Size, Value::String(string)) => {
+                self.spend_on_bytes(string.len()).map(|()| code_points(string) as i64)
+            }
             (Number::Size, list) => Some(ListView::of(list)?.len() as i64),
             _ => None,
         }
@@ -132,7 +147,15 @@ impl<'s> Session<'s> {
             *value = argument.constant().map_or_else(|slot| self.value(slot), Some)?;
             self.spend(if let Value::String(string) = value { string.len() as u64 } else { 1 })?;
         }
-        let value = computation.function.call(&self.computed().ctx, args.get(..computation.args.len())?)?;
+        let ctx = &self.computed().ctx;
+        ctx.caches.last_pattern_instructions.set(0);
+        let value = computation.function.call(ctx, args.get(..computation.args.len())?);
+        let pattern = ctx.caches.last_pattern_instructions.get();
+        self.spend_on_pattern(if let [Value::String(text), ..] = args { text.len() } else { 0 }, pattern)?;
+        let value = value?;
+        if let Value::String(result) = value {
+            self.spend_on_bytes(result.len())?;
+        }
         Some(self.store(value, computation.volatile))
     }
 

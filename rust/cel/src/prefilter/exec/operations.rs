@@ -18,9 +18,15 @@ impl<'s> Session<'s> {
         Some((record, record.cell(index)?))
     }
 
-    /// The bytes of the string in a slot.
+    /// The bytes of the string in a slot, for a pass over them.
     #[inline(always)]
     pub(super) fn bytes(&mut self, slot: Slot) -> Option<&'s [u8]> {
+        let bytes = self.uncounted_bytes(slot)?;
+        self.spend_on_bytes(bytes.len()).map(|()| bytes)
+    }
+
+    #[inline(always)]
+    fn uncounted_bytes(&mut self, slot: Slot) -> Option<&'s [u8]> {
         let state = self.state(slot);
         let Some((record, index)) = self.locate(state) else {
             return if let Value::String(string) = self.computed_value(state)? {
@@ -34,7 +40,8 @@ impl<'s> Session<'s> {
     }
 
     pub(super) fn string(&mut self, slot: Slot) -> Option<&'s str> {
-        if let Value::String(string) = self.value(slot)? { Some(string) } else { None }
+        let Value::String(string) = self.value(slot)? else { return None };
+        self.spend_on_bytes(string.len()).map(|()| string)
     }
 
     /// Scalars of other types are not equal to a string. For lists, maps and structs the result is unknown.
@@ -42,7 +49,10 @@ impl<'s> Session<'s> {
     fn equals_string(&mut self, slot: Slot, string: &[u8]) -> Option<bool> {
         let Some((record, cell)) = self.cell(slot) else { return Some(same_bytes(self.bytes(slot)?, string)) };
         match cell.tag {
-            Tag::STRING => Some(same_bytes(record.bytes(cell), string)),
+            Tag::STRING => {
+                let is_equal = same_bytes(record.bytes(cell), string);
+                self.spend_on_bytes(string.len()).map(|()| is_equal)
+            }
             Tag::LIST | Tag::MAP | Tag::STRUCT => None,
             _ => Some(false),
         }
@@ -68,7 +78,8 @@ impl<'s> Session<'s> {
             Test::IsInSet(set) => {
                 let set = self.prefilter.code.string_sets.get(set as usize)?;
                 let string = self.bytes(slot)?;
-                set.iter().any(|member| same_bytes(string, member.bytes(strings)))
+                let position = set.iter().position(|member| same_bytes(string, member.bytes(strings)));
+                self.spend_on_search(position, set.len())?
             }
             Test::ContainsField(field) => self.contains_field(slot, field)?,
             Test::CompareConstant(number, comparison, int) => {
@@ -105,7 +116,7 @@ impl<'s> Session<'s> {
             (Number::Int, Tag::INT) => Some(cell.payload as i64),
             (Number::Size, Tag::LIST) => Some(cell.len.into()),
             (Number::Size, Tag::MAP) if cell.shape().is_none() => Some(cell.len.into()),
-            (Number::Size, Tag::STRING) => Some(code_points(record.text(cell)) as i64),
+            (Number::Size, Tag::STRING) => self.string(slot).map(|string| code_points(string) as i64),
             _ => None,
         }
     }
