@@ -351,10 +351,12 @@ fn repeated_work_of_variables_ends_a_session() {
         ("x.text != x.text".to_owned(), &long, 300),
         ("size(x.text) == 0".to_owned(), &long, 300),
         ("x.text.matches(x.pattern)".to_owned(), &short, 100),
+        ("x.empty.matches(x.large) || x.empty.matches(x.other)".to_owned(), &short, 100),
         (format!("x.text in [{}]", numbers(&|i| format!("'{i}'")).join(",")), &short, 20_000),
         (numbers(&|i| format!("x.n == {i}")).join(" || "), &short, 40_000),
     ] {
-        let x = json!({"text": text, "pattern": r"\pL{999}1", "n": -1});
+        let (large, other) = (r"\pL".repeat(2_000), r"\pL".repeat(2_001));
+        let x = json!({"text": text, "pattern": r"\pL{999}1", "n": -1, "empty": "", "large": large, "other": other});
         let (inputs, used) = ([("a", program(&variable))], program("y.all(e, !v.a)"));
         let mut builder = Builder::default();
         builder.add_expressions([(&used, &TestInputs(&inputs) as &dyn Inputs<'_>)], CostBound::UNLIMITED).unwrap();

@@ -1,6 +1,6 @@
 //! The cache of patterns that expressions compute.
 
-use std::cell::RefCell;
+use std::cell::{Cell, RefCell};
 use std::sync::Arc;
 
 use quick_cache::Weighter;
@@ -22,6 +22,7 @@ const ESTIMATED_PATTERNS: usize = 2_000;
 #[derive(Default)]
 pub struct Patterns {
     kept: RefCell<Option<Box<Kept>>>,
+    compiled_bytes: Cell<u64>,
 }
 
 struct Kept {
@@ -54,6 +55,11 @@ impl Patterns {
         }
     }
 
+    /// The memory of all patterns that were compiled so far, which is a measure of the time spent on it.
+    pub(crate) fn compiled_bytes(&self) -> u64 {
+        self.compiled_bytes.get()
+    }
+
     pub(super) fn get(&self, pattern: &str) -> Result<Arc<Regex>, String> {
         let mut kept = self.kept.borrow_mut();
         let kept = kept.get_or_insert_with(|| {
@@ -67,7 +73,11 @@ impl Patterns {
         }
         let entry = match kept.cache.get(pattern) {
             Some(known) => known.clone(),
-            None => kept.insert(Arc::new(Regex::with_engine(pattern, Engine::new(pattern, AUTOMATON_BYTES)?))),
+            None => {
+                let entry = kept.insert(Arc::new(Regex::with_engine(pattern, Engine::new(pattern, AUTOMATON_BYTES)?)));
+                self.compiled_bytes.update(|bytes| bytes + entry.bytes);
+                entry
+            }
         };
         Ok(Arc::clone(&kept.last.insert(entry).regex))
     }

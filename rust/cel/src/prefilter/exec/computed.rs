@@ -19,6 +19,11 @@ pub(super) struct Computed<'s> {
     patterns: Vec<(u32, RegexRef<'s>)>,
 }
 
+/// The work that a context has done, in iterations: its steps, and the compilation of patterns that were not in the cache.
+fn work_of(ctx: &EvalContext<'_>) -> u64 {
+    ctx.steps() + ctx.patterns().compiled_bytes() / COMPILED_BYTES_PER_ITERATION
+}
+
 /// Maximum patterns that a session keeps.
 const MAX_PATTERNS: usize = 32;
 /// Larger patterns are left to the cache, which counts their bytes.
@@ -27,6 +32,7 @@ const MAX_PATTERN_BYTES: usize = 128 << 10;
 /// Up to this number of instructions, a search with a pattern counts an iteration for each byte of the text.
 const SMALL_PATTERN: usize = 16;
 const PATTERN_INSTRUCTIONS_PER_ITERATION: usize = 4;
+const COMPILED_BYTES_PER_ITERATION: u64 = 32;
 
 impl<'s> Session<'s> {
     fn computed(&mut self) -> &mut Computed<'s> {
@@ -64,12 +70,14 @@ impl<'s> Session<'s> {
     fn matches_new_pattern(&mut self, text: &str, pattern: Slot) -> Option<(bool, usize)> {
         let (state, pattern) = (self.state(pattern), self.string(pattern)?);
         let Computed { ctx, patterns, .. } = self.computed();
+        let before = work_of(ctx);
         let regex = regex::get(ctx, pattern).ok().filter(|_| !ctx.halted())?;
+        let work = work_of(ctx).saturating_sub(before);
         let result = (regex.is_match(text), regex.instructions());
         if patterns.len() < MAX_PATTERNS && regex.current_memory() <= MAX_PATTERN_BYTES {
             patterns.push((state, regex));
         }
-        Some(result)
+        self.spend(work).map(|()| result)
     }
 
     /// The states of the param record's cells stand for other patterns when it is replaced.
@@ -148,9 +156,11 @@ impl<'s> Session<'s> {
             self.spend(if let Value::String(string) = value { string.len() as u64 } else { 1 })?;
         }
         let ctx = &self.computed().ctx;
+        let before = work_of(ctx);
         ctx.caches.last_pattern_instructions.set(0);
         let value = computation.function.call(ctx, args.get(..computation.args.len())?);
-        let pattern = ctx.caches.last_pattern_instructions.get();
+        let (work, pattern) = (work_of(ctx).saturating_sub(before), ctx.caches.last_pattern_instructions.get());
+        self.spend(work)?;
         self.spend_on_pattern(if let [Value::String(text), ..] = args { text.len() } else { 0 }, pattern)?;
         let value = value?;
         if let Value::String(result) = value {
