@@ -302,10 +302,11 @@ impl<'s> Session<'s> {
         if len < 4 * BYTES_PER_ITERATION { Some(()) } else { self.spend((len / BYTES_PER_ITERATION) as u64) }
     }
 
-    /// Counts the search in a list of `len` elements, and returns whether it has found a position.
+    /// Counts the search for a string of `bytes` in a list of `len` elements, and returns whether it has found a position.
     #[inline]
-    fn spend_on_search(&mut self, position: Option<usize>, len: usize) -> Option<bool> {
-        self.spend(position.unwrap_or(len) as u64 / SCANNED_PER_STEP).map(|()| position.is_some())
+    fn spend_on_search(&mut self, bytes: usize, position: Option<usize>, len: usize) -> Option<bool> {
+        let compared = position.unwrap_or(len) as u64 * (1 + bytes / BYTES_PER_ITERATION) as u64;
+        self.spend(compared / SCANNED_PER_STEP).map(|()| position.is_some())
     }
 
     /// Returns false if there is no further element.

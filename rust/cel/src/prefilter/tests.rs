@@ -352,11 +352,12 @@ fn repeated_work_of_variables_ends_a_session() {
         ("size(x.text) == 0".to_owned(), &long, 300),
         ("x.text.matches(x.pattern)".to_owned(), &short, 100),
         ("x.empty.matches(x.large) || x.empty.matches(x.other)".to_owned(), &short, 100),
+        ("x.other in x.list".to_owned(), &short, 3_000),
         (format!("x.text in [{}]", numbers(&|i| format!("'{i}'")).join(",")), &short, 20_000),
         (numbers(&|i| format!("x.n == {i}")).join(" || "), &short, 40_000),
     ] {
         let (large, other) = (r"\pL".repeat(2_000), r"\pL".repeat(2_001));
-        let x = json!({"text": text, "pattern": r"\pL{999}1", "n": -1, "empty": "", "large": large, "other": other});
+        let x = json!({"text": text, "pattern": r"\pL{999}1", "n": -1, "empty": "", "large": large, "other": other, "list": vec![&large; 200]});
         let (inputs, used) = ([("a", program(&variable))], program("y.all(e, !v.a)"));
         let mut builder = Builder::default();
         builder.add_expressions([(&used, &TestInputs(&inputs) as &dyn Inputs<'_>)], CostBound::UNLIMITED).unwrap();

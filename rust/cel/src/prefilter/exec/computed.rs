@@ -115,10 +115,10 @@ impl<'s> Session<'s> {
         for (position, element) in list.iter().enumerate() {
             let Value::String(element) = element else { return None };
             if element == string {
-                return self.spend_on_search(Some(position), list.len());
+                return self.spend_on_search(string.len(), Some(position), list.len());
             }
         }
-        self.spend_on_search(None, list.len())
+        self.spend_on_search(string.len(), None, list.len())
     }
 
     /// Puts the elements of a computed list into the slots at these indexes.

@@ -79,7 +79,7 @@ impl<'s> Session<'s> {
                 let set = self.prefilter.code.string_sets.get(set as usize)?;
                 let string = self.bytes(slot)?;
                 let position = set.iter().position(|member| same_bytes(string, member.bytes(strings)));
-                self.spend_on_search(position, set.len())?
+                self.spend_on_search(string.len(), position, set.len())?
             }
             Test::ContainsField(field) => self.contains_field(slot, field)?,
             Test::CompareConstant(number, comparison, int) => {
@@ -158,7 +158,7 @@ impl<'s> Session<'s> {
         match record.tag(index)? {
             Tag::List => {
                 let (position, len) = (container.position_of(string), container.stored_len());
-                self.spend_on_search(position, len)
+                self.spend_on_search(string.len(), position, len)
             }
             Tag::Map | Tag::Struct => container.has_key(string),
             _ => None,
