@@ -19,6 +19,7 @@ mod tracking;
 pub(crate) use constant::Constant;
 pub use inputs::{Input, Inputs};
 pub(crate) use names::{Name, Names};
+pub(crate) use optimize::PATTERN_FUNCTIONS;
 use program::ColdData;
 pub use program::Program;
 pub(crate) use program::{

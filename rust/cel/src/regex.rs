@@ -53,17 +53,15 @@ const INSTRUCTIONS_PER_STEP: usize = 8;
 
 /// Compiles `pattern` or finds it in the cache. Fails with the text of Go's error.
 pub fn get<'a>(ctx: &EvalContext<'a>, pattern: &str) -> Result<RegexRef<'a>, String> {
-    let regex = match ctx.caches.prepared.get() {
-        Some(prepared) if *prepared.pattern == *pattern => RegexRef::Prepared(prepared),
+    match ctx.caches.prepared.get() {
+        Some(prepared) if *prepared.pattern == *pattern => Ok(RegexRef::Prepared(prepared)),
         _ => {
             let computed = ctx.patterns().get(pattern)?;
             // If this exceeds the limit, the evaluation halts, and the result of the call does not matter.
             ctx.step(1 + (computed.instructions() / INSTRUCTIONS_PER_STEP) as u64);
-            RegexRef::Computed(computed)
+            Ok(RegexRef::Computed(computed))
         }
-    };
-    ctx.caches.last_pattern_instructions.set(regex.instructions());
-    Ok(regex)
+    }
 }
 
 impl Regex {
@@ -84,7 +82,7 @@ impl Regex {
         Regex { pattern: Box::from(pattern), is_literal, engine }
     }
 
-    /// The size of its program, or 0 if it has only an automaton.
+    /// The size of its program. It is 0 for a constant pattern that has only an automaton.
     pub(crate) fn instructions(&self) -> usize {
         self.engine.instructions()
     }

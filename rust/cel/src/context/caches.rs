@@ -12,8 +12,6 @@ use crate::regex::{Patterns, Regex};
 pub(crate) struct Caches<'a> {
     /// The constant pattern of the current call.
     pub(crate) prepared: Cell<Option<&'a Regex>>,
-    /// The size of the pattern that a function has last used, by which a prefilter counts its work.
-    pub(crate) last_pattern_instructions: Cell<usize>,
     /// Compiled patterns of this evaluation. Used only without `kept_patterns`.
     patterns: OnceCell<Patterns>,
     /// Compiled patterns that outlive the evaluation.

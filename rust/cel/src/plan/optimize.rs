@@ -16,7 +16,7 @@ const CONVERSIONS: [&str; 10] =
     ["bool", "bytes", "double", "duration", "dyn", "int", "string", "timestamp", "type", "uint"];
 
 /// Functions whose second argument is a pattern (cel-go `MatchesRegexOptimization`, and Kubernetes' for `find`).
-const PATTERN_FUNCTIONS: [&str; 3] = ["matches", "find", "findAll"];
+pub(crate) const PATTERN_FUNCTIONS: [&str; 3] = ["matches", "find", "findAll"];
 
 /// Maximum bytes of compiled constant patterns in a program. Further patterns are compiled when they are used.
 const MAX_PATTERN_BYTES: usize = 16 << 20;

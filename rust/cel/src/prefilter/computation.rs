@@ -6,7 +6,7 @@ use super::slots::Slot;
 use crate::context::EvalContext;
 use crate::function::{Binding, EvalFn};
 use crate::ops::arithmetic;
-use crate::plan::{Call, Operation, Program};
+use crate::plan::{Call, Operation, PATTERN_FUNCTIONS, Program};
 use crate::regex::Regex;
 use crate::release::Release;
 use crate::value::{ListView, MapView, Traits, Value};
@@ -45,6 +45,11 @@ impl Function {
             _ => return None,
         };
         Some(Function::Library(name, implementation, program.release))
+    }
+
+    /// Whether a call can take far longer than a pass over its arguments.
+    pub(super) fn has_pattern(&self) -> bool {
+        matches!(self, Function::Library(name, ..) if PATTERN_FUNCTIONS.contains(&&**name))
     }
 
     /// Equal for functions that have the same results.

@@ -371,6 +371,18 @@ fn repeated_work_of_variables_ends_a_session() {
     }
 }
 
+/// A value of two loops is computed at each read.
+#[test]
+fn patterns_are_not_searched_in_values_of_two_loops() {
+    let bytes = encode(&[Root::Plain(json!(["a", "b"])), Root::Absent]);
+    let expressions = [
+        "x.all(a, x.all(b, (a + a).matches('^[ab]+$')))",
+        "x.all(a, x.all(b, (a + b).lowerAscii() != ''))",
+        "x.all(a, x.all(b, (a + b).matches('^[ab]+$')))",
+    ];
+    assert_eq!(results(&[], &expressions, &Record::parse(&bytes).unwrap()), [Some(true), Some(true), None]);
+}
+
 /// Copies of a value must not double its size without a limit.
 #[test]
 fn values_that_double_are_refused() {

@@ -85,7 +85,7 @@ impl Engine {
         self.automaton.get()?.as_ref()
     }
 
-    /// Instructions of the program. Few if the automaton was built at once.
+    /// Instructions of the program. 0 if the automaton was built at once.
     pub(super) fn instructions(&self) -> usize {
         self.interpreter.as_ref().map_or(0, |interpreter| interpreter.program.instructions.len())
     }

@@ -56,14 +56,9 @@ impl<'s> Session<'s> {
             Some((_, regex)) => (regex.is_match(text), regex.instructions()),
             None => self.matches_new_pattern(text, pattern)?,
         };
-        self.spend_on_pattern(text.len(), instructions).map(|()| is_match)
-    }
-
-    /// Counts a search with a large pattern, which can run each of its instructions for each byte of the text.
-    fn spend_on_pattern(&mut self, bytes: usize, instructions: usize) -> Option<()> {
-        self.spend(
-            bytes as u64 * (instructions.saturating_sub(SMALL_PATTERN) / PATTERN_INSTRUCTIONS_PER_ITERATION) as u64,
-        )
+        // A search can run each instruction for each byte.
+        let per_byte = instructions.saturating_sub(SMALL_PATTERN) / PATTERN_INSTRUCTIONS_PER_ITERATION;
+        self.spend(text.len() as u64 * per_byte as u64).map(|()| is_match)
     }
 
     /// Also returns the instructions of the pattern.
@@ -157,12 +152,9 @@ impl<'s> Session<'s> {
         }
         let ctx = &self.computed().ctx;
         let before = work_of(ctx);
-        ctx.caches.last_pattern_instructions.set(0);
-        let value = computation.function.call(ctx, args.get(..computation.args.len())?);
-        let (work, pattern) = (work_of(ctx).saturating_sub(before), ctx.caches.last_pattern_instructions.get());
+        let value = computation.function.call(ctx, args.get(..computation.args.len())?)?;
+        let work = work_of(ctx).saturating_sub(before);
         self.spend(work)?;
-        self.spend_on_pattern(if let [Value::String(text), ..] = args { text.len() } else { 0 }, pattern)?;
-        let value = value?;
         if let Value::String(result) = value {
             self.spend_on_bytes(result.len())?;
         }

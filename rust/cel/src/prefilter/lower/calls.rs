@@ -81,6 +81,10 @@ impl<'p> Lowering<'_, 'p> {
         }
         let slots = arguments.iter().filter_map(|argument| argument.constant().err());
         let dependencies = self.predicates.dependencies_of(slots);
+        // A volatile slot is computed at each read, and the session cannot tell how long a search will take.
+        if dependencies.frame().is_none() && function.has_pattern() {
+            return None;
+        }
         let slot = self.slots.computed(function, arguments.into(), dependencies.frame());
         if dependencies.frame().is_none() {
             self.predicates.add_volatile(slot, dependencies);
