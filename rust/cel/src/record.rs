@@ -29,7 +29,7 @@ pub const CELL: usize = 16;
 pub const MAGIC: u32 = 0x3152_4743; // "CGR1", little-endian
 
 /// The most entries of a map that its writer need not sort.
-const MAX_UNSORTED: u32 = 256;
+pub(crate) const MAX_UNSORTED: u32 = 256;
 
 /// The kind of a cell (byte 0).
 #[repr(u8)]

@@ -329,6 +329,20 @@ fn large_values_that_nothing_reads_do_not_count() {
     }
 }
 
+/// Measuring follows all paths of a formula, also those that the evaluation never reaches.
+#[test]
+fn measuring_many_missing_fields_gives_up() {
+    let tests: Vec<_> = (0..25).map(|i| format!("e.a{i} == e.b{i}")).collect();
+    let program = program(&format!("x.done || x.l.all(e, {})", tests.join(" && ")));
+    let (prefilter, predicate) = Prefilter::for_expression(&program, LIMIT).unwrap();
+    let is_measured = |len: usize| {
+        let bytes = encode(&[Root::Plain(json!({"done": true, "l": vec![json!({}); len]}))]);
+        let (record, mut cache) = (Record::parse(&bytes).unwrap(), SlotCache::default());
+        prefilter.session(&record, &mut cache).max_cost(&predicate).is_some()
+    };
+    assert_eq!([6_000, 60_000].map(is_measured), [true, false]);
+}
+
 /// A session cannot pause, so it gives up after some work, although each expression is within its limit.
 #[test]
 fn long_sessions_give_up() {

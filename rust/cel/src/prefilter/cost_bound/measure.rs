@@ -4,6 +4,7 @@ use std::ops::Range;
 
 use super::amount::{Amount, Interned, Operator, Path, PathId, Term};
 use super::{CostBound, CostFormula};
+use crate::context::SCANNED_PER_STEP;
 use crate::record::{Place, Record, RecordRef, Tag};
 
 /// Maximum terms and paths of a formula that is kept, as following its paths recurses.
@@ -11,6 +12,9 @@ const MAX_PARTS: usize = 512;
 
 /// Maximum cells to measure for one record.
 const MAX_CELLS: usize = 1 << 16;
+
+/// Maximum cells to visit for one record and all of its param records. A path that finds nothing visits cells, too.
+const MAX_VISITS: u64 = 1 << 21;
 
 /// A [`Term`] in 16 bytes. A formula computes all of its steps in order, and the last one is its result.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
@@ -93,6 +97,8 @@ pub(in crate::prefilter) struct Measurements {
     totals: Vec<(u64, u64)>,
     /// Those of the formula that is being computed.
     results: Vec<u64>,
+    /// See [`MAX_VISITS`].
+    visits: u64,
 }
 
 /// The time for which a record stays the same.
@@ -115,6 +121,7 @@ impl Measurements {
     pub(in crate::prefilter) fn forget(&mut self) {
         self.record.number = self.param.number + 1;
         self.record.cells.clear();
+        self.visits = 0;
         self.forget_param();
     }
 
@@ -216,7 +223,12 @@ impl Measuring<'_> {
             return Some(Measured { in_param, ..Measured::default() });
         }
         let record = if in_param { self.param? } else { self.record };
-        let cells = &mut self.known.generation(in_param).cells;
+        if self.known.visits > MAX_VISITS {
+            return None;
+        }
+        let Measurements { record: of_record, param: of_param, visits, .. } = &mut *self.known;
+        let cells = if in_param { &mut of_param.cells } else { &mut of_record.cells };
+        *visits += parents.len() as u64;
         let first = cells.len();
         match path {
             Path::Any => return None,
@@ -225,7 +237,9 @@ impl Measuring<'_> {
             Path::Field(_, name) => {
                 let mut hint = 0;
                 for parent in parents {
-                    let mut place = Place::of(RecordRef::new(record, *cells.get(parent)?));
+                    let parent = *cells.get(parent)?;
+                    *visits += u64::from(record.cell(parent)?.len) / SCANNED_PER_STEP;
+                    let mut place = Place::of(RecordRef::new(record, parent));
                     if place.is_map() && place.enter(name, &mut hint) {
                         cells.push(place.index());
                     }
@@ -244,6 +258,7 @@ impl Measuring<'_> {
                     if cells.len() + children as usize > MAX_CELLS {
                         return None;
                     }
+                    *visits += u64::from(children);
                     cells.extend((0..children).map(|child| (parent.payload as u32).wrapping_add(child)));
                 }
             }

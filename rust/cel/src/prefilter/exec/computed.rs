@@ -56,9 +56,9 @@ impl<'s> Session<'s> {
             Some((_, regex)) => (regex.is_match(text), regex.instructions()),
             None => self.matches_new_pattern(text, pattern)?,
         };
-        // A search can run each instruction for each byte.
+        // A search can run each instruction for each byte, and for the end of the text.
         let per_byte = instructions.saturating_sub(SMALL_PATTERN) / PATTERN_INSTRUCTIONS_PER_ITERATION;
-        self.spend(text.len() as u64 * per_byte as u64).map(|()| is_match)
+        self.spend((text.len() as u64 + 1) * per_byte as u64).map(|()| is_match)
     }
 
     /// Also returns the instructions of the pattern.

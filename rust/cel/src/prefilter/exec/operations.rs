@@ -6,7 +6,7 @@ use crate::ops::size::code_points;
 use crate::plan::Comparison;
 use crate::prefilter::predicate::{Number, Test};
 use crate::prefilter::slots::{Slot, SlotSource};
-use crate::record::{Cell, Record, RecordRef, Tag};
+use crate::record::{Cell, MAX_UNSORTED, Record, RecordRef, Tag};
 use crate::value::Value;
 
 impl<'s> Session<'s> {
@@ -160,7 +160,10 @@ impl<'s> Session<'s> {
                 let (position, len) = (container.position_of(string), container.stored_len());
                 self.spend_on_search(string.len(), position, len)
             }
-            Tag::Map | Tag::Struct => container.has_key(string),
+            Tag::Map | Tag::Struct => {
+                let (has_key, len) = (container.has_key(string), container.stored_len());
+                self.spend_on_search(string.len(), None, len.min(MAX_UNSORTED as usize)).and(has_key)
+            }
             _ => None,
         }
     }

@@ -29,9 +29,10 @@ impl Session<'_> {
             Test::MatchesSlot(search, _) if left_varies => {
                 self.skip_while(element, |it| Some(search.finds(it.bytes(varying)?, bytes) == skipped))
             }
-            Test::MatchesSlot(search, _) => {
-                self.skip_while(element, |it| Some(search.finds(bytes, it.bytes(varying)?) == skipped))
-            }
+            Test::MatchesSlot(search, _) => self.skip_while(element, |it| {
+                it.spend_on_bytes(bytes.len())?;
+                Some(search.finds(bytes, it.bytes(varying)?) == skipped)
+            }),
             Test::MatchesPattern(_) if !left_varies => {
                 self.skip_while(element, |it| Some(it.matches_pattern(text, varying)? == skipped))
             }
