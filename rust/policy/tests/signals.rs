@@ -4,6 +4,8 @@ mod common;
 
 use std::sync::atomic::{AtomicU64, Ordering::Relaxed};
 
+use celgate_policy::Outcome;
+use celgate_testkit::request::Request;
 use common::{Run, Snapshot, pod, pod_key, validation};
 use serde_json::json;
 
@@ -41,4 +43,22 @@ fn a_profile_has_a_lap_for_each_test_and_evaluation() {
     assert_eq!(take(3), [(None, 7), (Some(2), 7)], "the evaluator reports the second");
     run.finish();
     assert_eq!(run.scratch.take_laps(1).count(), 0, "the next request is not profiled");
+}
+
+/// The prefilter repeats the comparison at each read of the list.
+#[test]
+fn the_prefilter_counts_the_digits_of_quantities() {
+    let spec = json!({
+        "variables": [{"name": "v", "expression": "object.l.map(a, object.l.map(b, quantity(a).compareTo(quantity(b))))"}],
+        "validations": [{"expression": "object.n.all(i, variables.v.all(l, l.all(x, x != i)))"}],
+    });
+    let mut key = pod_key();
+    key["incidents"] = json!(true);
+    let report = |digits: usize| {
+        let request = Request::create(json!({"l": ["1".repeat(digits)], "n": vec![1; 200]}));
+        let mut run = Run::new(Snapshot::of(spec.clone()).plan_for(&key), &request);
+        assert_eq!(run.step(&[]), Outcome::Done);
+        run.lines()
+    };
+    assert_eq!([10, 10_000].map(report), [vec![], vec!["incident 0/-: costly"]]);
 }

@@ -24,6 +24,21 @@ fn work_of(ctx: &EvalContext<'_>) -> u64 {
     ctx.steps() + ctx.patterns().compiled_bytes() / COMPILED_BYTES_PER_ITERATION
 }
 
+/// The iterations that an argument counts as. Pure functions read all of a string or of a library's value, such as the digits
+/// of a quantity. They do not traverse other values.
+fn work_of_reading(argument: &Value<'_>) -> u64 {
+    let of_field = |field: &Value<'_>| match field {
+        Value::List(parts) => parts.iter().map(work_of_reading).sum(),
+        _ => work_of_reading(field),
+    };
+    match argument {
+        Value::String(string) => string.len() as u64,
+        Value::Bytes(bytes) => bytes.len() as u64,
+        Value::Opaque(opaque) => opaque.fields.iter().map(of_field).sum(),
+        _ => 1,
+    }
+}
+
 /// Maximum patterns that a session keeps.
 const MAX_PATTERNS: usize = 32;
 /// Larger patterns are left to the cache, which counts their bytes.
@@ -148,7 +163,7 @@ impl<'s> Session<'s> {
         let mut args = [Value::Null; MAX_ARGUMENTS];
         for (value, argument) in args.iter_mut().zip(&computation.args) {
             *value = argument.constant().map_or_else(|slot| self.value(slot), Some)?;
-            self.spend(if let Value::String(string) = value { string.len() as u64 } else { 1 })?;
+            self.spend(work_of_reading(value))?;
         }
         let ctx = &self.computed().ctx;
         let before = work_of(ctx);
