@@ -93,6 +93,7 @@ impl Plan {
         let is_new_record = is_first_call || scratch.pending.get_mut().has(QuestionKind::Convert);
         let outcome = self.resume(scratch, request, params, answers);
         scratch.caches.patterns.trim();
+        scratch.prefilter_cache.trim();
         if self.reports_incidents && outcome == Ok(Outcome::Done) {
             scratch.findings.report_incidents();
         }

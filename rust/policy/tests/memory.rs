@@ -471,3 +471,15 @@ fn hostile_policies_give_small_plans() {
         assert!(described < 128 << 10, "{name}: a description of {described} bytes");
     }
 }
+
+/// The prefilter computes a value of two loops at each read, and frees nothing until its session ends.
+#[test]
+fn the_prefilter_takes_little_memory_and_frees_it() {
+    let sums = "object.lists.map(a, object.lists.map(b, a + b))".to_owned();
+    let policy = spec(&[sums], &["object.n.all(i, variables.v0.all(l, l.all(sum, size(sum) > i)))".into()]);
+    let request = Request::create(json!({"lists": [vec![1; 4_000]], "n": vec![1; 2_000]}));
+    let mut run = Run::new(Snapshot::of(policy).plan(), &request);
+    let counted = allocation_counter::measure(|| while run.step(&[]) == Outcome::Yield {});
+    assert_eq!(run.lines(), [""; 0]);
+    assert!((16 << 20..128 << 20).contains(&counted.bytes_max) && counted.bytes_current < 1 << 20, "{counted:?}");
+}

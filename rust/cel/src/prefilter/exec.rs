@@ -33,6 +33,17 @@ pub struct SlotCache {
 /// Bytes that the arena keeps from one session to the next.
 const KEPT_BYTES: usize = 64 << 10;
 
+impl SlotCache {
+    /// Frees the values that the last session has computed, unless they take little memory.
+    #[inline]
+    pub fn trim(&mut self) {
+        let arena = self.arena.get_mut().unwrap_or_else(PoisonError::into_inner);
+        if arena.allocated_bytes() > KEPT_BYTES {
+            *arena = Bump::new();
+        }
+    }
+}
+
 // The states of a slot with a value.
 
 /// Nobody has read the slot yet. Also the state of a slot that caches nothing yet.
@@ -101,12 +112,9 @@ impl Prefilter {
         cache.slots.clear();
         cache.slots.resize(usize::from(self.slots.record_len) + usize::from(self.slots.param_len), UNRESOLVED);
         cache.measurements.forget();
+        cache.trim();
         let arena = cache.arena.get_mut().unwrap_or_else(PoisonError::into_inner);
-        match arena.allocated_bytes() {
-            0 => {}
-            1..=KEPT_BYTES => arena.reset(),
-            _ => *arena = Bump::new(),
-        }
+        arena.reset();
         Session {
             prefilter: self,
             record,

@@ -7,7 +7,7 @@ use crate::prefilter::computation::{Computation, MAX_ARGUMENTS};
 use crate::prefilter::predicate::Number;
 use crate::prefilter::slots::Slot;
 use crate::record::{Record, RecordRef, Tag};
-use crate::regex::{self, RegexRef};
+use crate::regex::{self, Regex, RegexRef};
 use crate::value::{ListView, Value};
 
 /// What a session needs to compute values. Most sessions compute none.
@@ -22,6 +22,12 @@ pub(super) struct Computed<'s> {
 /// The work that a context has done, in iterations: its steps, and the compilation of patterns that were not in the cache.
 fn work_of(ctx: &EvalContext<'_>) -> u64 {
     ctx.steps() + ctx.patterns().compiled_bytes() / COMPILED_BYTES_PER_ITERATION
+}
+
+/// The iterations that a search counts as. It can run each instruction for each byte, and for the end of the text.
+fn work_of_search(text: &str, regex: &Regex) -> u64 {
+    let per_byte = 1 + regex.instructions().saturating_sub(SMALL_PATTERN) / PATTERN_INSTRUCTIONS_PER_ITERATION;
+    (text.len() as u64 + 1) * per_byte as u64
 }
 
 /// The iterations that an argument counts as. Pure functions read all of a string or of a library's value, such as the digits
@@ -39,6 +45,9 @@ fn work_of_reading(argument: &Value<'_>) -> u64 {
     }
 }
 
+/// Maximum memory of computed values. A session frees none, not even those of volatile slots.
+const MAX_BYTES: usize = 32 << 20;
+
 /// Maximum patterns that a session keeps.
 const MAX_PATTERNS: usize = 32;
 /// Larger patterns are left to the cache, which counts their bytes.
@@ -53,7 +62,7 @@ impl<'s> Session<'s> {
     fn computed(&mut self) -> &mut Computed<'s> {
         self.computed.get_or_insert_with(|| {
             // The cost bound has admitted the record, so no cost is counted.
-            let ctx = EvalContext::new(self.arena, &NoHost, u64::MAX);
+            let ctx = EvalContext::new(self.arena, &NoHost, u64::MAX).with_memory_limit(MAX_BYTES);
             let ctx = if let Some(patterns) = self.patterns { ctx.keeping(patterns) } else { ctx };
             let volatile = self.prefilter.slots.volatile as usize;
             let mut values = Vec::with_capacity(volatile + 128);
@@ -65,29 +74,29 @@ impl<'s> Session<'s> {
     /// `text.matches(pattern)`
     #[inline]
     pub(super) fn matches_pattern(&mut self, text: &str, pattern: Slot) -> Option<bool> {
-        self.spend(text.len() as u64)?;
         let state = self.state(pattern);
-        let (is_match, instructions) = match self.computed().patterns.iter().find(|(known, _)| *known == state) {
-            Some((_, regex)) => (regex.is_match(text), regex.instructions()),
-            None => self.matches_new_pattern(text, pattern)?,
+        let Some(kept) = self.computed().patterns.iter().position(|(known, _)| *known == state) else {
+            return self.matches_new_pattern(text, pattern);
         };
-        // A search can run each instruction for each byte, and for the end of the text.
-        let per_byte = instructions.saturating_sub(SMALL_PATTERN) / PATTERN_INSTRUCTIONS_PER_ITERATION;
-        self.spend((text.len() as u64 + 1) * per_byte as u64).map(|()| is_match)
+        let work = work_of_search(text, &self.computed().patterns.get(kept)?.1);
+        self.spend(work)?;
+        Some(self.computed().patterns.get(kept)?.1.is_match(text))
     }
 
-    /// Also returns the instructions of the pattern.
-    fn matches_new_pattern(&mut self, text: &str, pattern: Slot) -> Option<(bool, usize)> {
+    fn matches_new_pattern(&mut self, text: &str, pattern: Slot) -> Option<bool> {
+        self.spend(1)?;
         let (state, pattern) = (self.state(pattern), self.string(pattern)?);
-        let Computed { ctx, patterns, .. } = self.computed();
+        let ctx = &self.computed().ctx;
         let before = work_of(ctx);
         let regex = regex::get(ctx, pattern).ok().filter(|_| !ctx.halted())?;
-        let work = work_of(ctx).saturating_sub(before);
-        let result = (regex.is_match(text), regex.instructions());
+        let work = work_of(ctx).saturating_sub(before) + work_of_search(text, &regex);
+        self.spend(work)?;
+        let is_match = regex.is_match(text);
+        let patterns = &mut self.computed().patterns;
         if patterns.len() < MAX_PATTERNS && regex.current_memory() <= MAX_PATTERN_BYTES {
             patterns.push((state, regex));
         }
-        self.spend(work).map(|()| result)
+        Some(is_match)
     }
 
     /// The states of the param record's cells stand for other patterns when it is replaced.
