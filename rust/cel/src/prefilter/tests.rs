@@ -385,6 +385,20 @@ fn repeated_work_of_variables_ends_a_session() {
     }
 }
 
+#[test]
+fn calls_that_double_end_a_session() {
+    let bytes = encode(&[Root::Plain(json!([""])), Root::Absent]);
+    let result = |levels: u32| {
+        let level = |body, i| format!("[string(dyn(a{i}) + dyn(a{i}))].all(a{}, {body})", i + 1);
+        let doubled = (0..levels).rev().fold(format!("a{levels} == ''"), level);
+        let program = program(&format!("x.all(k, x.all(j, [string(k + j)].all(a0, {doubled})))"));
+        let (prefilter, predicate) = Prefilter::for_expression(&program, LIMIT).unwrap();
+        let (record, mut cache) = (Record::parse(&bytes).unwrap(), SlotCache::default());
+        prefilter.session(&record, &mut cache).eval(&predicate)
+    };
+    assert_eq!([3, 22].map(result), [Some(true), None]);
+}
+
 /// A value of two loops is computed at each read.
 #[test]
 fn patterns_are_not_searched_in_values_of_two_loops() {

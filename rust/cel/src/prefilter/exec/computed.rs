@@ -169,6 +169,8 @@ impl<'s> Session<'s> {
     /// Computes the value of a slot, and returns its state.
     #[inline(never)]
     pub(super) fn compute(&mut self, computation: &'s Computation) -> Option<u32> {
+        // Even a call with empty strings counts: volatile slots that each read the one before twice make 2^n calls.
+        self.spend(1)?;
         let mut args = [Value::Null; MAX_ARGUMENTS];
         for (value, argument) in args.iter_mut().zip(&computation.args) {
             *value = argument.constant().map_or_else(|slot| self.value(slot), Some)?;
