@@ -48,6 +48,9 @@ func TestExitCodeIsTheBuilds(t *testing.T) {
 }
 
 func TestFailedTargetStopsTheOthers(t *testing.T) {
+	// Under `make test`, this make would warn about the jobs of the outer one.
+	t.Setenv("MAKEFLAGS", "")
+	t.Setenv("MFLAGS", "")
 	makefile := filepath.Join(t.TempDir(), "Makefile")
 	if err := os.WriteFile(makefile,
 		[]byte("all: broken long\nbroken:\n\t@echo 'error: why' >&2; sleep 0.2; exit 3\nlong:\n\t@sleep 60\n"), 0o644); err != nil {
