@@ -89,7 +89,7 @@ helm_test = cd $(celgate_dir) && CELGATE_COMMAND="$(CURDIR)/bin/celgate" CELGATE
 # Of the root package, only TestPull uses kubectl. The results of its other tests may be in the cache, from `make test`.
 test-celgate: server etcd kubectl helm celgate-program
 	$(celgate_test) .
-	$(call celgate_test,$(with_kubectl)) -run='^TestPull$$' .
+	$(call celgate_test,$(with_kubectl)) -count=1 -run='^TestPull$$' .
 	$(call celgate_test,$(with_kubectl)) ./internal/...
 	$(call helm_test) -run='TestSameResultsAsHelm|TestSameChangesAsTools'
 	cd $(celgate_dir) && CELGATE_COMMAND="$(CURDIR)/bin/celgate" $(GO) test -vet=off -count=1 $(celgate_build_flags) ./internal/fluxtest
