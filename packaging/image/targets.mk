@@ -59,9 +59,9 @@ image-programs: image-module static-libc lib
 		-ldflags "-s -w -buildid= $(server_link_flags) $(call image_version_flags,$(image_version))" .
 	export CGO_ENABLED=0 && $(image_build) -o "$(CURDIR)/$(image_work)/$(GOARCH)/kube-log-runner" -ldflags "-s -w -buildid=" $(log_runner)
 
-# An image for each line of versions.mk. Unlike release-server-images, it needs no tag, and checks nothing.
+# An image for each of RELEASE_SERVERS. Unlike release-server-images, it needs no tag, and checks nothing.
 release-images:
-	for release in $(foreach minor,$(all_kubernetes),$(word 2,$(upstream_$(minor)))); do \
+	for release in $(RELEASE_SERVERS); do \
 		$(MAKE) --no-print-directory image VERSION=$$release ARCHITECTURES='amd64 arm64' || exit; done
 
 # Upstream's programs have the image's release and flags, and so share its build cache.
