@@ -4,6 +4,7 @@ mod computed;
 mod operations;
 mod resolve;
 mod skip;
+mod work;
 
 use std::hint::black_box;
 use std::sync::{Mutex, PoisonError};
@@ -14,7 +15,6 @@ use super::codegen::{EntryPoint, FALSE, Instruction, Operation, TRUE};
 use super::cost_bound::Measurements;
 use super::slots::{LEVELS, Slot, SlotSource};
 use super::{CompiledPredicate, Prefilter};
-use crate::context::SCANNED_PER_STEP;
 use crate::record::{Record, Tag};
 use crate::regex::Patterns;
 use computed::Computed;
@@ -64,16 +64,6 @@ const CACHED_FALSE: u32 = 1;
 
 /// Maximum slots of one record. A loop that would need more has an unknown result.
 const MAX_SLOTS: usize = 1 << 16;
-
-/// Iterations after which a session begins no loop and calls no function. Unlike an evaluation, it cannot pause.
-///
-/// The cost bound does not limit a session's time: it counts a variable once, but the variable's code runs at each use. So all
-/// work that grows with the record or with the code counts as iterations.
-const MAX_ITERATIONS: u64 = 1 << 22;
-/// The instructions of a loop's body that count as one more iteration.
-const INSTRUCTIONS_PER_ITERATION: u64 = 16;
-/// The bytes of a string that count as an iteration.
-const BYTES_PER_ITERATION: usize = 64;
 
 /// The progress of a loop.
 #[derive(Debug, Clone, Copy, Default)]
@@ -294,27 +284,7 @@ impl<'s> Session<'s> {
             remaining: len,
             counted: 0,
         };
-        self.spend(u64::from(len) * (1 + u64::from(instructions) / INSTRUCTIONS_PER_ITERATION)).map(|()| true)
-    }
-
-    /// Counts iterations, or work that takes as long. `None` if there are too many.
-    #[inline]
-    fn spend(&mut self, iterations: u64) -> Option<()> {
-        self.iterations = self.iterations.saturating_add(iterations);
-        (self.iterations <= MAX_ITERATIONS).then_some(())
-    }
-
-    /// Counts a pass over a string. Short ones are part of their instruction.
-    #[inline(always)]
-    fn spend_on_bytes(&mut self, len: usize) -> Option<()> {
-        if len < 4 * BYTES_PER_ITERATION { Some(()) } else { self.spend((len / BYTES_PER_ITERATION) as u64) }
-    }
-
-    /// Counts the search for a string of `bytes` in a list of `len` elements, and returns whether it has found a position.
-    #[inline]
-    fn spend_on_search(&mut self, bytes: usize, position: Option<usize>, len: usize) -> Option<bool> {
-        let compared = position.unwrap_or(len) as u64 * (1 + bytes / BYTES_PER_ITERATION) as u64;
-        self.spend(compared / SCANNED_PER_STEP).map(|()| position.is_some())
+        self.spend(work::of_loop(len, instructions)).map(|()| true)
     }
 
     /// Returns false if there is no further element.

@@ -367,11 +367,16 @@ fn repeated_work_of_variables_ends_a_session() {
         ("x.text.matches(x.pattern)".to_owned(), &short, 100),
         ("x.empty.matches(x.large) || x.empty.matches(x.other)".to_owned(), &short, 100),
         ("x.other in x.list".to_owned(), &short, 3_000),
+        ("x.other in x.map".to_owned(), &short, 40_000),
         (format!("x.text in [{}]", numbers(&|i| format!("'{i}'")).join(",")), &short, 20_000),
         (numbers(&|i| format!("x.n == {i}")).join(" || "), &short, 40_000),
     ] {
         let (large, other) = (r"\pL".repeat(2_000), r"\pL".repeat(2_001));
-        let x = json!({"text": text, "pattern": r"\pL{999}1", "n": -1, "empty": "", "large": large, "other": other, "list": vec![&large; 200]});
+        let map: serde_json::Map<_, _> = (0..8).map(|i| (i.to_string(), json!(0))).collect();
+        let x = json!({
+            "text": text, "pattern": r"\pL{999}1", "n": -1, "empty": "", "large": large, "other": other,
+            "list": vec![&large; 200], "map": map,
+        });
         let (inputs, used) = ([("a", program(&variable))], program("y.all(e, !v.a)"));
         let mut builder = Builder::default();
         builder.add_expressions([(&used, &TestInputs(&inputs) as &dyn Inputs<'_>)], CostBound::UNLIMITED).unwrap();
@@ -383,6 +388,19 @@ fn repeated_work_of_variables_ends_a_session() {
         };
         assert_eq!((result(2), result(iterations)), (Some(true), None), "{variable:.40}");
     }
+}
+
+#[test]
+fn searches_for_skipped_elements_end_a_session() {
+    let result = |words: usize| {
+        let bytes = encode(&[Root::Plain(json!("a".repeat(1 << 20))), Root::Plain(json!(vec!["b"; words]))]);
+        let (used, mut builder) = (program("y.exists(w, x.contains(w))"), Builder::default());
+        builder.add_expressions([(&used, &TestInputs(&[]) as &dyn Inputs<'_>)], CostBound::UNLIMITED).unwrap();
+        let (prefilter, predicates) = builder.build(true).unwrap();
+        let (record, mut cache) = (Record::parse(&bytes).unwrap(), SlotCache::default());
+        prefilter.session(&record, &mut cache).eval(&predicates[0].unwrap())
+    };
+    assert_eq!([2, 300].map(result), [Some(false), None]);
 }
 
 #[test]

@@ -1,13 +1,13 @@
 //! Slots whose values are computed, and so are in no record.
 
-use super::{COMPUTED, ERROR, FIRST_CELL, MAX_SLOTS, PARAM_CELLS, Session};
+use super::{COMPUTED, ERROR, FIRST_CELL, MAX_SLOTS, PARAM_CELLS, Session, work};
 use crate::context::{EvalContext, NoHost};
 use crate::ops::size::code_points;
 use crate::prefilter::computation::{Computation, MAX_ARGUMENTS};
 use crate::prefilter::predicate::Number;
 use crate::prefilter::slots::Slot;
 use crate::record::{Record, RecordRef, Tag};
-use crate::regex::{self, Regex, RegexRef};
+use crate::regex::{self, RegexRef};
 use crate::value::{ListView, Value};
 
 /// What a session needs to compute values. Most sessions compute none.
@@ -19,32 +19,6 @@ pub(super) struct Computed<'s> {
     patterns: Vec<(u32, RegexRef<'s>)>,
 }
 
-/// The work that a context has done, in iterations: its steps, and the compilation of patterns that were not in the cache.
-fn work_of(ctx: &EvalContext<'_>) -> u64 {
-    ctx.steps() + ctx.patterns().compiled_bytes() / COMPILED_BYTES_PER_ITERATION
-}
-
-/// The iterations that a search counts as. It can run each instruction for each byte, and for the end of the text.
-fn work_of_search(text: &str, regex: &Regex) -> u64 {
-    let per_byte = 1 + regex.instructions().saturating_sub(SMALL_PATTERN) / PATTERN_INSTRUCTIONS_PER_ITERATION;
-    (text.len() as u64 + 1) * per_byte as u64
-}
-
-/// The iterations that an argument counts as. Pure functions read all of a string or of a library's value, such as the digits
-/// of a quantity. They do not traverse other values.
-fn work_of_reading(argument: &Value<'_>) -> u64 {
-    let of_field = |field: &Value<'_>| match field {
-        Value::List(parts) => parts.iter().map(work_of_reading).sum(),
-        _ => work_of_reading(field),
-    };
-    match argument {
-        Value::String(string) => string.len() as u64,
-        Value::Bytes(bytes) => bytes.len() as u64,
-        Value::Opaque(opaque) => opaque.fields.iter().map(of_field).sum(),
-        _ => 1,
-    }
-}
-
 /// Maximum memory of computed values. A session frees none, not even those of volatile slots.
 const MAX_BYTES: usize = 32 << 20;
 
@@ -52,11 +26,6 @@ const MAX_BYTES: usize = 32 << 20;
 const MAX_PATTERNS: usize = 32;
 /// Larger patterns are left to the cache, which counts their bytes.
 const MAX_PATTERN_BYTES: usize = 128 << 10;
-
-/// Up to this number of instructions, a search with a pattern counts an iteration for each byte of the text.
-const SMALL_PATTERN: usize = 16;
-const PATTERN_INSTRUCTIONS_PER_ITERATION: usize = 4;
-const COMPILED_BYTES_PER_ITERATION: u64 = 32;
 
 impl<'s> Session<'s> {
     fn computed(&mut self) -> &mut Computed<'s> {
@@ -78,7 +47,7 @@ impl<'s> Session<'s> {
         let Some(kept) = self.computed().patterns.iter().position(|(known, _)| *known == state) else {
             return self.matches_new_pattern(text, pattern);
         };
-        let work = work_of_search(text, &self.computed().patterns.get(kept)?.1);
+        let work = work::of_search(text, &self.computed().patterns.get(kept)?.1);
         self.spend(work)?;
         Some(self.computed().patterns.get(kept)?.1.is_match(text))
     }
@@ -87,9 +56,9 @@ impl<'s> Session<'s> {
         self.spend(1)?;
         let (state, pattern) = (self.state(pattern), self.string(pattern)?);
         let ctx = &self.computed().ctx;
-        let before = work_of(ctx);
+        let before = work::of_context(ctx);
         let regex = regex::get(ctx, pattern).ok().filter(|_| !ctx.halted())?;
-        let work = work_of(ctx).saturating_sub(before) + work_of_search(text, &regex);
+        let work = work::of_context(ctx).saturating_sub(before) + work::of_search(text, &regex);
         self.spend(work)?;
         let is_match = regex.is_match(text);
         let patterns = &mut self.computed().patterns;
@@ -174,12 +143,12 @@ impl<'s> Session<'s> {
         let mut args = [Value::Null; MAX_ARGUMENTS];
         for (value, argument) in args.iter_mut().zip(&computation.args) {
             *value = argument.constant().map_or_else(|slot| self.value(slot), Some)?;
-            self.spend(work_of_reading(value))?;
+            self.spend(work::of_reading(value))?;
         }
         let ctx = &self.computed().ctx;
-        let before = work_of(ctx);
+        let before = work::of_context(ctx);
         let value = computation.function.call(ctx, args.get(..computation.args.len())?)?;
-        let work = work_of(ctx).saturating_sub(before);
+        let work = work::of_context(ctx).saturating_sub(before);
         self.spend(work)?;
         if let Value::String(result) = value {
             self.spend_on_bytes(result.len())?;
