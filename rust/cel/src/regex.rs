@@ -106,6 +106,11 @@ impl Regex {
         self.engine.current_memory()
     }
 
+    /// Whether [`Self::is_match`] may still build an automaton.
+    pub(crate) fn may_grow(&self) -> bool {
+        !self.is_literal && self.engine.may_build_automaton()
+    }
+
     /// Returns the leftmost match (Go `FindString`).
     pub fn find<'t>(&self, text: &'t str) -> Option<&'t str> {
         self.engine.find(&self.pattern, text).and_then(|found| text.get(found))

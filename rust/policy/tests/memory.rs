@@ -483,3 +483,15 @@ fn the_prefilter_takes_little_memory_and_frees_it() {
     assert_eq!(run.lines(), [""; 0]);
     assert!((16 << 20..128 << 20).contains(&counted.bytes_max) && counted.bytes_current < 1 << 20, "{counted:?}");
 }
+
+/// The short text is searched without an automaton. The long one builds it, after the other patterns were looked up.
+#[test]
+fn patterns_that_grow_in_the_prefilter_stay_within_their_cache() {
+    let policy = spec(&[], &["object.texts.all(t, object.patterns.all(p, !t.matches(p)))".into()]);
+    let patterns: Vec<_> = (0..30).map(|i| format!(r"\pL{{5}}{i}")).collect();
+    let request = Request::create(json!({"texts": ["a", "a".repeat(40_000)], "patterns": patterns}));
+    let mut run = Run::new(Snapshot::of(policy).plan(), &request);
+    let counted = allocation_counter::measure(|| while run.step(&[]) == Outcome::Yield {});
+    assert_eq!(run.lines(), [""; 0]);
+    assert!((1 << 20..6 << 20).contains(&counted.bytes_current), "{counted:?}");
+}

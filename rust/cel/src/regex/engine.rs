@@ -85,6 +85,11 @@ impl Engine {
         self.automaton.get()?.as_ref()
     }
 
+    /// Whether a later search may build the automaton.
+    pub(super) fn may_build_automaton(&self) -> bool {
+        self.automaton.get().is_none()
+    }
+
     /// Instructions of the program. 0 if the automaton was built at once.
     pub(super) fn instructions(&self) -> usize {
         self.interpreter.as_ref().map_or(0, |interpreter| interpreter.program.instructions.len())

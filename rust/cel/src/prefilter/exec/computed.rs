@@ -62,7 +62,8 @@ impl<'s> Session<'s> {
         self.spend(work)?;
         let is_match = regex.is_match(text);
         let patterns = &mut self.computed().patterns;
-        if patterns.len() < MAX_PATTERNS && regex.current_memory() <= MAX_PATTERN_BYTES {
+        // The cache would not notice that a pattern grows while only the session uses it.
+        if patterns.len() < MAX_PATTERNS && !regex.may_grow() && regex.current_memory() <= MAX_PATTERN_BYTES {
             patterns.push((state, regex));
         }
         Some(is_match)
