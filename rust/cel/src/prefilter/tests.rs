@@ -362,6 +362,12 @@ fn repeated_work_of_variables_ends_a_session() {
     let (long, short) = ("a".repeat(1 << 20), "é".repeat(100));
     for (variable, text, iterations) in [
         ("x.text.contains('b')".to_owned(), &long, 300),
+        (
+            [format!("x.text.contains('{}b')", "é".repeat(50)), "x.text.contains(x.pattern)".into()].join(" || ")
+                + " || x.text.contains('b')",
+            &short,
+            50_000,
+        ),
         ("x.text != x.text".to_owned(), &long, 300),
         ("size(x.text) == 0".to_owned(), &long, 300),
         ("x.text.matches(x.pattern)".to_owned(), &short, 100),

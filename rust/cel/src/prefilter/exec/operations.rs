@@ -74,7 +74,10 @@ impl<'s> Session<'s> {
                 };
                 record.cell(index).filter(|cell| cell.tag == Tag::BOOL)?.payload != 0
             }
-            Test::Matches(search, part) => search.finds(self.bytes(slot)?, part.bytes(strings)),
+            Test::Matches(search, part) => {
+                let text = self.bytes(slot)?;
+                self.finds(search, text, part.bytes(strings))?
+            }
             Test::IsInSet(set) => {
                 let set = self.prefilter.code.string_sets.get(set as usize)?;
                 let string = self.bytes(slot)?;
@@ -91,7 +94,10 @@ impl<'s> Session<'s> {
                 compare(comparison, a, b)
             }
             Test::EqualsSlot(other) => self.equals_slot(slot, other)?,
-            Test::MatchesSlot(search, part) => search.finds(self.bytes(slot)?, self.bytes(part)?),
+            Test::MatchesSlot(search, part) => {
+                let (text, part) = (self.bytes(slot)?, self.bytes(part)?);
+                self.finds(search, text, part)?
+            }
             Test::MatchesPattern(pattern) => {
                 let text = self.string(slot)?;
                 self.matches_pattern(text, pattern)?

@@ -26,12 +26,14 @@ impl Session<'_> {
             Test::EqualsSlot(_) => {
                 self.skip_while(element, |it| Some(same_bytes(it.bytes(varying)?, bytes) == skipped))
             }
-            Test::MatchesSlot(search, _) if left_varies => {
-                self.skip_while(element, |it| Some(search.finds(it.bytes(varying)?, bytes) == skipped))
-            }
+            Test::MatchesSlot(search, _) if left_varies => self.skip_while(element, |it| {
+                let text = it.bytes(varying)?;
+                Some(it.finds(search, text, bytes)? == skipped)
+            }),
             Test::MatchesSlot(search, _) => self.skip_while(element, |it| {
                 it.spend_on_bytes(bytes.len())?;
-                Some(search.finds(bytes, it.bytes(varying)?) == skipped)
+                let part = it.bytes(varying)?;
+                Some(it.finds(search, bytes, part)? == skipped)
             }),
             Test::MatchesPattern(_) if !left_varies => {
                 self.skip_while(element, |it| Some(it.matches_pattern(text, varying)? == skipped))

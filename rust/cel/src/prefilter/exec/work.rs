@@ -5,6 +5,7 @@
 
 use super::Session;
 use crate::context::{EvalContext, SCANNED_PER_STEP};
+use crate::plan::Search;
 use crate::regex::Regex;
 use crate::value::Value;
 
@@ -14,6 +15,10 @@ const MAX_ITERATIONS: u64 = 1 << 22;
 const INSTRUCTIONS_PER_ITERATION: u64 = 16;
 /// The bytes of a string that count as an iteration.
 const BYTES_PER_ITERATION: usize = 64;
+/// A pass over a shorter string is a part of its instruction.
+const LONG_STRING: usize = 4 * BYTES_PER_ITERATION;
+/// The bytes that count as an iteration where `contains` prepares its search, or tries each position of a short text.
+const SLOW_BYTES_PER_ITERATION: usize = 8;
 
 /// Up to this number of instructions, a search with a pattern counts an iteration for each byte of the text.
 const SMALL_PATTERN: usize = 16;
@@ -60,10 +65,19 @@ impl Session<'_> {
         (self.iterations <= MAX_ITERATIONS).then_some(())
     }
 
-    /// Counts a pass over a string. Short ones are part of their instruction.
+    /// Counts a pass over a string.
     #[inline(always)]
     pub(super) fn spend_on_bytes(&mut self, len: usize) -> Option<()> {
-        if len < 4 * BYTES_PER_ITERATION { Some(()) } else { self.spend((len / BYTES_PER_ITERATION) as u64) }
+        if len < LONG_STRING { Some(()) } else { self.spend((len / BYTES_PER_ITERATION) as u64) }
+    }
+
+    /// Runs a search, and counts what it takes beyond a pass over the text.
+    #[inline(always)]
+    pub(super) fn finds(&mut self, search: Search, text: &[u8], part: &[u8]) -> Option<bool> {
+        if search == Search::Contains && part.len() <= text.len() {
+            self.spend(((text.len().min(LONG_STRING) + part.len()) / SLOW_BYTES_PER_ITERATION) as u64)?;
+        }
+        Some(search.finds(text, part))
     }
 
     /// Counts the search for a string of `bytes` in a list of `len` elements, and returns whether it has found a position.
