@@ -80,7 +80,10 @@ impl Function {
                     Implementation::Bound(binding) => binding.call(ctx, name, 0, args),
                     Implementation::WithPattern(eval, regex) => {
                         ctx.caches.prepared.set(regex.as_deref());
-                        eval(ctx, args)
+                        let result = eval(ctx, args);
+                        // A computed pattern with the same text must not find it, as its size tells a session's work.
+                        ctx.caches.prepared.set(None);
+                        result
                     }
                 }
             }

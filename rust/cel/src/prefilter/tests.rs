@@ -372,6 +372,7 @@ fn repeated_work_of_variables_ends_a_session() {
         ("size(x.text) == 0".to_owned(), &long, 300),
         ("x.text.matches(x.pattern)".to_owned(), &short, 100),
         ("x.empty.matches(x.large) || x.empty.matches(x.other)".to_owned(), &short, 100),
+        ("x.empty.matches('a[ab]{999}c') || x.text.matches(x.ascii)".to_owned(), &short, 100),
         ("x.other in x.list".to_owned(), &short, 3_000),
         ("x.other in x.map".to_owned(), &short, 40_000),
         (format!("x.text in [{}]", numbers(&|i| format!("'{i}'")).join(",")), &short, 20_000),
@@ -381,7 +382,7 @@ fn repeated_work_of_variables_ends_a_session() {
         let map: serde_json::Map<_, _> = (0..8).map(|i| (i.to_string(), json!(0))).collect();
         let x = json!({
             "text": text, "pattern": r"\pL{999}1", "n": -1, "empty": "", "large": large, "other": other,
-            "list": vec![&large; 200], "map": map,
+            "list": vec![&large; 200], "map": map, "ascii": "a[ab]{999}c",
         });
         let (inputs, used) = ([("a", program(&variable))], program("y.all(e, !v.a)"));
         let mut builder = Builder::default();

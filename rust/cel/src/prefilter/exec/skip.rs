@@ -31,7 +31,6 @@ impl Session<'_> {
                 Some(it.finds(search, text, bytes)? == skipped)
             }),
             Test::MatchesSlot(search, _) => self.skip_while(element, |it| {
-                it.spend_on_bytes(bytes.len())?;
                 let part = it.bytes(varying)?;
                 Some(it.finds(search, bytes, part)? == skipped)
             }),

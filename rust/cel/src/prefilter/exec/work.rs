@@ -15,10 +15,8 @@ const MAX_ITERATIONS: u64 = 1 << 22;
 const INSTRUCTIONS_PER_ITERATION: u64 = 16;
 /// The bytes of a string that count as an iteration.
 const BYTES_PER_ITERATION: usize = 64;
-/// A pass over a shorter string is a part of its instruction.
-const LONG_STRING: usize = 4 * BYTES_PER_ITERATION;
-/// The bytes that count as an iteration where `contains` prepares its search, or tries each position of a short text.
-const SLOW_BYTES_PER_ITERATION: usize = 8;
+/// The bytes of both arguments of `contains` that count as an iteration. Its search is slow if the text almost matches everywhere.
+const SEARCHED_BYTES_PER_ITERATION: usize = 8;
 
 /// Up to this number of instructions, a search with a pattern counts an iteration for each byte of the text.
 const SMALL_PATTERN: usize = 16;
@@ -65,17 +63,17 @@ impl Session<'_> {
         (self.iterations <= MAX_ITERATIONS).then_some(())
     }
 
-    /// Counts a pass over a string.
+    /// Counts a pass over a string. Short ones are part of their instruction.
     #[inline(always)]
     pub(super) fn spend_on_bytes(&mut self, len: usize) -> Option<()> {
-        if len < LONG_STRING { Some(()) } else { self.spend((len / BYTES_PER_ITERATION) as u64) }
+        if len < 4 * BYTES_PER_ITERATION { Some(()) } else { self.spend((len / BYTES_PER_ITERATION) as u64) }
     }
 
     /// Runs a search, and counts what it takes beyond a pass over the text.
     #[inline(always)]
     pub(super) fn finds(&mut self, search: Search, text: &[u8], part: &[u8]) -> Option<bool> {
         if search == Search::Contains && part.len() <= text.len() {
-            self.spend(((text.len().min(LONG_STRING) + part.len()) / SLOW_BYTES_PER_ITERATION) as u64)?;
+            self.spend(((text.len() + part.len()) / SEARCHED_BYTES_PER_ITERATION) as u64)?;
         }
         Some(search.finds(text, part))
     }
