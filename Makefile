@@ -25,11 +25,12 @@ Build and try
 
 Test
   make test                     unit tests, comparisons with upstream, end-to-end tests
+  make test-long                the longer tests that make test skips, among them the command's scripts
   make go-test DIR=go/...       the tests of one Go package; ARGS='-run NAME -v'
   make tools                    install helm, pre-commit, skopeo, bubblewrap and promtool, for the tests that need them
   make test-alerts              the Prometheus alert rules, with promtool
   make lint                     formatting and linters
-  make test-all                 make test, long comparisons, sanitizers, installation, and the other Kubernetes versions
+  make test-all                 make test and test-long, long comparisons, sanitizers, installation, and the other Kubernetes versions
   make test-ci                  test-all, but no plugins under AddressSanitizer, and no installation for other versions
   make test-oldest-rust         build the core with Rust $(oldest_rust)
   make test-celgate-without-core  the command's scripts with the build that macOS gets, and its compilation for macOS

@@ -1,11 +1,11 @@
 # The test targets, cheapest first. The Makefile at the root includes this file.
 
 # These compile Kubernetes' libraries with the server's flags, and so share its build cache.
-lint-go test-quick test-go test-plugins check-races check-boundary check-addresses conformance differential differential-cases differential-frontend differential-admission \
+lint-go test-quick test-long test-go test-plugins check-races check-boundary check-addresses conformance differential differential-cases differential-frontend differential-admission \
 differential-webhooks differential-gatekeeper test-growth differential-mutants differential-admission-mutants soak soak-race soak-asan soak-mutants: \
 	export GOFLAGS := $(or $(GOFLAGS),$(shell $(GO) env GOFLAGS)) $(shared_build_flags)
 # Go's compiler and the tests need a quarter less CPU time with a larger heap.
-test test-ci test-all: export GOGC ?= 400
+test test-long test-ci test-all: export GOGC ?= 400
 
 # Go caches the results of tests, but does not notice a changed C library, program, or file of another module. The flag
 # -skip is part of the cache's key, so it carries a checksum of those, and of the files $(1). It matches no test.
@@ -19,20 +19,23 @@ test: server demo-program celgate-module
 	@$(MAKE) --no-print-directory -j2 -o lib -o server -o demo-program -o celgate-module test-rust-quick test-image test-quick
 	@echo "make test: all tests passed"
 
+include tests/long-tests.mk
+
 # CI has an hour on two cores, so it leaves two checks that compile much to test-all.
 .PHONY: test-ci test-all
-test-ci: test test-go test-server test-celgate test-rust-memory test-c conformance test-differential test-growth-sample test-examples test-restarts test-two-servers test-histories \
-	test-verify-mode test-server-nocgo test-image test-alerts test-install check-races check-boundary test-versions-plugins
+test-ci: test test-celgate test-long test-c conformance test-differential test-growth-sample test-examples test-restarts test-two-servers test-histories \
+	test-verify-mode test-server-nocgo test-alerts test-install check-races check-boundary test-versions-plugins
 test-all: test-ci check-addresses test-versions
 
-# All Go packages, with the flags of their full targets, which then find the results in Go's cache.
+# All Go packages, without their long tests. Many of the others wait, so more packages run at once than there are cores.
+all_packages = -p=$$(($$(nproc) + 1)) ./...
 .PHONY: test-quick
 test-quick: server demo-program celgate-module
-	cd go && $(go_test) ./...
-	cd go/testing && $(go_test) ./...
-	cd benchmarks && $(go_test) ./...
-	$(server_test) ./...
-	$(celgate_test) ./...
+	@cd go && $(go_test) $(all_packages)
+	@cd go/testing && $(go_test) $(all_packages)
+	@cd benchmarks && $(go_test) $(all_packages)
+	@$(server_test) $(all_packages)
+	@$(celgate_test) $(all_packages)
 	$(compare_cases) --sample=23
 	$(BIN)/demo
 
@@ -100,18 +103,23 @@ test-oldest-rust:
 	$(OLDEST_CARGO) check --workspace --all-targets --locked --target-dir target/oldest-rust
 	$(OLDEST_CARGO) build --lib --locked --target-dir target/oldest-rust
 
-.PHONY: test-rust test-rust-quick test-rust-memory
+.PHONY: test-rust test-rust-quick test-rust-long test-rust-memory
 test-rust:
 	$(CARGO) test --workspace --locked
 
-# Leaves out the hostile policies of rust/policy/tests/memory.rs, which take most of the time. The Go tests print at the same
-# time, so the log is shown only for a failure. Cargo would warn about the jobserver in MAKEFLAGS, which it cannot reach.
+# The hostile policies of rust/policy/tests/memory.rs and the enumeration of tests/shortcuts take most of the time.
+long_rust_tests := stays_within_its_bound no_shortcut_changes_the_answer_of_a_small_policy
+
+# The Go tests print at the same time, so the log is shown only for a failure. Cargo would warn about the jobserver in
+# MAKEFLAGS, which it cannot reach.
 test-rust-quick:
 	@mkdir -p build
-	MAKEFLAGS= MFLAGS= nice $(CARGO) test --workspace --locked --quiet -- --skip stays_within_its_bound >build/test-rust.log 2>&1 || { cat build/test-rust.log; exit 1; }
+	MAKEFLAGS= MFLAGS= nice $(CARGO) test --workspace --locked --quiet -- $(long_rust_tests:%=--skip %) >build/test-rust.log 2>&1 || { cat build/test-rust.log; exit 1; }
 	@awk '/^test result:/ { passed += $$4 } END { print "test result: ok. " passed " passed; 0 failed (Rust)" }' build/test-rust.log
 
-# What test-rust-quick leaves out.
+test-rust-long:
+	$(CARGO) test --workspace --locked --test memory --test small -- $(long_rust_tests)
+
 test-rust-memory:
 	$(CARGO) test --workspace --locked --test memory -- stays_within_its_bound
 

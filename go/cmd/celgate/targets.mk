@@ -58,7 +58,7 @@ tools:
 	command -v promtool >/dev/null || [ -e $(promtool_dir)/promtool ] || packaging/prometheus/install-promtool $(promtool_dir) || \
 		echo "promtool is not installed: put it into PATH, or 'make test-alerts' skips" >&2
 
-# CELGATE_REQUESTS requests are compared with a server's answers, from seed SEED. `make test` sends fewer.
+# CELGATE_REQUESTS requests are compared with a server's answers, from seed SEED. `make test-long` sends fewer.
 test-celgate: CELGATE_REQUESTS ?= 5000
 # CELGATE_PAIRS pairs of files are compared with what kubectl makes of them.
 CELGATE_PAIRS ?= 2000
@@ -86,11 +86,13 @@ helm_test = cd $(celgate_dir) && CELGATE_COMMAND="$(CURDIR)/bin/celgate" CELGATE
 	CELGATE_KUBE_APISERVER="$(CURDIR)/bin/kube-apiserver" CELGATE_CHARTS="$(abspath $(CELGATE_CHARTS))" CELGATE_RELEASES=$(CELGATE_RELEASES) CELGATE_SEED=$(SEED) \
 	CELGATE_KUBECTL="$(CURDIR)/bin/kubectl" CELGATE_COMMITS=$(CELGATE_COMMITS) $(1) $(GO) test -vet=off -count=1 -timeout=3h $(celgate_build_flags) ./internal/helmtest
 
-# Of the root package, only TestPull uses kubectl. The results of its other tests may be in the cache, from `make test`.
-test-celgate: server etcd kubectl helm celgate-program
-	$(celgate_test) .
-	$(call celgate_test,$(with_kubectl)) -count=1 -run='^TestPull$$' .
-	$(call celgate_test,$(with_kubectl)) ./internal/...
+.PHONY: test-celgate-long
+test-celgate-long: server etcd kubectl celgate-module
+	@$(call celgate_test,$(with_kubectl)) $(call only_long,.)
+
+# The results of the short tests that need no kubectl may be in the cache, from `make test`.
+test-celgate: server etcd kubectl helm celgate-program test-celgate-long
+	@$(call celgate_test,$(with_kubectl)) ./...
 	$(call helm_test) -run='TestSameResultsAsHelm|TestSameChangesAsTools'
 	cd $(celgate_dir) && CELGATE_COMMAND="$(CURDIR)/bin/celgate" $(GO) test -vet=off -count=1 $(celgate_build_flags) ./internal/fluxtest
 
