@@ -1,4 +1,4 @@
-# The Go tests that take more than about five seconds of CPU time. `make test` skips them, and `make test-long` runs them.
+# The Go tests that take the most CPU time. `make test` skips them, and `make test-long` runs them.
 
 # The plugins, beside upstream and beside plain mode.
 long_tests := TestCopiedListsAsUpstream TestSmallPatchesAsInPlainMode TestSmallSequencesAsInPlainMode \
