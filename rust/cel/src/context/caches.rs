@@ -3,9 +3,11 @@
 use std::cell::{Cell, OnceCell};
 
 use super::EvalContext;
+use crate::function::EvalFn;
 use crate::path_cache::{PathCache, RecordPaths};
 use crate::record::{Record, RecordRef};
 use crate::regex::{Patterns, Regex};
+use crate::value::Value;
 
 /// The caches of a context.
 #[derive(Default)]
@@ -45,6 +47,16 @@ impl<'a> EvalContext<'a> {
     pub fn caching_paths(mut self, cache: &'a PathCache, record: &'a Record<'a>) -> Self {
         self.caches.paths = Some(RecordPaths { cache, record });
         self
+    }
+
+    /// Calls a function whose constant pattern, if it has one, is compiled as `pattern`.
+    #[inline]
+    pub(crate) fn call_with_pattern(&self, eval: EvalFn, pattern: Option<&'a Regex>, args: &[Value<'a>]) -> Value<'a> {
+        self.caches.prepared.set(pattern);
+        let result = eval(self, args);
+        // A computed pattern with the same text must not find it, as only computed patterns are charged for their size.
+        self.caches.prepared.set(None);
+        result
     }
 
     /// [`RecordRef::order`], which sorts the keys of a map if its writer has not.

@@ -155,10 +155,7 @@ impl<'a, R: Rules> Machine<'a, '_, R> {
             (Operation::Insert(place), [Value::Accumulator, rest @ ..]) => self.insert(*place, rest),
             (Operation::Direct(eval), _) => {
                 let regex = call.regex.and_then(|regex| self.program.cold().regexes.get(regex as usize));
-                ctx.caches.prepared.set(regex.map(|regex| &**regex));
-                let value = eval(ctx, args);
-                ctx.caches.prepared.set(None);
-                ctx.checked(value)
+                ctx.checked(ctx.call_with_pattern(*eval, regex.map(|regex| &**regex), args))
             }
             (Operation::Bound(binding), _) => {
                 ctx.call_costs_one.set(matches!(call.properties.cost, Cost::One));

@@ -78,13 +78,7 @@ impl Function {
                 ctx.release.set(*release);
                 match implementation {
                     Implementation::Bound(binding) => binding.call(ctx, name, 0, args),
-                    Implementation::WithPattern(eval, regex) => {
-                        ctx.caches.prepared.set(regex.as_deref());
-                        let result = eval(ctx, args);
-                        // A computed pattern with the same text must not find it, as its size tells a session's work.
-                        ctx.caches.prepared.set(None);
-                        result
-                    }
+                    Implementation::WithPattern(eval, regex) => ctx.call_with_pattern(*eval, regex.as_deref(), args),
                 }
             }
             _ => return None,

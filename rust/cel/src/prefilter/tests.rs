@@ -355,19 +355,24 @@ fn long_sessions_give_up() {
     assert_eq!(known, (1 << 22) / (250 * 251));
 }
 
+/// Evaluates `expression` in one session that no cost limit ends.
+fn eval_unlimited(expression: &str, variables: &[(&str, Program)], x: Json, y: Json) -> Option<bool> {
+    let (program, mut builder) = (program(expression), Builder::default());
+    builder.add_expressions([(&program, &TestInputs(variables) as &dyn Inputs<'_>)], CostBound::UNLIMITED).unwrap();
+    let (prefilter, predicates) = builder.build(true).unwrap();
+    let bytes = encode(&[Root::Plain(x), Root::Plain(y)]);
+    let (record, mut cache) = (Record::parse(&bytes).unwrap(), SlotCache::default());
+    prefilter.session(&record, &mut cache).eval(&predicates[0].unwrap())
+}
+
 /// The cost counts a variable once, but its code runs in each iteration.
 #[test]
 fn repeated_work_of_variables_ends_a_session() {
     let numbers = |each: &dyn Fn(u32) -> String| (0..2_000).map(each).collect::<Vec<_>>();
-    let (long, short) = ("a".repeat(1 << 20), "é".repeat(100));
+    let (long, short, half) = ("a".repeat(1 << 20), "é".repeat(100), "é".repeat(50));
     for (variable, text, iterations) in [
         ("x.text.contains('b')".to_owned(), &long, 300),
-        (
-            [format!("x.text.contains('{}b')", "é".repeat(50)), "x.text.contains(x.pattern)".into()].join(" || ")
-                + " || x.text.contains('b')",
-            &short,
-            50_000,
-        ),
+        (format!("x.text.contains('{half}b') || x.text.contains(x.pattern) || x.text.contains('b')"), &short, 50_000),
         ("x.text != x.text".to_owned(), &long, 300),
         ("size(x.text) == 0".to_owned(), &long, 300),
         ("x.text.matches(x.pattern)".to_owned(), &short, 100),
@@ -384,29 +389,16 @@ fn repeated_work_of_variables_ends_a_session() {
             "text": text, "pattern": r"\pL{999}1", "n": -1, "empty": "", "large": large, "other": other,
             "list": vec![&large; 200], "map": map, "ascii": "a[ab]{999}c",
         });
-        let (inputs, used) = ([("a", program(&variable))], program("y.all(e, !v.a)"));
-        let mut builder = Builder::default();
-        builder.add_expressions([(&used, &TestInputs(&inputs) as &dyn Inputs<'_>)], CostBound::UNLIMITED).unwrap();
-        let (prefilter, predicates) = builder.build(true).unwrap();
-        let result = |len: usize| {
-            let bytes = encode(&[Root::Plain(x.clone()), Root::Plain(json!(vec![0; len]))]);
-            let (record, mut cache) = (Record::parse(&bytes).unwrap(), SlotCache::default());
-            prefilter.session(&record, &mut cache).eval(&predicates[0].unwrap())
-        };
+        let variables = [("a", program(&variable))];
+        let result = |len: usize| eval_unlimited("y.all(e, !v.a)", &variables, x.clone(), json!(vec![0; len]));
         assert_eq!((result(2), result(iterations)), (Some(true), None), "{variable:.40}");
     }
 }
 
 #[test]
 fn searches_for_skipped_elements_end_a_session() {
-    let result = |words: usize| {
-        let bytes = encode(&[Root::Plain(json!("a".repeat(1 << 20))), Root::Plain(json!(vec!["b"; words]))]);
-        let (used, mut builder) = (program("y.exists(w, x.contains(w))"), Builder::default());
-        builder.add_expressions([(&used, &TestInputs(&[]) as &dyn Inputs<'_>)], CostBound::UNLIMITED).unwrap();
-        let (prefilter, predicates) = builder.build(true).unwrap();
-        let (record, mut cache) = (Record::parse(&bytes).unwrap(), SlotCache::default());
-        prefilter.session(&record, &mut cache).eval(&predicates[0].unwrap())
-    };
+    let text = json!("a".repeat(1 << 20));
+    let result = |words| eval_unlimited("y.exists(w, x.contains(w))", &[], text.clone(), json!(vec!["b"; words]));
     assert_eq!([2, 300].map(result), [Some(false), None]);
 }
 
