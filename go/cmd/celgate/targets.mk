@@ -75,7 +75,7 @@ check-celgate-races: lib celgate-module
 
 # Each of the three builds compiles all of Kubernetes again, so this is not part of test-all either.
 .PHONY: test-celgate-without-core
-test-celgate-without-core: celgate-module
+test-celgate-without-core: server celgate-module
 	export CGO_ENABLED=0 && $(celgate_test) -run='^(TestCommands|TestCommandsWithCluster|TestComparisons|TestAction.*|TestPreCommit)$$' .
 	for arch in amd64 arm64; do $(MAKE) --no-print-directory release-celgate GOOS=darwin GOARCH=$$arch || exit; done
 
