@@ -15,9 +15,19 @@ test-quick test-celgate: skipped_tests = |^$(long_pattern)$$
 
 # The arguments of `go test` for the long tests in the directories $(1). Other packages are not linked.
 only_long = -count=1 -skip= -run='^$(long_pattern)$$' $$(grep -rlE --include='*_test.go' '^func $(long_pattern)\>' $(1) | xargs dirname | sort -u)
+long_plugin_dirs := ./admission ./internal
+
+# A listed test that lies elsewhere would run in neither target.
+long_dirs = $(long_plugin_dirs:./%=go/%) go/testing $(server_dir) $(celgate_dir)
+.PHONY: check-long-tests
+check-long-tests:
+	@count() { name=$$1; shift; grep -rE --include='*_test.go' "^func $$name\(" "$$@" | wc -l; }; \
+	for name in $(long_tests); do covered=$$(count $$name $(long_dirs)); \
+		[ $$covered -gt 0 ] && [ $$covered = $$(count $$name go benchmarks) ] || { echo "tests/long-tests.mk: $$name must exist, and only in $(long_dirs)" >&2; exit 1; }; \
+	done
 
 .PHONY: test-long
-test-long: server test-rust-long test-celgate-long
-	@cd go && $(go_test) $(call only_long,./admission ./internal)
+test-long: check-long-tests server test-rust-long test-celgate-long
+	@cd go && $(go_test) $(call only_long,$(long_plugin_dirs))
 	@cd go/testing && $(go_test) $(call only_long,.)
 	@$(server_test) $(call only_long,.)

@@ -17,7 +17,7 @@ go_test = $(GO) test -vet=off -timeout=30m -parallel=8 -skip='inputs-$(call test
 .PHONY: test
 test: server demo-program celgate-module
 	@$(MAKE) --no-print-directory -j2 -o lib -o server -o demo-program -o celgate-module test-rust-quick test-image test-quick
-	@echo "make test: all tests passed"
+	@echo "make test: all tests passed. The longer tests are in 'make test-long'"
 
 include tests/long-tests.mk
 
@@ -118,7 +118,7 @@ test-rust-quick:
 	@awk '/^test result:/ { passed += $$4 } END { print "test result: ok. " passed " passed; 0 failed (Rust)" }' build/test-rust.log
 
 test-rust-long:
-	$(CARGO) test --workspace --locked --test memory --test small -- $(long_rust_tests)
+	$(CARGO) test --workspace --locked --tests -- $(long_rust_tests)
 
 test-rust-memory:
 	$(CARGO) test --workspace --locked --test memory -- stays_within_its_bound
