@@ -58,31 +58,54 @@ func preparesCondition(statement ast.Stmt) bool {
 	return ok && (assignment.Tok == token.DEFINE || last.Name == "err")
 }
 
-// stages are in the order in which data passes them. A deployer calls the cluster, and findings become the results of a
-// report, so these two pairs import in the opposite order.
-var stages = []string{"settings", "repository", "deployment", "kustomize", "cluster", "deployer", "provenance", "comparison", "report", "findings", "pipeline"}
+// layers are the directories of internal. A package imports only from its own directory and from earlier ones.
+var layers = []string{"support", "kube", "input", "cluster", "deploy", "output", "check", "command", "e2e"}
 
-// subcommands may import all stages. Any other package is a library, and may import none.
-var subcommands = []string{"audit", "draft", "explain", "lint", "suite", "upgrade"}
-
-func layerOf(path string) (name string, layer int) {
-	_, rest, _ := strings.Cut(path, "internal/")
-	name, _, _ = strings.Cut(rest, "/")
-	if name == "" || slices.Contains(subcommands, name) {
-		return name, len(stages)
-	}
-	return name, slices.Index(stages, name)
+// borders are the imports that layers would allow, but the design does not. Both sides are regular expressions.
+var borders = []struct{ from, to, reason string }{
+	{`input/(files|git|manifests|pulled|charts|snapshot)`, `input/(settings|repository|deployment)`, "readers know no stage"},
+	{`input/settings`, `input/(repository|deployment)`, "settings come first"},
+	{`cluster/.+`, `input/(settings|repository|deployment)`, "the server knows no repository"},
+	{`deploy/(kustomize|helmclient|sourcetree)`, `cluster.*|deploy/deployer`, "workers have no cluster"},
+	{`check/(provenance|comparison)`, `check/findings|output/.+`, "assessment comes before presentation"},
 }
 
-func TestImportsGoOneWay(t *testing.T) {
+// eachImport calls do for each import of a package of internal by another. The paths are relative to internal.
+func eachImport(t *testing.T, do func(file, from, to string)) {
 	eachSource(t, func(path string, _ *token.FileSet, file *ast.File) {
-		_, own := layerOf(path)
+		from, isInternal := strings.CutPrefix(filepath.ToSlash(filepath.Dir(path)), "internal/")
 		for _, spec := range file.Imports {
-			if name, layer := layerOf(strings.Trim(spec.Path.Value, `"`)); strings.Contains(spec.Path.Value, "/cmd/celgate/") && layer > own {
-				t.Errorf("%s imports the later stage %s", path, name)
+			if _, to, ok := strings.Cut(strings.Trim(spec.Path.Value, `"`), "/cmd/celgate/internal/"); ok && isInternal {
+				do(path, from, to)
 			}
 		}
 	})
+}
+
+func TestImportsGoOneWay(t *testing.T) {
+	layerOf := func(path string) int {
+		directory, _, _ := strings.Cut(path, "/")
+		if !slices.Contains(layers, directory) {
+			t.Fatalf("move %s into one of the directories %v", path, layers)
+		}
+		return slices.Index(layers, directory)
+	}
+	eachImport(t, func(file, from, to string) {
+		if layerOf(to) > layerOf(from) {
+			t.Errorf("%s imports %s, which is in a later layer", file, to)
+		}
+	})
+}
+
+func TestImportsCrossNoBorder(t *testing.T) {
+	for _, border := range borders {
+		pattern := regexp.MustCompile(fmt.Sprintf(`^(%s) (%s)$`, border.from, border.to))
+		eachImport(t, func(file, from, to string) {
+			if pattern.MatchString(from + " " + to) {
+				t.Errorf("%s imports %s, but %s", file, to, border.reason)
+			}
+		})
+	}
 }
 
 func TestOnlyTheFileSystemOpensFiles(t *testing.T) {
@@ -90,7 +113,7 @@ func TestOnlyTheFileSystemOpensFiles(t *testing.T) {
 	eachSource(t, func(path string, positions *token.FileSet, file *ast.File) {
 		for node := range ast.Preorder(file) {
 			call, ok := node.(*ast.SelectorExpr)
-			if ok && opens.MatchString(fmt.Sprint(call.X, ".", call.Sel)) && !strings.HasPrefix(path, "internal/files/") {
+			if ok && opens.MatchString(fmt.Sprint(call.X, ".", call.Sel)) && !strings.HasPrefix(path, "internal/input/files/") {
 				t.Errorf("%s: use files.FS", positions.Position(call.Pos()))
 			}
 		}

@@ -6,10 +6,10 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/celgate/celgate/go/cmd/celgate/internal/audit"
-	"github.com/celgate/celgate/go/cmd/celgate/internal/display"
-	"github.com/celgate/celgate/go/cmd/celgate/internal/findings"
-	"github.com/celgate/celgate/go/cmd/celgate/internal/settings"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/check/findings"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/command/audit"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/input/settings"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/support/display"
 )
 
 func newAuditCommand(s *settings.Settings) *cobra.Command {

@@ -9,14 +9,14 @@ import (
 	"github.com/spf13/cobra"
 	"k8s.io/apimachinery/pkg/util/sets"
 
-	"github.com/celgate/celgate/go/cmd/celgate/internal/apiserver"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/check/findings"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/check/pipeline"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster"
-	"github.com/celgate/celgate/go/cmd/celgate/internal/display"
-	"github.com/celgate/celgate/go/cmd/celgate/internal/explain"
-	"github.com/celgate/celgate/go/cmd/celgate/internal/findings"
-	"github.com/celgate/celgate/go/cmd/celgate/internal/kubeversion"
-	"github.com/celgate/celgate/go/cmd/celgate/internal/pipeline"
-	"github.com/celgate/celgate/go/cmd/celgate/internal/settings"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster/apiserver"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/command/explain"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/input/settings"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/kube/kubeversion"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/support/display"
 )
 
 // explainOptions are the flags that only explain has.

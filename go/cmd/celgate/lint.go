@@ -8,16 +8,16 @@ import (
 	"github.com/spf13/cobra"
 	"k8s.io/kubectl/pkg/util/term"
 
-	"github.com/celgate/celgate/go/cmd/celgate/internal/apiserver"
-	"github.com/celgate/celgate/go/cmd/celgate/internal/display"
-	"github.com/celgate/celgate/go/cmd/celgate/internal/findings"
-	"github.com/celgate/celgate/go/cmd/celgate/internal/kubeversion"
-	"github.com/celgate/celgate/go/cmd/celgate/internal/lint"
-	"github.com/celgate/celgate/go/cmd/celgate/internal/live"
-	"github.com/celgate/celgate/go/cmd/celgate/internal/manifests"
-	"github.com/celgate/celgate/go/cmd/celgate/internal/report"
-	"github.com/celgate/celgate/go/cmd/celgate/internal/repository"
-	"github.com/celgate/celgate/go/cmd/celgate/internal/settings"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/check/findings"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster/apiserver"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/command/lint"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/input/manifests"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/input/repository"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/input/settings"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/kube/kubeversion"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/kube/live"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/output/report"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/support/display"
 )
 
 func newLintCommand(s *settings.Settings) *cobra.Command {

@@ -1,6 +1,6 @@
 // Command celgate checks manifests as the API server would, without a cluster.
 //
-// Each subcommand has a file here. internal/pipeline connects the stages that they share.
+// Each subcommand has a file here. internal/check/pipeline connects the stages that they share.
 package main
 
 import (
@@ -16,13 +16,13 @@ import (
 	"github.com/spf13/cobra"
 	"k8s.io/klog/v2"
 
-	"github.com/celgate/celgate/go/cmd/celgate/internal/debuglog"
-	"github.com/celgate/celgate/go/cmd/celgate/internal/display"
-	"github.com/celgate/celgate/go/cmd/celgate/internal/files"
-	"github.com/celgate/celgate/go/cmd/celgate/internal/findings"
-	"github.com/celgate/celgate/go/cmd/celgate/internal/settings"
-	_ "github.com/celgate/celgate/go/cmd/celgate/internal/startup"
-	"github.com/celgate/celgate/go/cmd/celgate/internal/worker"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/check/findings"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/input/files"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/input/settings"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/support/debuglog"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/support/display"
+	_ "github.com/celgate/celgate/go/cmd/celgate/internal/support/startup"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/support/worker"
 )
 
 func main() {

@@ -13,18 +13,18 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"github.com/celgate/celgate/go/cmd/celgate/internal/deployment"
-	"github.com/celgate/celgate/go/cmd/celgate/internal/display"
-	"github.com/celgate/celgate/go/cmd/celgate/internal/download"
-	"github.com/celgate/celgate/go/cmd/celgate/internal/files"
-	"github.com/celgate/celgate/go/cmd/celgate/internal/findings"
-	"github.com/celgate/celgate/go/cmd/celgate/internal/remote"
-	"github.com/celgate/celgate/go/cmd/celgate/internal/settings"
-	"github.com/celgate/celgate/go/cmd/celgate/internal/worker"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/check/findings"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/command/pull"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/input/deployment"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/input/files"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/input/settings"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/support/display"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/support/secrets"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/support/worker"
 )
 
 func newPullCommand(s *settings.Settings) *cobra.Command {
-	options := &download.Options{}
+	options := &pull.Options{}
 	command := &cobra.Command{
 		Use:   "pull [DIRECTORY...]",
 		Short: "Download remote charts, bases and files, so that check can use them offline",
@@ -58,7 +58,7 @@ The exit status is 2 if any download fails, and otherwise 0.`,
 				return err
 			}
 			defer closeBase()
-			return pull(command, s, options)
+			return runPull(command, s, options)
 		},
 	}
 	options.AddFlags(command.Flags())
@@ -75,7 +75,7 @@ func addFlagsOfCheck(flags *pflag.FlagSet, s *settings.Settings) {
 	})
 }
 
-func pull(command *cobra.Command, s *settings.Settings, options *download.Options) error {
+func runPull(command *cobra.Command, s *settings.Settings, options *pull.Options) error {
 	if s.Workers.Network && len(options.AllowedHosts) > 0 {
 		return errors.New("--allow-host cannot restrict builds with --enable-remote, --enable-helm or --enable-plugins. Omit those flags")
 	}
@@ -83,7 +83,7 @@ func pull(command *cobra.Command, s *settings.Settings, options *download.Option
 	defer stop()
 	parser := worker.NewPool(1, s.Workers)
 	defer parser.Close()
-	puller, err := download.New(options, s.Downloads, s.LockFile, parser)
+	puller, err := pull.New(options, s.Downloads, s.LockFile, parser)
 	if err != nil {
 		return err
 	}
@@ -114,7 +114,7 @@ func pull(command *cobra.Command, s *settings.Settings, options *download.Option
 }
 
 // pullAll downloads until the builds ask for nothing new. It returns the failures that no download mends.
-func pullAll(ctx context.Context, s *settings.Settings, puller *download.Puller, log *pullLog) ([]*deployment.Failure, error) {
+func pullAll(ctx context.Context, s *settings.Settings, puller *pull.Puller, log *pullLog) ([]*deployment.Failure, error) {
 	p := newPipeline(log.command, s)
 	defer p.Close()
 	log.progress = p.Progress
@@ -132,7 +132,7 @@ func pullAll(ctx context.Context, s *settings.Settings, puller *download.Puller,
 }
 
 // pullBase only warns about the problems of a commit, as no change can mend them. check reports what is then unknown.
-func pullBase(ctx context.Context, base *settings.Base, puller *download.Puller, log *pullLog) error {
+func pullBase(ctx context.Context, base *settings.Base, puller *pull.Puller, log *pullLog) error {
 	log.onlyWarns = !base.IsDirectory
 	_, err := pullAll(ctx, base.Settings, puller, log)
 	if err == nil || !log.onlyWarns || ctx.Err() != nil {
@@ -157,15 +157,15 @@ type pullLog struct {
 	onlyWarns                  bool
 }
 
-func (l *pullLog) add(result download.Result) {
+func (l *pullLog) add(result pull.Result) {
 	l.progress.End()
 	line := result.Reference.String()
 	switch {
 	case result.Err != nil && l.onlyWarns:
-		warn(l.command, "cannot pull "+line+" for the base: "+remote.Redact(result.Err.Error()))
+		warn(l.command, "cannot pull "+line+" for the base: "+secrets.StripFromURLs(result.Err.Error()))
 	case result.Err != nil:
 		l.failed++
-		fmt.Fprintln(l.command.ErrOrStderr(), "Cannot pull", display.Printable(line+": "+remote.Redact(result.Err.Error())))
+		fmt.Fprintln(l.command.ErrOrStderr(), "Cannot pull", display.Printable(line+": "+secrets.StripFromURLs(result.Err.Error())))
 	case result.Cached:
 		l.cached++
 	default:

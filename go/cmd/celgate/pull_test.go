@@ -24,7 +24,7 @@ import (
 	"helm.sh/helm/v4/pkg/registry"
 	repo "helm.sh/helm/v4/pkg/repo/v1"
 
-	"github.com/celgate/celgate/go/cmd/celgate/internal/remote"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/input/pulled"
 )
 
 // TestPull runs the scripts of testdata/pull. Each has two servers on the loopback interface. $HOST and $OTHER are their
@@ -68,7 +68,7 @@ func publish(ts *testscript.TestScript, _ bool, args []string) {
 	c, dir := must(loader.LoadDir(ts.MkAbs(args[0]))), ts.MkAbs("www/charts")
 	for _, c.Metadata.Version = range args[1:] {
 		archive := must(chartutil.Save(c, dir))
-		ts.Setenv("DIGEST", remote.Digest(manifestOf(must(os.ReadFile(archive)))))
+		ts.Setenv("DIGEST", pulled.Digest(manifestOf(must(os.ReadFile(archive)))))
 	}
 	ts.Check(must(repo.IndexDirectory(dir, "")).WriteFile(filepath.Join(dir, "index.yaml"), 0o600))
 }
@@ -169,9 +169,9 @@ func (o *origin) serveRegistry(w http.ResponseWriter, r *http.Request, segments 
 		packed := must(os.ReadFile(name))
 		tag := strings.NewReplacer(prefix, "", ".tgz", "", "+", "_").Replace(name)
 		tags = append(tags, tag)
-		contents[remote.Digest(packed)] = packed
+		contents[pulled.Digest(packed)] = packed
 		contents[tag] = manifestOf(packed)
-		contents[remote.Digest(contents[tag])] = contents[tag]
+		contents[pulled.Digest(contents[tag])] = contents[tag]
 	}
 	contents["list"] = must(json.Marshal(map[string]any{"tags": tags}))
 	content, found := contents[path.Base(r.URL.Path)]
@@ -180,12 +180,12 @@ func (o *origin) serveRegistry(w http.ResponseWriter, r *http.Request, segments 
 		return
 	}
 	w.Header().Set("Content-Type", "application/vnd.oci.image.manifest.v1+json")
-	w.Header().Set("Docker-Content-Digest", remote.Digest(content))
+	w.Header().Set("Docker-Content-Digest", pulled.Digest(content))
 	w.Write(content)
 }
 
 func manifestOf(packed []byte) []byte {
-	return fmt.Appendf(nil, `{"layers": [{"mediaType": %q, "digest": %q, "size": %d}]}`, registry.ChartLayerMediaType, remote.Digest(packed), len(packed))
+	return fmt.Appendf(nil, `{"layers": [{"mediaType": %q, "digest": %q, "size": %d}]}`, registry.ChartLayerMediaType, pulled.Digest(packed), len(packed))
 }
 
 func TestActionPulls(t *testing.T) {

@@ -13,13 +13,13 @@ import (
 
 	"github.com/xeipuuv/gojsonschema"
 
-	"github.com/celgate/celgate/go/cmd/celgate/internal/audit"
-	"github.com/celgate/celgate/go/cmd/celgate/internal/changes"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/check/findings"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster"
-	"github.com/celgate/celgate/go/cmd/celgate/internal/findings"
-	"github.com/celgate/celgate/go/cmd/celgate/internal/lint"
-	"github.com/celgate/celgate/go/cmd/celgate/internal/suite"
-	"github.com/celgate/celgate/go/cmd/celgate/internal/upgrade"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/command/audit"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/command/lint"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/command/suite"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/command/upgrade"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/kube/objectdiff"
 )
 
 type jsonReport[Result, Summary any] struct {
@@ -64,7 +64,7 @@ func (b *schemaBuilder) of(t reflect.Type) jsonObject {
 	switch {
 	case t == reflect.TypeFor[cluster.Decision]():
 		return jsonObject{"enum": []any{cluster.Admitted, cluster.Denied, cluster.Undecided, cluster.Skipped}}
-	case t == reflect.TypeFor[changes.Change]():
+	case t == reflect.TypeFor[objectdiff.Change]():
 		return jsonObject{"type": "object", "description": "An operation of a JSON patch.", "required": []string{"op", "path"}}
 	case t.Implements(reflect.TypeFor[encoding.TextMarshaler]()):
 		return jsonObject{"type": "string"}

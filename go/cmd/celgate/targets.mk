@@ -70,7 +70,7 @@ with_kubectl = CELGATE_ETCD="$(CURDIR)/bin/etcd" CELGATE_KUBECTL="$(CURDIR)/bin/
 # Deployments are checked concurrently. This compiles all of Kubernetes again, so it is not part of test-all.
 .PHONY: check-celgate-races
 check-celgate-races: lib celgate-module
-	export GOMAXPROCS=4 && $(celgate_test) -race ./internal/parallel ./internal/pipeline
+	export GOMAXPROCS=4 && $(celgate_test) -race ./internal/support/parallel ./internal/check/pipeline
 	export GOMAXPROCS=4 && $(celgate_test) -race -run=TestComparisons .
 
 # Each of the three builds compiles all of Kubernetes again, so this is not part of test-all either.
@@ -84,7 +84,7 @@ CELGATE_RELEASES ?= 200
 # $(1) is a command that runs go.
 helm_test = cd $(celgate_dir) && CELGATE_COMMAND="$(CURDIR)/bin/celgate" CELGATE_HELM="$(CURDIR)/bin/helm" CELGATE_ETCD="$(CURDIR)/bin/etcd" \
 	CELGATE_KUBE_APISERVER="$(CURDIR)/bin/kube-apiserver" CELGATE_CHARTS="$(abspath $(CELGATE_CHARTS))" CELGATE_RELEASES=$(CELGATE_RELEASES) CELGATE_SEED=$(SEED) \
-	CELGATE_KUBECTL="$(CURDIR)/bin/kubectl" CELGATE_COMMITS=$(CELGATE_COMMITS) $(1) $(GO) test -vet=off -count=1 -timeout=3h $(celgate_build_flags) ./internal/helmtest
+	CELGATE_KUBECTL="$(CURDIR)/bin/kubectl" CELGATE_COMMITS=$(CELGATE_COMMITS) $(1) $(GO) test -vet=off -count=1 -timeout=3h $(celgate_build_flags) ./internal/e2e/helmtest
 
 .PHONY: test-celgate-long
 test-celgate-long: server etcd kubectl celgate-module
@@ -94,7 +94,7 @@ test-celgate-long: server etcd kubectl celgate-module
 test-celgate: server etcd kubectl helm celgate-program test-celgate-long
 	@$(call celgate_test,$(with_kubectl)) ./...
 	$(call helm_test) -run='TestSameResultsAsHelm|TestSameChangesAsTools'
-	cd $(celgate_dir) && CELGATE_COMMAND="$(CURDIR)/bin/celgate" $(GO) test -vet=off -count=1 $(celgate_build_flags) ./internal/fluxtest
+	cd $(celgate_dir) && CELGATE_COMMAND="$(CURDIR)/bin/celgate" $(GO) test -vet=off -count=1 $(celgate_build_flags) ./internal/e2e/fluxtest
 
 # CELGATE_COMMITS pairs of commits are deployed by both the tools and the command. Without it, test-celgate has one for each theme.
 .PHONY: test-base
@@ -112,7 +112,7 @@ test-charts: server etcd helm celgate-program
 
 flux_controllers := $(foreach name,helm kustomize source,github.com/fluxcd/$(name)-controller)
 # The controllers need a newer Go. They run only briefly, so they are compiled without optimizations.
-build/flux/crds.yaml: $(celgate_dir)/internal/fluxtest/controllers.mod
+build/flux/crds.yaml: $(celgate_dir)/internal/e2e/fluxtest/controllers.mod
 	mkdir -p $(@D) && cp $< $(@D)/go.mod
 	cd $(@D) && export GOFLAGS=-mod=mod GOTOOLCHAIN=go$$(sed -n 's/^go //p' go.mod) CGO_ENABLED=0 && \
 	$(GO) build -buildvcs=false -gcflags='all=-N -l -dwarf=false' -ldflags='-s -w' -o . $(flux_controllers) && \
@@ -120,6 +120,6 @@ build/flux/crds.yaml: $(celgate_dir)/internal/fluxtest/controllers.mod
 
 .PHONY: test-flux
 test-flux: server etcd celgate-program build/flux/crds.yaml
-	cd $(celgate_dir) && $(GO) test -vet=off $(celgate_build_flags) -c -o "$(CURDIR)/build/flux/test" ./internal/fluxtest
-	cd $(celgate_dir)/internal/fluxtest && CELGATE_COMMAND="$(CURDIR)/bin/celgate" CELGATE_FLUX="$(CURDIR)/build/flux" CELGATE_ETCD="$(CURDIR)/bin/etcd" \
+	cd $(celgate_dir) && $(GO) test -vet=off $(celgate_build_flags) -c -o "$(CURDIR)/build/flux/test" ./internal/e2e/fluxtest
+	cd $(celgate_dir)/internal/e2e/fluxtest && CELGATE_COMMAND="$(CURDIR)/bin/celgate" CELGATE_FLUX="$(CURDIR)/build/flux" CELGATE_ETCD="$(CURDIR)/bin/etcd" \
 	CELGATE_KUBE_APISERVER="$(CURDIR)/bin/kube-apiserver" $(without_network) "$(CURDIR)/build/flux/test" -test.v -test.run=AsControllers $(ARGS)

@@ -8,13 +8,13 @@ import (
 	"k8s.io/apiserver/pkg/admission"
 	"k8s.io/apiserver/pkg/authentication/user"
 
-	"github.com/celgate/celgate/go/cmd/celgate/internal/audit"
-	"github.com/celgate/celgate/go/cmd/celgate/internal/deployer/kubectl"
-	"github.com/celgate/celgate/go/cmd/celgate/internal/lint"
-	"github.com/celgate/celgate/go/cmd/celgate/internal/live"
-	"github.com/celgate/celgate/go/cmd/celgate/internal/manifests"
-	"github.com/celgate/celgate/go/cmd/celgate/internal/settings"
-	"github.com/celgate/celgate/go/cmd/celgate/internal/upgrade/sides"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/command/audit"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/command/lint"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/command/upgrade/sides"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/deploy/kubectl"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/input/manifests"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/input/settings"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/kube/live"
 )
 
 // compareCluster sends the objects of a cluster as audit does: as updates without a change, and as if they were created again.

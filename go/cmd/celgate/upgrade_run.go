@@ -6,17 +6,17 @@ import (
 	"errors"
 	"fmt"
 
-	"github.com/celgate/celgate/go/cmd/celgate/internal/apiserver"
-	"github.com/celgate/celgate/go/cmd/celgate/internal/display"
-	"github.com/celgate/celgate/go/cmd/celgate/internal/kubeversion"
-	"github.com/celgate/celgate/go/cmd/celgate/internal/live"
-	"github.com/celgate/celgate/go/cmd/celgate/internal/manifests"
-	"github.com/celgate/celgate/go/cmd/celgate/internal/pipeline"
-	"github.com/celgate/celgate/go/cmd/celgate/internal/policyset"
-	"github.com/celgate/celgate/go/cmd/celgate/internal/settings"
-	"github.com/celgate/celgate/go/cmd/celgate/internal/snapshot"
-	"github.com/celgate/celgate/go/cmd/celgate/internal/upgrade"
-	"github.com/celgate/celgate/go/cmd/celgate/internal/upgrade/sides"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/check/pipeline"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster/apiserver"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/command/upgrade"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/command/upgrade/sides"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/input/manifests"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/input/settings"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/input/snapshot"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/kube/kubeversion"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/kube/live"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/kube/policyset"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/support/display"
 )
 
 // upgradeRun sends the inputs to both sides, and passes their answers to the comparison.

@@ -10,14 +10,14 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster"
-	"github.com/celgate/celgate/go/cmd/celgate/internal/deployment"
-	"github.com/celgate/celgate/go/cmd/celgate/internal/lint"
-	"github.com/celgate/celgate/go/cmd/celgate/internal/manifests"
-	"github.com/celgate/celgate/go/cmd/celgate/internal/policyset"
-	"github.com/celgate/celgate/go/cmd/celgate/internal/repository"
-	"github.com/celgate/celgate/go/cmd/celgate/internal/settings"
-	"github.com/celgate/celgate/go/cmd/celgate/internal/upgrade"
-	"github.com/celgate/celgate/go/cmd/celgate/internal/upgrade/sides"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/command/lint"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/command/upgrade"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/command/upgrade/sides"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/input/deployment"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/input/manifests"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/input/repository"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/input/settings"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/kube/policyset"
 )
 
 // upgradeScope has the objects that exist together: those of a cluster, a suite, the plain files, an overlay or a release.

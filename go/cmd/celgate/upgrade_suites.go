@@ -6,13 +6,13 @@ import (
 	"path/filepath"
 	"slices"
 
+	"github.com/celgate/celgate/go/cmd/celgate/internal/check/pipeline"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster"
-	"github.com/celgate/celgate/go/cmd/celgate/internal/deployer/kubectl"
-	"github.com/celgate/celgate/go/cmd/celgate/internal/manifests"
-	"github.com/celgate/celgate/go/cmd/celgate/internal/pipeline"
-	"github.com/celgate/celgate/go/cmd/celgate/internal/repository"
-	"github.com/celgate/celgate/go/cmd/celgate/internal/suite"
-	"github.com/celgate/celgate/go/cmd/celgate/internal/upgrade/sides"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/command/suite"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/command/upgrade/sides"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/deploy/kubectl"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/input/manifests"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/input/repository"
 )
 
 // compareSuites returns the files of all suites. The value is true for those with policies, which also apply to other files.

@@ -13,7 +13,7 @@ import (
 
 	"sigs.k8s.io/yaml"
 
-	"github.com/celgate/celgate/go/cmd/celgate/internal/upgrade"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/command/upgrade"
 )
 
 // upgradeCase is an entry of testdata/upgrades.yaml.

@@ -10,12 +10,12 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster"
-	"github.com/celgate/celgate/go/cmd/celgate/internal/lint"
-	"github.com/celgate/celgate/go/cmd/celgate/internal/manifests"
-	"github.com/celgate/celgate/go/cmd/celgate/internal/policyset"
-	"github.com/celgate/celgate/go/cmd/celgate/internal/settings"
-	"github.com/celgate/celgate/go/cmd/celgate/internal/upgrade"
-	"github.com/celgate/celgate/go/cmd/celgate/internal/upgrade/sides"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/command/lint"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/command/upgrade"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/command/upgrade/sides"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/input/manifests"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/input/settings"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/kube/policyset"
 )
 
 // compareTypical tries the policies of all scopes on the linter's objects, which reach what the user's may not.

@@ -8,7 +8,7 @@ import (
 
 	baseversion "k8s.io/component-base/version"
 
-	"github.com/celgate/celgate/go/cmd/celgate/internal/apiserver"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster/apiserver"
 )
 
 // make sets these through the linker. In other builds they are empty.

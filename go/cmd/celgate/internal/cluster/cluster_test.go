@@ -5,8 +5,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/celgate/celgate/go/cmd/celgate/internal/manifests"
-	"github.com/celgate/celgate/go/cmd/celgate/internal/settings"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/input/manifests"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/input/settings"
 )
 
 func parse(text string) (documents []*manifests.Document) {

@@ -5,8 +5,8 @@ import (
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
-	"github.com/celgate/celgate/go/cmd/celgate/internal/apiserver"
-	"github.com/celgate/celgate/go/cmd/celgate/internal/settings"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster/apiserver"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/input/settings"
 )
 
 // Journal has the requests that have taken effect in a cluster, so that they can take effect in another.

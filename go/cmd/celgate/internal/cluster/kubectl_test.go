@@ -22,13 +22,13 @@ import (
 	"k8s.io/klog/v2"
 	"sigs.k8s.io/yaml"
 
-	"github.com/celgate/celgate/go/cmd/celgate/internal/apiserver"
-	"github.com/celgate/celgate/go/cmd/celgate/internal/files"
-	"github.com/celgate/celgate/go/cmd/celgate/internal/kubeclient"
-	"github.com/celgate/celgate/go/cmd/celgate/internal/live"
-	"github.com/celgate/celgate/go/cmd/celgate/internal/manifests"
-	"github.com/celgate/celgate/go/cmd/celgate/internal/repository"
-	"github.com/celgate/celgate/go/cmd/celgate/internal/settings"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster/apiserver"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/input/files"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/input/manifests"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/input/repository"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/input/settings"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/kube/kubeclient"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/kube/live"
 	"github.com/celgate/celgate/go/testing/testserver"
 )
 
@@ -264,7 +264,7 @@ func TestSameResultsAsKubectl(t *testing.T) {
 	c := &comparison{realCluster: startCluster(t), counts: map[string]int{}}
 	existing := read(c.setUp()...)
 	var bases []*unstructured.Unstructured
-	for _, document := range slices.Concat(read("../apiserver/testdata/objects.yaml"), read("testdata/objects.yaml"), read("testdata/objects.yaml")) {
+	for _, document := range slices.Concat(read("apiserver/testdata/objects.yaml"), read("testdata/objects.yaml"), read("testdata/objects.yaml")) {
 		// These would change the verdicts on other pairs.
 		if !slices.Contains([]string{"LimitRange", "ResourceQuota", "ValidatingWebhookConfiguration", "ValidatingAdmissionPolicy"}, document.Object.GetKind()) {
 			bases = append(bases, document.Object)
@@ -343,7 +343,7 @@ func (c *realCluster) waitForPolicies() {
 // setUp creates the objects that others need, and returns their files. The namespace of the context becomes "open".
 func (c *realCluster) setUp() []string {
 	var objects []*unstructured.Unstructured
-	for _, document := range read("../apiserver/testdata/cluster.yaml") {
+	for _, document := range read("apiserver/testdata/cluster.yaml") {
 		if !strings.Contains(document.Object.GetKind(), "AdmissionPolicy") {
 			objects = append(objects, document.Object)
 		}

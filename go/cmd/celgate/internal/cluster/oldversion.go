@@ -7,11 +7,11 @@ import (
 	"k8s.io/apimachinery/pkg/api/meta"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
-	"github.com/celgate/celgate/go/cmd/celgate/internal/apiserver"
-	"github.com/celgate/celgate/go/cmd/celgate/internal/files"
-	"github.com/celgate/celgate/go/cmd/celgate/internal/kubeclient"
-	"github.com/celgate/celgate/go/cmd/celgate/internal/live"
-	"github.com/celgate/celgate/go/cmd/celgate/internal/manifests"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster/apiserver"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/input/files"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/input/manifests"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/kube/kubeclient"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/kube/live"
 )
 
 // oldVersion is the state of an object before it is checked.

@@ -12,7 +12,7 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	utiljson "k8s.io/apimachinery/pkg/util/json"
 
-	"github.com/celgate/celgate/go/cmd/celgate/internal/charts"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/input/charts"
 )
 
 // isRealSecret reports whether a Secret may have values from a real cluster.

@@ -4,8 +4,8 @@ import (
 	"context"
 	"slices"
 
-	"github.com/celgate/celgate/go/cmd/celgate/internal/manifests"
-	"github.com/celgate/celgate/go/cmd/celgate/internal/settings"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/input/manifests"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/input/settings"
 )
 
 // deleteFirst returns the verdict on the deletion that Request.Recreate begins with, or nil if there is none. The deletion

@@ -15,15 +15,15 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apiserver/pkg/authentication/serviceaccount"
 
-	"github.com/celgate/celgate/go/cmd/celgate/internal/apiserver"
-	"github.com/celgate/celgate/go/cmd/celgate/internal/cause"
-	"github.com/celgate/celgate/go/cmd/celgate/internal/deployment"
-	"github.com/celgate/celgate/go/cmd/celgate/internal/display"
-	"github.com/celgate/celgate/go/cmd/celgate/internal/kubeclient"
-	"github.com/celgate/celgate/go/cmd/celgate/internal/manifests"
-	"github.com/celgate/celgate/go/cmd/celgate/internal/redact"
-	"github.com/celgate/celgate/go/cmd/celgate/internal/secrets"
-	"github.com/celgate/celgate/go/cmd/celgate/internal/settings"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster/apiserver"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster/redact"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/input/cause"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/input/deployment"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/input/manifests"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/input/settings"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/kube/kubeclient"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/support/display"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/support/secrets"
 )
 
 // Request says how an object is sent.

@@ -13,7 +13,7 @@ import (
 	"k8s.io/apiserver/pkg/storage/names"
 	"sigs.k8s.io/yaml"
 
-	"github.com/celgate/celgate/go/cmd/celgate/internal/secrets"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/support/secrets"
 )
 
 const zeroUID = "00000000-0000-0000-0000-000000000000"

@@ -12,14 +12,14 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
-	"github.com/celgate/celgate/go/cmd/celgate/internal/apiserver"
-	"github.com/celgate/celgate/go/cmd/celgate/internal/cause"
-	"github.com/celgate/celgate/go/cmd/celgate/internal/changes"
-	"github.com/celgate/celgate/go/cmd/celgate/internal/deployment"
-	"github.com/celgate/celgate/go/cmd/celgate/internal/manifests"
-	"github.com/celgate/celgate/go/cmd/celgate/internal/policyset"
-	"github.com/celgate/celgate/go/cmd/celgate/internal/secrets"
-	"github.com/celgate/celgate/go/cmd/celgate/internal/settings"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster/apiserver"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/input/cause"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/input/deployment"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/input/manifests"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/input/settings"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/kube/objectdiff"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/kube/policyset"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/support/secrets"
 	"github.com/celgate/celgate/go/internal/trace"
 )
 
@@ -71,7 +71,7 @@ type Verdict struct {
 	// Annotations are the audit annotations.
 	Annotations map[string]string `json:"auditAnnotations,omitempty"`
 	// Changes are the changes by MutatingAdmissionPolicies, as a JSON patch of the defaulted object.
-	Changes []changes.Change `json:"changes,omitempty"`
+	Changes []objectdiff.Change `json:"changes,omitempty"`
 	// Stored is the object that the server would store, if it is admitted. For a workload that a controller creates, it is protobuf.
 	Stored json.RawMessage `json:"-"`
 	// Webhooks are the webhooks that would be called. Their responses are unknown.

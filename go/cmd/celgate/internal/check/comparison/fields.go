@@ -1,0 +1,176 @@
+package comparison
+
+import (
+	"maps"
+	"reflect"
+	"regexp"
+	"slices"
+	"strings"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/kube/objectdiff"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/support/secrets"
+)
+
+// versions has the verdicts on one object in the four passes. repeat and fresh may be nil.
+type versions struct{ base, repeat, fresh, update *cluster.Verdict }
+
+// describe returns what the update does to the object of the base.
+func (o versions) describe() *cluster.Effect {
+	effect := &cluster.Effect{Type: cluster.NoEffect}
+	if o.update.Unchanged && o.update.Decision == cluster.Admitted {
+		return effect
+	}
+	objects := o.objects()
+	differing := objects.differences()
+	if len(differing) == 0 {
+		return effect
+	}
+	effect.Type = cluster.Updated
+	hidden := o.newHider()
+	var others []cluster.FieldChange
+	for _, f := range differing {
+		change := hidden.change(f)
+		change.Refused = f.isRefused(o.update.Status)
+		if change.Refused {
+			effect.Fields = append(effect.Fields, change)
+		} else {
+			others = append(others, change)
+		}
+	}
+	effect.Fields = append(effect.Fields, others...)
+	if o.update.Decision != cluster.Denied || o.update.Excepted {
+		effect.Restarts, effect.Reason = restarts(o.update.GroupVersionKind().GroupKind(), objects, differing)
+	}
+	return effect
+}
+
+// field has the decoded JSON values at one path in the four passes. A value is nil if it is absent.
+type field struct {
+	// path consists of keys, indexes and elementNames.
+	path                        []any
+	base, repeat, fresh, update any
+	// isRepeated is false if there is no pass that could show random values.
+	isRepeated bool
+	// isSecret is true within the data of a Secret.
+	isSecret bool
+}
+
+// elementName stands for the index of a list element with a name.
+type elementName string
+
+// differences returns the innermost fields that differ. An added or removed list element is one field.
+func (f field) differences() (found []field) {
+	if reflect.DeepEqual(f.base, f.update) || f.changesAnyway() {
+		return nil
+	}
+	inner := slices.Concat(f.entries(), f.elements())
+	if len(inner) == 0 && !f.isRandom() {
+		return []field{f}
+	}
+	for _, child := range inner {
+		found = append(found, child.differences()...)
+	}
+	return found
+}
+
+// entries returns the fields of a map.
+func (f field) entries() (inner []field) {
+	before, wasMap := f.base.(map[string]any)
+	after, isMap := f.update.(map[string]any)
+	if !wasMap && f.base != nil || !isMap && f.update != nil || wasMap != isMap && f.isElement() {
+		return nil
+	}
+	keys := slices.AppendSeq(slices.Collect(maps.Keys(before)), maps.Keys(after))
+	slices.Sort(keys)
+	for _, key := range slices.Compact(keys) {
+		inner = append(inner, field{
+			path: append(slices.Clip(f.path), key), base: before[key], repeat: at(f.repeat, key), fresh: at(f.fresh, key), update: after[key],
+			isRepeated: f.isRepeated, isSecret: f.isSecret || secrets.HoldsValues(before, key) || secrets.HoldsValues(after, key),
+		})
+	}
+	return inner
+}
+
+func (f field) isElement() bool {
+	if len(f.path) == 0 {
+		return false
+	}
+	_, isKey := f.path[len(f.path)-1].(string)
+	return !isKey
+}
+
+// elements returns the fields of a list.
+func (f field) elements() (inner []field) {
+	before, wasList := f.base.([]any)
+	after, isList := f.update.([]any)
+	if !wasList && f.base != nil || !isList && f.update != nil {
+		return nil
+	}
+	repeat, _ := f.repeat.([]any)
+	fresh, _ := f.fresh.([]any)
+	if len(repeat) == 0 {
+		repeat = before
+	} else if len(repeat) != len(before) { // a chart has elements only for upgrades
+		before = repeat
+	}
+	if len(fresh) != len(after) {
+		fresh = after
+	}
+	for _, pair := range objectdiff.Align(repeat, after) { // these two have the same random values
+		child := field{isRepeated: f.isRepeated, isSecret: f.isSecret}
+		var step any
+		if pair.Before >= 0 {
+			child.base = before[pair.Before]
+			child.repeat = repeat[pair.Before]
+			step = stepTo(before, pair.Before)
+		}
+		if pair.After >= 0 {
+			child.fresh = fresh[pair.After]
+			child.update = after[pair.After]
+			step = stepTo(after, pair.After)
+		}
+		child.path = append(slices.Clip(f.path), step)
+		inner = append(inner, child)
+	}
+	return inner
+}
+
+func stepTo(list []any, index int) any {
+	if name := objectdiff.Name(list[index]); name != "" {
+		return elementName(name)
+	}
+	return index
+}
+
+// at returns the value below some keys, or nil.
+func at(value any, keys ...string) any {
+	for _, key := range keys {
+		fields, _ := value.(map[string]any)
+		value = fields[key]
+	}
+	return value
+}
+
+// isWithin reports whether the field is at or below a path that has no list indexes, such as spec.template.
+func (f field) isWithin(path string) bool {
+	var keys strings.Builder
+	for _, step := range f.path {
+		if key, ok := step.(string); ok {
+			keys.WriteString(key + ".")
+		}
+	}
+	return strings.HasPrefix(keys.String(), path+".")
+}
+
+var subscript = regexp.MustCompile(`\[[^\]]*\]`)
+
+// isRefused reports whether the server's error, which may be nil, is about the field.
+func (f field) isRefused(status *metav1.Status) bool {
+	if status == nil || status.Details == nil {
+		return false
+	}
+	return slices.ContainsFunc(status.Details.Causes, func(c metav1.StatusCause) bool { return f.isWithin(subscript.ReplaceAllString(c.Field, "")) })
+}

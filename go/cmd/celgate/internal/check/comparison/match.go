@@ -1,0 +1,246 @@
+package comparison
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apimachinery/pkg/util/sets"
+
+	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/deploy/deployer"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/deploy/gitops"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/deploy/helm"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/deploy/helmclient"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/deploy/kubectl"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/input/cause"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/input/files"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/support/lists"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/support/secrets"
+)
+
+// identity identifies an object in a cluster. All failures have the zero value.
+type identity struct {
+	kind            schema.GroupKind
+	namespace, name string
+}
+
+func identityOf(v *cluster.Verdict) identity {
+	if v.Entry.Document == nil {
+		return identity{}
+	}
+	object := v.Entry.Document.Object
+	id := identity{v.GroupVersionKind().GroupKind(), v.Namespace, cmp.Or(object.GetName(), object.GetGenerateName())} // v.Name may be hidden
+	if strings.Contains(id.namespace, secrets.Hidden) {
+		id.namespace = cmp.Or(object.GetNamespace(), id.namespace)
+	}
+	if v.Phase == helmclient.PhaseRecord {
+		id.name = "" // it has the revision
+	}
+	return id
+}
+
+// partIdentity identifies an object within a part.
+type partIdentity struct {
+	part string
+	identity
+}
+
+func partIdentityOf(v *cluster.Verdict) partIdentity { return partIdentity{v.Part, identityOf(v)} }
+
+// matches relates the verdicts of the pass fresh to those of the pass base.
+type matches struct {
+	predecessors  map[*cluster.Verdict]*cluster.Verdict
+	oldByIdentity map[identity][]*cluster.Verdict
+	// moved are the predecessors from other parts or deployments. gone are the objects that have no successor.
+	moved, gone []*cluster.Verdict
+	// unseen have no successor either, but the part of the checked version that is not known may have them.
+	unseen []*cluster.Verdict
+	// unknownParts says why some releases are not compared. unknownNames are objects that may only seem to be renamed.
+	unknownParts map[string]string
+	unknownNames sets.Set[identity]
+}
+
+// origin tells apart several versions of one object in a deployment.
+func (c *Comparison) origin(v *cluster.Verdict) string {
+	return fmt.Sprint(v.Chain, c.locate(v.File), isHook(v))
+}
+
+// counterparts returns for verdicts those of another pass that have the same key, preferring the same origin. Each is used once.
+func counterparts[Key comparable](c *Comparison, own, others []*cluster.Verdict, keyOf func(*cluster.Verdict) Key) map[*cluster.Verdict]*cluster.Verdict {
+	found := map[*cluster.Verdict]*cluster.Verdict{}
+	free := groupBy(others, keyOf)
+	for _, fits := range []func(a, b *cluster.Verdict) bool{
+		func(a, b *cluster.Verdict) bool {
+			return a.Digest == b.Digest && c.locate(a.File) == c.locate(b.File) && c.origin(a) == c.origin(b)
+		},
+		func(a, b *cluster.Verdict) bool { return c.origin(a) == c.origin(b) },
+		func(a, b *cluster.Verdict) bool { return a.Digest == b.Digest },
+		func(_, _ *cluster.Verdict) bool { return true },
+	} {
+		for _, v := range lists.Filter(own, func(v *cluster.Verdict) bool { return found[v] == nil }) {
+			key := keyOf(v)
+			if at := slices.IndexFunc(free[key], func(other *cluster.Verdict) bool { return fits(v, other) }); at >= 0 {
+				found[v] = free[key][at]
+				free[key] = slices.Delete(free[key], at, at+1)
+			}
+		}
+	}
+	return found
+}
+
+// match sets the matches of a pair.
+func (c *Comparison) match(p *pair) {
+	// An applied object may move anywhere. One that leaves a release is Helm's to delete.
+	applied := lists.Filter(p.base, func(v *cluster.Verdict) bool { return v.Entry.Document != nil && !p.isRelease(v.Part) })
+	existing := groupBy(applied, identityOf)
+	p.matches = matches{predecessors: counterparts(c, p.fresh, p.base, partIdentityOf), oldByIdentity: groupBy(p.base, identityOf)}
+	c.matchUnknownScopes(p)
+	taken := sets.New(slices.Collect(maps.Values(p.predecessors))...)
+	isPlain := p.deployment().IsShared()
+	present := groupBy(lists.Filter(p.fresh, isManaged), identityOf)
+	for _, v := range lists.Filter(p.fresh, func(v *cluster.Verdict) bool { return p.predecessors[v] == nil }) {
+		candidates := inClusterOf(v, existing)
+		isAlternative := isPlain && (len(candidates) > 1 || !c.base.IsDirectory) // with --old, several files may update one object
+		if len(candidates) == 0 || isAlternative {
+			candidates = c.adopt(p, v)
+		}
+		if len(candidates) == 0 {
+			continue
+		}
+		if old := candidates[len(candidates)-1]; !isManaged(v) || !p.isPrunedFirst(old, inClusterOf(old, present)) {
+			p.predecessors[v] = old
+			p.moved = append(p.moved, old)
+		}
+	}
+
+	c.matchUnknown(p, taken)
+	listed := sets.New[partIdentity]()
+	broken := c.ownFailures(p.fresh, p.base)
+	for _, old := range p.base {
+		successors := inClusterOf(old, present)
+		hasSuccessor := taken.Has(old) || !isPlain && !p.isRelease(old.Part) && len(successors) > 0 && !p.isPrunedFirst(old, successors)
+		if hasSuccessor || listed.Has(partIdentityOf(old)) || !c.isLeftBehind(p, old) {
+			continue
+		}
+		listed.Insert(partIdentityOf(old))
+		switch failure := c.hiddenBy(p, old, broken); {
+		case failure != nil && !failure.Entry.Failure.IsUnchecked: // the check fails anyway
+		case failure != nil, p.unknownParts[old.Part] != "":
+			p.unseen = append(p.unseen, old)
+		case !p.unknownNames.Has(identityOf(old)):
+			p.gone = append(p.gone, old)
+		}
+	}
+	p.matchReleased()
+}
+
+// inClusterOf returns the verdicts on the same object. Several units with one name are for different clusters.
+func inClusterOf(v *cluster.Verdict, all map[identity][]*cluster.Verdict) []*cluster.Verdict {
+	return lists.Filter(all[identityOf(v)], func(other *cluster.Verdict) bool {
+		return other.Part == v.Part || unitOf(v) == "" || unitOf(other) != unitOf(v)
+	})
+}
+
+// unitOf returns "" unless Flux or Argo CD deploy the object.
+func unitOf(v *cluster.Verdict) string {
+	if len(v.Chain) == 0 {
+		return ""
+	}
+	return v.Chain[len(v.Chain)-1].String()
+}
+
+// matchUnknownScopes matches the objects that one version does not send, as it lacks the CRD or refuses them. Their
+// namespaces are then as written, and neither defaulted nor removed.
+func (c *Comparison) matchUnknownScopes(p *pair) {
+	taken := sets.New(slices.Collect(maps.Values(p.predecessors))...)
+	withoutNamespace := func(v *cluster.Verdict) partIdentity {
+		id := partIdentityOf(v)
+		id.namespace = ""
+		return id
+	}
+	own := lists.Filter(p.fresh, func(v *cluster.Verdict) bool { return p.predecessors[v] == nil })
+	for v, old := range counterparts(c, own, lists.Filter(p.base, func(v *cluster.Verdict) bool { return !taken.Has(v) }), withoutNamespace) {
+		if v.Namespace == "" || old.Namespace == "" {
+			p.predecessors[v] = old
+		}
+	}
+}
+
+// isLeftBehind reports whether an object of the base is in the cluster, and is the user's concern.
+func (c *Comparison) isLeftBehind(p *pair, old *cluster.Verdict) bool {
+	switch {
+	case old.Entry.Document == nil, old.Entry.Excluded, old.Phase == helmclient.PhaseRecord:
+		return false
+	case isHook(old) && (p.deployment().Deployer != helm.Name || !p.journals[old.Part].Has(old)):
+		return false
+	case old.Cause == cause.UnknownKind, old.Decision == cluster.Denied && !p.journals[old.Part].Has(old):
+		return false
+	}
+	return !c.New.Workspace.Settings.Exclude.Match(c.locate(old.File))
+}
+
+// isHook reports whether a tool creates an object anew whenever it deploys, instead of keeping it up to date.
+func isHook(v *cluster.Verdict) bool {
+	return v.Entry.Document != nil && v.Phase != "" && v.Phase != helmclient.PhaseCRDs && deployer.IsHook(v.Entry.Document)
+}
+
+// collectOrphans follows the passes base and fresh over the changed deployments of kubectl and Helm.
+func (c *Comparison) collectOrphans() {
+	var all []*cluster.Verdict
+	for _, p := range c.pairs {
+		if p.offersOrphans() {
+			c.match(p)
+			all = append(all, p.gone...)
+		}
+		if p.deployment().Deployer != gitops.Name {
+			c.mended = append(c.mended, c.ownFailures(p.base, p.fresh)...)
+			c.broken = append(c.broken, c.ownFailures(p.fresh, p.base)...)
+			if p.current.Deployment == nil {
+				c.unpairedFailures = append(c.unpairedFailures, lists.Filter(p.base, isFailure)...)
+			}
+		}
+	}
+	c.orphans = groupBy(all, identityOf)
+}
+
+// offersOrphans reports whether another deployment may take over what this one leaves behind. A release that the settings
+// do not name may never have been installed.
+func (p *pair) offersOrphans() bool {
+	return p.deployment().Deployer == kubectl.Name || p.current.Deployment == nil && helm.IsNamed(p.old.Deployment)
+}
+
+// adopt returns the orphans that an object replaces. Of several, those from the same file count.
+func (c *Comparison) adopt(p *pair, v *cluster.Verdict) []*cluster.Verdict {
+	candidates := c.orphans[identityOf(v)]
+	if p.deployment().Deployer == helm.Name { // a release that is not paired may be for another cluster
+		candidates = lists.Filter(candidates, func(old *cluster.Verdict) bool { return old.Release == "" })
+	}
+	if len(candidates) == 0 {
+		return nil
+	}
+	c.adopted.Store(identityOf(v), true)
+	for _, fits := range []func(*cluster.Verdict) bool{
+		func(old *cluster.Verdict) bool { return old.Digest == v.Digest },
+		func(old *cluster.Verdict) bool { return c.locate(old.File) == c.locate(v.File) },
+	} {
+		if found := lists.Filter(candidates, fits); len(found) > 0 {
+			candidates = found
+		}
+	}
+	if old := candidates[len(candidates)-1]; old.Digest != v.Digest {
+		from := c.base.Rename(cmp.Or(old.BuiltFrom, "plain files"))
+		p.warnings = append(p.warnings, fmt.Sprintf("objects that move from %s to %s are taken to stay in one cluster", from, cmp.Or(p.current.Name, "plain files")))
+	}
+	return candidates
+}
+
+func isFailure(v *cluster.Verdict) bool { return v.Entry.Failure != nil }
+
+// isInOtherFile reports whether a failure is in another file than a verdict, and that file is not renamed.
+func (c *Comparison) isInOtherFile(failure, v *cluster.Verdict) bool {
+	return c.locate(failure.File) != c.locate(v.File) && files.Exists(c.locate(failure.File))
+}

@@ -1,0 +1,98 @@
+package comparison
+
+import (
+	"slices"
+
+	"k8s.io/apimachinery/pkg/util/sets"
+
+	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/deploy/gitops"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/deploy/helmclient"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/support/lists"
+)
+
+// This file is for the objects that Flux or Argo CD deploy in both versions, but with another unit or release, or leave behind.
+
+// isPrunedFirst reports whether an applied object is deleted although it has successors, as all are in HelmReleases. Its unit
+// prunes at once, while helm-controller has yet to get the chart. Helm would not remove that unit's labels anyway.
+func (p *pair) isPrunedFirst(old *cluster.Verdict, successors []*cluster.Verdict) bool {
+	isApplied := func(v *cluster.Verdict) bool { return !p.isRelease(v.Part) }
+	if len(old.Chain) == 0 || len(successors) == 0 || slices.ContainsFunc(successors, isApplied) {
+		return false
+	}
+	transition := gitops.NewTransition(p.old.Deployment, p.current.Deployment)
+	return transition != nil && transition.FateOf(old).IsDeleted
+}
+
+// matchReleased matches the objects that leave or join a HelmRelease. One that the old unit keeps is updated. One that it
+// deletes is gone, and is created again.
+func (p *pair) matchReleased() {
+	transition := gitops.NewTransition(p.old.Deployment, p.current.Deployment)
+	if transition == nil {
+		return
+	}
+	unmatched := groupBy(lists.Filter(p.fresh, func(v *cluster.Verdict) bool { return p.predecessors[v] == nil }), identityOf)
+	kept := sets.New[*cluster.Verdict]()
+	for _, old := range p.gone {
+		for _, v := range unmatched[identityOf(old)] {
+			fate := transition.FateOf(old)
+			if fate.IsKept() {
+				p.moved = append(p.moved, old)
+				kept.Insert(old)
+			}
+			if fate.IsKept() || fate.IsDeleted {
+				p.predecessors[v] = old
+			}
+		}
+	}
+	p.gone = slices.DeleteFunc(p.gone, kept.Has)
+}
+
+// keptParts returns the applied objects that leave the repository, but are not pruned. A policy among them stays in force.
+func (p *pair) keptParts() (ids []string) {
+	transition := gitops.NewTransition(p.old.Deployment, p.current.Deployment)
+	for _, old := range p.gone {
+		hasOneOwner := len(p.oldByIdentity[identityOf(old)]) == 1
+		if transition != nil && hasOneOwner && !p.isRelease(old.Part) && transition.FateOf(old).IsKept() {
+			ids = append(ids, old.Part)
+		}
+	}
+	return ids
+}
+
+// settleMoves warns about races between units, and joins the deletion of a recreated object with its creation.
+func (p *pair) settleMoves() {
+	transition := gitops.NewTransition(p.old.Deployment, p.current.Deployment)
+	if transition == nil {
+		return
+	}
+	deletions := groupBy(lists.Filter(p.results, func(v *cluster.Verdict) bool { return v.Effect.Type == cluster.Deleted }), identityOf)
+	joined := sets.New[*cluster.Verdict]()
+	for _, v := range lists.Filter(p.results, func(v *cluster.Verdict) bool { return !isRemoval(v) }) {
+		own := deletions[identityOf(v)]
+		if len(own) == 0 {
+			p.warnAboutRace(v, transition)
+		} else if deletion := own[0]; v.Effect.Type == cluster.Recreated && deletion.Decision == cluster.Admitted {
+			v.Effect.Reason = deletion.Effect.Reason
+			v.AddDeletion(deletion)
+			v.Existing = v.Existing && !deletion.IsWarned()
+			joined.Insert(deletion)
+		}
+	}
+	p.results = slices.DeleteFunc(p.results, joined.Has)
+}
+
+// warnAboutRace leaves out the objects that several units had, as it is not known which of them is the owner.
+func (p *pair) warnAboutRace(v *cluster.Verdict, transition *gitops.Transition) {
+	old := lists.Filter(p.oldByIdentity[identityOf(v)], isManaged)
+	if len(old) != 1 || !isManaged(v) {
+		return
+	}
+	if risk := transition.RiskOf(old[0], v); risk != "" {
+		v.Warnings = append(v.Warnings, risk)
+		v.Existing = false
+	}
+}
+
+// isManaged is false for the namespace that Helm creates for a release. That does not keep another unit from pruning it.
+func isManaged(v *cluster.Verdict) bool { return v.Phase != helmclient.PhaseNamespace }

@@ -1,0 +1,297 @@
+package comparison
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"sync"
+
+	"k8s.io/apimachinery/pkg/util/sets"
+
+	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/deploy/deployer"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/deploy/helm"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/deploy/helmclient"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/deploy/kubectl"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/input/cause"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/input/deployment"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/input/settings"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/support/lists"
+)
+
+// verdicts has the results of the passes over a pair.
+type verdicts struct {
+	base, fresh, update, repeat []*cluster.Verdict
+	// journals has the state that the pass base leaves, by part.
+	journals map[string]*cluster.Journal
+	// differing has the parts whose manifests differ between base and fresh. updated has those of the pass update.
+	differing, updated sets.Set[string]
+	matches
+	// results are to be reported.
+	results []*cluster.Verdict
+}
+
+// try runs the passes base and fresh, unless they have sent all that is selected.
+func (c *Comparison) try(ctx context.Context, p *pair) error {
+	for wanted := c.selection(p); !p.selected.IsSuperset(wanted); {
+		p.selected = wanted.Union(p.selected).Insert(deployment.Unsent)
+		p.journals = map[string]*cluster.Journal{}
+		for id := range p.selected {
+			p.journals[id] = &cluster.Journal{}
+		}
+		base := &deployer.Pass{Selected: p.selected, Records: true, Journals: p.journals}
+		fresh := &deployer.Pass{Selected: p.selected}
+
+		var old *deployer.Outcome
+		var running sync.WaitGroup
+		running.Go(func() {
+			old = c.run(ctx, c.Old, base, func(t *deployer.Target) error { return c.deploy(ctx, p.old, t) })
+		})
+		if c.isSequential() {
+			running.Wait()
+		}
+		current := c.run(ctx, c.New, fresh, func(t *deployer.Target) error { return c.deployCurrent(ctx, p, t) })
+		running.Wait()
+		if old.Err != nil && current.Err == nil {
+			return fmt.Errorf("deploying %s: %w", c.base.Name, old.Err)
+		}
+		if current.Err != nil {
+			return current.Err
+		}
+		p.base = old.Verdicts
+		p.fresh = current.Verdicts
+		p.policies = current.Policies
+		p.warnings = append(p.warnings, current.Warnings...)
+		requested := slices.Concat(p.requestedBy(base), p.requestedBy(fresh))
+		wanted.Insert(requested...).Insert(p.releasesBefore(requested)...)
+	}
+	return nil
+}
+
+// run calls do with a copy of a side's cluster.
+func (c *Comparison) run(ctx context.Context, side *Side, pass *deployer.Pass, do func(*deployer.Target) error) *deployer.Outcome {
+	outcome := side.Target.OnCopy(ctx, side.pool, func(target *deployer.Target) error {
+		target.Pass = pass
+		target.MayCopy = !c.isSequential()
+		return do(target)
+	})
+	for _, v := range lists.Filter(outcome.Verdicts, isFailure) {
+		v.Digest = deployment.Digest(c.findingsOf(v))
+	}
+	if outcome.Err != nil && !c.base.IsDirectory {
+		outcome.Err = errors.New(c.base.Rename(outcome.Err.Error()))
+	}
+	return outcome
+}
+
+func (c *Comparison) deploy(ctx context.Context, v version, target *deployer.Target) error {
+	if len(v.parts) == 0 || len(target.Pass.Selected) == 0 {
+		return nil
+	}
+	return c.DeployerOf(v.Deployment).Deploy(ctx, v.Deployment, target)
+}
+
+func (c *Comparison) deployCurrent(ctx context.Context, p *pair, target *deployer.Target) error {
+	for _, v := range p.absent {
+		target.Cluster.MarkAbsent(v)
+	}
+	return c.deploy(ctx, p.current, target)
+}
+
+// deletedPrerequisites returns the objects that the pass update deletes, although the pass fresh has assumed that they exist, or
+// has found no verdict without them.
+func (p *pair) deletedPrerequisites() []*cluster.Verdict {
+	assumed := sets.New[string]()
+	lacksObject := false
+	for _, v := range p.fresh {
+		for ; v != nil; v = v.Pod {
+			lacksObject = lacksObject || v.Cause == cause.UnknownObject && !isFailure(v)
+			assumed.Insert("Namespace " + v.Namespace)
+			for _, a := range v.Assumptions {
+				assumed.Insert(a.Subject)
+			}
+		}
+	}
+	present := groupBy(p.fresh, identityOf)
+	return lists.Filter(p.update, func(v *cluster.Verdict) bool {
+		isDeleted := isRemoval(v) && v.Operation == settings.Delete && v.Decision == cluster.Admitted && present[identityOf(v)] == nil
+		return isDeleted && (lacksObject || assumed.Has(v.Object()))
+	})
+}
+
+// update runs the passes update and repeat.
+func (c *Comparison) update(ctx context.Context, p *pair) error {
+	p.differing = differingParts(p.base, p.fresh)
+	p.updated = sets.New(lists.Filter(sets.List(p.selected), func(id string) bool { return c.needsUpdate(p, id) })...)
+	if len(p.updated) == 0 {
+		return nil
+	}
+	recreated := sets.New(slices.Collect(maps.Values(p.predecessors))...)
+	gone := lists.Filter(p.gone, func(old *cluster.Verdict) bool { return !recreated.Has(old) })
+	pass := &deployer.Pass{Selected: p.updated, Journals: p.journals, Gone: gone, Old: p.oldPlainObjects(p.predecessors)}
+	outcome := c.run(ctx, c.New, pass, func(target *deployer.Target) error { return c.deployAndRemove(ctx, p, target) })
+	p.update = outcome.Verdicts
+	p.warnings = append(p.warnings, outcome.Warnings...)
+	repeated := lists.Filter(sets.List(p.updated), func(id string) bool {
+		old := p.old.parts[id]
+		return old != nil && p.current.parts[id] != nil && (old.IsRelease || len(old.Objects) > 0 && id != deployment.Unsent && !p.differing.Has(id))
+	})
+	if outcome.Err != nil || c.NeedsServer || len(repeated) == 0 {
+		return outcome.Err
+	}
+
+	themselves := map[*cluster.Verdict]*cluster.Verdict{}
+	for _, v := range p.base {
+		themselves[v] = v
+	}
+	pass = &deployer.Pass{Selected: sets.New(repeated...), Journals: p.journals, Old: p.oldPlainObjects(themselves)}
+	outcome = c.run(ctx, c.Old, pass, func(target *deployer.Target) error { return c.deploy(ctx, p.old, target) })
+	p.repeat = outcome.Verdicts
+	return outcome.Err
+}
+
+// needsUpdate reports whether the pass update can tell more about a selected part than the pass fresh.
+func (c *Comparison) needsUpdate(p *pair, id string) bool {
+	switch part := p.current.parts[id]; {
+	case c.NeedsServer:
+		return true
+	case p.old.Deployment == nil && len(p.moved) == 0, p.unknownParts[id] != "":
+		return false
+	case part != nil && part.RunsWith != "":
+		return p.changed.Has(part.RunsWith)
+	case p.changed.Has(id) || c.changesMethod(p):
+		return true
+	case p.differing.Has(id): // helm-controller does not upgrade for what a chart looks up
+		return !p.isRelease(id) || p.deployment().Deployer == helm.Name || c.HasNewContext
+	case part == nil:
+		return false
+	case part.IsRelease:
+		return c.upgradesAlways(p)
+	}
+	// Server-side apply sends unchanged objects, too, and a policy may then mutate or deny them.
+	return (c.HasNewContext || p.hasNewContext) && len(p.policies.Policies) > 0
+}
+
+// changesMethod reports whether only one version uses server-side apply. Even unchanged objects can then have conflicts.
+func (c *Comparison) changesMethod(p *pair) bool {
+	switch {
+	case p.old.Deployment == nil || p.current.Deployment == nil:
+		return false
+	case p.current.Deployer == kubectl.Name:
+		return c.Old.Target.Request.ServerSide != c.New.Target.Request.ServerSide
+	}
+	return helm.IsClientSide(p.old.Deployment) != helm.IsClientSide(p.current.Deployment)
+}
+
+// upgradesAlways is true for the charts of --old, with which users also try an upgrade to the same version.
+func (c *Comparison) upgradesAlways(p *pair) bool {
+	return c.base.IsDirectory && p.deployment().Deployer == helm.Name
+}
+
+func (c *Comparison) deployAndRemove(ctx context.Context, p *pair, target *deployer.Target) error {
+	sent := sets.New[partIdentity]()
+	failed := sets.New[string]()
+	installed := sets.New[string]()
+	keep := target.Report
+	target.Report = func(v *cluster.Verdict) error {
+		sent.Insert(partIdentityOf(v))
+		if v.Entry.Failure != nil && !v.Entry.Failure.IsUnchecked {
+			failed.Insert(v.Part)
+		}
+		if v.Phase == helmclient.PhaseInstall {
+			installed.Insert(v.Part)
+		}
+		if !c.NeedsServer {
+			return keep(v)
+		}
+		c.addOldSecrets(p, v)
+		if v.Effect != nil && v.Effect.Type == cluster.Orphaned {
+			return nil // there is no request to explain
+		}
+		if v.Effect != nil && v.Effect.Type == cluster.Deleted {
+			c.rename(v)
+		}
+		return c.Report(p.deployment(), v, target.Cluster.Server())
+	}
+	if err := target.Inherit(p.keptParts()...); err != nil {
+		return err
+	}
+	for _, old := range p.moved {
+		target.Cluster.InheritObject(old)
+	}
+	if err := c.deployCurrent(ctx, p, target); err != nil {
+		return err
+	}
+	var gone []*cluster.Verdict
+	for _, old := range p.gone {
+		switch {
+		case p.isRelease(old.Part) && (sent.Has(partIdentityOf(old)) || failed.Has(old.Part)):
+		case p.isMissedByUpgrade(old) && !installed.Has(old.Part):
+			if err := target.Delete(ctx, old, target.Request, leftRelease); err != nil {
+				return err
+			}
+		default:
+			gone = append(gone, old)
+		}
+	}
+	if len(gone) == 0 {
+		return nil
+	}
+	return c.DeployerOf(p.old.Deployment).Remove(ctx, p.old.Deployment, p.current.Deployment, gone, target)
+}
+
+const leftRelease = "the release no longer has it"
+
+// isMissedByUpgrade reports whether Helm would delete an object of the base that is not stored here, as its CRD or a value is unknown.
+func (p *pair) isMissedByUpgrade(old *cluster.Verdict) bool {
+	isKept := old.Entry.Document.Object.GetAnnotations()["helm.sh/resource-policy"] == "keep"
+	return old.Phase == helmclient.PhaseInstall && p.current.parts[old.Part] != nil && !p.journals[old.Part].Has(old) && !isKept
+}
+
+// oldPlainObjects returns the value for Pass.Old.
+func (p *pair) oldPlainObjects(predecessors map[*cluster.Verdict]*cluster.Verdict) map[deployer.Position]*cluster.Verdict {
+	if !p.deployment().IsShared() {
+		return nil
+	}
+	byPosition := map[deployer.Position]*cluster.Verdict{}
+	for v, old := range predecessors {
+		if !isFailure(v) {
+			byPosition[deployer.PositionOf(v.Part, v.Entry.Document)] = old
+		}
+	}
+	return byPosition
+}
+
+// differingParts returns the parts for which two passes have sent different manifests.
+func differingParts(a, b []*cluster.Verdict) sets.Set[string] {
+	partOf := func(v *cluster.Verdict) string { return v.Part }
+	first := groupBy(a, partOf)
+	second := groupBy(b, partOf)
+	ids := sets.KeySet(first).Union(sets.KeySet(second))
+	maps.DeleteFunc(ids, func(id string, _ sets.Empty) bool { return haveSameManifests(first[id], second[id]) })
+	return ids
+}
+
+// haveSameManifests ignores Helm's record, which has the time.
+func haveSameManifests(a, b []*cluster.Verdict) bool {
+	digests := func(all []*cluster.Verdict) sets.Set[string] {
+		found := sets.New[string]()
+		for _, v := range all {
+			if v.Phase != helmclient.PhaseRecord {
+				found.Insert(fmt.Sprint(v.Digest, v.Phase, isRemoval(v)))
+			}
+		}
+		return found
+	}
+	return digests(a).Equal(digests(b))
+}
+
+func groupBy[Key comparable](all []*cluster.Verdict, keyOf func(*cluster.Verdict) Key) map[Key][]*cluster.Verdict {
+	groups := map[Key][]*cluster.Verdict{}
+	for _, v := range all {
+		groups[keyOf(v)] = append(groups[keyOf(v)], v)
+	}
+	return groups
+}

@@ -1,0 +1,170 @@
+package comparison
+
+import (
+	"context"
+	"reflect"
+	"regexp"
+	"slices"
+	"strings"
+
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	utiljson "k8s.io/apimachinery/pkg/util/json"
+	"k8s.io/apimachinery/pkg/util/sets"
+
+	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/deploy/deployer"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/deploy/gitops"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/input/deployment"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/support/lists"
+)
+
+// fewObjects is the size up to which all applied objects of a changed deployment are checked. That takes little time, and
+// tells the user about its existing findings.
+const fewObjects = 100
+
+// tryChanged finds out how far the change reaches. Only installing a release tells its CRDs, which other deployments may
+// borrow, and only applying tells which objects kubectl leaves behind.
+func (c *Comparison) tryChanged(ctx context.Context) error {
+	params := c.paramKinds()
+	for _, p := range c.pairs {
+		p.hasNewContext = p.changesAny(func(kind string) bool { return cluster.Declares(kind) || params.Has(kind) }, params)
+		c.HasNewContext = c.HasNewContext || p.changesAny(func(kind string) bool { return kind == deployment.DefinitionKind }, params)
+	}
+	c.HasNewContext = c.HasNewContext || c.pairs[0].hasNewContext
+	try := func(ctx context.Context, p *pair) *pair {
+		p.err = c.try(ctx, p)
+		return p
+	}
+	early := lists.Filter(c.pairs, func(p *pair) bool { return len(p.changed) > 0 && p.deployment().Deployer != gitops.Name })
+	for _, p := range slices.Collect(c.each(ctx, early, try)) {
+		if p.err != nil {
+			return p.err
+		}
+		isDefinition := func(v *cluster.Verdict) bool { return v.Kind == deployment.DefinitionKind }
+		c.HasNewContext = c.HasNewContext || !haveSameManifests(lists.Filter(p.base, isDefinition), lists.Filter(p.fresh, isDefinition))
+	}
+	return nil
+}
+
+// paramKinds returns the kinds of the params of all known policies.
+func (c *Comparison) paramKinds() sets.Set[string] {
+	kinds := sets.New(c.New.Target.Cluster.ParamKinds()...)
+	for _, p := range c.pairs {
+		for _, part := range p.current.parts {
+			for _, m := range lists.Filter(part.Objects, func(m deployment.Manifest) bool { return strings.HasSuffix(m.Kind.Kind, "AdmissionPolicy") }) {
+				kind, _, _ := unstructured.NestedString(decode(m), "spec", "paramKind", "kind")
+				kinds.Insert(kind)
+			}
+		}
+	}
+	return kinds
+}
+
+func decode(m deployment.Manifest) (object map[string]any) {
+	_ = utiljson.Unmarshal([]byte(m.JSON), &object) // it was encoded from such a map
+	return object
+}
+
+// changesAny reports whether objects of some kinds differ in a way that matters to others. Charts put their version into
+// the labels of all objects, but only those of a namespace or a param have an effect.
+func (p *pair) changesAny(counts func(kind string) bool, params sets.Set[string]) bool {
+	isEqual := func(a, b deployment.Manifest) bool {
+		if a.JSON == b.JSON || a.Kind.Kind == "Namespace" || params.Has(a.Kind.Kind) {
+			return a.JSON == b.JSON
+		}
+		return reflect.DeepEqual(withoutVersionLabels(decode(a)), withoutVersionLabels(decode(b)))
+	}
+	of := func(part *deployment.Part) []deployment.Manifest {
+		return lists.Filter(objectsOf(part), func(m deployment.Manifest) bool { return counts(m.Kind.Kind) })
+	}
+	return slices.ContainsFunc(sets.List(p.changed), func(id string) bool { return !slices.EqualFunc(of(p.old.parts[id]), of(p.current.parts[id]), isEqual) })
+}
+
+func withoutVersionLabels(object map[string]any) map[string]any {
+	for _, label := range []string{"helm.sh/chart", "chart", "app.kubernetes.io/version"} {
+		unstructured.RemoveNestedField(object, "metadata", "labels", label)
+	}
+	return object
+}
+
+// objectsOf accepts nil.
+func objectsOf(part *deployment.Part) []deployment.Manifest {
+	if part == nil {
+		return nil
+	}
+	return part.Objects
+}
+
+// having returns the IDs of the parts that have a certain object in either version.
+func (p *pair) having(holds func(deployment.Manifest) bool) []string {
+	return lists.Filter(p.ids().UnsortedList(), func(id string) bool {
+		return slices.ContainsFunc(objectsOf(p.old.parts[id]), holds) || slices.ContainsFunc(objectsOf(p.current.parts[id]), holds)
+	})
+}
+
+// selection returns the IDs of the parts that the change can affect, as far as that is known without deploying.
+func (c *Comparison) selection(p *pair) sets.Set[string] {
+	if c.IsFull || c.HasNewContext || p.hasNewContext {
+		return p.ids()
+	}
+	selected := p.changed.Clone()
+	for id, part := range p.current.parts {
+		isCheap := len(p.changed) > 0 && len(p.current.parts) <= fewObjects && !part.IsRelease
+		mayHaveNewParams := len(c.pairs[0].changed) > 0 && part.MayHaveParams != nil && part.MayHaveParams()
+		isLookedUp := func(kind string) bool {
+			return slices.Contains(part.LooksUp, kind) || slices.Contains(part.LooksUp, deployment.AnyKind)
+		}
+		mayFindOthers := len(part.LooksUp) > 0 && p.changesAny(isLookedUp, nil) || p.changed.HasAny(part.After...)
+		if isCheap || mayHaveNewParams || mayFindOthers || p.changed.Has(part.RunsWith) {
+			selected.Insert(id)
+		}
+	}
+	if rivals := p.having(claimsAddress); selected.HasAny(rivals...) || slices.ContainsFunc(selected.UnsortedList(), p.isRelease) {
+		selected.Insert(rivals...)
+	}
+	return selected.Insert(p.releasesBefore(selected.UnsortedList())...)
+}
+
+// releasesBefore returns the IDs of the releases that some parts come after, in either version. What these have is known
+// only once they are installed.
+func (p *pair) releasesBefore(ids []string) (found []string) {
+	for _, id := range ids {
+		for _, part := range []*deployment.Part{p.old.parts[id], p.current.parts[id]} {
+			if part != nil {
+				found = append(found, part.After...)
+			}
+		}
+	}
+	return found
+}
+
+var fixedAddress = regexp.MustCompile(`odePort":\d|"clusterIPs?":\[?"[^N"]`)
+
+// claimsAddress reports whether an object is a Service that can conflict with others.
+func claimsAddress(m deployment.Manifest) bool {
+	return m.Kind.Kind == "Service" && fixedAddress.MatchString(m.JSON)
+}
+
+// requestedBy returns the IDs of the parts whose objects Helm has looked up or taken over.
+func (p *pair) requestedBy(pass *deployer.Pass) []string {
+	return p.having(func(m deployment.Manifest) bool {
+		asks := func(namespace, name string) bool {
+			_, ok := pass.Requested.Load(cluster.ObjectID{GroupKind: m.Kind, Namespace: namespace, Name: name})
+			return ok
+		}
+		return asks(m.Namespace, m.Name) || asks(m.Namespace, "") || asks("", m.Name) || asks("", "")
+	})
+}
+
+func (p *pair) countUnaffected() (count int) {
+	for id, part := range p.current.parts {
+		switch {
+		case p.selected.Has(id) || id == deployment.Unsent:
+		case part.IsRelease:
+			count++
+		default:
+			count += len(part.Objects)
+		}
+	}
+	return count
+}

@@ -1,0 +1,89 @@
+package findings
+
+import (
+	"cmp"
+	"fmt"
+	"strings"
+
+	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/output/report"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/support/display"
+)
+
+// Comparison is the part of a summary that is about the base.
+type Comparison struct {
+	Base string `json:"base"`
+	// Effects counts the changed objects, including those whose request is denied.
+	Effects  map[cluster.EffectType]int `json:"effects"`
+	Restarts int                        `json:"restarts"`
+	// ExistingFindings counts the objects and Pods whose findings the base has, too.
+	ExistingFindings int `json:"existingFindings"`
+	// Unaffected counts the objects and releases that are not checked again.
+	Unaffected int `json:"unaffected"`
+
+	hasBase bool
+	// blocked counts the changes that an existing finding keeps from being deployed.
+	blocked int
+	// hasUnknown is true if the effect on something is unknown.
+	hasUnknown    bool
+	skippedInBase map[string]bool
+}
+
+// IsZero reports whether there is no base.
+func (c Comparison) IsZero() bool { return !c.hasBase }
+
+// CompareWith names the base. It must precede Finish. skippedInBase has the names of the files that the base skips, too.
+func (s *Summary) CompareWith(name string, unaffected int, skippedInBase map[string]bool) {
+	s.Comparison.hasBase = true
+	s.Comparison.Base = name
+	s.Comparison.Unaffected = unaffected
+	s.Comparison.skippedInBase = skippedInBase
+}
+
+func (c *Comparison) add(v *cluster.Verdict) {
+	if isChanged(v) {
+		c.Effects[v.Effect.Type]++
+		count(&c.Restarts, v.Effect.Restarts)
+		count(&c.blocked, v.Decision == cluster.Denied && v.Existing && !v.Excepted)
+	}
+	c.hasUnknown = c.hasUnknown || hasEffect(v, cluster.UnknownEffect) || v.Entry.Failure != nil && !isUntouched(v, v)
+	count(&c.ExistingFindings, hasFinding(v) && v.Existing && !v.Excepted)
+	count(&c.ExistingFindings, showsPod(v) && v.Pod.Existing && !v.Pod.Excepted)
+}
+
+// hasObjects reports whether either version has objects, even if no request is sent.
+func (c *Comparison) hasObjects() bool { return c.Unaffected+len(c.Effects) > 0 }
+
+// sentences continues "Compared with main: ".
+func (c *Comparison) sentences() string {
+	var effects []string
+	for _, effect := range report.Effects {
+		if n := c.Effects[effect]; n > 0 {
+			effects = append(effects, fmt.Sprintf("%d %s", n, effect))
+		}
+	}
+	none := "no changes"
+	if c.hasUnknown {
+		none = "no changes among the objects that could be compared"
+	}
+	text := cmp.Or(strings.Join(effects, ", "), none) + "."
+	if c.Restarts > 0 {
+		text += " " + display.Count(c.Restarts, "workload restarts.", "workloads restart.")
+	}
+	if c.ExistingFindings > 0 {
+		text += " " + display.Count(c.ExistingFindings, "existing finding does not count.", "existing findings do not count.")
+	}
+	return text
+}
+
+// line is empty if there is no base.
+func (c *Comparison) line() string {
+	if !c.hasBase {
+		return ""
+	}
+	line := "Compared with " + display.Printable(c.Base) + ": " + c.sentences()
+	if c.Unaffected > 0 {
+		line += " --full also checks " + display.Count(c.Unaffected, "unaffected object or release.", "unaffected objects and releases.")
+	}
+	return line + "\n"
+}

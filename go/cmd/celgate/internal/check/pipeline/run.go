@@ -1,0 +1,118 @@
+package pipeline
+
+import (
+	"cmp"
+	"context"
+	"iter"
+
+	"github.com/celgate/celgate/go/cmd/celgate/internal/check/findings"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster/apiserver"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/deploy/deployer"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/input/deployment"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/input/repository"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/support/parallel"
+)
+
+// run is the state of Pipeline.Check.
+type run struct {
+	*Pipeline
+	Observer
+	content     *Content
+	definitions *deployer.Definitions
+	summary     *findings.Summary
+}
+
+// check deploys the content into a cluster with the existing objects.
+func (r *run) check(ctx context.Context) error {
+	existing, err := r.readExisting(ctx, r.Settings)
+	if err != nil {
+		return err
+	}
+	c, err := cluster.New(ctx, existing.Description)
+	if err != nil {
+		return err
+	}
+	defer c.Close()
+	if r.content.HasBuilds() {
+		r.definitions = r.ownDefinitions(ctx, c)
+	}
+	r.content.Plain.Entries = existing.Missing
+	if err := r.deploy(ctx, c, r.content.Plain); err != nil {
+		return err
+	}
+	c.ReturnAll()
+	if err := r.deployEach(ctx, c, r.content.Build(ctx, c)); err != nil {
+		return err
+	}
+	r.finish(r.content.Repository.Account(), existing)
+	return nil
+}
+
+func (r *run) finish(account repository.Account, existing *Existing) {
+	r.Progress.End()
+	r.summary.Routes = r.content.Routes
+	r.summary.Assume(r.content.Assumptions)
+	r.summary.Finish(account, existing.Skipped)
+}
+
+func (r *run) target(c *cluster.Cluster, report func(*cluster.Verdict) error) *deployer.Target {
+	request := cluster.Request{Request: r.Settings.Request, Pods: !r.SkipPods, Exceptions: r.Settings.Exceptions}
+	return &deployer.Target{Cluster: c, Request: request, Definitions: r.definitions, Report: report}
+}
+
+func (r *run) report(d *deployment.Deployment, v *cluster.Verdict, server *apiserver.Server) error {
+	v.Entry.Followed = v.Entry.Followed || r.content.Followed.Has(v.Cluster, v.Entry.Document)
+	r.inputs.Trace(v, d)
+	r.summary.Add(v)
+	if err := r.Verdict(v, d.Deployer, server); err != nil {
+		return err
+	}
+	r.Progress.Objects("checking "+cmp.Or(d.Name, "files"), int64(r.summary.Total()), 0)
+	return nil
+}
+
+// deploy reports the verdicts on a deployment as they come. Its objects stay in the cluster.
+func (r *run) deploy(ctx context.Context, c *cluster.Cluster, d *deployment.Deployment) error {
+	report := func(v *cluster.Verdict) error { return r.report(d, v, c.Server()) }
+	if err := Deploy(ctx, d, r.target(c, report)); err != nil {
+		return err
+	}
+	r.summary.EndDeployment(d.Name, c.Server().Policies(), c.Warnings())
+	return nil
+}
+
+// deployEach deploys each deployment into the cluster as it is now.
+func (r *run) deployEach(ctx context.Context, c *cluster.Cluster, deployments iter.Seq[*deployment.Deployment]) error {
+	if !r.NeedsServer && c.Live() == nil { // the connection to a real cluster is not for concurrent use
+		return r.deployConcurrently(ctx, c, deployments)
+	}
+	for d := range deployments {
+		rollback := c.Checkpoint()
+		err := r.deploy(ctx, c, d)
+		rollback()
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (r *run) deployConcurrently(ctx context.Context, original *cluster.Cluster, deployments iter.Seq[*deployment.Deployment]) error {
+	pool := &cluster.Pool{Original: original}
+	defer pool.Close()
+	type result struct {
+		*deployment.Deployment
+		*deployer.Outcome
+	}
+	deploy := func(ctx context.Context, d *deployment.Deployment) result {
+		return result{d, r.target(nil, nil).OnCopy(ctx, pool, func(target *deployer.Target) error { return Deploy(ctx, d, target) })}
+	}
+	for done := range parallel.Map(ctx, deployments, parallel.Width(), deploy) {
+		if err := done.Replay(func(v *cluster.Verdict) error { return r.report(done.Deployment, v, nil) }); err != nil {
+			return err
+		}
+		r.summary.EndDeployment(done.Name, done.Policies, done.Warnings)
+	}
+	return nil
+}

@@ -1,0 +1,74 @@
+package provenance
+
+import (
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"sync"
+
+	"sigs.k8s.io/kustomize/api/types"
+	"sigs.k8s.io/yaml"
+
+	"github.com/celgate/celgate/go/cmd/celgate/internal/deploy/kustomize"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/input/files"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/input/manifests"
+)
+
+// file is an input of a build. It is parsed only if it may concern a finding.
+type file struct {
+	text string
+	// documents have the type of a kustomization, which also has the kind and name of any other object.
+	documents      func() []types.Kustomization
+	mayHaveSecrets func() bool
+}
+
+// secretKind matches a Secret or its generator, but not the usual references to one.
+var secretKind = regexp.MustCompile(`(?m)^kind: *["']?Secret\b|\b(stringData|secretGenerator)["']?:|kind["']?: *["']?Secret\b(?s:.*)\bdata["']?:`)
+
+func (in *Inputs) read(path string) *file {
+	if in.byPath[path] != nil {
+		return in.byPath[path]
+	}
+	f := &file{}
+	if manifests.HasExtension(path) || isKustomization(path) {
+		text, _ := manifests.ReadText(in.settings.Files, path) // its build reports the error
+		f.text = string(text)
+	}
+	f.documents = sync.OnceValue(func() []types.Kustomization { return parse(f.text) })
+	f.mayHaveSecrets = sync.OnceValue(func() bool { return secretKind.MatchString(f.text) })
+	in.byPath[path] = f
+	return f
+}
+
+func parse(text string) (documents []types.Kustomization) {
+	for chunk, err := range manifests.Split([]byte(text)) {
+		if err != nil {
+			break
+		}
+		var document types.Kustomization
+		_ = yaml.Unmarshal(chunk.Text, &document) // it has the fields that are valid
+		documents = append(documents, document)
+	}
+	return documents
+}
+
+func isKustomization(path string) bool {
+	return slices.Contains(kustomize.FileNames, filepath.Base(path))
+}
+
+func isTemplate(path string) bool { return strings.Contains(filepath.ToSlash(path), "/templates/") }
+
+// chartPart matches the files of a chart that have no values, and apiVersion a manifest.
+var (
+	chartPart  = regexp.MustCompile(`/(templates|crds)/|/(Chart\.yaml|values\.schema\.json)$`)
+	apiVersion = regexp.MustCompile(`(?m)^(\{\s*)?"?apiVersion"?:`)
+)
+
+func (in *Inputs) hasValues(path string) bool {
+	if chartPart.MatchString("/"+filepath.ToSlash(files.Relative(in.settings.Root, path))) || isKustomization(path) {
+		return false
+	}
+	text := in.read(path).text
+	return text != "" && !apiVersion.MatchString(text)
+}

@@ -1,0 +1,195 @@
+package provenance
+
+import (
+	"encoding/json"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+
+	"sigs.k8s.io/kustomize/api/types"
+
+	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/input/deployment"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/input/files"
+)
+
+// reach has the canonical paths of the files that shape an object.
+type reach struct {
+	*Inputs
+	// paths begins with the object's own file, and goes on towards the entry point.
+	paths []string
+	// above are the kustomizations and units on that way, which can set names, labels and images for many objects.
+	above []string
+	unset []string
+}
+
+// subject is an object that a build makes: that of a finding, or a unit or ConfigMap with its values.
+type subject = deployment.Unit
+
+// reach follows an object through its builds, as long as each unit passes something on.
+func (in *Inputs) reach(v *cluster.Verdict, builds []deployment.Build) *reach {
+	r := &reach{Inputs: in, paths: []string{files.Canonical(v.File)}}
+	if v.Entry.Failure != nil {
+		r.unset = slices.Clone(v.Entry.Failure.Unset)
+	} else if v.Entry.Document != nil {
+		r.unset = slices.Clone(v.Entry.Document.Unset)
+	}
+	subjects := []subject{{Place: v.Place, Kind: v.Kind, Name: v.Name}}
+	for i, b := range builds {
+		for _, s := range subjects {
+			r.addFiles(b.Files, s)
+		}
+		if b.Unit.Kind == "" {
+			break
+		}
+		r.above = appendNew(r.above, files.Canonical(b.Unit.File))
+		hasFailed := i == 0 && v.Entry.Failure != nil
+		if !hasFailed && !r.isShapedBy(b, subjects[0]) {
+			break
+		}
+		r.unset = append(r.unset, b.Unset...)
+		subjects = append([]subject{b.Unit}, b.ConfigMaps...)
+		for _, s := range subjects {
+			r.add(files.Canonical(s.File))
+		}
+	}
+	return r
+}
+
+func appendNew(paths []string, path string) []string {
+	if slices.Contains(paths, path) {
+		return paths
+	}
+	return append(paths, path)
+}
+
+// add leaves out the objects of a real cluster.
+func (r *reach) add(path string) {
+	if files.Exists(path) {
+		r.paths = appendNew(r.paths, path)
+	}
+}
+
+// toolOptions matches the JSON of an Application that has values or overrides.
+var toolOptions = regexp.MustCompile(`"(helm|kustomize|jsonnet)":\{`)
+
+// isShapedBy reports whether the spec of a unit has values, patches or variables for an object.
+func (r *reach) isShapedBy(b deployment.Build, s subject) bool {
+	switch {
+	case s.Place == b.Unit.Place:
+		return true
+	case b.Unit.Kind == "Application":
+		return toolOptions.MatchString(b.JSON)
+	case b.Unit.Kind != "Kustomization":
+		return true
+	}
+	var unit struct {
+		Spec struct {
+			Patches   []types.Patch
+			PostBuild any
+		}
+	}
+	_ = json.Unmarshal([]byte(b.JSON), &unit) // it has the fields that are valid
+	hasVariables := func(path string) bool { return strings.Contains(r.read(path).text, "${") }
+	return unit.Spec.PostBuild != nil && slices.ContainsFunc(r.paths, hasVariables) ||
+		slices.ContainsFunc(unit.Spec.Patches, func(p types.Patch) bool { return selects(p, s) })
+}
+
+// addFiles adds the files of one build that concern an object.
+func (r *reach) addFiles(paths []string, s subject) {
+	own := files.Canonical(s.File)
+	isRendered := isTemplate(own) || !slices.ContainsFunc(paths, isKustomization)
+	for _, path := range paths {
+		switch {
+		case isKustomization(path):
+			r.above = appendNew(r.above, path)
+			for _, k := range r.read(path).documents() {
+				r.addKustomization(path, &k, s, paths)
+			}
+		case isRendered && r.hasValues(path), filepath.Ext(own) == ".jsonnet" && filepath.Ext(path) == ".libsonnet":
+			r.add(path)
+		}
+	}
+}
+
+// addKustomization adds the patches for an object, and the files from which the object is generated. It opens only
+// what the build has read, as a kustomization may name any path.
+func (r *reach) addKustomization(path string, k *types.Kustomization, s subject, read []string) {
+	resolve := func(name string) string { return files.Canonical(filepath.Join(filepath.Dir(path), name)) }
+	for _, p := range patchesOf(k) {
+		file := path
+		if p.Path != "" {
+			file = resolve(p.Path)
+		}
+		if slices.Contains(read, file) && (selects(p, s) || p.Target == nil && p.Path != "" && r.isPatchFor(file, s)) {
+			r.add(file)
+		}
+	}
+	for _, name := range sourcesOf(k, s, path == files.Canonical(s.File)) {
+		if file := resolve(name); slices.Contains(read, file) {
+			r.add(file)
+		}
+	}
+}
+
+func (r *reach) isPatchFor(path string, s subject) bool {
+	f := r.read(path)
+	return strings.Contains(f.text, s.Kind) && hasObject(f.documents(), s)
+}
+
+// patchesOf also returns those of the deprecated fields.
+func patchesOf(k *types.Kustomization) []types.Patch {
+	//lint:ignore SA1019 kustomize still reads this field
+	patches := slices.Concat(k.Patches, k.PatchesJson6902)
+	//lint:ignore SA1019 kustomize still reads this field
+	for _, written := range k.PatchesStrategicMerge {
+		if strings.Contains(string(written), ":") {
+			patches = append(patches, types.Patch{Patch: string(written)})
+		} else {
+			patches = append(patches, types.Patch{Path: string(written)})
+		}
+	}
+	return patches
+}
+
+// sourcesOf returns the files of the generators of an object. isOwn is true if the kustomization is the object's file.
+func sourcesOf(k *types.Kustomization, s subject, isOwn bool) (names []string) {
+	for _, g := range k.ConfigMapGenerator {
+		if s.Kind != "ConfigMap" || !isNamed(s, g.Name) {
+			continue
+		}
+		for _, source := range slices.Concat(g.FileSources, g.EnvSources) {
+			names = append(names, source[strings.Index(source, "=")+1:])
+		}
+	}
+	for i := 0; isOwn && i < len(k.HelmCharts); i++ {
+		names = append(names, k.HelmCharts[i].ValuesFile)
+		names = append(names, k.HelmCharts[i].AdditionalValuesFiles...)
+	}
+	return names
+}
+
+// selects reports whether a patch may apply to an object. It takes labels and annotations to match.
+func selects(p types.Patch, s subject) bool {
+	if p.Target == nil {
+		return hasObject(parse(p.Patch), s)
+	}
+	return matches(p.Target.Kind, s.Kind) && (matches(p.Target.Name, s.Name) || isNamed(s, p.Target.Name))
+}
+
+func matches(pattern, text string) bool {
+	isMatch, _ := regexp.MatchString("^(?:"+pattern+")$", text) // the build reports the error
+	return isMatch || pattern == ""
+}
+
+func hasObject(documents []types.Kustomization, s subject) bool {
+	return slices.ContainsFunc(documents, func(d types.Kustomization) bool {
+		return d.Kind == s.Kind && d.MetaData != nil && isNamed(s, d.MetaData.Name)
+	})
+}
+
+// isNamed allows for the prefixes, suffixes and variables that a written name gets later.
+func isNamed(s subject, written string) bool {
+	return strings.Contains("-"+s.Name+"-", "-"+written+"-") || strings.Contains(written, "${")
+}

@@ -1,0 +1,116 @@
+package audit
+
+import (
+	_ "embed"
+	"fmt"
+	"html/template"
+	"io"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/celgate/celgate/go/cmd/celgate/internal/support/display"
+)
+
+//go:embed page.html
+var pageText string
+
+var pageTemplate = template.Must(template.New("page").Funcs(template.FuncMap{
+	"join":    strings.Join,
+	"objects": objects,
+	"number":  number,
+}).Parse(pageText))
+
+// maxRows and maxNames limit each policy's section, so that browsers and printers can handle the page.
+const (
+	maxRows  = 2000
+	maxNames = 20
+)
+
+// htmlPage is the template's data.
+type htmlPage struct {
+	*Result
+	Violated          []htmlPolicy
+	Clean             []string
+	Idle              []string
+	Namespaces, Kinds []string
+	// Passed is the number of objects that violate no policy.
+	Passed int
+}
+
+// htmlPolicy is a policy with its bar widths, in percent of the longest bar.
+type htmlPolicy struct {
+	*Policy
+	DeniedWidth, OthersWidth, ChangedWidth float64
+	Rows                                   []*htmlRow
+	// Hidden is the number of findings in omitted rows.
+	Hidden int
+}
+
+// htmlRow groups the objects that have the same finding for a policy.
+type htmlRow struct {
+	row
+	Names []string
+	// More is the number of omitted names.
+	More int
+}
+
+// Count is the number of findings.
+func (r *htmlRow) Count() int { return len(r.Names) + r.More }
+
+func rowsOf(findings []row) (rows []*htmlRow, hidden int) {
+	type key struct{ namespace, kind, text, effect string }
+	known := map[key]*htmlRow{}
+	for _, f := range findings {
+		k := key{f.Namespace, f.Kind, f.Text, f.Effect}
+		row := known[k]
+		switch {
+		case row == nil && len(rows) == maxRows:
+			hidden++
+			continue
+		case row == nil:
+			row = &htmlRow{row: f}
+			known[k] = row
+			rows = append(rows, row)
+		}
+		if len(row.Names) < maxNames {
+			row.Names = append(row.Names, f.Name)
+		} else {
+			row.More++
+		}
+	}
+	return rows, hidden
+}
+
+func (r *Result) writeHTML(out io.Writer) error {
+	page := htmlPage{Result: r, Clean: r.names(clean), Idle: r.names(idle), Passed: r.Checked - r.Denied - r.Others}
+	most := 1
+	for _, p := range r.All() {
+		most = max(most, p.Objects()+p.Changed)
+	}
+	namespaces := map[string]bool{}
+	kinds := map[string]bool{}
+	for _, p := range r.All() {
+		if len(p.Findings)+len(p.Mutations) == 0 {
+			continue
+		}
+		rows, hidden := rowsOf(p.rows())
+		page.Violated = append(page.Violated, htmlPolicy{p, percent(p.Denied, most), percent(p.Others, most), percent(p.Changed, most), rows, hidden})
+		for _, f := range rows {
+			namespaces[f.Namespace] = true
+			kinds[f.Kind] = true
+		}
+	}
+	delete(namespaces, "")
+	page.Namespaces = slices.Sorted(maps.Keys(namespaces))
+	page.Kinds = slices.Sorted(maps.Keys(kinds))
+	var text strings.Builder
+	if err := pageTemplate.Execute(&text, page); err != nil {
+		return fmt.Errorf("rendering HTML: %w", err)
+	}
+	// HTML escaping leaves workflow commands and control characters, and the page may be printed to a CI log.
+	_, err := fmt.Fprintln(out, display.Lines(text.String()))
+	return err
+}
+
+func percent(part, whole int) float64 { return 100 * float64(part) / float64(whole) }

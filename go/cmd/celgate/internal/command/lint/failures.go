@@ -1,0 +1,102 @@
+package lint
+
+import (
+	"fmt"
+	"strings"
+
+	celast "github.com/google/cel-go/common/ast"
+	"github.com/google/cel-go/common/types"
+	"github.com/google/cel-go/common/types/ref"
+	v1 "k8s.io/api/admissionregistration/v1"
+	plugincel "k8s.io/apiserver/pkg/admission/plugin/cel"
+
+	"github.com/celgate/celgate/go/cmd/celgate/internal/kube/evaluator"
+)
+
+// reportFailure reports why an expression failed in a trial, if that is a mistake in the policy.
+func (l *linter) reportFailure(p *policy, b *binding, t *trial, x *expression, value ref.Val) {
+	failed := evaluator.FailureOf(value)
+	if failed == nil {
+		return
+	}
+	if l.recordTypeError(p, t, failed) {
+		return
+	}
+	origin := p.originOf(failed)
+	if x.role == message {
+		line := 1
+		if origin == x {
+			line = x.line(failed.Node)
+		}
+		if p.Spec.Validations[x.index].Message == "" {
+			l.report(p.document, MessageExpression, x.field, line,
+				fmt.Sprintf("on %s of %s %s, the messageExpression fails: %s. Users then see the text of the expression", t.operation,
+					article(t.kind()), t.kind(), p.redact(message, failed.Error())),
+				"add a message, which is shown instead, or read only fields that are always present")
+		}
+		return
+	}
+	key, missing := failed.MissingKey()
+	if !missing {
+		return // such as a quantity that cannot be parsed
+	}
+	read := origin.readOf(failed.Node, key)
+	if read == nil {
+		return
+	}
+	line := origin.line(read.node.ID())
+	field := origin.field
+	consequence := "the expression fails, and " + p.onFailure()
+	root := origin.rootOf(read.node, p)
+	switch {
+	case root == plugincel.ObjectVarName && t.object == nil:
+		l.report(p.document, NullObject, field, line, "object is null on DELETE: "+consequence,
+			"read oldObject on DELETE, or remove DELETE from operations")
+	case root == plugincel.OldObjectVarName && t.oldObject == nil:
+		l.report(p.document, NullObject, field, line, "oldObject is null on CREATE: "+consequence,
+			"write oldObject == null || … before it, or remove CREATE from operations")
+	case root == plugincel.ParamsVarName:
+		if b != nil && b.Spec.ParamRef == nil {
+			l.report(b.document, MissingParam, "spec", 0,
+				fmt.Sprintf("the binding has no paramRef, and params is null in policy %s: %s", p.Name, consequence), "add a paramRef")
+		}
+	case root == plugincel.ObjectVarName || root == plugincel.OldObjectVarName:
+		if l.fields.isUnknown(p, origin, t.any().GroupVersionKind(), key) {
+			l.report(p.document, UnknownField, field, line, fmt.Sprintf("%s %s has no field %s: %s", article(t.kind()), t.kind(), read.text, consequence),
+				"correct the name, or exclude the kind first, with object.kind or with a separate rule")
+			return
+		}
+		l.reportOptional(p, origin, read, line, fmt.Sprintf("%s %s may have no %s: %s", article(t.kind()), t.kind(), read.text, consequence))
+	case root == plugincel.NamespaceVarName && x.role == matchCondition: // reported by its own rule
+	case root != "":
+		l.reportOptional(p, origin, read, line, fmt.Sprintf("a request may have no %s: %s", read.text, consequence))
+	}
+}
+
+// reportOptional reports a field or key that needs a presence test.
+func (l *linter) reportOptional(p *policy, x *expression, read *read, line int, effect string) {
+	l.report(p.document, OptionalField, x.field, line, effect, x.presenceAdvice(read))
+}
+
+// onFailure describes the effect of the policy's failurePolicy.
+func (p *policy) onFailure() string {
+	if p.Spec.FailurePolicy != nil && *p.Spec.FailurePolicy == v1.Ignore {
+		if len(p.mutations) > 0 {
+			return "failurePolicy Ignore admits the object unchanged"
+		}
+		return "failurePolicy Ignore admits the request unchecked"
+	}
+	return "failurePolicy Fail denies the request"
+}
+
+func article(kind string) string {
+	if strings.ContainsAny(kind[:1], "AEIOU") {
+		return "an"
+	}
+	return "a"
+}
+
+// mayBeNull reports whether an expression contains a conditional or null, and so may have no value.
+func (x *expression) mayBeNull() bool {
+	return x.has(func(node celast.Expr) bool { return isCall(node, "_?_:_") || isLiteral(node, types.NullValue) })
+}

@@ -1,0 +1,273 @@
+package lint
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"net/http"
+	"net/url"
+	"slices"
+	"strings"
+
+	v1 "k8s.io/api/admissionregistration/v1"
+	apiextensionsv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
+	"k8s.io/apimachinery/pkg/api/meta"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/runtime"
+
+	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster/apiserver"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/input/manifests"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/kube/evaluator"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/kube/kubeversion"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/kube/policyset"
+)
+
+// linter holds the input objects and what is known about the server.
+type linter struct {
+	ctx      context.Context
+	policies []*policy
+	bindings []*binding
+	others   []*document
+	// definitions are the CRDs. They are also in others.
+	definitions []*apiextensionsv1.CustomResourceDefinition
+	// server holds the CRDs and the one policy under test.
+	server    *apiserver.Server
+	resources *resources
+	samples   *samples
+	fields    *fieldChecker
+	found     map[Finding]Finding
+	// hasPolicies is the set of policy kinds in the input. A binding for such a kind must name one of these policies.
+	hasPolicies map[string]bool
+}
+
+// document is an object and the lines of its fields.
+type document struct {
+	*manifests.Document
+	lines manifests.Fields
+	// with is true if the object comes from --with, and is only context for others.
+	with bool
+}
+
+// policy is a defaulted ValidatingAdmissionPolicy, or the fields that a MutatingAdmissionPolicy shares with one.
+type policy struct {
+	*document
+	*v1.ValidatingAdmissionPolicy
+	// mutations is only set for a MutatingAdmissionPolicy.
+	mutations   []v1.Mutation
+	compiler    *evaluator.Compiler
+	expressions []*expression
+	// provenErrors are set by trials.
+	provenErrors map[provenError]bool
+	// bindings are those that name the policy.
+	bindings []*binding
+}
+
+func (p *policy) view() *policyset.Policy {
+	return &policyset.Policy{Spec: p.Spec, Mutations: p.mutations}
+}
+
+// bindingsOrNone returns the policy's bindings, or one nil.
+func (p *policy) bindingsOrNone() []*binding {
+	if len(p.bindings) == 0 {
+		return []*binding{nil}
+	}
+	return p.bindings
+}
+
+// binding is a defaulted ValidatingAdmissionPolicyBinding, or the fields that a MutatingAdmissionPolicyBinding shares with one.
+type binding struct {
+	*document
+	*v1.ValidatingAdmissionPolicyBinding
+	// policy is nil if it is not known.
+	policy *policy
+	// valid is true if the server accepts it.
+	valid bool
+}
+
+// read reads all files.
+func (l *linter) read(options *Options) error {
+	for _, crd := range options.CRDs {
+		if err := l.classify(&document{crd, manifests.Fields{}, true}); err != nil {
+			return &manifests.Error{Place: crd.Place, Err: err}
+		}
+	}
+	for i, source := range slices.Concat(options.Policies, options.With) {
+		if err := l.readSource(source, i >= len(options.Policies)); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (l *linter) readSource(source manifests.Source, with bool) error {
+	lines, err := manifests.NewLocator(source.Files, source.Name)
+	if err != nil {
+		return err
+	}
+	for found, err := range source.Documents(nil) {
+		if unreadable := (*manifests.Error)(nil); errors.As(err, &unreadable) {
+			l.add(Finding{Place: unreadable.Place, Rule: Invalid, Effect: unreadable.Err.Error()})
+			continue
+		}
+		if err != nil {
+			return err
+		}
+		about := &document{found, lines.Locate(found), with}
+		if err := l.classify(about); err != nil {
+			l.report(about, Invalid, "", 0, err.Error(), "")
+		}
+	}
+	return nil
+}
+
+// classify adds an object to the list for its kind. Older versions of policies have the same fields.
+func (l *linter) classify(d *document) error {
+	var typed runtime.Object
+	if strings.HasPrefix(d.Object.GetAPIVersion(), v1.GroupName+"/") {
+		switch d.Object.GetKind() {
+		case "ValidatingAdmissionPolicy":
+			p := &policy{document: d, ValidatingAdmissionPolicy: &v1.ValidatingAdmissionPolicy{}, provenErrors: map[provenError]bool{}}
+			l.policies = append(l.policies, p)
+			typed = p.ValidatingAdmissionPolicy
+		case "ValidatingAdmissionPolicyBinding":
+			b := &binding{document: d, ValidatingAdmissionPolicyBinding: &v1.ValidatingAdmissionPolicyBinding{}}
+			l.bindings = append(l.bindings, b)
+			typed = b.ValidatingAdmissionPolicyBinding
+		case "MutatingAdmissionPolicy", "MutatingAdmissionPolicyBinding":
+			return l.addMutating(d)
+		}
+	}
+	if typed == nil {
+		l.others = append(l.others, d)
+		return nil
+	}
+	return readTyped(d, typed)
+}
+
+// prepare starts the server and validates the input.
+func (l *linter) prepare() error {
+	if err := l.start(); err != nil {
+		return err
+	}
+	l.fields = newFieldChecker(l)
+	return l.validate()
+}
+
+// start starts the server, and connects bindings and policies.
+func (l *linter) start() (err error) {
+	if l.server, err = apiserver.New(); err != nil {
+		return err
+	}
+	l.server.Complete = true
+	if err := l.server.AddDefaults(); err != nil {
+		return err
+	}
+	for _, other := range l.others {
+		if other.Object.GetKind() != "CustomResourceDefinition" {
+			continue
+		}
+		if err := l.server.Add(other.Object.DeepCopy()); err != nil {
+			return &manifests.Error{Place: other.Place, Err: err}
+		}
+	}
+	if err := l.server.Start(); err != nil {
+		return err
+	}
+	l.definitions = definitionsOf(l.others)
+	l.resources = newResources(l.server)
+	if l.samples, err = newSamples(l); err != nil {
+		return err
+	}
+	for _, b := range l.bindings {
+		for _, p := range l.policies {
+			if p.Name == b.Spec.PolicyName && p.Object.GetKind() == b.policyKind() {
+				b.policy = p
+				p.bindings = append(p.bindings, b)
+			}
+		}
+	}
+	l.hasPolicies = map[string]bool{}
+	for _, p := range l.policies {
+		l.hasPolicies[p.Object.GetKind()] = true
+	}
+	return nil
+}
+
+// validate drops the policies that the server rejects, and compiles the expressions of the others.
+func (l *linter) validate() error {
+	var valid []*policy
+	for _, p := range l.policies {
+		accepted, err := l.isAccepted(p.document)
+		if err != nil {
+			return fmt.Errorf("%s: validating policy %s: %w", p.Place, p.Name, err)
+		}
+		if !accepted {
+			continue
+		}
+		if err := p.compile(); err != nil {
+			return &manifests.Error{Place: p.Place, Err: err}
+		}
+		valid = append(valid, p)
+	}
+	l.policies = valid
+	for _, b := range l.bindings {
+		var err error
+		if b.valid, err = l.isAccepted(b.document); err != nil {
+			return fmt.Errorf("%s: validating binding %s: %w", b.Place, b.Name, err)
+		}
+	}
+	return nil
+}
+
+// inV1 returns a v1 copy of a policy or binding, ready to be created. Older versions have the same fields.
+func inV1(d *document) *unstructured.Unstructured {
+	object := d.Object.DeepCopy()
+	object.SetAPIVersion(v1.SchemeGroupVersion.String())
+	object.SetNamespace("")
+	object.SetResourceVersion("")
+	object.SetUID("")
+	return object
+}
+
+// isAccepted asks the server whether an object is valid, and reports the validation errors.
+func (l *linter) isAccepted(about *document) (bool, error) {
+	object := inV1(about)
+	mapping, err := l.server.Find(object.GroupVersionKind())
+	if _, unserved := l.server.Find(about.Object.GroupVersionKind()); meta.IsNoMatchError(unserved) {
+		advice := "write apiVersion: " + object.GetAPIVersion()
+		if err != nil {
+			advice = "select a newer version with --kubernetes, or enable the feature and its API in the cluster"
+		}
+		l.report(about, UnservedVersion, "apiVersion", 0,
+			fmt.Sprintf("Kubernetes %s does not serve %s by default: the object cannot be created", kubeversion.Current(), about.Object.GetAPIVersion()), advice)
+	}
+	if meta.IsNoMatchError(err) {
+		return false, nil
+	}
+	if err != nil {
+		return false, err
+	}
+	body, err := json.Marshal(object)
+	if err != nil {
+		return false, err
+	}
+	answer, err := l.server.Check(l.ctx, &apiserver.Request{
+		Method: http.MethodPost, Resource: mapping.Resource, Body: body,
+		Query: url.Values{"fieldValidation": {metav1.FieldValidationStrict}},
+	})
+	if err != nil || answer.Status == nil {
+		return err == nil, err
+	}
+	if answer.Status.Details == nil || len(answer.Status.Details.Causes) == 0 {
+		l.report(about, Invalid, "", 0, answer.Status.Message, "")
+		return false, nil
+	}
+	for _, cause := range answer.Status.Details.Causes {
+		if !strings.HasSuffix(cause.Field, ".parameterNotFoundAction") || cause.Type != metav1.CauseTypeFieldValueRequired { // has its own rule
+			l.report(about, Invalid, cause.Field, 0, cause.Field+": "+cause.Message, "")
+		}
+	}
+	return false, nil
+}

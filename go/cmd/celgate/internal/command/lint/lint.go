@@ -1,0 +1,106 @@
+// Package lint finds mistakes in ValidatingAdmissionPolicies, MutatingAdmissionPolicies and their bindings that a server
+// accepts.
+//
+// Most rules try policies on requests: the package has valid sample objects of each common kind, some minimal and some
+// with many fields. The server's engine evaluates the policy for each, and its trace shows what matches, fails and
+// changes, so a finding is backed by a request that proves it. cel-go then locates the failing subexpression. It treats
+// unknown params as unknown values, and nothing that depends on them is reported.
+package lint
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+
+	"github.com/celgate/celgate/go/cmd/celgate/internal/input/manifests"
+)
+
+// Finding is a mistake in an object.
+type Finding struct {
+	manifests.Place
+	// Rule is the name of a rule, or Invalid.
+	Rule string `json:"rule"`
+	// Kind and Name identify the policy or binding.
+	Kind string `json:"kind,omitempty"`
+	Name string `json:"name,omitempty"`
+	// Field is where the mistake is in the object.
+	Field string `json:"field,omitempty"`
+	// Effect is what happens on a server, and Advice what to write instead.
+	Effect string `json:"effect"`
+	Advice string `json:"advice,omitempty"`
+}
+
+// Invalid is the rule of findings about documents that cannot be read, or that the server rejects.
+const Invalid = "invalid"
+
+// Options select what is linted.
+type Options struct {
+	// Policies have policies, bindings and other objects. Findings are about them.
+	Policies []manifests.Source
+	// With and CRDs have other existing objects.
+	With []manifests.Source
+	CRDs []*manifests.Document
+	// Ignore are names of rules.
+	Ignore []string
+}
+
+// Run returns the findings sorted by position, and the number of policies and bindings. NoBinding and Finalizer
+// findings come last, because most policies of a library have them.
+func Run(ctx context.Context, options *Options) ([]Finding, int, error) {
+	l := &linter{ctx: ctx, found: map[Finding]Finding{}}
+	if err := l.read(options); err != nil {
+		return nil, 0, err
+	}
+	if err := l.prepare(); err != nil {
+		return nil, 0, err
+	}
+	defer l.server.Close()
+	for _, policy := range l.policies {
+		for _, check := range policyChecks {
+			if err := check(l, policy); err != nil {
+				return nil, 0, fmt.Errorf("%s: policy %s: %w", policy.Place, policy.Name, err)
+			}
+		}
+	}
+	for _, binding := range l.bindings {
+		for _, check := range bindingChecks {
+			check(l, binding)
+		}
+	}
+	var findings []Finding
+	for _, finding := range l.found {
+		if !slices.Contains(options.Ignore, finding.Rule) {
+			findings = append(findings, finding)
+		}
+	}
+	group := func(f Finding) int { return slices.Index([]string{NoBinding, Finalizer}, f.Rule) }
+	slices.SortFunc(findings, func(a, b Finding) int {
+		return cmp.Or(cmp.Compare(group(a), group(b)), cmp.Compare(a.File, b.File), cmp.Compare(a.Line, b.Line),
+			cmp.Compare(a.Rule, b.Rule), cmp.Compare(a.Effect, b.Effect))
+	})
+	return findings, len(l.policies) + len(l.bindings), nil
+}
+
+// report adds a finding about a field of an object, unless the object comes from --with. line is relative to the first
+// line of the field's text.
+func (l *linter) report(about *document, rule, field string, line int, effect, advice string) {
+	if !about.with {
+		l.add(Finding{
+			Place: about.lines.Place(about.Place, field, line), Rule: rule, Kind: about.Object.GetKind(), Name: about.Object.GetName(), Field: field,
+			Effect: effect, Advice: advice,
+		})
+	}
+}
+
+// add keeps the first of the findings that differ only in their effect, such as the kind of object on which an expression
+// fails.
+func (l *linter) add(finding Finding) {
+	key := finding
+	if finding.Rule != Invalid {
+		key.Effect = ""
+	}
+	if _, ok := l.found[key]; !ok {
+		l.found[key] = finding
+	}
+}

@@ -1,0 +1,188 @@
+package lint
+
+import (
+	"fmt"
+	"net/http"
+	"strings"
+
+	"github.com/google/cel-go/common/types"
+	"github.com/google/cel-go/common/types/ref"
+	"github.com/google/cel-go/common/types/traits"
+	v1 "k8s.io/api/admissionregistration/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/apiserver/pkg/admission"
+	celmutation "k8s.io/apiserver/pkg/cel/mutation"
+	"k8s.io/apiserver/pkg/cel/mutation/dynamic"
+	"k8s.io/kubernetes/pkg/api/legacyscheme"
+
+	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster/apiserver"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/kube/objectdiff"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/kube/policyset"
+	"github.com/celgate/celgate/go/internal/trace"
+)
+
+// addMutating adds a MutatingAdmissionPolicy or its binding, converted to the validating type, so that all rules that
+// are not about validations apply to it.
+func (l *linter) addMutating(d *document) error {
+	if d.Object.GetKind() == "MutatingAdmissionPolicyBinding" {
+		typed := &v1.MutatingAdmissionPolicyBinding{}
+		err := readTyped(d, typed)
+		common := &v1.ValidatingAdmissionPolicyBinding{ObjectMeta: typed.ObjectMeta, Spec: policyset.NewBinding(typed).Spec}
+		l.bindings = append(l.bindings, &binding{document: d, ValidatingAdmissionPolicyBinding: common})
+		return err
+	}
+	typed := &v1.MutatingAdmissionPolicy{}
+	err := readTyped(d, typed)
+	common := &v1.ValidatingAdmissionPolicy{ObjectMeta: typed.ObjectMeta, Spec: policyset.NewPolicy(typed).Spec}
+	l.policies = append(l.policies, &policy{
+		document: d, provenErrors: map[provenError]bool{}, mutations: typed.Spec.Mutations, ValidatingAdmissionPolicy: common,
+	})
+	return err
+}
+
+func readTyped(d *document, typed runtime.Object) error {
+	if err := runtime.DefaultUnstructuredConverter.FromUnstructured(d.Object.Object, typed); err != nil {
+		return err
+	}
+	legacyscheme.Scheme.Default(typed)
+	return nil
+}
+
+// checkMutations reports the mutations that fail in a trial, or whose change the server prunes or rejects. It stops
+// once the object depends on an unknown param.
+func (l *linter) checkMutations(p *policy, b *binding, t *trial, o *trialResult) error {
+	for _, x := range p.expressions {
+		if x.role != mutation || x.index >= len(o.Mutations) {
+			continue
+		}
+		applied := o.Mutations[x.index]
+		current := *t
+		var err error
+		if current.object, err = toUnstructured(applied.Before, t.object); err != nil {
+			return err
+		}
+		activation, err := current.activation(l, p, b)
+		if err != nil {
+			return err
+		}
+		value := activation.Evaluate(x.program)
+		failure := o.failure(x.index)
+		switch {
+		case types.IsUnknown(value):
+			return nil
+		case failure != nil && types.IsError(value):
+			l.reportFailure(p, b, t, x, value)
+			return nil
+		case failure != nil:
+			l.reportPatchError(p, t, x, failure, !applied.Plain && copiesStruct(value))
+			return nil
+		}
+		_, pruned, err := l.server.ChangesOf(o.evaluated, applied)
+		if err != nil {
+			return err
+		}
+		for _, change := range pruned {
+			l.report(p.document, PatchError, x.field, 1,
+				fmt.Sprintf("%s %s has no field %s: the server drops it from the object",
+					article(t.kind()), t.kind(), p.redact(mutation, objectdiff.PathText(change.Path))),
+				"correct the field (see `kubectl explain`)")
+		}
+	}
+	return l.checkUpdate(p, t, o)
+}
+
+func (l *linter) reportPatchError(p *policy, t *trial, x *expression, failure *trace.Failure, copiesStruct bool) {
+	consequence := p.onFailure()
+	advice := "create the parent first (an empty map is dropped), or use an ApplyConfiguration, which merges fields"
+	switch {
+	case failure.Fatal:
+		consequence = "the server rejects the request regardless of the failurePolicy"
+		advice = "correct the field (see `kubectl explain`)"
+	case p.mutations[x.index].ApplyConfiguration != nil:
+		advice = "correct the field (see `kubectl explain`), or use a JSONPatch for lists and maps that can only be replaced as a whole"
+	case copiesStruct:
+		advice = "patch single elements by their index: after a matchCondition, a struct that is read from object cannot be the value of a patch"
+	}
+	l.report(p.document, PatchError, x.field, 1,
+		fmt.Sprintf("%s %s may be incompatible with the mutation: %s. Then %s",
+			article(t.kind()), t.kind(), p.redact(mutation, failure.Message), consequence), advice)
+}
+
+// copiesStruct reports whether a JSON patch uses a map from the request's object as a value. Literals have other Go types.
+func copiesStruct(value ref.Val) bool {
+	switch value := value.(type) {
+	case *celmutation.JSONPatchVal:
+		return value.Val != nil && copiesStruct(value.Val)
+	case *dynamic.ObjectVal:
+		return false
+	case traits.Lister:
+		for elements := value.Iterator(); elements.HasNext() == types.True; {
+			if copiesStruct(elements.Next()) {
+				return true
+			}
+		}
+	}
+	_, ok := value.Value().(map[string]any)
+	return ok
+}
+
+// toUnstructured converts an object from the trace, and gives it the sample's kind.
+func toUnstructured(object runtime.Object, sample *unstructured.Unstructured) (*unstructured.Unstructured, error) {
+	content, err := runtime.DefaultUnstructuredConverter.ToUnstructured(object.DeepCopyObject())
+	converted := &unstructured.Unstructured{Object: content}
+	converted.SetGroupVersionKind(sample.GroupVersionKind())
+	return converted, err
+}
+
+// checkUpdate reports mutations of an update that the server rejects, although the changed object is valid in itself.
+func (l *linter) checkUpdate(p *policy, t *trial, o *trialResult) error {
+	if t.operation != admission.Update || t.subresource != "" || len(o.evaluated.Changes) == 0 {
+		return nil
+	}
+	changed, err := toUnstructured(o.Mutations[len(o.Mutations)-1].After, t.object)
+	if err != nil {
+		return err
+	}
+	refusal, err := l.updateRejection(t.oldObject, changed)
+	if err != nil || refusal == nil || refusal.Reason != metav1.StatusReasonInvalid {
+		return err
+	}
+	if invalid, err := l.updateRejection(changed, changed); err != nil || invalid != nil {
+		return err
+	}
+	l.report(p.document, ImmutableField, "spec.matchConstraints.resourceRules", 0,
+		fmt.Sprintf("the policy changes %s on UPDATE, but the field is immutable: "+
+			"%s %s that predates the policy can no longer be updated or have finalizers removed",
+			p.redact(mutation, objectdiff.PathText(o.evaluated.Changes[0].Path)), article(t.kind()), t.kind()),
+		fmt.Sprintf(
+			"remove UPDATE from operations, or add a matchCondition: request.operation != 'UPDATE' || request.resource.resource != '%s'", t.resource.Resource))
+	return nil
+}
+
+// updateRejection returns the status with which the server itself rejects an update, or nil.
+func (l *linter) updateRejection(old, object *unstructured.Unstructured) (*metav1.Status, error) {
+	mapping, err := l.server.Find(object.GroupVersionKind())
+	if err != nil {
+		return nil, err
+	}
+	request := &apiserver.Request{Method: http.MethodPut, Resource: mapping.Resource, Namespace: object.GetNamespace(), Name: object.GetName()}
+	if request.Body, err = object.MarshalJSON(); err != nil {
+		return nil, err
+	}
+	session := l.server.Begin()
+	defer session.End()
+	if err := session.Put(mapping, old); err != nil {
+		return nil, err
+	}
+	defer session.WithoutPolicies()()
+	answer, err := session.Send(l.ctx, request)
+	if err != nil {
+		return nil, err
+	}
+	return answer.Status, nil
+}
+
+// policyKind is the kind of the policies that the binding can name.
+func (b *binding) policyKind() string { return strings.TrimSuffix(b.Object.GetKind(), "Binding") }

@@ -1,0 +1,174 @@
+package lint
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	v1 "k8s.io/api/admissionregistration/v1"
+	"k8s.io/apimachinery/pkg/api/meta"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+	utilvalidation "k8s.io/apimachinery/pkg/util/validation"
+	apiversion "k8s.io/apimachinery/pkg/util/version"
+	"k8s.io/apiserver/pkg/cel/environment"
+	"k8s.io/kubernetes/pkg/api/legacyscheme"
+
+	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster/apiserver"
+)
+
+// definitions is the API group of CRDs. Kubernetes registers it in a separate scheme.
+const definitions = "apiextensions.k8s.io"
+
+// resources are the built-in resources.
+type resources struct {
+	server *apiserver.Server
+	// groups caches the resources of each group.
+	groups map[string]map[schema.GroupVersionResource]schema.GroupVersionKind
+}
+
+func newResources(server *apiserver.Server) *resources {
+	return &resources{server: server, groups: map[string]map[schema.GroupVersionResource]schema.GroupVersionKind{}}
+}
+
+// isCustom reports whether a group is not built in.
+func (r *resources) isCustom(group string) bool {
+	return group != definitions && !legacyscheme.Scheme.IsGroupRegistered(group)
+}
+
+// of returns the resources of a group that is not custom.
+func (r *resources) of(group string) map[schema.GroupVersionResource]schema.GroupVersionKind {
+	if known, ok := r.groups[group]; ok {
+		return known
+	}
+	known := map[schema.GroupVersionResource]schema.GroupVersionKind{}
+	for _, version := range legacyscheme.Scheme.PrioritizedVersionsForGroup(group) {
+		for name := range legacyscheme.Scheme.KnownTypes(version) {
+			kind := version.WithKind(name)
+			if object, err := legacyscheme.Scheme.New(kind); err != nil {
+				continue
+			} else if _, ok := object.(metav1.Object); !ok {
+				continue
+			}
+			if mapping, err := r.server.Find(kind); err == nil {
+				known[mapping.Resource] = kind
+			}
+		}
+	}
+	r.groups[group] = known
+	return known
+}
+
+// mayExist reports whether a server may have a resource in one of the groups and versions of a rule. Alpha and beta versions
+// are off by default, and can be turned on.
+func (l *linter) mayExist(rule *v1.NamedRuleWithOperations, resource string) bool {
+	if resource != strings.ToLower(resource) {
+		return false
+	}
+	return slices.ContainsFunc(rule.APIGroups, func(group string) bool {
+		switch {
+		case group == "*":
+			found, ok := l.similar(rule, resource)
+			return !ok || found.Resource == resource
+		case group == definitions:
+			return true
+		case l.resources.isCustom(group):
+			return l.mayBeDefined(group, rule.APIVersions, resource)
+		}
+		for served := range l.resources.of(group) {
+			if served.Resource == resource && has(rule.APIVersions, served.Version) {
+				return true
+			}
+		}
+		return l.resources.isOff(group, rule.APIVersions, resource)
+	})
+}
+
+// mayBeDefined reports whether a custom resource may exist. The input need not contain all CRDs, so a resource without
+// one is only wrong if it is an alias of a resource that has one.
+func (l *linter) mayBeDefined(group string, versions []string, resource string) bool {
+	// A CRD needs a group with a dot, and a version that is a DNS label.
+	isVersion := func(version string) bool { return version == "*" || len(utilvalidation.IsDNS1035Label(version)) == 0 }
+	if !strings.Contains(group, ".") || len(utilvalidation.IsDNS1123Subdomain(group)) > 0 || !slices.ContainsFunc(versions, isVersion) {
+		return false
+	}
+	misnamed := false
+	for _, definition := range l.definitions {
+		if definition.Spec.Group != group {
+			continue
+		}
+		if definition.Spec.Names.Plural == resource {
+			return slices.ContainsFunc(servedVersions(definition), func(version string) bool { return has(versions, version) })
+		}
+		misnamed = misnamed || isOtherName(definition, resource)
+	}
+	return !misnamed
+}
+
+// isOff reports whether a resource is in a version that Kubernetes has, but does not serve by default.
+func (r *resources) isOff(group string, versions []string, resource string) bool {
+	current := environment.DefaultCompatibilityVersion()
+	for _, version := range legacyscheme.Scheme.PrioritizedVersionsForGroup(group) {
+		if !has(versions, version.Version) {
+			continue
+		}
+		for name := range legacyscheme.Scheme.KnownTypes(version) {
+			if plural, _ := meta.UnsafeGuessKindToResource(version.WithKind(name)); plural.Resource != resource {
+				continue
+			}
+			object, err := legacyscheme.Scheme.New(version.WithKind(name))
+			if err != nil {
+				continue
+			}
+			lifecycle, ok := object.(interface{ APILifecycleRemoved() (major, minor int) })
+			if !ok {
+				continue
+			}
+			if major, minor := lifecycle.APILifecycleRemoved(); current.LessThan(apiversion.MajorMinor(uint(major), uint(minor))) {
+				return true
+			}
+		}
+	}
+	return false
+}
+
+// checkRules reports resources of rules that no server has.
+func checkRules(l *linter, p *policy) error {
+	for i, rule := range p.Spec.MatchConstraints.ResourceRules {
+		for j, name := range rule.Resources {
+			resource, _, _ := strings.Cut(name, "/")
+			if resource == "*" || l.mayExist(&rule, resource) {
+				continue
+			}
+			advice := "write the plural name in lower case, and its group and version, as `kubectl api-resources` lists them"
+			if found, ok := l.similar(&rule, resource); ok && slices.Contains(rule.APIGroups, "*") {
+				advice = fmt.Sprintf("write %q", found.Resource)
+			} else if ok {
+				advice = fmt.Sprintf("write resource %q with apiGroup %q and apiVersion %q", found.Resource, found.Group, found.Version)
+			}
+			l.report(p.document, NoSuchResource, fmt.Sprintf("spec.matchConstraints.resourceRules[%d].resources[%d]", i, j), 0,
+				fmt.Sprintf("resource %s does not exist in apiGroups %q and apiVersions %q: the rule never matches it",
+					name, rule.APIGroups, rule.APIVersions), advice)
+		}
+	}
+	return nil
+}
+
+// similar returns the resource that a wrong name may mean: in another group or version, in the singular, or a kind.
+func (l *linter) similar(rule *v1.NamedRuleWithOperations, name string) (schema.GroupVersionResource, bool) {
+	name = strings.ToLower(name)
+	for _, definition := range l.definitions {
+		versions := servedVersions(definition)
+		if len(versions) > 0 && has(rule.APIGroups, definition.Spec.Group) && (definition.Spec.Names.Plural == name || isOtherName(definition, name)) {
+			return schema.GroupVersionResource{Group: definition.Spec.Group, Version: versions[0], Resource: definition.Spec.Names.Plural}, true
+		}
+	}
+	for _, version := range legacyscheme.Scheme.PrioritizedVersionsAllGroups() {
+		for served, kind := range l.resources.of(version.Group) {
+			if served.Version == version.Version && (served.Resource == name || strings.ToLower(kind.Kind) == name) {
+				return served, true
+			}
+		}
+	}
+	return schema.GroupVersionResource{}, false
+}

@@ -1,0 +1,7 @@
+//go:build !unix
+
+package pull
+
+import "os/exec"
+
+func endWithHelpers(*exec.Cmd) {}

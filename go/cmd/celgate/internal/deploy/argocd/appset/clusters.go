@@ -1,0 +1,100 @@
+package appset
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/labels"
+
+	"github.com/celgate/celgate/go/cmd/celgate/internal/deploy/argocd"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/input/cause"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/input/settings"
+)
+
+// hiddenAnnotations are excludedClusterAnnotations. The first has a copy of the credentials.
+var hiddenAnnotations = []string{
+	corev1.LastAppliedConfigAnnotation, "argocd.argoproj.io/tracking-id", "argocd.argoproj.io/installation-id",
+	"argocd.argoproj.io/refresh", "argocd.argoproj.io/refresh-timestamp", "argocd.argoproj.io/hydrate", "argocd.argoproj.io/hydrate-timestamp",
+}
+
+type clusterGenerator struct {
+	Selector metav1.LabelSelector `json:"selector"`
+	Template applicationTemplate  `json:"template"`
+	Values   generatorValues      `json:"values"`
+	FlatList bool                 `json:"flatList"`
+}
+
+func (c *clusterGenerator) overrides() applicationTemplate { return c.Template }
+
+// generate mirrors ClusterGenerator.GenerateParams.
+func (c *clusterGenerator) generate(g *generation, _ int) (rows []parameters, err error) {
+	written := c.Selector.DeepCopy()
+	selectsAll := len(written.MatchLabels)+len(written.MatchExpressions) == 0
+	selector, err := metav1.LabelSelectorAsSelector(metav1.AddLabelToSelector(written, argocd.SecretTypeLabel, "cluster"))
+	if err != nil {
+		return nil, fmt.Errorf("clusters.selector: %w", err)
+	}
+	g.usesClusters = true
+	registry := g.clusters()
+	needsLocal := selectsAll
+	for _, cluster := range registry.Clusters {
+		if selector.Matches(labels.Set(cluster.Labels)) {
+			rows = append(rows, g.clusterParameters(cluster))
+			needsLocal = needsLocal && cluster.Server != argocd.LocalServer
+		}
+	}
+	// Unknown Secrets would change a flat list, and could give labels to the local cluster.
+	if registry.Missing != "" && (c.FlatList || len(registry.Clusters) == 0 && !selectsAll) {
+		return nil, unknownClusters(registry.Missing)
+	}
+	if needsLocal && (registry.Missing == "" || !readsMetadata(g.Spec)) {
+		rows = append(rows, parameters{"name": argocd.LocalName, "nameNormalized": argocd.LocalName, "server": argocd.LocalServer, "project": ""})
+	}
+	for _, row := range rows {
+		if err := g.addValues(row, c.Values); err != nil {
+			return nil, fmt.Errorf("clusters.%w", err)
+		}
+	}
+	if c.FlatList {
+		return []parameters{{"clusters": rows}}, nil
+	}
+	return rows, nil
+}
+
+// readsMetadata reports whether a template in a spec may read the labels or annotations of a cluster.
+func readsMetadata(spec []byte) bool {
+	return slices.ContainsFunc(strings.Split(string(spec), "{{")[1:], func(rest string) bool {
+		action, _, _ := strings.Cut(rest, "}}")
+		return strings.Contains(action, "metadata")
+	})
+}
+
+func unknownClusters(reason string) error {
+	return uncheckedf(cause.UnknownObject, "the clusters generator needs the clusters that are registered in Argo CD, but %s. %s", reason, listClusters)
+}
+
+const listClusters = "List them under `clusters` in celgate.yaml, with name, server and labels"
+
+// clusterParameters mirrors getClusterParameters.
+func (g *generation) clusterParameters(cluster settings.ManagedCluster) parameters {
+	row := parameters{"name": cluster.Name, "nameNormalized": normalize(cluster.Name), "server": cluster.Server, "project": cluster.Project}
+	annotations := maps.Clone(cluster.Annotations)
+	for _, key := range hiddenAnnotations {
+		delete(annotations, key)
+	}
+	if !g.spec.GoTemplate {
+		addPrefixed(row, "metadata.labels.", cluster.Labels)
+		addPrefixed(row, "metadata.annotations.", annotations)
+		return row
+	}
+	metadata := parameters{"labels": maps.Clone(cluster.Labels)}
+	if len(cluster.Annotations) > 0 {
+		metadata["annotations"] = annotations
+	}
+	row["metadata"] = metadata
+	return row
+}

@@ -1,0 +1,133 @@
+// Package appset generates the Applications of an ApplicationSet as Argo CD 3.6 does. Comments name the functions in its
+// directory applicationset that the code mirrors.
+package appset
+
+import (
+	"bytes"
+	"context"
+	"encoding/json"
+	"slices"
+	"strings"
+	"sync"
+
+	"github.com/google/uuid"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apimachinery/pkg/types"
+
+	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/deploy/argocd"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/deploy/argocd/api"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/deploy/deployer"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/deploy/gitops"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/deploy/sourcetree"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/input/cause"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/input/deployment"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/input/manifests"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/kube/kubeclient"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/support/worker"
+)
+
+// controllerName is that of the ServiceAccount and the field manager.
+const controllerName = "argocd-applicationset-controller"
+
+var setKind = schema.GroupVersionKind{Group: argocd.Group, Version: "v1alpha1", Kind: "ApplicationSet"}
+
+// Controller deploys ApplicationSets.
+var Controller = gitops.Controller{Kind: setKind.GroupKind(), IsOwner: true, Build: build}
+
+// location is a git repository. Path is a directory that is expected in it.
+type location struct{ URL, Revision, Path string }
+
+// The worker asks only for what its generators need, so that the build is not repeated for other changes of the cluster.
+var (
+	findSource   = worker.NewCallback[location, sourcetree.Source]("source of a git generator")
+	findClusters = worker.NewCallback[string, registry]("clusters of Argo CD")
+	generate     = worker.Register("generating Applications", generateInWorker)
+)
+
+func generateInWorker(_ context.Context, r *request) (*reply, error) {
+	clusters := sync.OnceValue(func() registry { return findClusters.Call(r.Installation.Namespace) })
+	g := &generation{request: r, open: r.openSource, clusters: clusters}
+	return g.run(), nil
+}
+
+func (r *request) openSource(at location) (*sourcetree.FS, error) {
+	found := findSource.Call(at)
+	if missing := found.Missing(r.Downloads); len(missing) > 0 {
+		return nil, &unchecked{*argocd.NotDownloaded(missing)}
+	}
+	return found.Open(r.Downloads)
+}
+
+func build(ctx context.Context, env *gitops.Environment, set *manifests.Document) *gitops.Result {
+	encoded, _ := json.Marshal(set.Object.Object["spec"]) // it was decoded from JSON
+	if set.Object.Object["sops"] != nil && bytes.Contains(encoded, []byte(manifests.Encrypted)) {
+		return gitops.Unchecked(cause.Encrypted, "SOPS has encrypted values of its spec")
+	}
+	r := &request{Owner: ownerOf(set), Spec: encoded, Unresolved: set.Unresolved, Installation: findInstallation(env, set.Object.GetNamespace()), Downloads: env.Settings.Downloads}
+	generated, err := generate.Run(ctx, env.Workers, r,
+		findSource.Handle(func(at location) (sourcetree.Source, error) {
+			return argocd.Locate(env, &api.Source{RepoURL: at.URL, TargetRevision: at.Revision, Path: at.Path}), nil
+		}),
+		findClusters.Handle(func(namespace string) (registry, error) { return findRegistry(env, namespace), nil }))
+	if err != nil {
+		return gitops.Failed("%s", err)
+	}
+	result := &gitops.Result{Failures: generated.Failures, Unchecked: generated.Unchecked, Assumptions: generated.Assumptions, Used: generated.Used}
+	for _, app := range generated.Applications {
+		document := *set
+		if document.Object, err = convert[unstructured.Unstructured](app); err != nil {
+			return gitops.Failed("%s", err)
+		}
+		document.Rendered = true
+		result.Objects = append(result.Objects, gitops.NewObject(&document))
+	}
+	result.Remover = newRemover(set.Object, r.Installation)
+	result.Deploy = func(ctx context.Context, target *deployer.Target) error {
+		for _, i := range generated.EmptyGenerators {
+			target.Cluster.Warnf("%s: spec.generators[%d] generates no Application. Check its paths and selectors", gitops.KeyOf(set.Object), i)
+		}
+		return create(ctx, target, result.Objects, r.Installation.Namespace)
+	}
+	return result
+}
+
+// ownerOf gives an ApplicationSet the UID that an owner reference requires.
+func ownerOf(set *manifests.Document) metav1.ObjectMeta {
+	key := gitops.KeyOf(set.Object)
+	uid := types.UID(uuid.NewSHA1(uuid.Nil, []byte(key.String())).String())
+	return metav1.ObjectMeta{Namespace: key.Namespace, Name: key.Name, UID: uid}
+}
+
+// create sends the Applications as CreateOrUpdate does, which does not apply them.
+func create(ctx context.Context, target *deployer.Target, apps []gitops.Object, namespace string) error {
+	request := gitops.AsController(target.Request, namespace, controllerName)
+	request.Store = target.Deploys()
+	if request.AsDeployed {
+		request.Operation = ""
+		request.Options = kubeclient.Options{FieldManager: controllerName, DryRun: request.DryRun}
+	}
+	for _, app := range apps {
+		if err := target.DeployPart(app.Part(target), func(target *deployer.Target) error { return send(ctx, target, app.Document(), request) }); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func send(ctx context.Context, target *deployer.Target, document *manifests.Document, request cluster.Request) error {
+	target.Borrow(document.Object.GroupVersionKind(), document.File)
+	v, err := target.Cluster.SendEntry(ctx, deployment.Entry{Document: document}, request)
+	if err != nil {
+		return err
+	}
+	v.Warnings = slices.DeleteFunc(v.Warnings, isAboutOwnFinalizer)
+	return target.Report(v)
+}
+
+// isAboutOwnFinalizer recognizes the server's warning about a name that Argo CD has chosen, and not the user.
+func isAboutOwnFinalizer(warning string) bool {
+	return strings.HasPrefix(warning, `metadata.finalizers: "`+argocd.ResourcesFinalizer+`"`)
+}

@@ -1,0 +1,150 @@
+package appset
+
+import (
+	"errors"
+	"fmt"
+	"maps"
+	"path"
+	"slices"
+	"strings"
+
+	"github.com/bmatcuk/doublestar/v4"
+	"sigs.k8s.io/yaml"
+
+	"github.com/celgate/celgate/go/cmd/celgate/internal/deploy/sourcetree"
+)
+
+type gitGenerator struct {
+	RepoURL             string              `json:"repoURL"`
+	Directories         []pathPattern       `json:"directories"`
+	Files               []pathPattern       `json:"files"`
+	Revision            string              `json:"revision"`
+	RequeueAfterSeconds int64               `json:"requeueAfterSeconds"`
+	Template            applicationTemplate `json:"template"`
+	PathParamPrefix     string              `json:"pathParamPrefix"`
+	Values              generatorValues     `json:"values"`
+}
+
+func (git *gitGenerator) overrides() applicationTemplate { return git.Template }
+
+// generate mirrors generateRepoSourceParams.
+func (git *gitGenerator) generate(g *generation, _ int) (rows []parameters, err error) {
+	patterns := slices.Concat(git.Directories, git.Files)
+	if len(patterns) == 0 {
+		return nil, errors.New("a git generator must have directories or files")
+	}
+	if g.spec.Template.Spec.Project == "" { // resolveSourceIntegrity does not read the generator's template
+		return nil, errors.New("a git generator needs spec.template.spec.project")
+	}
+	expected, _ := doublestar.SplitPattern(patterns[0].Path)
+	tree, err := g.open(location{URL: git.RepoURL, Revision: git.Revision, Path: expected})
+	if err != nil {
+		return nil, err
+	}
+	if len(git.Directories) > 0 {
+		rows = git.fromDirectories(g, tree)
+	} else if rows, err = git.fromFiles(g, tree); err != nil {
+		return nil, fmt.Errorf("git.files: %w", err)
+	}
+	for _, row := range rows {
+		if err := g.addValues(row, git.Values); err != nil {
+			return nil, fmt.Errorf("git.%w", err)
+		}
+	}
+	return rows, nil
+}
+
+// fromDirectories mirrors GetGitDirectories and filterPaths.
+func (git *gitGenerator) fromDirectories(g *generation, tree *sourcetree.FS) (rows []parameters) {
+	for name, isDir := range tree.Walk(".") {
+		isHidden := strings.Contains("/"+name, "/.") && !g.Installation.HiddenDirectories
+		if isDir && name != "." && !isHidden && selects(git.Directories, name, matchDirectory) && hasFiles(tree, name) {
+			rows = append(rows, git.pathParameters(g, name, ""))
+		}
+	}
+	return rows
+}
+
+// hasFiles is false for a directory that git cannot commit.
+func hasFiles(tree *sourcetree.FS, dir string) bool {
+	for _, isDir := range tree.Walk(dir) {
+		if !isDir {
+			return true
+		}
+	}
+	return false
+}
+
+// fromFiles mirrors generateRepoSourceFileParams.
+func (git *gitGenerator) fromFiles(g *generation, tree *sourcetree.FS) (rows []parameters, err error) {
+	names, err := g.selectFiles(tree, git.Files)
+	if err != nil {
+		return nil, err
+	}
+	for _, name := range names {
+		objects, err := readObjects(tree, name)
+		if err != nil {
+			return nil, err
+		}
+		for _, object := range objects {
+			row := parameters{}
+			if !g.spec.GoTemplate {
+				object = flattened(object)
+			}
+			maps.Copy(row, object)
+			maps.Copy(row, git.pathParameters(g, path.Dir(name), path.Base(name)))
+			rows = append(rows, row)
+		}
+		if local := tree.Local(name); local != "" && !slices.ContainsFunc(objects, isManifest) {
+			g.reply.Used = append(g.reply.Used, local)
+		}
+	}
+	return rows, nil
+}
+
+// isManifest is true for a file that still has to be checked, although it gives parameters.
+func isManifest(object parameters) bool { return object["apiVersion"] != nil && object["kind"] != nil }
+
+// readObjects mirrors the parsing in parseFileParams. An empty file is one object.
+func readObjects(tree *sourcetree.FS, name string) (objects []parameters, err error) {
+	text, err := tree.ReadFile(name)
+	if err != nil {
+		return nil, err
+	}
+	var object parameters
+	if yaml.Unmarshal(text, &object) == nil {
+		return []parameters{object}, nil
+	}
+	if yaml.Unmarshal(text, &objects) != nil { // the parser's error could quote a secret
+		return nil, fmt.Errorf("%s must have an object or a list of objects in valid YAML or JSON", name)
+	}
+	return objects, nil
+}
+
+// pathParameters mirrors buildPathParameters. file is empty for a directory.
+func (git *gitGenerator) pathParameters(g *generation, dir, file string) parameters {
+	fields := parameters{"basename": path.Base(dir), "basenameNormalized": normalize(path.Base(dir))}
+	if file != "" {
+		fields["filename"] = file
+		fields["filenameNormalized"] = normalize(file)
+	}
+	segments := strings.Split(dir, "/")
+	if g.spec.GoTemplate {
+		fields["path"] = dir
+		fields["segments"] = segments
+		if git.PathParamPrefix != "" {
+			return parameters{git.PathParamPrefix: parameters{"path": fields}}
+		}
+		return parameters{"path": fields}
+	}
+	key := "path"
+	if git.PathParamPrefix != "" {
+		key = git.PathParamPrefix + ".path"
+	}
+	row := parameters{key: dir}
+	addPrefixed(row, key+".", fields)
+	for i, segment := range segments {
+		row[fmt.Sprintf("%s[%d]", key, i)] = segment
+	}
+	return row
+}

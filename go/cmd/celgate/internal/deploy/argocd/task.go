@@ -1,0 +1,135 @@
+package argocd
+
+import (
+	"cmp"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/celgate/celgate/go/cmd/celgate/internal/deploy/gitops"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/input/manifests"
+)
+
+const (
+	hookAnnotation     = "argocd.argoproj.io/hook"
+	helmHookAnnotation = "helm.sh/hook"
+	optionsAnnotation  = "argocd.argoproj.io/sync-options"
+	hookFinalizer      = "argocd.argoproj.io/hook-finalizer"
+)
+
+// phase is an index of phases.
+type phase int
+
+const (
+	preSync phase = iota
+	duringSync
+	postSync
+	syncFail
+	preDelete
+	postDelete
+	never
+)
+
+// phases has the names of the hooks in Argo CD and in Helm.
+var phases = [never]struct {
+	name string
+	helm []string
+}{
+	preSync:    {"PreSync", []string{"pre-install", "pre-upgrade"}},
+	duringSync: {"Sync", nil},
+	postSync:   {"PostSync", []string{"post-install", "post-upgrade"}},
+	syncFail:   {"SyncFail", nil},
+	preDelete:  {"PreDelete", []string{"pre-delete"}},
+	postDelete: {"PostDelete", []string{"post-delete"}},
+}
+
+// task is an object with its position in a sync.
+type task struct {
+	gitops.Object
+	Phase phase
+	Wave  int
+	// IsDownloaded is true if the object comes from a source other than the checkout.
+	IsDownloaded bool
+	// IsForced is true if the manifest has the sync option Force=true.
+	IsForced bool
+	// isDestination is true for the Namespace of CreateNamespace=true.
+	isDestination bool
+}
+
+func newTask(document *manifests.Document) task {
+	annotations := document.Object.GetAnnotations()
+	t := task{Object: gitops.NewObject(document), Phase: duringSync, IsForced: hasOwnOption(document.Object, "Force=true")}
+	_, isOwnHook := annotations[hookAnnotation]
+	event, isHelmHook := annotations[helmHookAnnotation]
+	t.IsHook = isOwnHook || isHelmHook && event != "crd-install"
+	if t.IsHook {
+		t.Phase = firstPhase(splitList(annotations[hookAnnotation]), splitList(event))
+	}
+	for _, key := range []string{"helm.sh/hook-weight", "argocd.argoproj.io/sync-wave"} {
+		if wave, err := strconv.Atoi(annotations[key]); err == nil {
+			t.Wave = wave
+		}
+	}
+	return t
+}
+
+// firstPhase mirrors Argo CD's hook.Types and isHookOfType. Helm's events count for a sync only if Argo CD's own do not decide.
+func firstPhase(own, helm []string) phase {
+	isDecided := slices.Contains(own, "Skip")
+	for p := range preDelete {
+		isDecided = isDecided || slices.Contains(own, phases[p].name)
+	}
+	for p := range never {
+		hasEvent := slices.ContainsFunc(helm, func(event string) bool { return slices.Contains(phases[p].helm, event) })
+		if slices.Contains(own, phases[p].name) || hasEvent && (!isDecided || p >= preDelete) {
+			return p
+		}
+	}
+	return never
+}
+
+func splitList(annotation string) (items []string) {
+	for item := range strings.SplitSeq(annotation, ",") {
+		items = append(items, strings.TrimSpace(item))
+	}
+	return items
+}
+
+// kindOrder has the kinds that come before all others in a wave.
+var kindOrder = []string{
+	"Namespace", "NetworkPolicy", "ResourceQuota", "LimitRange", "PodDisruptionBudget", "ServiceAccount", "Secret", "ConfigMap",
+	"StorageClass", "PersistentVolume", "PersistentVolumeClaim", "CustomResourceDefinition", "ClusterRole", "ClusterRoleBinding", "Role",
+	"RoleBinding", "Service", "DaemonSet", "Pod", "ReplicationController", "ReplicaSet", "Deployment", "HorizontalPodAutoscaler",
+	"StatefulSet", "Job", "CronJob", "IngressClass", "Ingress", "APIService",
+}
+
+func (t *task) rank() int {
+	if i := slices.Index(kindOrder, t.Key.Kind); i >= 0 {
+		return i
+	}
+	return len(kindOrder)
+}
+
+// sortTasks mirrors Argo CD's syncTasks.Sort. A Namespace or CRD moves before the first object that needs it.
+func sortTasks(tasks []task) {
+	slices.SortStableFunc(tasks, func(a, b task) int {
+		return cmp.Or(cmp.Compare(a.Phase, b.Phase), cmp.Compare(a.Wave, b.Wave), a.rank()-b.rank(), cmp.Compare(a.Key.Name, b.Key.Name))
+	})
+	for i, t := range tasks {
+		if t.Key.GroupKind != namespaceKind && len(t.Defines) == 0 {
+			continue
+		}
+		if first := slices.IndexFunc(tasks[:i], t.isNeededBy); first >= 0 {
+			copy(tasks[first+1:], tasks[first:i])
+			tasks[first] = t
+		}
+	}
+}
+
+// isNeededBy is for a Namespace or a CRD.
+func (t *task) isNeededBy(other task) bool {
+	if len(t.Defines) > 0 {
+		return t.Defines[0].GroupKind() == other.Key.GroupKind
+	}
+	return t.Key.Name == other.Key.Namespace
+}

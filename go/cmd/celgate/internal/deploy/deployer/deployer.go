@@ -1,0 +1,140 @@
+// Package deployer says what a deployer is. The packages kubectl, helm and gitops beside it implement one each.
+//
+// To add a deployer, implement Deployer in a new package of deploy, and list it in `deployers` in check/pipeline/pipeline.go.
+// If a file marks the tool's directories, as Chart.yaml does, add its name to `markers` there.
+package deployer
+
+import (
+	"cmp"
+	"context"
+
+	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster/apiserver"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/deploy/kustomize"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/input/deployment"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/input/repository"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/input/settings"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/support/display"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/support/worker"
+)
+
+// Deployer deploys as one tool does.
+type Deployer interface {
+	// Name is the value of Deployment.Deployer.
+	Name() string
+	// Find claims the tool's files in the repository, and returns plans to build them.
+	Find(context.Context, *Workspace) []deployment.Plan
+	// Deploy sends the objects of a deployment. It must report a verdict for each entry.
+	Deploy(context.Context, *deployment.Deployment, *Target) error
+	// Parts lists what Deploy would send through Target.DeployPart. It sends nothing.
+	Parts(context.Context, *Workspace, *deployment.Deployment, *Target) []deployment.Part
+	// Remove reports what becomes of the objects that only the old version has. current may be nil.
+	Remove(ctx context.Context, old, current *deployment.Deployment, gone []*cluster.Verdict, target *Target) error
+}
+
+// Goal is what deployments are built for.
+type Goal int
+
+// The goals.
+const (
+	// Listing needs all objects as entries.
+	Listing Goal = iota
+	// Deploying leaves it to the deployer when it makes the objects.
+	Deploying
+	// FindingCRDs needs no other objects.
+	FindingCRDs
+)
+
+// Workspace is where deployers find and build their deployments.
+type Workspace struct {
+	Settings   *settings.Settings
+	Repository *repository.Repository
+	Workers    *worker.Pool
+	Goal       Goal
+	// Base is nil unless two versions are compared. Successor is nil unless this is the base, and is then the checked version.
+	Base      *settings.Base
+	Successor *Workspace
+	// Existing is true for directories with existing objects, such as policies. Their files count even if no
+	// kustomization lists them, and what controllers would deploy for them does not.
+	Existing bool
+	// Releases are those that Helm's deployer gets. It is nil until the charts are claimed.
+	Releases []settings.Chart
+	// Clusters has the entry points of Flux and Argo CD, and Followed the objects for which Entry.Followed holds.
+	Clusters []settings.ManagedCluster
+	Followed deployment.Followed
+	// Managed has the files and directories that they deploy, as results of Locate.
+	Managed map[string]bool
+	// EntryPoints has those that are applied by hand, and lead to the others.
+	EntryPoints map[string]bool
+	// Routes and Assumptions are those of all checked units, as a unit may have no verdict to carry them.
+	Routes      []deployment.Route
+	Assumptions []apiserver.Assumption
+
+	Progress *display.Progress
+	// OpenCluster returns a cluster with the existing objects, which the caller must close.
+	OpenCluster func(context.Context) (*cluster.Cluster, error)
+	// Memo has what each deployer keeps, by its name, for the later workspaces of a run.
+	Memo map[string]any
+
+	kustomizations *kustomize.Set
+}
+
+// Kustomizations returns the kustomizations, which several tools deploy. The first call claims their files.
+func (w *Workspace) Kustomizations() *kustomize.Set {
+	if w.kustomizations == nil {
+		w.kustomizations = kustomize.Find(w.Settings, w.Repository, w.Workers)
+	}
+	return w.kustomizations
+}
+
+// Target is where a deployment is sent.
+type Target struct {
+	Cluster *cluster.Cluster
+	// Request is what the user has asked for. A deployer adapts a copy to its tool.
+	Request cluster.Request
+	// Definitions may be nil.
+	Definitions *Definitions
+	// Report gets each verdict while the cluster has the deployment's objects.
+	Report func(*cluster.Verdict) error
+	// MayCopy is true if Report does not need the cluster, so that a deployer may use OnCopy.
+	MayCopy bool
+	// Pass is nil unless two versions are compared. PartPrefix begins the results of PartOf.
+	Pass       *Pass
+	PartPrefix string
+}
+
+// Deploys reports whether the objects are created or updated. Deletions and requests to subresources are only tried, each on its own object.
+func (t *Target) Deploys() bool {
+	return t.Request.Subresource == "" && t.Request.Operation != settings.Delete
+}
+
+// Send sends an entry and reports its verdict.
+func (t *Target) Send(ctx context.Context, entry deployment.Entry, request cluster.Request) error {
+	if entry.Document != nil && !t.Cluster.Skips(entry) {
+		t.Borrow(entry.Document.Object.GroupVersionKind(), entry.Document.File)
+	}
+	v, err := t.Cluster.SendEntry(ctx, entry, request)
+	if err != nil {
+		return err
+	}
+	return t.Report(v)
+}
+
+// ForHook adapts a request to a hook of Helm or Argo CD. Both tools delete a named hook and create it again. One with a
+// generated name cannot be applied.
+func ForHook(entry deployment.Entry, request cluster.Request) cluster.Request {
+	if !request.AsDeployed || entry.Document == nil {
+		return request
+	}
+	annotations := entry.Document.Object.GetAnnotations()
+	switch event := cmp.Or(annotations["argocd.argoproj.io/hook"], annotations["helm.sh/hook"]); {
+	case event == "":
+	case entry.Document.Object.GetName() != "":
+		request.Recreate = event != "Skip" && event != "crd-install" && request.Subresource == ""
+	default:
+		request.Operation = settings.Create
+		request.ServerSide = false
+		request.ForceConflicts = false
+	}
+	return request
+}

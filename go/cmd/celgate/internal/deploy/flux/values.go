@@ -1,0 +1,201 @@
+package flux
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"regexp"
+	"strconv"
+	"strings"
+
+	helmv2 "github.com/fluxcd/helm-controller/api/v2"
+	"github.com/fluxcd/pkg/chartutil"
+	"github.com/go-logr/logr"
+	"helm.sh/helm/v4/pkg/chart/common"
+	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/celgate/celgate/go/cmd/celgate/internal/input/manifests"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/support/secrets"
+)
+
+// valueSources has what spec.valuesFrom refers to. Its methods run in a worker.
+type valueSources struct {
+	// Texts has the wanted keys of each object, by KIND/NAME. A nil text is unknown.
+	Texts map[string]map[string]*string
+	// Unresolved are the variables that are left in the release or in the texts. StandIns are the user's variables.
+	Unresolved []string
+	StandIns   map[string]string
+}
+
+// releaseValues are the values of a release, as far as they are known. Each unknown value has the form of a variable.
+type releaseValues struct {
+	Tree       map[string]any
+	Unresolved []string
+	// Lacking describes the documents that are unknown as a whole.
+	Lacking []string
+	Secrets []string
+
+	standIns map[string]string
+}
+
+// compose merges the values with Flux's code. The result has the secrets even after an error.
+func (s *valueSources) compose(ctx context.Context, object *helmv2.HelmRelease) (v *releaseValues, err error) {
+	v = &releaseValues{Unresolved: s.Unresolved, standIns: s.StandIns}
+	objects := valuesClient{texts: map[string]map[string]string{}}
+	for id := range s.Texts {
+		objects.texts[id] = map[string]string{}
+	}
+	for _, ref := range object.Spec.ValuesFrom {
+		if text, exists := s.Texts[ref.Kind+"/"+ref.Name][ref.GetValuesKey()]; exists {
+			objects.texts[ref.Kind+"/"+ref.Name][ref.GetValuesKey()] = v.knownPart(ref, text)
+		}
+	}
+	v.Tree, err = chartutil.ChartValuesFromReferences(ctx, logr.Discard(), objects, object.Namespace, object.GetValues(), object.Spec.ValuesFrom...)
+	if wrong, ok := errors.AsType[*chartutil.ErrValuesReference](err); ok && wrong.Kind == "Secret" {
+		wrong.Err = nil // parsers quote parts of their input
+	}
+	v.Tree = mapLeaves(v.Tree, nil, func(path []string, leaf any) any {
+		if text, _ := leaf.(string); strings.HasPrefix(text, manifests.Encrypted) {
+			return typed(v.variableFor(object.Name, strings.Join(path, "_")), text)
+		}
+		return leaf
+	}).(map[string]any)
+	return v, err
+}
+
+// typed gives a stand-in the type that SOPS has noted in a ciphertext.
+func typed(standIn, ciphertext string) (value any) {
+	if strings.HasSuffix(ciphertext, "type:str]") || json.Unmarshal([]byte(standIn), &value) != nil {
+		return standIn
+	}
+	return value
+}
+
+// knownPart returns the text that Flux's code gets for a reference.
+func (v *releaseValues) knownPart(ref helmv2.ValuesReference, text *string) string {
+	if ref.TargetPath == "" {
+		return v.knownDocument(ref, text)
+	}
+	if text == nil || strings.Contains(*text, manifests.Encrypted) {
+		return v.variableFor(ref.Name, ref.GetValuesKey())
+	}
+	parts := map[string]any{}
+	_ = chartutil.ReplacePathValue(parts, "value", *text) // merging reports the error
+	v.addSecrets(ref, []any{*text, parts})
+	return *text
+}
+
+func (v *releaseValues) knownDocument(ref helmv2.ValuesReference, text *string) string {
+	if text == nil {
+		return v.lack(ref)
+	}
+	values, err := common.ReadValues([]byte(*text))
+	isEncrypted := strings.Contains(*text, manifests.Encrypted)
+	if err != nil && (isEncrypted || len(v.unresolvedIn(*text)) > 0) {
+		return v.lack(ref)
+	}
+	if !isEncrypted {
+		v.addSecrets(ref, values.AsMap())
+		return *text
+	}
+	delete(values, "sops")
+	if _, isBinary := values["data"].(string); isBinary && len(values) == 1 { // SOPS has encrypted the file as a whole
+		return v.lack(ref)
+	}
+	v.addSecrets(ref, values.AsMap())
+	encoded, _ := values.YAML() // it was decoded from YAML
+	return encoded
+}
+
+// lack returns the user's stand-in for an unknown document, or records that it is lacking.
+func (v *releaseValues) lack(ref helmv2.ValuesReference) string {
+	name := standInName(ref.Name, ref.GetValuesKey())
+	standIn, isGiven := v.standIns[name]
+	if !isGiven {
+		v.Lacking = append(v.Lacking, fmt.Sprintf("%s of %s %s (${%s})", ref.GetValuesKey(), ref.Kind, ref.Name, name))
+	}
+	return standIn
+}
+
+// variableFor returns the user's stand-in for an unknown value, or a variable by which it can be given.
+func (v *releaseValues) variableFor(object, key string) string {
+	name := standInName(object, key)
+	if standIn, isGiven := v.standIns[name]; isGiven {
+		return standIn
+	}
+	v.Unresolved = append(v.Unresolved, name)
+	return "${" + name + "}"
+}
+
+var notInName = regexp.MustCompile(`^\d|\W`)
+
+func standInName(object, key string) string { return notInName.ReplaceAllString(object+"_"+key, "_") }
+
+func (v *releaseValues) addSecrets(ref helmv2.ValuesReference, tree any) {
+	if ref.Kind != "Secret" {
+		return
+	}
+	mapLeaves(tree, nil, func(_ []string, leaf any) any {
+		switch leaf := leaf.(type) {
+		case string, int64:
+			v.Secrets = append(v.Secrets, fmt.Sprint(leaf))
+		case float64:
+			v.Secrets = append(v.Secrets, fmt.Sprint(leaf), strconv.FormatFloat(leaf, 'f', -1, 64))
+		}
+		return leaf
+	})
+}
+
+// hide removes secret values from a message.
+func (v *releaseValues) hide(message string) string {
+	return secrets.Of(v.Secrets).Hide(manifests.WithoutValues(strings.TrimSpace(message)))
+}
+
+// mapLeaves returns a copy of decoded JSON with other scalars.
+func mapLeaves(value any, path []string, replace func(path []string, leaf any) any) any {
+	switch value := value.(type) {
+	case map[string]any:
+		mapped := make(map[string]any, len(value))
+		for key, inner := range value {
+			mapped[key] = mapLeaves(inner, append(path, key), replace)
+		}
+		return mapped
+	case []any:
+		mapped := make([]any, len(value))
+		for i, element := range value {
+			mapped[i] = mapLeaves(element, append(path, strconv.Itoa(i)), replace)
+		}
+		return mapped
+	}
+	return replace(path, value)
+}
+
+// valuesClient serves ConfigMaps and Secrets to Flux's code.
+type valuesClient struct {
+	client.Client // nil: methods that are not overridden must not be called
+	texts         map[string]map[string]string
+}
+
+// Get implements client.Reader.
+func (c valuesClient) Get(_ context.Context, key client.ObjectKey, into client.Object, _ ...client.GetOption) error {
+	var data map[string]string
+	switch into := into.(type) {
+	case *corev1.ConfigMap:
+		data = c.texts["ConfigMap/"+key.Name]
+		into.Data = data
+	case *corev1.Secret:
+		data = c.texts["Secret/"+key.Name]
+		into.Data = map[string][]byte{}
+		for name, text := range data {
+			into.Data[name] = []byte(text)
+		}
+	}
+	if data == nil {
+		return apierrors.NewNotFound(schema.GroupResource{Resource: "object"}, key.Name)
+	}
+	return nil
+}

@@ -1,0 +1,112 @@
+// Package gitops has what Flux and Argo CD share. In both, an object such as an Application makes a controller deploy
+// other objects, which may do the same. Such an object is a unit. This package follows the units from the entry points of
+// a repository, and deploys them into one cluster. Packages flux and argocd have the controllers.
+package gitops
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+
+	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apiserver/pkg/authentication/serviceaccount"
+
+	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster/apiserver"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/deploy/deployer"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/input/cause"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/input/deployment"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/input/manifests"
+)
+
+// Controller deploys the units of one kind.
+type Controller struct {
+	Kind schema.GroupKind
+	// IsLate is true if its builds are slow, and other units seldom need their objects.
+	IsLate bool
+	// IsExclusive is true if the tool warns about an object that two units deploy.
+	IsExclusive bool
+	// IsOwner is true if a unit is the controller in the ownerReferences of its objects, so that no other can take one over.
+	IsOwner bool
+	// IsSetting, which may be nil, selects the objects for Environment.InstalledSettings.
+	IsSetting func(*Object) bool
+	// Build says what a unit deploys. The object has no defaults, and may be invalid.
+	//
+	// Builds run concurrently. They learn about the cluster only from the Environment, and are repeated when one of its
+	// answers changes. So they need no order. Clusters with equal units and answers share a result.
+	Build func(context.Context, *Environment, *manifests.Document) *Result
+}
+
+// Result is what a unit deploys. It must not change once it is returned.
+type Result struct {
+	// Objects are visible to the other units. They need their namespaces. Unless the goal is deployer.Listing, a result with
+	// Deploy may leave out those for which AffectsOthers is false.
+	Objects []Object
+	// Failures are findings: the tool fails, too. Unchecked is what celgate cannot build, and fails only with --strict.
+	// Place and What default to those of the unit. `celgate pull` gets the Downloads of both.
+	Failures, Unchecked []*deployment.Failure
+	Assumptions         []apiserver.Assumption
+	// Secrets are the values of Secrets that the objects may have.
+	Secrets []string
+
+	// Destination names another cluster than that of the unit, or is "".
+	Destination string
+	// Credentials, unless it is the zero value, is the Secret without which the tool abandons the Destination.
+	Credentials Key
+	// DependsOn are the units that must exist, and come first.
+	DependsOn []Key
+	// Needs are other objects that must exist, such as sources.
+	Needs []Key
+	// Claimed has the canonical paths of the unit's directories, and Used those of the files that it has read. They are
+	// checked in no other way, even if the build fails. A directory stands for its kustomization or chart.
+	Claimed, Used []string
+
+	// Deploy, which may be nil, sends the objects. The cluster has the namespaces, policies and the like of all units, and
+	// Target.Borrow finds their CRDs. Deploy must narrow Request.Pending to what comes too late for each object.
+	Deploy func(context.Context, *deployer.Target) error
+	// SendsOnlyChanges is true if the tool leaves out the unchanged objects, except for hooks.
+	SendsOnlyChanges bool
+	// Remover is nil if it is not known what the unit deletes.
+	Remover Remover
+	// Release identifies a Helm release. If it changes, the controller uninstalls the old release, and then installs the new one.
+	Release string
+	// Chart is the name of its chart. If ReinstallsOtherChart is true, a new name counts like a new Release.
+	Chart                string
+	ReinstallsOtherChart bool
+	// Trigger is a digest of all that makes the controller upgrade the release, even if no template reads it.
+	Trigger string
+	// ChartCacheKey, unless it is empty, must change for the controller to package the chart again. ChartContent is a digest of its files.
+	ChartCacheKey, ChartContent string
+	// LooksUp is as in deployment.Part.
+	LooksUp []string
+}
+
+// Failed returns the result of a unit that its tool refuses.
+func Failed(format string, args ...any) *Result {
+	return &Result{Failures: []*deployment.Failure{{Cause: cause.BuildFailed, Text: fmt.Sprintf(format, args...)}}}
+}
+
+// Unchecked returns the result of a unit that celgate cannot build.
+func Unchecked(why cause.Cause, format string, args ...any) *Result {
+	return &Result{Unchecked: []*deployment.Failure{{Cause: why, Text: fmt.Sprintf(format, args...)}}}
+}
+
+// AsController adapts a request to a controller's own ServiceAccount, which may do anything, unless the user has chosen another.
+func AsController(r cluster.Request, namespace, name string) cluster.Request {
+	if r.User == "" {
+		r.User = serviceaccount.MakeUsername(namespace, name)
+		r.IsAdministrator = true
+	}
+	return r
+}
+
+// ServerSide adapts a request to server-side apply with forced conflicts, unless the user has chosen the operation. The
+// manager is a default, and may be empty.
+func ServerSide(r cluster.Request, manager string) cluster.Request {
+	if r.AsDeployed {
+		r.ServerSide = true
+		r.ForceConflicts = true
+		r.FieldManager = cmp.Or(r.FieldManager, manager)
+	}
+	return r
+}

@@ -1,0 +1,136 @@
+package gitops
+
+import (
+	"context"
+	"fmt"
+	"slices"
+
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+
+	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/deploy/deployer"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/input/deployment"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/support/startup"
+)
+
+// memoryBudget is the memory in which a typical cluster fits.
+const memoryBudget = 320 << 20
+
+// Deploy implements deployer.Deployer.
+func (Deployer) Deploy(ctx context.Context, d *deployment.Deployment, outer *deployer.Target) error {
+	target := *outer
+	if slices.ContainsFunc(d.Entries, func(entry deployment.Entry) bool { return entry.Failure != nil }) {
+		restore := target.AllowForUnknown() // what is not built may have the namespaces of other objects
+		defer restore()
+	}
+	r, ok := d.Spec.(*rollout)
+	if !ok {
+		return sendEntries(ctx, d, &target)
+	}
+	startup.Economize(memoryBudget)
+	target.Definitions = outer.Definitions.WithOwn(r.definitions(), r.states.byDestination[r.destination].toolKinds())
+	explainMissingAPIs(&target)
+	if err := r.sendFailures(ctx, &target); err != nil {
+		return err
+	}
+	if err := r.inherit(&target); err != nil {
+		return err
+	}
+	if err := r.declare(ctx, &target); err != nil {
+		return err
+	}
+	for _, s := range r.stages(target) {
+		if err := r.deployStage(ctx, s, target); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// sendEntries sends the objects of a deployment that was built for another goal than deploying.
+func sendEntries(ctx context.Context, d *deployment.Deployment, target *deployer.Target) error {
+	request := ServerSide(target.Request, "")
+	if err := target.Cluster.Declare(ctx, d, request); err != nil {
+		return err
+	}
+	for _, entry := range d.Entries {
+		if err := target.Send(ctx, entry, deployer.ForHook(entry, request)); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (r *rollout) sendFailures(ctx context.Context, target *deployer.Target) error {
+	for _, u := range r.selected {
+		for _, entry := range r.failuresOf(u) {
+			if err := target.DeployPart(r.partOf(u), func(target *deployer.Target) error { return target.Send(ctx, entry, target.Request) }); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
+// declare puts the namespaces, policies and the like of all units in force. The controllers retry, and apply each object again
+// and again, so it does not matter which unit comes first.
+func (r *rollout) declare(ctx context.Context, target *deployer.Target) error {
+	d := &deployment.Deployment{Name: r.name}
+	for o, u := range r.all {
+		isOrdered := u != nil && u.controller.IsLate && o.Key.Kind == "ServiceAccount" // a hook may run before it exists
+		isReplaced := o.IsImplied && r.states.byDestination[r.destination].objects[o.Key] != o
+		if !AffectsOthers(o.Key.GroupKind) || o.Key.Kind == deployment.DefinitionKind && !updatesDefinition(o, u, target.Cluster) || isOrdered || isReplaced {
+			continue
+		}
+		document := o.Document()
+		if param, _, _ := unstructured.NestedStringMap(document.Object.Object, "spec", "paramKind"); param != nil {
+			target.Borrow(schema.FromAPIVersionAndKind(param["apiVersion"], param["kind"]), document.File)
+		}
+		if !o.IsImplied || !target.Cluster.Has(document.Object) {
+			d.Entries = append(d.Entries, deployment.Entry{Document: document})
+		}
+	}
+	return target.Cluster.Declare(ctx, d, ServerSide(target.Request, ""))
+}
+
+// updatesDefinition reports whether a unit, which may be nil, applies a CRD that the cluster has. New CRDs are borrowed
+// instead. Helm decides by itself whether it updates one.
+func updatesDefinition(crd *Object, u *unit, c *cluster.Cluster) bool {
+	return len(crd.Defines) > 0 && (u == nil || !u.controller.IsLate) && !c.NeedsDefinition(crd.Defines[0])
+}
+
+func (r *rollout) deploy(ctx context.Context, u *unit, target deployer.Target) error {
+	target.Request.Inherited = u.secrets()
+	if err := target.Inherit(r.partIDs(u, target)...); err != nil {
+		return fmt.Errorf("the old version of %s: %w", u.Key, err)
+	}
+	target.PartPrefix = r.prefixOf(u)
+	route := r.routeOf(u)
+	report := target.Report
+	target.Report = func(v *cluster.Verdict) error {
+		v.Route = route
+		r.warnIfShared(u, v)
+		v.Secrets.AddAll(target.Request.Inherited)
+		v.HideInNames(u.secretValues())
+		return report(v)
+	}
+	target.Request.Pending = r.pendingOf(u, target.Cluster)
+	own := map[string]bool{}
+	for _, o := range u.Objects {
+		own[o.Key.String()] = u.controller.IsLate || target.Pass.Sends(o.Part(&target))
+	}
+	target.Cluster.MarkSentExcept(own) // a later or unselected unit may give this one its permissions
+	if err := r.deployParts(ctx, u, &target); err != nil {
+		return fmt.Errorf("%s: %s: %w", u.Origin.Place, u.Key, err)
+	}
+	return nil
+}
+
+// deployParts sends a release as one part. Other units make a part of each object.
+func (r *rollout) deployParts(ctx context.Context, u *unit, target *deployer.Target) error {
+	if !u.controller.IsLate {
+		return u.Deploy(ctx, target)
+	}
+	return target.DeployPart(r.partOf(u), func(target *deployer.Target) error { return u.Deploy(ctx, target) })
+}

@@ -1,0 +1,304 @@
+package gitops
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"maps"
+	"path/filepath"
+	"reflect"
+	"slices"
+
+	"k8s.io/apimachinery/pkg/labels"
+
+	"github.com/celgate/celgate/go/cmd/celgate/internal/deploy/deployer"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/deploy/helm"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/deploy/kustomize"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/input/files"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/input/manifests"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/input/settings"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/support/display"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/support/lists"
+)
+
+// entry has the entry points of a cluster, and what follows from them.
+type entry struct {
+	*checkout
+	name         string
+	isConfigured bool
+	points       []point
+	variables    manifests.Variables
+
+	// objects are those of the points. nearby are others that are applied by hand, perhaps to this cluster.
+	objects  []Object
+	nearby   map[Key]*Object
+	existing *existing
+	// files has the canonical paths of the values and patches of the points.
+	files []string
+
+	units  []*unit
+	states *states
+	// limit says why the units are not followed to the end, or is "".
+	limit string
+}
+
+// taken returns the canonical paths of the files, kustomizations and charts that the units deploy.
+func (e *entry) taken() map[string]bool {
+	paths := map[string]bool{}
+	for _, u := range e.units {
+		if u.build == nil {
+			continue
+		}
+		own := u.Used
+		if len(u.Failures)+len(u.Unchecked) > 0 { // otherwise, a kustomization or chart that it has not read is not deployed
+			own = slices.Concat(u.Claimed, own)
+		}
+		for _, path := range own {
+			paths[path] = true
+			if name := filepath.Base(path); name == helm.ChartFile || slices.Contains(kustomize.FileNames, name) {
+				paths[filepath.Dir(path)] = true
+			}
+		}
+	}
+	return paths
+}
+
+// search finds the entries of a repository: the configured ones, and the points that no other entry deploys.
+type search struct {
+	*finder
+	whole   *deployer.Workspace
+	entries []*entry
+	// takers has the entries that deploy a path.
+	takers map[string][]*entry
+	// inner has the directories above the files of units that Flux deploys.
+	inner map[string]bool
+}
+
+func (f *finder) findEntries(ctx context.Context, whole *deployer.Workspace, candidates []point) (entries []*entry, unreached []point) {
+	s := &search{finder: f, whole: whole, takers: map[string][]*entry{}, inner: map[string]bool{}}
+	for _, c := range f.Settings.Clusters {
+		e := &entry{name: c.Name, isConfigured: true, points: configuredPoints(whole, c), variables: f.Settings.Variables}
+		if len(c.Variables) > 0 {
+			e.variables = manifests.Variables(labels.Merge(labels.Set(e.variables), c.Variables))
+		}
+		if !s.add(ctx, e) && len(e.points) > 0 {
+			f.Repository.Warn(fmt.Sprintf("the entry points of the cluster %s have no object of Flux or Argo CD that deploys anything", c.Name))
+		}
+	}
+	for _, p := range candidates {
+		if !s.isTaken(p, nil) && !s.isEntryPoint(p) && !s.isFragment(p) {
+			s.add(ctx, s.entryAt(p))
+		}
+	}
+	s.dropTaken(ctx)
+	s.addNearby(ctx)
+	s.warnAboutUnlisted()
+	return s.entries, s.unreached()
+}
+
+// warnAboutUnlisted is for the settings of a protected checkout, in which an entry point may have another path.
+func (s *search) warnAboutUnlisted() {
+	var unlisted []string
+	for _, e := range lists.Filter(s.entries, func(e *entry) bool { return !e.isConfigured }) {
+		unlisted = append(unlisted, e.name)
+	}
+	hasInputs := func(c settings.ManagedCluster) bool { return len(c.Variables)+len(c.Values) > 0 }
+	if len(unlisted) > 0 && slices.ContainsFunc(s.Settings.Clusters, hasInputs) && s.Settings.HasNamedConfig() && !s.Existing {
+		s.Repository.Warn(fmt.Sprintf("%s does not list these entry points, so they get no cluster's variables or values: %s", s.Settings.File, display.Names(unlisted)))
+	}
+}
+
+// entryAt returns the entry for a point. The plain files of a directory are for one cluster.
+func (s *search) entryAt(p point) *entry {
+	e := &entry{name: s.Settings.NameOf(p.dir()), points: []point{p}, variables: s.Settings.Variables}
+	switch {
+	case p.isUnlisted:
+		e.name = s.Settings.NameOf(p.path)
+	case p.isFile():
+		e.points = lists.Filter(filesIn(s.whole, p.dir()), func(other point) bool { return !s.isTaken(other, nil) && !s.isEntryPoint(other) })
+	case p.release != nil && len(p.release.Values) > 0:
+		e.name += " with " + filepath.Base(p.release.Values[len(p.release.Values)-1])
+	case filepath.Base(e.name) == "flux-system" && filepath.Dir(e.name) != ".":
+		e.name = filepath.Dir(e.name)
+	}
+	return e
+}
+
+// add follows an entry, and reports whether it has units.
+func (s *search) add(ctx context.Context, e *entry) bool {
+	if len(e.points) == 0 {
+		return false
+	}
+	root := s.Settings.Root
+	if dir := e.points[0].dir(); !files.Within(root, dir) || s.Settings.HasKnownRoot(dir) { // several repositories may be checked
+		root = s.Settings.RootOf(dir)
+	}
+	e.checkout = s.checkoutAt(root)
+	e.existing = s.base
+	s.readPoints(ctx, e)
+	s.follow(ctx, e)
+	s.tryWorkingDirectory(ctx, e)
+	if len(e.units) == 0 {
+		return false
+	}
+	s.entries = append(s.entries, e)
+	for path := range e.taken() {
+		s.takers[path] = append(s.takers[path], e)
+	}
+	for _, u := range lists.Filter(e.units, func(u *unit) bool { return u.parent != nil && isOfFlux(u.parent.Key.GroupKind) }) {
+		for dir := range files.Ancestors(files.Canonical(u.Origin.File)) {
+			s.inner[dir] = true
+		}
+	}
+	return true
+}
+
+// tryWorkingDirectory takes that for the root if nothing else tells, and the units find their files only there.
+func (s *search) tryWorkingDirectory(ctx context.Context, e *entry) {
+	first := e.checkout
+	here := files.Canonical(".")
+	if len(e.taken()) > 0 || here == first.root || !files.Within(here, first.root) || s.Settings.File != "" || s.Settings.HasKnownRoot(first.root) {
+		return
+	}
+	e.checkout = s.checkoutAt(here)
+	s.follow(ctx, e)
+	if len(e.taken()) == 0 {
+		e.checkout = first
+		s.follow(ctx, e)
+	}
+}
+
+func (s *search) readPoints(ctx context.Context, e *entry) {
+	e.objects = nil
+	e.files = nil
+	for _, p := range e.points {
+		e.files = append(e.files, p.inputs(s.whole)...)
+		e.objects = append(e.objects, s.read(ctx, s.whole, p, e.variables)...)
+	}
+}
+
+// isTaken reports whether another entry than own deploys a point. A release that the settings list is always deployed by itself.
+func (s *search) isTaken(p point, own *entry) bool {
+	isOther := func(e *entry) bool { return e != own && slices.Contains(s.entries, e) }
+	return (p.release == nil || p.release.IsDefault()) && slices.ContainsFunc(s.takers[p.path], isOther)
+}
+
+func (s *search) anyPoint(holds func(point) bool) bool {
+	return slices.ContainsFunc(s.entries, func(e *entry) bool { return slices.ContainsFunc(e.points, holds) })
+}
+
+func (s *search) isEntryPoint(p point) bool {
+	return s.anyPoint(func(other point) bool {
+		return other.path == p.path && (p.release == nil || p.release.IsDefault() || reflect.DeepEqual(other.release, p.release))
+	})
+}
+
+// isFragment reports whether a point lies among what Flux deploys, away from the entry points. Unless it is deployed, it is then
+// switched off, and makes no sense without the patches and variables of a Kustomization.
+func (s *search) isFragment(p point) bool {
+	if p.release != nil || slices.ContainsFunc(p.controllers, func(c *Controller) bool { return !isOfFlux(c.Kind) }) {
+		return false
+	}
+	for dir := range files.Ancestors(p.file) {
+		if s.inner[dir] {
+			return !s.anyPoint(func(other point) bool { return files.Within(dir, other.path) })
+		}
+	}
+	return false
+}
+
+// unreached returns the fragments among the checked paths that nothing deploys, unless the user has named them.
+func (s *search) unreached() []point {
+	var all []point
+	for _, k := range s.Kustomizations().Unlisted() {
+		all = append(all, point{path: k.Path, file: k.File.Path})
+	}
+	for _, file := range s.Repository.Unclaimed() {
+		all = append(all, point{path: file.Path, file: file.Path})
+	}
+	return lists.Filter(all, func(p point) bool {
+		return !s.isTaken(p, nil) && !slices.Contains(s.checked, p.path) && s.isFragment(p)
+	})
+}
+
+// dropTaken removes the points that later entries have turned out to deploy.
+func (s *search) dropTaken(ctx context.Context) {
+	for _, e := range slices.Clone(s.entries) {
+		rest := lists.Filter(e.points, func(p point) bool { return !s.isTaken(p, e) })
+		if e.isConfigured || len(rest) == len(e.points) {
+			continue
+		}
+		e.points = rest
+		s.readPoints(ctx, e)
+		s.follow(ctx, e)
+		s.entries = lists.Filter(s.entries, func(other *entry) bool { return len(other.units) > 0 })
+	}
+}
+
+// addNearby lets units refer to objects in the remaining plain files, and to those of the entries that may be for the same
+// cluster. An object counts only if all these agree on it.
+func (s *search) addNearby(ctx context.Context) {
+	var plain []Object
+	for _, file := range s.whole.Repository.Unclaimed() {
+		p := point{path: file.Path, file: file.Path}
+		if len(s.entries) > 0 && !s.Settings.Files.IsPipe(file.Name) && !s.isTaken(p, nil) && !s.isEntryPoint(p) && !s.isAside(p) {
+			plain = append(plain, s.read(ctx, s.whole, p, s.Settings.Variables)...)
+		}
+	}
+	nearby := map[*entry]map[Key]*Object{}
+	for _, e := range s.entries {
+		var objects []*Object
+		for i := range plain {
+			objects = append(objects, &plain[i])
+		}
+		for _, other := range lists.Filter(s.entries, e.mayShareCluster) {
+			objects = slices.AppendSeq(objects, maps.Values(other.states.byDestination[""].objects))
+		}
+		nearby[e] = agreed(objects)
+	}
+	for _, e := range s.entries {
+		e.nearby = nearby[e]
+		s.follow(ctx, e)
+	}
+}
+
+// isAside reports whether nothing is known to deploy a file.
+func (s *search) isAside(p point) bool {
+	return s.whole.Kustomizations().Encloses(p.path) || s.isFragment(p)
+}
+
+// mayShareCluster reports whether another entry has none of the units of this one.
+func (e *entry) mayShareCluster(other *entry) bool {
+	return e.checkout == other.checkout && !slices.ContainsFunc(e.units, func(u *unit) bool { return other.states.byDestination[""].objects[u.Key] != nil })
+}
+
+func agreed(objects []*Object) map[Key]*Object {
+	byKey := map[Key]*Object{}
+	disputed := map[Key]bool{}
+	for _, o := range objects {
+		byKey[o.Key] = cmp.Or(byKey[o.Key], o)
+		disputed[o.Key] = disputed[o.Key] || byKey[o.Key].JSON != o.JSON
+	}
+	maps.DeleteFunc(byKey, func(key Key, _ *Object) bool { return disputed[key] })
+	return byKey
+}
+
+// setting returns the entry as celgate.yaml lists it.
+func (e *entry) setting(s *settings.Settings) settings.ManagedCluster {
+	p := e.points[0]
+	c := settings.ManagedCluster{Name: e.name, EntryPoints: []string{s.NameOf(p.dir())}}
+	if p.isUnlisted {
+		c.EntryPoints[0] = s.NameOf(p.path)
+	}
+	if p.release != nil {
+		c.Values = p.release.Values
+	}
+	return c
+}
+
+func (e *entry) settingsName() string {
+	if !e.isConfigured {
+		return ""
+	}
+	return e.name
+}

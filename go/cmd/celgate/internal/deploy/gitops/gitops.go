@@ -1,0 +1,211 @@
+package gitops
+
+import (
+	"cmp"
+	"context"
+	"maps"
+	"reflect"
+	"slices"
+	"sync"
+
+	"k8s.io/apimachinery/pkg/runtime/schema"
+
+	"github.com/celgate/celgate/go/cmd/celgate/internal/deploy/deployer"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/deploy/helm"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/input/deployment"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/input/files"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/input/pulled"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/input/repository"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/input/settings"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/support/lists"
+)
+
+// Deployer makes a deployment of each cluster. It must come before the others, which get what no unit deploys.
+type Deployer struct{ Controllers []Controller }
+
+var _ deployer.Deployer = Deployer{}
+
+// Name is the deployer's name.
+const Name = "gitops"
+
+// Name implements deployer.Deployer.
+func (Deployer) Name() string { return Name }
+
+func (d Deployer) controllerOf(kind schema.GroupKind) *Controller {
+	for i := range d.Controllers {
+		if d.Controllers[i].Kind == kind {
+			return &d.Controllers[i]
+		}
+	}
+	return nil
+}
+
+// memo lasts as long as a run, which may search a repository more than once.
+type memo struct {
+	builds map[input][]*build
+	// texts keeps one copy of an object that several builds have.
+	texts map[string]string
+	// deployed and rollouts are for the goal deployer.Deploying.
+	deployed []*entry
+	rollouts []*rollout
+}
+
+func (m *memo) remember(key input, b *build) {
+	for i, o := range b.Objects {
+		b.Objects[i].JSON = cmp.Or(m.texts[o.JSON], o.JSON)
+		m.texts[b.Objects[i].JSON] = b.Objects[i].JSON
+	}
+	m.builds[key] = append(m.builds[key], b)
+}
+
+// forgetDownloaded drops the builds that have lacked something that the store has now.
+func (m *memo) forgetDownloaded(store pulled.Store) {
+	verified := map[pulled.Reference]bool{} // hundreds of releases may share one large repository
+	has := func(r pulled.Reference) bool {
+		if _, isKnown := verified[r]; !isKnown {
+			pin, isLocked := store.Lock.Find(r)
+			verified[r] = isLocked && store.Cache.Has(r, pin)
+		}
+		return verified[r]
+	}
+	isMended := func(failure *deployment.Failure) bool {
+		return slices.ContainsFunc(failure.Downloads, func(r pulled.Request) bool { return has(r.Reference) || has(r.Fallback) })
+	}
+	for key, builds := range m.builds {
+		m.builds[key] = lists.Filter(builds, func(b *build) bool { return !slices.ContainsFunc(slices.Concat(b.Failures, b.Unchecked), isMended) })
+	}
+}
+
+// finder is the state of Deployer.Find.
+type finder struct {
+	Deployer
+	*deployer.Workspace
+	*memo
+	base      *existing
+	checkouts map[string]*checkout
+	// next is empty unless the workspace has a base.
+	next successor
+	// checked has the canonical paths that the user has named.
+	checked []string
+	cache   sync.Map
+	// built counts objects, to show progress.
+	built int64
+}
+
+// Find implements deployer.Deployer. It builds all units, as only that tells which files they deploy.
+func (d Deployer) Find(ctx context.Context, w *deployer.Workspace) (plans []deployment.Plan) {
+	if w.Existing {
+		return nil
+	}
+	candidates := d.candidates(w)
+	if len(candidates) == 0 && (len(w.Settings.Clusters) == 0 || !slices.ContainsFunc(w.Settings.Paths, files.IsDir)) {
+		return nil
+	}
+	base, err := w.OpenCluster(ctx)
+	if err != nil {
+		w.Repository.Warn("the objects of Flux and Argo CD are not followed: " + err.Error())
+		return nil
+	}
+	defer base.Close()
+	f := d.newFinder(w, newExisting(ctx, base))
+	whole := f.wholeRepository()
+	if whole != w {
+		candidates = d.candidates(whole)
+	}
+	entries, unreached := f.findEntries(ctx, whole, candidates)
+	f.claim(entries, unreached)
+	f.warnAboutForks(entries)
+	if w.Goal == deployer.Deploying {
+		f.deployed = entries
+	}
+	return f.plans(entries)
+}
+
+func (d Deployer) newFinder(w *deployer.Workspace, base *existing) *finder {
+	if w.Memo[Name] == nil {
+		w.Memo[Name] = &memo{builds: map[input][]*build{}, texts: map[string]string{}}
+	}
+	f := &finder{Deployer: d, Workspace: w, memo: w.Memo[Name].(*memo), base: base, checkouts: map[string]*checkout{}}
+	f.forgetDownloaded(w.Settings.Downloads)
+	if w.IsBase() && w.Goal == deployer.Deploying {
+		f.readSuccessor()
+	}
+	for _, path := range w.Settings.Paths {
+		f.checked = append(f.checked, files.Canonical(path))
+	}
+	return f
+}
+
+// isChecked reports whether the user has asked to check a canonical path.
+func (f *finder) isChecked(path string) bool {
+	return slices.ContainsFunc(f.checked, func(dir string) bool { return files.Within(dir, path) })
+}
+
+// wholeRepository returns where to look for entry points. A unit depends on its parents, even if only its directory is checked.
+func (f *finder) wholeRepository() *deployer.Workspace {
+	s := f.Settings
+	isOutside := func(path string) bool {
+		return !files.Within(s.Scope, path) || s.RootOf(s.CurrentDir(path)) != s.CurrentDir(s.Root)
+	}
+	if f.isChecked(s.Scope) || slices.ContainsFunc(f.checked, isOutside) {
+		return f.Workspace
+	}
+	options := repository.Options{Exclude: s.Exclude, NoIgnore: s.NoIgnore, Markers: f.Repository.ScannedMarkers()}
+	scanned, err := repository.Scan(s.Files, []string{s.NameOf(s.Scope)}, options)
+	if err != nil {
+		f.Repository.Warn("entry points are looked for only in the checked paths: " + err.Error())
+		return f.Workspace
+	}
+	return &deployer.Workspace{Settings: s, Repository: scanned, Workers: f.Workers}
+}
+
+// claim keeps the other deployers from what the units deploy, and from the unreached candidates.
+func (f *finder) claim(entries []*entry, unreached []point) {
+	set := f.Kustomizations()
+	taken := map[string]bool{}
+	f.EntryPoints = map[string]bool{}
+	for _, e := range entries {
+		maps.Copy(taken, e.taken())
+		for _, p := range e.points {
+			f.EntryPoints[f.Settings.CurrentDir(p.path)] = true
+		}
+	}
+	f.Managed = map[string]bool{}
+	for path := range taken {
+		set.Reserve(path)
+		f.Managed[f.Settings.CurrentDir(path)] = true
+	}
+	f.claimReleases(entries, taken)
+	for _, file := range f.Repository.Unclaimed() {
+		if taken[file.Path] {
+			f.Repository.Claim(file, repository.NotBuilt)
+		}
+	}
+	for _, p := range unreached {
+		if p.isFile() {
+			f.Repository.ClaimIfManifest(f.Repository.At(p.path), repository.Undeployed)
+		} else {
+			set.Reserve(p.path)
+			f.Repository.Claim(set.At(p.path).File, repository.Undeployed)
+		}
+	}
+}
+
+// claimReleases leaves the releases that the settings list.
+func (f *finder) claimReleases(entries []*entry, taken map[string]bool) {
+	var own []settings.Chart
+	for _, e := range entries {
+		for _, p := range e.points {
+			if p.release != nil && f.isChecked(p.path) && !e.taken()[p.path] {
+				own = append(own, *p.release)
+			}
+		}
+	}
+	others := slices.DeleteFunc(helm.Releases(f.Workspace), func(release settings.Chart) bool {
+		isReplaced := func(other settings.Chart) bool {
+			return reflect.DeepEqual(other, release) || release.IsDefault() && files.Same(other.Path, release.Path)
+		}
+		return release.IsDefault() && taken[files.Canonical(release.Path)] || slices.ContainsFunc(own, isReplaced)
+	})
+	f.Releases = append(others, own...)
+}

@@ -1,0 +1,131 @@
+package gitops
+
+import (
+	"context"
+	"fmt"
+	"slices"
+
+	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apimachinery/pkg/util/sets"
+
+	"github.com/celgate/celgate/go/cmd/celgate/internal/deploy/deployer"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/input/deployment"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/input/files"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/support/lists"
+)
+
+// Parts implements deployer.Deployer. Each unit is a part, which has its failures. So is each object that a unit applies.
+func (Deployer) Parts(_ context.Context, w *deployer.Workspace, d *deployment.Deployment, target *deployer.Target) (parts []deployment.Part) {
+	r := d.Spec.(*rollout)
+	selected := sets.New(r.selected...)
+	for _, u := range r.selected {
+		var after []string
+		for earlier := range r.earlierUnits(u) {
+			if earlier != u && earlier.controller.IsLate && selected.Has(earlier) {
+				after = append(after, r.partOf(earlier))
+			}
+		}
+		for _, part := range r.partsOf(w, u, *target) {
+			part.After = after
+			parts = append(parts, part)
+		}
+	}
+	rest := deployment.Part{ID: deployment.Unsent}
+	for o, u := range r.all {
+		if !selected.Has(u) && AffectsOthers(o.Key.GroupKind) {
+			rest.Objects = append(rest.Objects, o.manifest())
+		}
+	}
+	return append(parts, rest)
+}
+
+func (r *rollout) partsOf(w *deployer.Workspace, u *unit, target deployer.Target) (parts []deployment.Part) {
+	inputs := deployment.Digest(u.JSON, u.contents, u.Trigger)
+	own := deployment.Part{ID: r.partOf(u), IsRelease: u.controller.IsLate, Inputs: inputs + w.VersionOf(u.Used...)}
+	for _, entry := range r.failuresOf(u) {
+		own.Inputs += w.Neutral(entry.Failure.Text) + w.VersionOf(u.Claimed...)
+	}
+	if own.IsRelease {
+		own.Trigger = u.Trigger
+		own.LooksUp = u.LooksUp
+		own.Inputs += w.VersionOf(u.Claimed...)
+		for _, o := range u.Objects {
+			own.Objects = append(own.Objects, o.manifest())
+		}
+		return []deployment.Part{own}
+	}
+	target.PartPrefix = r.prefixOf(u)
+	all := deployment.Part{ID: "objects in the " + own.ID}
+	for _, o := range u.Objects {
+		part := deployment.Part{ID: o.Part(&target), Inputs: inputs, Objects: []deployment.Manifest{o.manifest()}}
+		if o.IsHook || o.IsRecreated && !u.SendsOnlyChanges {
+			part.RunsWith = all.ID
+		} else if o.IsRecreated {
+			part.RunsWith = "manifest of " + part.ID
+			parts = append(parts, deployment.Part{ID: part.RunsWith, Inputs: o.JSON})
+		}
+		all.Inputs += deployment.Digest(o.JSON)
+		parts = append(parts, part)
+	}
+	return append(parts, own, all)
+}
+
+func (o *Object) manifest() deployment.Manifest {
+	return deployment.Manifest{Kind: o.Key.GroupKind, Namespace: o.Key.Namespace, Name: o.Key.Name, File: o.Origin.File, JSON: o.JSON}
+}
+
+// Part returns the ID of the part for an applied object. It does not depend on the unit, as objects move between units.
+func (o *Object) Part(target *deployer.Target) string {
+	return target.PartOf(schema.FromAPIVersionAndKind(o.APIVersion, o.Key.Kind), o.Key.Namespace, o.Key.Name)
+}
+
+// partOf returns the ID of a unit's own part.
+func (r *rollout) partOf(u *unit) string {
+	return fmt.Sprintf("%scontents of %s in %q as %q, replaced: %t", r.prefixOf(u), u.Key, u.home, u.Release, u.hasOldChart)
+}
+
+// prefixOf tells apart units with one name, which are for different clusters.
+func (r *rollout) prefixOf(u *unit) string {
+	if prefix, ok := r.prefixes[u]; ok {
+		return prefix
+	}
+	namesakes := r.byKey[homeKey{u.home, u.Key}]
+	if len(namesakes) == 1 {
+		return ""
+	}
+	inFile := lists.Filter(namesakes, func(other *unit) bool { return other.Origin.File == u.Origin.File })
+	return fmt.Sprintf("%s#%d: ", r.fileOf(u), slices.Index(inFile, u))
+}
+
+func (r *rollout) fileOf(u *unit) string { return files.Relative(r.root, u.path()) }
+
+// partIDs returns the IDs of the parts that a unit's Deploy sends.
+func (r *rollout) partIDs(u *unit, target deployer.Target) (ids []string) {
+	if u.controller.IsLate || target.Pass == nil {
+		return []string{r.partOf(u)}
+	}
+	target.PartPrefix = r.prefixOf(u)
+	for i := range u.Objects {
+		ids = append(ids, u.Objects[i].Part(&target))
+	}
+	return ids
+}
+
+// inherit puts the applied objects of the base into the cluster. Of those that are gone, only Services count: a unit
+// prunes them after it has applied their successors, which may want the same node port.
+func (r *rollout) inherit(target *deployer.Target) error {
+	if !target.Pass.IsUpdate() {
+		return nil
+	}
+	var ids []string
+	for _, u := range lists.Filter(r.selected, func(u *unit) bool { return !u.controller.IsLate && r.stays(u) }) {
+		own := r.partIDs(u, *target)
+		ids = append(ids, own...)
+		for _, old := range target.Pass.Gone {
+			if old.Kind == "Service" && old.Chain[len(old.Chain)-1].String() == u.Key.String() {
+				ids = append(ids, old.Part)
+			}
+		}
+	}
+	return target.Inherit(ids...)
+}

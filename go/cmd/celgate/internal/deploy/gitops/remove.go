@@ -1,0 +1,149 @@
+package gitops
+
+import (
+	"cmp"
+	"context"
+
+	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apimachinery/pkg/util/sets"
+
+	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/deploy/deployer"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/input/deployment"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/input/settings"
+)
+
+// removal is the state of Deployer.Remove.
+type removal struct {
+	*Transition
+	ctx    context.Context
+	target deployer.Target
+	gone   map[Key]*cluster.Verdict
+	// remaining has the objects of the new version, also under their keys without a namespace. Implied ones are false.
+	remaining map[Key]bool
+	// applied has those that are not implied, and not in a release.
+	applied sets.Set[Key]
+	// definitions has the old CRDs by their kinds.
+	definitions map[schema.GroupKind]Key
+	// settled has nil for the objects that are being reported.
+	settled map[Key]*Fate
+	err     error
+}
+
+// Remove deletes the objects that have left the repository as their tools do, or reports them as orphans. current is nil if
+// the entry point is gone.
+func (Deployer) Remove(ctx context.Context, old, current *deployment.Deployment, gone []*cluster.Verdict, target *deployer.Target) error {
+	r := &removal{
+		Transition: NewTransition(old, current), ctx: ctx, target: *target,
+		gone: map[Key]*cluster.Verdict{}, remaining: map[Key]bool{}, applied: sets.New[Key](),
+		definitions: map[schema.GroupKind]Key{}, settled: map[Key]*Fate{},
+	}
+	r.outcome = r.settle
+	r.index(gone)
+	for _, v := range gone {
+		r.settle(sentKey(v), Fate{})
+	}
+	return r.err
+}
+
+func leftoverOf(v *cluster.Verdict) Leftover {
+	return Leftover{Unstructured: v.Entry.Document.Object, Phase: v.Phase}
+}
+
+// sentKey has no namespace for a cluster-scoped object. The names of the verdict itself may be redacted.
+func sentKey(v *cluster.Verdict) Key {
+	key := KeyOf(v.Entry.Document.Object)
+	if key.Namespace == "" || v.Namespace == "" {
+		key.Namespace = v.Namespace
+	}
+	return key
+}
+
+func (r *removal) index(gone []*cluster.Verdict) {
+	for _, v := range gone {
+		if r.gone[sentKey(v)] == nil || r.FateOf(v).IsDeleted { // of several units, one is enough to delete it
+			r.gone[sentKey(v)] = v
+		}
+	}
+	for o := range r.old.all {
+		if len(o.Defines) > 0 {
+			r.definitions[o.Defines[0].GroupKind()] = Key{GroupKind: o.Key.GroupKind, Name: o.Key.Name}
+		}
+	}
+	r.target.Definitions = r.target.Definitions.WithOwn(r.old.definitions(), nil)
+	if r.current == nil {
+		return
+	}
+	for o, u := range r.current.all {
+		if u == nil {
+			continue
+		}
+		for _, key := range []Key{o.Key, {GroupKind: o.Key.GroupKind, Name: o.Key.Name}} {
+			r.remaining[key] = r.remaining[key] || !o.IsImplied
+			if !o.IsImplied && !u.controller.IsLate {
+				r.applied.Insert(key)
+			}
+		}
+	}
+}
+
+// settle reports an object once, after those whose deletion causes its own. It returns the fallback if the object is not gone.
+func (r *removal) settle(key Key, fallback Fate) Fate {
+	v := r.gone[key]
+	if v == nil || r.unitOf(v) == nil || r.err != nil {
+		return fallback
+	}
+	if _, isSettled := r.settled[key]; !isSettled {
+		r.settled[key] = nil // a unit may deploy itself, or its own namespace
+		fate, err := r.report(v)
+		r.settled[key] = &fate
+		if err == nil && fate.IsDeleted {
+			err = r.reportUsers(v)
+		}
+		r.err = cmp.Or(r.err, err)
+	}
+	return *cmp.Or(r.settled[key], &fallback)
+}
+
+func (r *removal) report(old *cluster.Verdict) (Fate, error) {
+	u := r.unitOf(old)
+	fate, actor := r.fateOf(leftoverOf(old), u)
+	fate.Reason = u.parent.secrets().Hide(fate.Reason)
+	_, remains := r.remaining[sentKey(old)]
+	isApplied := r.applied.Has(sentKey(old))
+	if r.old.prefixOf(u) != "" { // its namesake has the object in another cluster
+		isApplied = false
+		remains = false
+	}
+	switch {
+	case fate == Fate{}, remains && fate.IsKept(), isApplied && !u.controller.IsLate: // Helm uninstalls it anyway
+		return Fate{}, nil
+	case fate.IsKept():
+		return r.reportKept(old, fate)
+	}
+	request := actor.Remover.AsUser(r.target.Request)
+	target := r.target
+	target.Report = func(v *cluster.Verdict) error {
+		if v.Decision == cluster.Denied && !v.Excepted {
+			fate = Kept("its deletion is denied")
+		}
+		return r.target.Report(v)
+	}
+	err := target.Delete(r.ctx, old, request, fate.Reason)
+	return fate, err
+}
+
+// reportKept is for an object that its tool leaves alone. Kubernetes still deletes it with its Namespace or CRD.
+func (r *removal) reportKept(old *cluster.Verdict, fate Fate) (Fate, error) {
+	key := sentKey(old)
+	v := cluster.Orphan(old, fate.Reason)
+	for _, container := range []Key{{GroupKind: schema.GroupKind{Kind: "Namespace"}, Name: key.Namespace}, r.definitions[key.GroupKind]} {
+		if r.settle(container, Fate{}).IsDeleted {
+			fate = Deleted("its %s is deleted", container.Kind)
+			v.SetRemoved(old, cluster.Deleted, fate.Reason)
+			v.Operation = settings.Delete
+			v.Unchanged = false
+		}
+	}
+	return fate, r.target.Report(v)
+}

@@ -1,0 +1,246 @@
+package helm
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"net/http"
+	"slices"
+	"time"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+	utiljson "k8s.io/apimachinery/pkg/util/json"
+
+	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/deploy/deployer"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/deploy/helmclient"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/input/deployment"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/input/manifests"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/input/settings"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/kube/kubeclient"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/support/debuglog"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/support/worker"
+)
+
+// installation is the cluster's side of one install or upgrade. This file answers Helm's requests, and outcomes.go
+// turns the results into verdicts.
+type installation struct {
+	*release
+	ctx     context.Context
+	target  *deployer.Target
+	request cluster.Request
+	// knowsPast is true if the release began with that of the base.
+	knowsPast bool
+
+	start   helmclient.Start
+	reader  *cluster.Reader
+	objects []*object
+	record  *object
+	// serving is the time that Helm's requests have taken.
+	serving time.Duration
+	// pending and policies are for the next Wait. pending begins with a workload, whose Pod may need the objects after it.
+	pending  []result
+	policies []deployment.Entry
+	refusals []helmclient.Refusal
+	// failed has the steps that have a finding. A hook that cannot be deleted cannot be created either.
+	failed map[string]bool
+	// created has the objects that did not exist before the release.
+	created map[string]bool
+	// ownPolicies tells for each policy and binding whether the release has introduced it.
+	ownPolicies map[string]bool
+	// isAdopting is true if an install finds objects of the release, so that it stands for an upgrade.
+	isAdopting bool
+	// isRecorded is true once Helm has read the manifest, and isOver once only dormant phases follow.
+	isRecorded, isOver bool
+	// cleanups undo the changes to the cluster that must not outlast the release.
+	cleanups []func()
+}
+
+var _ helmclient.Cluster = &installation{}
+
+// object is an object that Helm may send.
+type object struct {
+	deployment.Entry
+	template string
+	// last, which may be nil, is the verdict on its latest request. code is the status of the response.
+	last *cluster.Verdict
+	code int
+}
+
+func newInstallation(ctx context.Context, r *release, target *deployer.Target) *installation {
+	return &installation{release: r, ctx: ctx, target: target, failed: map[string]bool{}, created: map[string]bool{}, ownPolicies: map[string]bool{}}
+}
+
+func (in *installation) run() error {
+	arguments := in.arguments()
+	in.prepare(arguments.StorageNamespace())
+	arguments.FieldManager = in.request.FieldManager
+	arguments.ForceConflicts = in.request.ForceConflicts
+	arguments.IsOld = in.target.Pass != nil && in.target.Pass.Records
+	failure := in.runHelm(&arguments)
+	for _, cleanup := range in.cleanups {
+		defer cleanup()
+	}
+	if own, ok := errors.AsType[*worker.HandlerError](failure); ok && !errors.Is(failure, errTooSlow) {
+		return fmt.Errorf("%s: %w", in.title(), own.Err)
+	}
+	return in.finish(failure)
+}
+
+func (in *installation) runHelm(arguments *helmclient.Release) error {
+	if in.managed == nil {
+		in.ctx = debuglog.For(in.ctx, in.title())
+		return helmclient.Deploy(in.ctx, in.workspace.Workers, arguments, in)
+	}
+	in.reader.Secrets.AddAll(in.target.Request.Inherited)
+	in.ctx = debuglog.For(in.ctx, in.reader.Secrets.Hide(in.title()))
+	arguments.FurtherKinds = in.furtherKinds()
+	return in.managed.Run(in.ctx, arguments, helmclient.Handlers(in))
+}
+
+func (in *installation) prepare(storageNamespace string) {
+	in.request = in.target.Request
+	in.request.Operation = ""
+	in.request.ServerSide = !in.ClientSide
+	in.request.FieldManager = cmp.Or(in.target.Request.FieldManager, Name)
+	in.reader = &cluster.Reader{Cluster: in.target.Cluster, Request: in.request, Namespace: in.Namespace}
+	in.request.Inherited = &in.reader.Secrets
+	in.record = in.newObject("", map[string]any{
+		"apiVersion": "v1", "kind": "Secret", "metadata": map[string]any{"namespace": storageNamespace, "name": "sh.helm.release.v1." + in.Release},
+	})
+}
+
+func (in *installation) newObject(template string, content map[string]any) *object {
+	document := &manifests.Document{Place: in.placeOf(template), Object: &unstructured.Unstructured{Object: content}}
+	return &object{Entry: in.entry(document), template: template}
+}
+
+func (in *installation) object(subject int) *object {
+	if subject == helmclient.Record {
+		return in.record
+	}
+	return in.objects[subject]
+}
+
+// Begin implements helmclient.Cluster.
+func (in *installation) Begin(start helmclient.Start) error {
+	in.start = start
+	in.knowsPast = in.target.Pass.IsUpdate() && in.target.Cluster.Live() == nil
+	if len(start.Missing) > 0 {
+		in.cleanups = append(in.cleanups, in.target.AllowForUnknown())
+	}
+	return nil
+}
+
+// Add implements helmclient.Cluster.
+func (in *installation) Add(added helmclient.Object) error {
+	var content map[string]any
+	if err := utiljson.Unmarshal(added.JSON, &content); err != nil {
+		return fmt.Errorf("decoding an object of %s: %w", added.Template, err)
+	}
+	in.objects = append(in.objects, in.newObject(added.Template, content))
+	return nil
+}
+
+// Find implements helmclient.Cluster.
+func (in *installation) Find(kind schema.GroupVersionKind) ([]metav1.APIResource, error) {
+	server := in.target.Cluster.Server()
+	if in.lacksOwnDefinition(kind) {
+		return nil, nil
+	}
+	in.target.Borrow(kind, in.placeOf("").File)
+	return server.Resources(kind.GroupVersion()), nil
+}
+
+// Discovered implements helmclient.Cluster.
+func (in *installation) Discovered() []schema.GroupVersionKind {
+	return in.target.Cluster.Server().Discovered()
+}
+
+// HasPolicyFor implements helmclient.Cluster.
+func (in *installation) HasPolicyFor(resource schema.GroupResource) (bool, error) {
+	return in.target.Cluster.Server().Policies().MayMatch(resource), nil
+}
+
+// lacksOwnDefinition reports whether the cluster lacks a CRD that only this release is to install.
+func (in *installation) lacksOwnDefinition(kind schema.GroupVersionKind) bool {
+	c := in.target.Cluster
+	isAbsent := c.NeedsDefinition(kind)
+	// A copy among the plain files does not help a CRD in templates/, which would conflict with it.
+	hasOnlySchema := !in.isRecorded && c.HasOnlySchema(kind)
+	mayHaveMore := in.start.IsUpgrade && !in.knowsPast && !c.Server().Complete
+	if mayHaveMore || !isAbsent && !hasOnlySchema {
+		return false
+	}
+	if in.managed != nil {
+		return in.templatesDefine(kind)
+	}
+	return slices.ContainsFunc(in.target.Definitions.Of(kind.GroupKind()), func(d deployer.Definition) bool {
+		return d.DeploymentID == in.id() && (!d.IsSeparate || isAbsent && !in.SkipCRDs)
+	})
+}
+
+// Warn implements helmclient.Cluster.
+func (in *installation) Warn(warning string) error {
+	in.target.Cluster.Warnf("%s: %s", in.title(), in.reader.Secrets.Hide(warning))
+	return nil
+}
+
+var errTooSlow = errors.New("the chart's requests take longer than the limit. --worker-timeout raises it")
+
+// Serve implements helmclient.Cluster.
+func (in *installation) Serve(r helmclient.Request) (response kubeclient.RawResponse, err error) {
+	if in.serving > in.workspace.Settings.Workers.Time {
+		return response, errTooSlow
+	}
+	started := time.Now()
+	defer func() { in.serving += time.Since(started) }()
+	if r.Subject != helmclient.Record && r.Method == http.MethodGet {
+		in.target.NoteRequest(r.URI)
+	}
+	switch {
+	case r.Subject == helmclient.Lookup:
+		in.borrowForLookup(r.URI)
+		return in.reader.Lookup(in.ctx, r.RawRequest)
+	case r.Subject == helmclient.Record && r.Method == http.MethodGet:
+		return in.reader.Read(in.ctx, r.RawRequest)
+	case r.Subject == helmclient.Record:
+		var content map[string]any
+		if err := utiljson.Unmarshal(r.Body, &content); err != nil {
+			return response, fmt.Errorf("decoding the record of the release: %w", err)
+		}
+		in.record = in.newObject("", content)
+		in.isRecorded = true
+	}
+	return in.forward(r)
+}
+
+func (in *installation) forward(r helmclient.Request) (response kubeclient.RawResponse, err error) {
+	o := in.object(r.Subject)
+	request := in.request
+	request.Store = in.storesAtOnce(o.Document, r.Method)
+	if in.isOver || o == in.record && r.Method == http.MethodPost { // the user may not be allowed to read Secrets
+		request.Operation = settings.Create
+	}
+	isNamespace := o.template == "" && o != in.record
+	forwarded := cluster.Forwarded{RawRequest: r.RawRequest, IsShared: isNamespace && !in.hasBareNamespace(), Mark: in.addOwnership}
+	o.last, response, err = in.target.Cluster.Forward(in.ctx, o.Document, forwarded, request)
+	o.code = response.Code
+	return response, err
+}
+
+// storesAtOnce is false for the policies that Wait puts in force, and for those that were in force before the release. A chart
+// must not loosen the policies that check it.
+func (in *installation) storesAtOnce(d *manifests.Document, method string) bool {
+	if !cluster.IsPolicyOrBinding(d.Object) {
+		return true
+	}
+	key := d.Object.GetKind() + " " + d.Object.GetName()
+	if _, isKnown := in.ownPolicies[key]; !isKnown {
+		in.ownPolicies[key] = !in.target.Cluster.Has(d.Object) || in.target.Cluster.IsInherited(d.Object)
+	}
+	return in.ownPolicies[key] && (isHook(d) || method == http.MethodDelete)
+}

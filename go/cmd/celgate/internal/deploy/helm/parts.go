@@ -1,0 +1,144 @@
+package helm
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"os"
+	"path/filepath"
+	"slices"
+
+	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/deploy/deployer"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/deploy/helmclient"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/input/charts"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/input/deployment"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/input/manifests"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/input/pulled"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/support/debuglog"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/support/worker"
+)
+
+// wholeRelease is the ID of the only part of a deployment.
+const wholeRelease = "release"
+
+// keys returns the values for Deployment.Keys. A release with a name of its own may get any other chart. If it is
+// renamed, the old one stays, and the objects of both may conflict.
+func (r *release) keys() []string {
+	w := r.workspace
+	id := r.fullName() + " "
+	location := r.Repository + "/" + r.Name
+	name := r.Name
+	if r.Path != "" {
+		metadata, _ := readMetadata(w.Settings.Files, filepath.Join(r.Path, ChartFile)) // Helm reports the error
+		location = w.Locate(r.Path)
+		name = metadata.Name
+	}
+	variant := location
+	for _, values := range r.Values {
+		variant += " " + w.Locate(values)
+	}
+	keys := []string{id + variant, id + location, id + name}
+	if r.Release == defaultName {
+		return keys
+	}
+	if w.Base.IsDirectory { // it may have the same chart for another cluster
+		return append(keys, id)
+	}
+	return append(keys, id, variant, r.Namespace+" "+location)
+}
+
+// IsNamed reports whether a deployment is a release whose name the user has chosen.
+func IsNamed(d *deployment.Deployment) bool {
+	r, ok := d.Spec.(*release)
+	return ok && r.Release != defaultName
+}
+
+// IsClientSide reports whether a deployment is a release without server-side apply.
+func IsClientSide(d *deployment.Deployment) bool {
+	r, ok := d.Spec.(*release)
+	return ok && r.ClientSide
+}
+
+func (r *release) fullName() string { return r.Namespace + "/" + r.Release }
+
+// Parts implements deployer.Deployer.
+func (Deployer) Parts(ctx context.Context, w *deployer.Workspace, d *deployment.Deployment, _ *deployer.Target) []deployment.Part {
+	r := d.Spec.(*release)
+	options := r.Chart
+	options.Path = ""
+	options.Values = nil
+	part := deployment.Part{ID: wholeRelease, IsRelease: true, MayHaveParams: r.mayHaveParams, Trigger: r.Version}
+	if r.Path != "" {
+		metadata, _ := readMetadata(w.Settings.Files, filepath.Join(r.Path, ChartFile)) // Helm reports the error
+		part.Trigger = metadata.Version
+	}
+	part.Inputs = deployment.Digest(d.Keys, options) + w.VersionOf(append(r.localPaths(ctx), r.Values...)...)
+	return []deployment.Part{part}
+}
+
+// localPaths returns the directory of a local chart, and the files that it needs from elsewhere.
+func (r *release) localPaths(ctx context.Context) []string {
+	switch {
+	case r.Path == "":
+		return nil
+	case !r.mentions("file:", ChartFile, "requirements.yaml"):
+		return []string{r.Path}
+	}
+	inputs, err := Load(ctx, r.workspace.Workers, r.workspace.Settings.ChartSource(r.Chart))
+	if err != nil {
+		return []string{r.workspace.Settings.Root}
+	}
+	return append(inputs.Used, r.Path)
+}
+
+// mentions reports whether some files or directories of a local chart have a text.
+func (r *release) mentions(text string, names ...string) bool {
+	fsys := r.workspace.Settings.Files
+	return slices.ContainsFunc(names, func(name string) bool {
+		content, _ := manifests.ReadText(fsys, filepath.Join(r.Path, name)) // Helm reports errors
+		entries, _ := fsys.ReadDir(filepath.Join(r.Path, name))
+		return bytes.Contains(content, []byte(text)) || slices.ContainsFunc(entries, func(entry os.DirEntry) bool {
+			return entry.Type()&os.ModeSymlink != 0 || r.mentions(text, filepath.Join(name, entry.Name()))
+		})
+	})
+}
+
+func (r *release) mayHaveParams() bool {
+	return r.Path == "" || len(r.Values) > 0 || r.mentions("dependencies", ChartFile, "requirements.yaml") || r.mentions("paramKind", ".")
+}
+
+// Inputs has what a chart is loaded from, as in charts.Loaded.
+type Inputs struct {
+	Used     []string
+	Requests []pulled.Request
+}
+
+var loadTask = worker.Register("loading the chart", func(_ context.Context, source *charts.Source) (*Inputs, error) {
+	loaded, err := source.Load()
+	if err != nil {
+		return nil, err
+	}
+	return &Inputs{loaded.Used, loaded.Requests}, nil
+})
+
+// Load loads a chart without its values.
+func Load(ctx context.Context, workers *worker.Pool, source charts.Source) (*Inputs, error) {
+	source.Values = nil
+	return loadTask.Run(debuglog.For(ctx, cmp.Or(source.Dir, source.Remote.String())), workers, &source)
+}
+
+// Remove implements deployer.Deployer. The upgrade has deleted all that Helm deletes.
+func (Deployer) Remove(_ context.Context, before, current *deployment.Deployment, gone []*cluster.Verdict, target *deployer.Target) error {
+	return target.Orphan(gone, func(old *cluster.Verdict) string {
+		switch {
+		case old.Phase == helmclient.PhaseCRDs:
+			return "Helm never deletes what it has installed from crds/"
+		case deployer.IsHook(old.Entry.Document):
+			return "Helm does not delete a hook that it no longer runs"
+		case current == nil || current.Spec.(*release).fullName() != before.Spec.(*release).fullName():
+			return "the release " + old.Release + " stays until someone runs helm uninstall"
+		}
+		return "Helm keeps it"
+	})
+}

@@ -1,0 +1,129 @@
+package helmclient
+
+import (
+	"context"
+	"errors"
+	"fmt"
+
+	"helm.sh/helm/v4/pkg/action"
+	"helm.sh/helm/v4/pkg/kube"
+	"helm.sh/helm/v4/pkg/release/common"
+	release "helm.sh/helm/v4/pkg/release/v1"
+	"helm.sh/helm/v4/pkg/storage"
+
+	"github.com/celgate/celgate/go/cmd/celgate/internal/input/charts"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/support/startup"
+)
+
+// Deployed describes an install or upgrade for the debug log.
+type Deployed struct {
+	Objects     int
+	LacksCharts bool
+}
+
+// ObjectCount includes hooks and CRDs.
+func (d *Deployed) ObjectCount() int { return d.Objects }
+
+// HasFailed reports whether a download is missing. Helm's own failures are errors.
+func (d *Deployed) HasFailed() bool { return d.LacksCharts }
+
+// deploy does what Helm's command line does around its actions.
+func deploy(_ context.Context, r *Release) (*Deployed, error) {
+	loaded, err := load(r.Source)
+	if err != nil {
+		return nil, helmError(err)
+	}
+	return Run(r, loaded)
+}
+
+// Run installs or upgrades a loaded chart. It is for a task that has Handlers.
+func Run(r *Release, loaded *charts.Loaded) (_ *Deployed, err error) {
+	startup.Economize(workerBudget)
+	inputs := Inputs{loaded.Used, loaded.Missing}
+	if loaded.Chart == nil {
+		begin.Send(Start{Inputs: inputs})
+		return &Deployed{LacksCharts: true}, nil
+	}
+	defer warnAboutUnknownHooks()()
+	kube.ManagedFieldsManager = r.FieldManager
+	config := action.NewConfiguration()
+	if err := config.Init(newConnection(Record), r.StorageNamespace(), "secret"); err != nil {
+		return nil, helmError(err)
+	}
+	c := newClient(r, loaded.Chart)
+	history := &records{Driver: config.Releases.Driver, client: c}
+	config.RESTClientGetter = newConnection(Lookup)
+	config.KubeClient = c
+	config.Releases = storage.Init(history)
+	last := history.last()
+	if last != nil && last.Info == nil {
+		return nil, fmt.Errorf("the Secret of revision %d of the release is damaged", last.Version)
+	}
+	c.isUpgrade = last != nil && last.Info.Status != common.StatusUninstalled
+	begin.Send(Start{inputs, c.isUpgrade})
+
+	now := charts.Epoch
+	if c.isUpgrade { // as in a cluster, an upgrade gets other random values
+		now = now.AddDate(0, 0, 1)
+	}
+	functions, restore := charts.RepeatableFunctions(r.Name, now)
+	defer restore()
+	config.CustomTemplateFuncs = functions
+	switch {
+	case r.Flux != nil && c.isUpgrade:
+		err = c.upgradeAsFlux(config, loaded.Values, last)
+	case r.Flux != nil:
+		err = c.installAsFlux(config, loaded.Values)
+	case c.isUpgrade:
+		_, err = newUpgrade(config, r, last).Run(r.Name, loaded.Chart, loaded.Values)
+	default:
+		_, err = newInstall(config, r).Run(loaded.Chart, loaded.Values)
+	}
+	if err != nil {
+		return nil, helmError(err)
+	}
+	c.tryDormant()
+	return &Deployed{Objects: c.objects - len(c.previous), LacksCharts: len(loaded.Missing) > 0}, nil
+}
+
+func load(source charts.Source) (*charts.Loaded, error) {
+	startup.Economize(workerBudget)
+	loaded, err := source.Load()
+	if err == nil && loaded.Chart != nil && loaded.Chart.Metadata.Type == "library" {
+		return nil, errors.New("a library chart cannot be installed")
+	}
+	return loaded, err
+}
+
+func helmError(err error) error {
+	if err == nil {
+		return nil
+	}
+	return fmt.Errorf("helm: %w", err)
+}
+
+func newInstall(config *action.Configuration, r *Release) *action.Install {
+	install := action.NewInstall(config)
+	install.ReleaseName = r.Name
+	install.Namespace = r.Namespace
+	install.CreateNamespace = r.CreateNamespace
+	install.SkipCRDs = r.SkipCRDs
+	install.SkipSchemaValidation = r.SkipSchemaValidation || r.IsValidated
+	install.TakeOwnership = r.takeOwnership
+	install.ServerSideApply = !r.ClientSide
+	install.ForceConflicts = r.ForceConflicts && !r.ClientSide
+	install.Replace = true // for a release that was uninstalled with --keep-history
+	return install
+}
+
+func newUpgrade(config *action.Configuration, r *Release, last *release.Release) *action.Upgrade {
+	upgrade := action.NewUpgrade(config)
+	upgrade.Namespace = r.Namespace
+	upgrade.SkipSchemaValidation = r.SkipSchemaValidation
+	upgrade.ResetValues = true // the repository has all values
+	if r.ClientSide {
+		upgrade.ServerSideApply = "false"
+	}
+	upgrade.ForceConflicts = r.ForceConflicts && !r.ClientSide && last.ApplyMethod == string(release.ApplyMethodServerSideApply)
+	return upgrade
+}

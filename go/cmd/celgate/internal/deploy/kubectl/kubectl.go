@@ -1,0 +1,84 @@
+// Package kubectl deploys plain files and kustomize overlays, as `kubectl apply -f` and `kubectl apply -k` do.
+package kubectl
+
+import (
+	"context"
+	"path/filepath"
+
+	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/deploy/deployer"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/input/deployment"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/input/manifests"
+)
+
+// Deployer takes what no other deployer has claimed.
+type Deployer struct{}
+
+var _ deployer.Deployer = Deployer{}
+
+// Name is the deployer's name.
+const Name = "kubectl"
+
+// Name implements deployer.Deployer.
+func (Deployer) Name() string { return Name }
+
+// Find implements deployer.Deployer. Each overlay is a deployment.
+func (Deployer) Find(ctx context.Context, w *deployer.Workspace) (plans []deployment.Plan) {
+	set := w.Kustomizations()
+	if w.Memo[Name] == nil {
+		w.Memo[Name] = &builds{}
+	}
+	for _, overlay := range set.TakeOverlays() {
+		build := builder(ctx, w, overlay.Path)
+		plans = append(plans, func(ctx context.Context, _ deployment.Server) []*deployment.Deployment {
+			entries := build(ctx).entries
+			return []*deployment.Deployment{{
+				Name: filepath.Dir(overlay.File.Name), FoundAt: overlay.Path, Keys: []string{w.Locate(overlay.Path)}, Deployer: Name, Entries: entries,
+				Remainder: asBase(ctx, w, overlay.Path),
+			}}
+		})
+	}
+	if !w.Existing {
+		set.ClaimUnlisted(func(path string) bool { return w.EntryPoints[w.Settings.CurrentDir(path)] })
+	}
+	return plans
+}
+
+// PlainFiles returns the deployment of some files.
+func PlainFiles(sources []manifests.Source) *deployment.Deployment {
+	return &deployment.Deployment{Deployer: Name, Files: sources}
+}
+
+// Deploy implements deployer.Deployer.
+func (Deployer) Deploy(ctx context.Context, d *deployment.Deployment, target *deployer.Target) error {
+	restore := target.AllowForDownloads(d)
+	defer restore()
+	request := target.Request
+	request.InFileOrder = true
+	// Plain files may be alternatives, such as examples or one file for each environment, so none updates another.
+	request.Store = target.Deploys() && !d.IsShared()
+	if err := inherit(d, target); err != nil {
+		return err
+	}
+	if err := target.Cluster.Declare(ctx, d, request); err != nil {
+		return err
+	}
+	for entry := range d.All {
+		if err := send(ctx, entry, target, deployer.ForHook(entry, request)); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func send(ctx context.Context, entry deployment.Entry, target *deployer.Target, request cluster.Request) error {
+	id := partOf(entry, target)
+	if !target.Pass.Sends(id) {
+		target.Cluster.MarkSent(entry.Document)
+		return nil
+	}
+	if target.Pass != nil && entry.Document != nil {
+		defer target.Cluster.InheritObject(target.Pass.Old[deployer.PositionOf(id, entry.Document)])()
+	}
+	return target.DeployPart(id, func(target *deployer.Target) error { return target.Send(ctx, entry, request) })
+}

@@ -1,0 +1,57 @@
+package kubectl
+
+import (
+	"cmp"
+	"context"
+	"slices"
+
+	"k8s.io/apimachinery/pkg/util/sets"
+
+	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/deploy/deployer"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/input/deployment"
+)
+
+// failures is the ID of the part that has all failures of a deployment.
+const failures = "failures"
+
+func partOf(entry deployment.Entry, target *deployer.Target) string {
+	if entry.Document == nil {
+		return failures
+	}
+	object := entry.Document.Object
+	return target.PartOf(object.GroupVersionKind(), object.GetNamespace(), object.GetName())
+}
+
+// Parts implements deployer.Deployer.
+func (Deployer) Parts(_ context.Context, w *deployer.Workspace, d *deployment.Deployment, target *deployer.Target) (parts []deployment.Part) {
+	d.Entries = slices.Collect(d.All) // each pass would parse the files again
+	d.Files = nil
+	for _, entry := range d.Entries {
+		part := deployment.Part{ID: partOf(entry, target)}
+		if entry.Document == nil {
+			part.Inputs = w.Neutral(entry.Failure.Error()) + w.VersionOf(cmp.Or(d.Name, entry.Failure.File))
+		} else {
+			part.Objects = []deployment.Manifest{deployment.ManifestOf(entry.Document)}
+		}
+		parts = append(parts, part)
+	}
+	return parts
+}
+
+// inherit puts the base into the cluster. Plain files do not see each other, but only what stays of those that are gone.
+func inherit(d *deployment.Deployment, target *deployer.Target) error {
+	if !target.Pass.IsUpdate() {
+		return nil
+	}
+	ids := sets.KeySet(target.Pass.Journals)
+	for i := 0; d.IsShared() && i < len(d.Entries); i++ {
+		ids.Delete(partOf(d.Entries[i], target))
+	}
+	return target.Inherit(sets.List(ids)...)
+}
+
+// Remove implements deployer.Deployer.
+func (Deployer) Remove(_ context.Context, _, _ *deployment.Deployment, gone []*cluster.Verdict, target *deployer.Target) error {
+	return target.Orphan(gone, func(*cluster.Verdict) string { return "if it was applied, it stays, as kubectl apply deletes nothing" })
+}

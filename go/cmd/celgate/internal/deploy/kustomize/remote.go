@@ -1,0 +1,220 @@
+package kustomize
+
+import (
+	"bytes"
+	"errors"
+	"fmt"
+	"io"
+	"net/http"
+	"net/url"
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+
+	"sigs.k8s.io/kustomize/api/resource"
+	"sigs.k8s.io/kustomize/api/types"
+
+	"github.com/celgate/celgate/go/cmd/celgate/internal/input/files"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/input/manifests"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/input/pulled"
+)
+
+var (
+	// remotePattern matches what kustomize takes for a URL or a git repository (api/internal/git/repospec.go).
+	remotePattern = regexp.MustCompile(`^(?i:git::|(https?|ssh|file)://|[a-z][a-z0-9-]*@[^/:]+[/:]|github\.com[/:])`)
+	httpPattern   = regexp.MustCompile(`^(?i:https?)://`)
+	// gitMarker matches the explicit ends of a repository's address.
+	gitMarker = regexp.MustCompile(`[^:]//|\.git(/|$)|/_git/`)
+)
+
+func isRemote(reference string) bool { return remotePattern.MatchString(reference) }
+
+var errNotPullable = errors.New("is remote, and `celgate pull` cannot download it")
+
+// limitDownloads replaces kustomize's own ways to the network, which a worker has for helm and for plugins.
+func (f *buildFiles) limitDownloads() error {
+	if f.Remote {
+		return os.Setenv("GIT_ALLOW_PROTOCOL", "https:http:ssh:file")
+	}
+	http.DefaultTransport = cachedFiles{f}
+	return os.Setenv("GIT_ALLOW_PROTOCOL", "none")
+}
+
+// cachedFiles answers kustomize's requests from the cache.
+type cachedFiles struct{ build *buildFiles }
+
+// RoundTrip implements http.RoundTripper.
+func (c cachedFiles) RoundTrip(r *http.Request) (*http.Response, error) {
+	content, err := c.build.readURL(r.URL.String())
+	if err != nil {
+		return nil, c.build.refuse(err)
+	}
+	return &http.Response{StatusCode: http.StatusOK, Body: io.NopCloser(bytes.NewReader(content))}, nil
+}
+
+// fileReference spells a URL as kustomize's request does.
+func fileReference(address string) pulled.Reference {
+	if parsed, err := url.ParseRequestURI(address); err == nil {
+		address = parsed.String()
+	}
+	return pulled.Reference{Kind: pulled.File, URL: address}
+}
+
+func (f *buildFiles) readURL(address string) ([]byte, error) {
+	content, err := f.Downloads.Read(fileReference(address))
+	if errors.Is(err, pulled.ErrMissing) {
+		f.noteMissing(pulled.Request{Reference: fileReference(address)})
+	}
+	if err != nil {
+		return nil, err
+	}
+	f.fetched = append(f.fetched, content)
+	return content, errors.Join(f.count(content), f.checkAliases(content))
+}
+
+func (f *buildFiles) noteMissing(requests ...pulled.Request) {
+	for _, request := range requests {
+		if !slices.Contains(f.missing, request) {
+			f.missing = append(f.missing, request)
+		}
+	}
+}
+
+// gitReference splits a URL into a repository and a directory. The reference is zero if the URL is not that of a repository.
+func gitReference(written string) (r pulled.Reference, dir string) {
+	origin := new(resource.Origin).Append(written) // the only exported use of kustomize's parser
+	if origin.Repo == "" || strings.HasPrefix(origin.Repo, "file:") {
+		return r, ""
+	}
+	if origin.Path != "notCloned" { // its name for the root
+		dir = origin.Path
+	}
+	_, query, _ := strings.Cut(written, "?")
+	parameters, _ := url.ParseQuery(query) // kustomize ignores what is invalid
+	submodules, err := strconv.ParseBool(parameters.Get("submodules"))
+	return pulled.Reference{Kind: pulled.Git, URL: origin.Repo, Version: origin.Ref, SkipSubmodules: err == nil && !submodules}, dir
+}
+
+// requestFor says what a URL among the resources or components can be. Kustomize tries a file first, and then git.
+func requestFor(written string) pulled.Request {
+	repository, _ := gitReference(written)
+	address, _, _ := strings.Cut(written, "?")
+	switch {
+	case !httpPattern.MatchString(written):
+		return pulled.Request{Reference: repository}
+	case manifests.HasExtension(address) || repository.URL == "":
+		return pulled.Request{Reference: fileReference(written)}
+	case gitMarker.MatchString(address):
+		return pulled.Request{Reference: repository}
+	}
+	return pulled.Request{Reference: fileReference(written), Fallback: repository}
+}
+
+// mountBases replaces the remote bases of a kustomization with mounts, and leaves out what is not downloaded.
+func (f *buildFiles) mountBases(dir string, k *types.Kustomization) error {
+	for _, list := range []*[]string{&k.Resources, &k.Components, &k.Generators, &k.Transformers, &k.Validators} {
+		var available []string
+		for _, written := range *list {
+			switch path, err := f.locate(dir, written); {
+			case errors.Is(err, pulled.ErrMissing):
+				f.noteMissing(requestFor(written))
+				f.lacksChanges = f.lacksChanges || list == &k.Components || list == &k.Transformers
+			case err != nil:
+				return err
+			default:
+				available = append(available, path)
+			}
+		}
+		*list = available
+	}
+	deleteGenerators(k, f.noteMissingSources)
+	return nil
+}
+
+// noteMissingSources reports whether a generator has files that are not downloaded.
+func (f *buildFiles) noteMissingSources(g types.GeneratorArgs) (isMissing bool) {
+	for _, source := range sourcesOf(g) {
+		if _, err := f.Downloads.Read(fileReference(source)); httpPattern.MatchString(source) && errors.Is(err, pulled.ErrMissing) {
+			f.noteMissing(pulled.Request{Reference: fileReference(source)})
+			f.lacksChanges = f.lacksChanges || g.Behavior == "merge" || g.Behavior == "replace"
+			isMissing = true
+		}
+	}
+	return isMissing
+}
+
+// locate returns what kustomize gets in place of a resource or a component.
+func (f *buildFiles) locate(dir, written string) (string, error) {
+	if !isRemote(written) {
+		return written, nil
+	}
+	request := requestFor(written)
+	if request.URL == "" {
+		return "", fmt.Errorf("%s %w", written, errNotPullable)
+	}
+	if request.Kind == pulled.File {
+		if _, err := f.Downloads.Read(request.Reference); err == nil || request.Fallback.URL == "" {
+			return written, err
+		}
+	}
+	repository, subdir := gitReference(written)
+	tree, err := f.Downloads.ReadTree(repository)
+	if f.NoRemoteBases && (err == nil || request.Kind != pulled.File) { // only a download tells whether some URLs are files
+		return "", fmt.Errorf("%s is a remote base, but kustomize-controller runs with --no-remote-bases", written)
+	}
+	if err != nil {
+		return "", err
+	}
+	if _, err := tree.Resolve(subdir); err != nil {
+		return "", fmt.Errorf("%s has no directory %s", repository, subdir)
+	}
+	root := f.addMount(&mount{tree: tree, blob: f.Downloads.Cache.Blob, written: written, source: repository})
+	return files.Relative(dir, filepath.Join(root, subdir)), nil
+}
+
+// checkContainment keeps a remote base in its repository, as kustomize does for a clone.
+func (f *buildFiles) checkContainment(dir string, k *types.Kustomization) error {
+	m := f.mountOf(dir)
+	for _, reference := range referencesOf(k) {
+		if m == nil || isRemote(reference) {
+			continue
+		}
+		path := filepath.Clean(resolve(dir, reference))
+		if !files.Within(m.dir, path) {
+			return fmt.Errorf("%s: %w", reference, pulled.ErrLeavesTree)
+		}
+		if info, err := m.Stat(path); err == nil && !info.IsDir() {
+			if err := f.checkRestriction(dir, f.canonical(path)); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
+// readFrom reads a file or URL that a kustomization names, with kustomize's restrictions.
+func (f *buildFiles) readFrom(dir, reference string) ([]byte, error) {
+	if httpPattern.MatchString(reference) {
+		return f.readURL(reference)
+	}
+	path := f.canonical(resolve(dir, reference))
+	if err := f.checkRestriction(dir, path); err != nil {
+		return nil, err
+	}
+	return f.ReadFile(path)
+}
+
+// checkRestriction applies kustomize's load restrictor to the canonical path of a file.
+func (f *buildFiles) checkRestriction(dir, path string) error {
+	switch {
+	case files.Within(dir, path):
+	case f.mountOf(dir) != nil:
+		return fmt.Errorf("%s is outside %s, which kustomize never allows in a remote base", path, dir)
+	case !f.LoadAnywhere:
+		return fmt.Errorf("file '%s' is not in or below '%s'", path, dir)
+	}
+	return nil
+}

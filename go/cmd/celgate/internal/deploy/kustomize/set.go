@@ -1,0 +1,180 @@
+// Package kustomize finds the kustomizations of a repository, and builds them with kustomize's library in a worker.
+// The library has global state, prints to stderr, exits on some errors, and has no limits of its own.
+package kustomize
+
+import (
+	"path/filepath"
+	"slices"
+
+	"github.com/celgate/celgate/go/cmd/celgate/internal/input/files"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/input/repository"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/input/settings"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/support/worker"
+)
+
+// Set has the kustomizations of a repository. Only Build may be called concurrently.
+type Set struct {
+	// All are in the order of their directories. Files are the other files that were unclaimed and not named.
+	All   []*Kustomization
+	Files []*repository.File
+
+	settings   *settings.Settings
+	repository *repository.Repository
+	workers    *worker.Pool
+	// byPath also has the bases outside the checked paths. listed has the canonical paths that any kustomization refers to.
+	byPath map[string]*Kustomization
+	listed map[string]bool
+	// reserved are the directories that a deployer builds, and reached are those with all their bases.
+	reserved, reached map[string]bool
+}
+
+// Find reads the kustomizations among the unclaimed files, and claims the files that they list.
+func Find(s *settings.Settings, r *repository.Repository, workers *worker.Pool) *Set {
+	set := &Set{
+		settings: s, repository: r, workers: workers,
+		byPath: map[string]*Kustomization{}, listed: map[string]bool{}, reserved: map[string]bool{}, reached: map[string]bool{},
+	}
+	for _, file := range r.Unclaimed() {
+		if !file.Named {
+			set.add(file)
+		}
+	}
+	for _, k := range set.All {
+		set.addReferences(k)
+	}
+	for _, file := range set.Files {
+		if set.listed[file.Path] || len(set.listed) > 0 && set.listed[files.Canonical(file.Path)] {
+			r.Claim(file, repository.NotBuilt)
+		}
+	}
+	return set
+}
+
+func (s *Set) add(file *repository.File) {
+	dir := filepath.Dir(file.Path)
+	var k *Kustomization
+	if isKustomization(filepath.Base(file.Path)) && s.byPath[dir] == nil {
+		k = readKustomization(s.settings.Files, file.Path)
+	}
+	if k == nil {
+		s.Files = append(s.Files, file)
+		return
+	}
+	k.File = file
+	s.repository.Claim(file, repository.NotBuilt)
+	s.byPath[dir] = k
+	// The walk may have found those of subdirectories first.
+	at := len(s.All)
+	for at > 0 && files.Within(dir, s.All[at-1].Path) {
+		at--
+	}
+	s.All = slices.Insert(s.All, at, k)
+}
+
+// addReferences records what a kustomization lists, and reads its bases outside the checked paths.
+func (s *Set) addReferences(k *Kustomization) {
+	for i, written := range k.references {
+		path := files.Canonical(written)
+		k.references[i] = path
+		s.listed[path] = true
+		if s.byPath[path] != nil || !files.IsDir(path) {
+			continue
+		}
+		file := fileIn(path)
+		if file == "" {
+			continue
+		}
+		if !s.settings.HasKnownRoot(k.Path) {
+			s.settings.Files.AllowReference(written)
+		}
+		if base := readKustomization(s.settings.Files, file); base != nil {
+			s.byPath[path] = base
+			s.addReferences(base)
+		}
+	}
+}
+
+// At returns the kustomization of a canonical directory among the checked paths, or nil.
+func (s *Set) At(dir string) *Kustomization {
+	if k := s.byPath[dir]; k != nil && k.File != nil {
+		return k
+	}
+	return nil
+}
+
+// Encloses reports whether a file is at or below the directory of a kustomization.
+func (s *Set) Encloses(path string) bool {
+	for dir := range files.Ancestors(path) {
+		if s.At(dir) != nil {
+			return true
+		}
+	}
+	return false
+}
+
+// visit calls do for a canonical path and for all that it refers to, except for the paths in seen.
+func (s *Set) visit(path string, seen map[string]bool, do func(path string)) {
+	if seen[path] {
+		return
+	}
+	seen[path] = true
+	do(path)
+	if k := s.byPath[path]; k != nil {
+		for _, reference := range k.references {
+			s.visit(reference, seen, do)
+		}
+	}
+}
+
+// FilesOf returns the canonical paths of the files that a kustomization and its bases list.
+func (s *Set) FilesOf(k *Kustomization) (paths []string) {
+	s.visit(k.Path, map[string]bool{}, func(path string) {
+		if s.byPath[path] == nil {
+			paths = append(paths, path)
+		}
+	})
+	return paths
+}
+
+// Unlisted returns the kustomizations that no other one lists, without components.
+func (s *Set) Unlisted() []*Kustomization {
+	return slices.DeleteFunc(slices.Clone(s.All), func(k *Kustomization) bool { return k.IsComponent || s.listed[k.Path] })
+}
+
+// Reserve says that the caller builds a canonical directory, which is then no overlay. It must precede TakeOverlays.
+func (s *Set) Reserve(dir string) {
+	s.reserved[dir] = true
+	s.visit(dir, s.reached, func(string) {})
+}
+
+// TakeOverlays returns the kustomizations that nothing else builds, or that the user has named.
+func (s *Set) TakeOverlays() (overlays []*Kustomization) {
+	for _, k := range s.All {
+		switch {
+		case s.reserved[k.Path]:
+		case k.IsComponent && !s.listed[k.Path]:
+			s.repository.Claim(k.File, repository.Unused)
+			s.Reserve(k.Path)
+		case !k.IsComponent && (s.repository.IsNamed(k.Path) || !s.listed[k.Path]):
+			overlays = append(overlays, k)
+			s.Reserve(k.Path)
+		}
+	}
+	// Only cycles are left. One kustomization of each is built, and fails.
+	for _, k := range s.All {
+		if !s.reached[k.Path] {
+			overlays = append(overlays, k)
+			s.Reserve(k.Path)
+		}
+	}
+	return overlays
+}
+
+// ClaimUnlisted claims the manifests below kustomizations that none lists. Nothing deploys them, unless isApplied says so.
+func (s *Set) ClaimUnlisted(isApplied func(path string) bool) {
+	for _, file := range s.repository.Unclaimed() {
+		if s.Encloses(file.Path) && !isApplied(file.Path) {
+			s.repository.ClaimIfManifest(file, repository.Unlisted)
+		}
+	}
+}

@@ -1,0 +1,96 @@
+// Package sourcetree describes the trees of files from which Flux and Argo CD deploy, and opens them in a worker.
+package sourcetree
+
+import (
+	"encoding/json"
+	"errors"
+	"sync"
+
+	"github.com/celgate/celgate/go/cmd/celgate/internal/input/pulled"
+)
+
+// Source is a tree of files. It can be sent to a worker.
+type Source struct {
+	// Root is the canonical root of a checkout. If it is empty, the tree is Remote, or has only what Artifact copies.
+	Root   string
+	Remote pulled.Reference
+	// Ignored are the sorted paths below Root that git ignores, and that no controller gets.
+	Ignored []string
+	// Artifact is nil if the tree is used as it is.
+	Artifact *Artifact
+}
+
+// Missing returns what `celgate pull` has to download before the source can be opened.
+func (s Source) Missing(downloads pulled.Store) (missing []pulled.Request) {
+	for _, reference := range s.references() {
+		if _, err := downloads.Read(reference); errors.Is(err, pulled.ErrMissing) {
+			missing = append(missing, pulled.Request{Reference: reference})
+		}
+	}
+	return missing
+}
+
+func (s Source) references() (all []pulled.Reference) {
+	if s.Root == "" && s.Remote.URL != "" {
+		all = append(all, s.Remote)
+	}
+	if s.Artifact == nil {
+		return all
+	}
+	for _, include := range s.Artifact.Includes {
+		all = append(all, include.Source.references()...)
+	}
+	for _, c := range s.Artifact.Copies {
+		all = append(all, c.Source.references()...)
+	}
+	return all
+}
+
+// opened caches file systems, as hundreds of builds use the same source.
+var opened sync.Map
+
+// Open returns the files. The error wraps pulled.ErrMissing if a download is needed.
+func (s Source) Open(downloads pulled.Store) (*FS, error) {
+	key := s.cacheKey(downloads.Lock)
+	if cached, ok := opened.Load(key); ok {
+		return cached.(*FS), nil
+	}
+	f, err := s.open(downloads)
+	if err != nil {
+		return nil, err
+	}
+	f.index()
+	opened.Store(key, f)
+	return f, nil
+}
+
+func (s Source) cacheKey(lock pulled.Lock) string {
+	key, _ := json.Marshal(s) // it is plain data
+	for _, reference := range s.references() {
+		pin, _ := lock.Find(reference)
+		key = append(key, pin.Digest...)
+	}
+	return string(key)
+}
+
+func (s Source) open(downloads pulled.Store) (*FS, error) {
+	if s.Artifact != nil {
+		base, err := Source{Root: s.Root, Remote: s.Remote, Ignored: s.Ignored}.Open(downloads)
+		if err != nil {
+			return nil, err
+		}
+		return s.Artifact.build(base, downloads)
+	}
+	if s.Root != "" {
+		return openCheckout(s.Root, s.Ignored)
+	}
+	f := newFS(virtualRoot)
+	if s.Remote.URL == "" {
+		return f, nil
+	}
+	tree, err := downloads.ReadTree(s.Remote)
+	for name, node := range tree {
+		f.add(name, entry{Node: node, read: downloads.Cache.Blob})
+	}
+	return f, err
+}

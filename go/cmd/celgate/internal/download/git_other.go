@@ -1,7 +1,0 @@
-//go:build !unix
-
-package download
-
-import "os/exec"
-
-func endWithHelpers(*exec.Cmd) {}

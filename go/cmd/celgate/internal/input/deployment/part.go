@@ -1,0 +1,58 @@
+package deployment
+
+import (
+	"crypto/sha256"
+	"encoding/json"
+	"fmt"
+
+	"k8s.io/apimachinery/pkg/runtime/schema"
+
+	"github.com/celgate/celgate/go/cmd/celgate/internal/input/manifests"
+)
+
+// Part is the smallest thing that a tool deploys by itself: an applied object, or a release. A failure is a part, too.
+// A part is deployed in the same way in two versions of a repository if all its fields are equal.
+type Part struct {
+	// ID is the same in each version. Parts with one ID count as one.
+	ID string
+	// Inputs stands for all that the part depends on, beside Objects and the cluster.
+	Inputs string
+	// Objects may be incomplete for a release.
+	Objects   []Manifest
+	IsRelease bool
+	// Trigger differs if a release is upgraded even though its manifests stay the same.
+	Trigger string
+	// LooksUp has the kinds that the chart of a release may look up among the other parts. AnyKind stands for a computed one.
+	LooksUp []string
+	// After has the IDs of the releases that are deployed first, so that the part may find any of their objects.
+	After []string
+	// RunsWith is for an object that is created anew whenever it is sent, such as a hook. It is the ID of the part whose change
+	// makes the tool send it.
+	RunsWith string
+	// MayHaveParams, which may be nil, reports whether Objects may lack a policy with params.
+	MayHaveParams func() bool
+}
+
+// AnyKind is for Part.LooksUp.
+const AnyKind = "*"
+
+// Unsent is the ID of a part with objects that are not checked, but that the others depend on.
+const Unsent = "unsent"
+
+// Manifest is an encoded object.
+type Manifest struct {
+	Kind                        schema.GroupKind
+	Namespace, Name, File, JSON string
+}
+
+// ManifestOf encodes a document.
+func ManifestOf(d *manifests.Document) Manifest {
+	encoded, _ := json.Marshal(d.Object.Object) // it was decoded from JSON
+	return Manifest{d.Object.GroupVersionKind().GroupKind(), d.Object.GetNamespace(), d.Object.GetName(), d.File, string(encoded)}
+}
+
+// Digest returns a short text that differs if the JSON of the values does.
+func Digest(values ...any) string {
+	encoded, _ := json.Marshal(values) // they are plain data
+	return fmt.Sprintf("%x", sha256.Sum256(encoded))
+}

@@ -1,0 +1,144 @@
+package git
+
+import (
+	"bufio"
+	"bytes"
+	"context"
+	"crypto/sha1"
+	"crypto/sha256"
+	"encoding/hex"
+	"fmt"
+	"io"
+	"io/fs"
+	"maps"
+	"os"
+	"path"
+	"slices"
+	"strings"
+
+	"github.com/celgate/celgate/go/cmd/celgate/internal/input/files"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/support/parallel"
+)
+
+const (
+	// sha256Length is that of an ID in a repository that uses SHA-256.
+	sha256Length = 64
+	// maxTarget is PATH_MAX.
+	maxTarget = 4096
+)
+
+// addBlobs takes the unchanged files from the working tree, which has to be read anyway, and the others from git.
+func (c *Copy) addBlobs(w *workingTree, blobs []entry) error {
+	byDir := map[string][]entry{}
+	for _, e := range blobs {
+		byDir[path.Dir(e.name)] = append(byDir[path.Dir(e.name)], e)
+	}
+	copyDir := func(_ context.Context, dir string) []entry { return c.addUnchanged(w, dir, byDir[dir]) }
+	var others []entry
+	for rest := range parallel.Map(context.Background(), slices.Values(slices.Sorted(maps.Keys(byDir))), parallel.Width(), copyDir) {
+		others = append(others, rest...)
+	}
+	if len(others) == 0 {
+		return nil
+	}
+	others, err := c.addConverted(w, others)
+	if err != nil {
+		return err
+	}
+	var ids strings.Builder
+	for _, e := range others {
+		ids.WriteString(e.id + "\n")
+	}
+	return stream(w.root, ids.String(), []string{"cat-file", "--batch", "--buffer"}, func(output io.Reader) error {
+		objects := bufio.NewReader(output)
+		for _, e := range others {
+			if err := c.addObject(w.path(e.name), e.mode, objects); err != nil {
+				return err
+			}
+		}
+		return nil
+	})
+}
+
+// addUnchanged returns the entries of a directory that it has not copied. If writing fails, it does so again for these.
+func (c *Copy) addUnchanged(w *workingTree, dir string, entries []entry) []entry {
+	if files.Canonical(w.path(dir)) != w.path(dir) || !files.IsDir(w.path(dir)) {
+		return entries
+	}
+	from, err := files.OpenRoot(w.path(dir))
+	if err != nil {
+		return entries
+	}
+	defer from.Close()
+	to, err := c.out.OpenRoot("." + w.path(dir))
+	if err != nil {
+		return entries
+	}
+	defer to.Close()
+	return slices.DeleteFunc(entries, func(e entry) bool {
+		name := path.Base(e.name)
+		info, err := from.Lstat(name)
+		if err != nil || e.mode == modeSymlink || !info.Mode().IsRegular() || info.Size() > files.MaxSize {
+			return false
+		}
+		content, err := from.ReadFile(name)
+		// With core.autocrlf or the attribute eol, git writes other line ends than it stores.
+		isSame := e.has(content) || w.index[e.name] == e && e.has(bytes.ReplaceAll(content, []byte("\r\n"), []byte("\n")))
+		return err == nil && isSame && c.spend(info.Size()) && to.WriteFile(name, content, permissions(e.mode)) == nil
+	})
+}
+
+// has mirrors git's hash_object_file.
+func (e entry) has(content []byte) bool {
+	hash := sha1.New()
+	if len(e.id) == sha256Length {
+		hash = sha256.New()
+	}
+	fmt.Fprintf(hash, "blob %d\x00", len(content))
+	hash.Write(content)
+	return hex.EncodeToString(hash.Sum(nil)) == e.id
+}
+
+// spend reports whether the copy has room for a file.
+func (c *Copy) spend(size int64) bool { return size <= maxBytes && c.bytes.Add(size) <= maxBytes }
+
+// permissions keeps kustomize's plugins executable.
+func permissions(mode string) fs.FileMode {
+	if mode == modeExecutable {
+		return 0o700
+	}
+	return 0o600
+}
+
+// addObject reads the next object of `git cat-file --batch`.
+func (c *Copy) addObject(path, mode string, objects *bufio.Reader) error {
+	header, _ := objects.ReadString('\n') // git may end at a missing object
+	var size int64
+	if _, err := fmt.Sscanf(header, "%s blob %d", new(string), &size); err != nil {
+		return errMissing
+	}
+	if !c.spend(size) {
+		return errTooLarge
+	}
+	isLink := mode == modeSymlink && size > 0 && size < maxTarget
+	if info, err := os.Lstat(path); err != nil || info.IsDir() || info.Mode().IsRegular() == isLink {
+		c.MarkMoved(path)
+	}
+	if isLink {
+		target := make([]byte, size+1)
+		_, err := io.ReadFull(objects, target)
+		c.links[path] = string(target[:size])
+		return err
+	}
+	c.markEdited(path)
+	file, err := c.out.OpenFile("."+path, os.O_WRONLY|os.O_CREATE|os.O_TRUNC, permissions(mode))
+	if err != nil {
+		return err
+	}
+	defer file.Close()
+	if _, err := io.CopyN(file, objects, size); err != nil {
+		return err
+	}
+	_, err = objects.Discard(len("\n"))
+	return err
+}

@@ -1,0 +1,67 @@
+package settings
+
+import (
+	"cmp"
+	"path/filepath"
+
+	"github.com/celgate/celgate/go/cmd/celgate/internal/input/charts"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/input/files"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/input/pulled"
+)
+
+// ChartSource returns what a worker needs to load the chart and the values of a release.
+func (s *Settings) ChartSource(c Chart) charts.Source {
+	source := charts.Source{Dir: c.Path, Values: c.Values, Readable: s.Files.Allowed(), Downloads: s.Downloads}
+	if c.Path == "" {
+		source.Remote = pulled.ChartReference(c.Repository, c.Name, c.Version)
+	}
+	return source
+}
+
+// ReadDownload returns a file from the cache. The error wraps pulled.ErrMissing if it is not pulled.
+func (s *Settings) ReadDownload(url string) ([]byte, error) {
+	return s.Downloads.Read(pulled.Reference{Kind: pulled.File, URL: url})
+}
+
+// readLock finds and reads the lock file. It is beside celgate.yaml, so that a pull request cannot choose the versions for
+// the settings of a protected checkout.
+func (s *Settings) readLock() (err error) {
+	if s.File != "" && !s.Files.IsPipe(s.File) {
+		s.LockFile = filepath.Join(filepath.Dir(s.File), pulled.LockName)
+	} else {
+		inRoot := files.Relative(files.Canonical("."), filepath.Join(s.Root, pulled.LockName))
+		s.LockFile = cmp.Or(findAbove(s.startDir(), lockIn), inRoot)
+	}
+	s.Downloads.Cache = pulled.DefaultCache()
+	s.Downloads.Lock, err = pulled.ReadLock(files.New(filepath.Dir(s.LockFile)), s.LockFile)
+	if err != nil {
+		return err
+	}
+	return s.readOldLocks()
+}
+
+// readOldLocks adds the pins of older checkouts, which need versions that a change has removed from the lock file. The
+// first entry for a reference counts.
+func (s *Settings) readOldLocks() error {
+	for _, old := range s.Old {
+		if !files.IsDir(old) {
+			continue
+		}
+		if name := findAbove(old, lockIn); name != "" {
+			lock, err := pulled.ReadLock(files.New(filepath.Dir(name)), name)
+			if err != nil {
+				return err
+			}
+			s.Downloads.Lock = append(s.Downloads.Lock, lock...)
+		}
+	}
+	return nil
+}
+
+// lockIn returns the lock file of a directory, or "".
+func lockIn(dir string) string {
+	if name := filepath.Join(dir, pulled.LockName); files.Exists(name) {
+		return name
+	}
+	return ""
+}

@@ -1,0 +1,36 @@
+package policyset
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/celgate/celgate/go/cmd/celgate/internal/support/display"
+)
+
+// Ineffective collects the policies without a binding, and the bindings without their policy.
+type Ineffective struct{ Unbound, Orphans []string }
+
+// Add adds those of a set.
+func (i *Ineffective) Add(s *Set) {
+	for _, policy := range s.Policies {
+		if len(policy.Bindings) == 0 && !slices.Contains(i.Unbound, policy.Name) {
+			i.Unbound = append(i.Unbound, policy.Name)
+		}
+	}
+	for _, binding := range s.Orphans {
+		if orphan := fmt.Sprintf("%s (policyName %s)", binding.Name, binding.Spec.PolicyName); !slices.Contains(i.Orphans, orphan) {
+			i.Orphans = append(i.Orphans, orphan)
+		}
+	}
+}
+
+// Warnings names them.
+func (i *Ineffective) Warnings() (warnings []string) {
+	if len(i.Unbound) > 0 {
+		warnings = append(warnings, "policies without a binding have no effect: "+display.Names(i.Unbound))
+	}
+	if len(i.Orphans) > 0 {
+		warnings = append(warnings, "bindings without their policy have no effect: "+display.Names(i.Orphans))
+	}
+	return warnings
+}

@@ -1,0 +1,30 @@
+package report
+
+import (
+	"errors"
+	"strings"
+	"testing"
+
+	"github.com/celgate/celgate/go/cmd/celgate/internal/input/manifests"
+)
+
+func TestOnlyLargeGroupsAreCombined(t *testing.T) {
+	var output strings.Builder
+	out, err := New("text", &output, false)
+	for i, group := range strings.Fields("few many many few many many") {
+		err = errors.Join(err, out.Add(Result{Place: manifests.Place{File: "f", Line: i + 1}, Level: Error, Title: group, Outcome: "denied", Text: "why", Group: group}))
+	}
+	const want = `f:1  few  denied
+  why
+f:2  many  denied
+  why
+  4 findings have this cause. --verbose lists all. Among them:
+    f:3  many
+    f:5  many
+f:4  few  denied
+  why
+`
+	if err := errors.Join(err, out.Flush()); err != nil || output.String() != want {
+		t.Errorf("got %v and\n%s", err, &output)
+	}
+}
