@@ -108,6 +108,7 @@ demo: progress
 	@echo
 	@echo '  export KUBECONFIG=build/run/kubeconfig'
 	@echo '  bin/kubectl apply -f examples/01-replica-limit/policies.yaml'
+	@echo '  sleep 3   # a new policy takes a moment to be in force'
 	@echo '  bin/kubectl create deployment web --image=nginx --replicas=6 --namespace=replica-limit   # is denied'
 
 .PHONY: record
