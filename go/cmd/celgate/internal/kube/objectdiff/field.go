@@ -2,10 +2,7 @@ package objectdiff
 
 import (
 	"fmt"
-	"slices"
 	"strings"
-
-	"github.com/pmezard/go-difflib/difflib"
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/support/display"
 )
@@ -45,38 +42,4 @@ func excerpt(text, other string, width int) string {
 		text = "…" + string(runes[same-width/4:])
 	}
 	return display.Shorten(text, width)
-}
-
-// lineDiff returns the lines that differ, with one line of context.
-func lineDiff(before, after string, width int) (diff []string) {
-	oldLines := slices.Collect(strings.Lines(before))
-	newLines := slices.Collect(strings.Lines(after))
-	add := func(sign string, lines, others []string) {
-		for i, line := range lines {
-			other := ""
-			if i < len(others) {
-				other = others[i]
-			}
-			if other == line+"\n" {
-				line += " (no newline at the end)"
-			}
-			diff = append(diff, sign+"   "+excerpt(strings.TrimRight(line, "\r\n"), other, width))
-		}
-	}
-	for i, hunk := range difflib.NewMatcher(oldLines, newLines).GetGroupedOpCodes(1) {
-		if i > 0 {
-			diff = append(diff, "    …")
-		}
-		for _, block := range hunk {
-			removed := oldLines[block.I1:block.I2]
-			added := newLines[block.J1:block.J2]
-			if block.Tag == 'e' {
-				add(" ", removed, nil)
-			} else {
-				add("-", removed, added)
-				add("+", added, removed)
-			}
-		}
-	}
-	return diff
 }

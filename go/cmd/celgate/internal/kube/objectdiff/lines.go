@@ -1,0 +1,80 @@
+package objectdiff
+
+import (
+	"strings"
+
+	"github.com/rogpeppe/go-internal/diff"
+)
+
+// block is a run of changed lines, after the unchanged lines that precede it in its hunk.
+type block struct {
+	// beginsHunk is true if lines are left out before it.
+	beginsHunk              bool
+	context, removed, added []string
+}
+
+// blocksOf uses the diff of Go's tools, whose time is not quadratic in the number of changes. Its only result is a text.
+func blocksOf(before, after string) (blocks []*block) {
+	var last *[]string
+	for line := range strings.Lines(string(diff.Diff("old", []byte(before), "new", []byte(after)))) {
+		if line[0] == '@' {
+			blocks = append(blocks, &block{beginsHunk: true})
+		}
+		if len(blocks) == 0 {
+			continue
+		}
+		current := blocks[len(blocks)-1]
+		if line[0] == ' ' && len(current.removed)+len(current.added) > 0 {
+			current = &block{}
+			blocks = append(blocks, current)
+		}
+		switch line[0] {
+		case '@':
+			continue
+		case '\\': // the last line has no newline
+			(*last)[len(*last)-1] = strings.TrimSuffix((*last)[len(*last)-1], "\n")
+			continue
+		case ' ':
+			last = &current.context
+		case '-':
+			last = &current.removed
+		case '+':
+			last = &current.added
+		}
+		*last = append(*last, line[1:])
+	}
+	return blocks
+}
+
+// lineDiff returns the lines that differ, with one line of context.
+func lineDiff(before, after string, width int) (shown []string) {
+	add := func(sign string, lines, others []string) {
+		for i, line := range lines {
+			other := ""
+			if i < len(others) {
+				other = others[i]
+			}
+			if other == line+"\n" {
+				line += " (no newline at the end)"
+			}
+			shown = append(shown, sign+"   "+excerpt(strings.TrimRight(line, "\r\n"), other, width))
+		}
+	}
+	for i, b := range blocksOf(before, after) {
+		context := b.context
+		if !b.beginsHunk { // it follows a change, so it has context
+			add(" ", context[:1], nil)
+			context = context[1:]
+		}
+		if len(b.removed)+len(b.added) == 0 {
+			continue
+		}
+		if i > 0 && (b.beginsHunk || len(context) > 1) {
+			shown = append(shown, "    …")
+		}
+		add(" ", context[max(len(context)-1, 0):], nil)
+		add("-", b.removed, b.added)
+		add("+", b.added, b.removed)
+	}
+	return shown
+}
