@@ -9,12 +9,14 @@ import (
 
 	helmv2 "github.com/fluxcd/helm-controller/api/v2"
 	"k8s.io/apimachinery/pkg/labels"
-	//lint:ignore SA1019 helm-controller uses these transformers, too
 	"sigs.k8s.io/kustomize/api/builtins"
 	"sigs.k8s.io/kustomize/api/krusty"
 	"sigs.k8s.io/kustomize/api/resmap"
 	"sigs.k8s.io/kustomize/api/types"
 	"sigs.k8s.io/kustomize/kyaml/filesys"
+
+	"github.com/celgate/celgate/go/cmd/celgate/internal/deploy/kustomize"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/input/manifests"
 )
 
 // OriginLabels returns the labels with which Flux marks the objects of a release.
@@ -28,6 +30,9 @@ type postRenderer struct{ *helmv2.HelmRelease }
 // Run implements postrenderer.PostRenderer.
 func (p postRenderer) Run(rendered *bytes.Buffer) (_ *bytes.Buffer, err error) {
 	text := rendered.Bytes()
+	if err := new(manifests.AliasLimit).CheckEach(text); err != nil {
+		return nil, err
+	}
 	for i, step := range p.Spec.PostRenderers {
 		if step.Kustomize == nil {
 			continue
@@ -42,6 +47,11 @@ func (p postRenderer) Run(rendered *bytes.Buffer) (_ *bytes.Buffer, err error) {
 
 func patch(text []byte, step *helmv2.Kustomize) ([]byte, error) {
 	const input = "helm-output.yaml"
+	for _, p := range step.Patches {
+		if err := manifests.CheckInline(p.Patch); err != nil {
+			return nil, err
+		}
+	}
 	kustomization, err := json.Marshal(map[string]any{"resources": []string{input}, "patches": step.Patches, "images": step.Images})
 	memory := filesys.MakeFsInMemory()
 	if err := errors.Join(err, memory.WriteFile(input, text), memory.WriteFile("kustomization.yaml", kustomization)); err != nil {
@@ -50,7 +60,7 @@ func patch(text []byte, step *helmv2.Kustomize) ([]byte, error) {
 	options := &krusty.Options{LoadRestrictions: types.LoadRestrictionsNone, PluginConfig: types.DisabledPluginConfig()}
 	objects, err := krusty.MakeKustomizer(options).Run(memory, ".")
 	if err != nil {
-		return nil, err
+		return nil, kustomize.WithoutSecrets(err, text, kustomization)
 	}
 	return objects.AsYaml()
 }

@@ -11,6 +11,7 @@ import (
 	"slices"
 	"strings"
 
+	yamlv3 "go.yaml.in/yaml/v3"
 	"sigs.k8s.io/kustomize/api/konfig"
 	"sigs.k8s.io/kustomize/api/types"
 	"sigs.k8s.io/kustomize/kyaml/filesys"
@@ -101,7 +102,7 @@ func (f *buildFiles) kustomizationIn(dir string) string {
 func (f *buildFiles) loadTop(path string) ([]byte, error) {
 	f.read = append(f.read, path)
 	text, err := f.prepare(path, f.top)
-	if err = cmp.Or(err, f.checkAliases(text)); err != nil {
+	if err = cmp.Or(err, f.aliases.CheckEach(text)); err != nil {
 		return nil, f.refuse(fmt.Errorf("%s: %w", path, err))
 	}
 	return text, nil
@@ -136,7 +137,7 @@ func (f *buildFiles) load(path string) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	if err := f.checkAliases(text); err != nil {
+	if err := f.aliases.CheckEach(text); err != nil && !(f.generatorFiles[canonical] && manifests.IsRecursive(err)) {
 		return nil, err
 	}
 	switch {
@@ -145,9 +146,9 @@ func (f *buildFiles) load(path string) ([]byte, error) {
 	case isKustomization(filepath.Base(path)):
 		return f.prepare(path, text)
 	case manifests.HasExtension(path):
-		return text, nil
+		return text, checkEncoding(content, text)
 	}
-	return content, nil
+	return content, checkEncoding(content, text)
 }
 
 func (f *buildFiles) count(content []byte) error {
@@ -158,12 +159,18 @@ func (f *buildFiles) count(content []byte) error {
 	return nil
 }
 
-// checkAliases leaves syntax errors to kustomize.
-func (f *buildFiles) checkAliases(text []byte) error {
-	for document := range bytes.SplitSeq(text, []byte("\n---")) {
-		if err := f.aliases.Check(document); manifests.IsAliasLimit(err) {
-			return err
-		}
+// checkEncoding fails for a text in UTF-16 that kustomize would not read whole. It splits documents before it decodes them.
+func checkEncoding(content, text []byte) error {
+	isUTF16 := bytes.IndexByte(content, 0) >= 0 && bytes.IndexByte(text, 0) < 0
+	if !isUTF16 {
+		return nil
+	}
+	if content[0] != 0xff && content[0] != 0xfe {
+		return errors.New("kustomize cannot read UTF-16 without a byte-order mark. Save the file as UTF-8")
+	}
+	documents, _ := decodeAll(text) // kustomize reports syntax errors
+	if len(documents) > 1 && slices.ContainsFunc(documents[1:], func(d *yamlv3.Node) bool { return d.Tag != "!!null" }) {
+		return errors.New("of a file in UTF-16, kustomize reads only the first document, and drops the others. Save it as UTF-8")
 	}
 	return nil
 }
@@ -184,6 +191,9 @@ func (f *buildFiles) prepare(path string, text []byte) ([]byte, error) {
 		return nil, err
 	}
 	k.FixKustomization()
+	if err := manifests.CheckInline(inlineTexts(k)...); err != nil {
+		return nil, err
+	}
 	f.kustomizations[dir] = k
 	f.hasSchema = f.hasSchema || len(k.OpenAPI) > 0
 	if f.AsFlux && len(k.OpenAPI) > 0 {
@@ -197,6 +207,20 @@ func (f *buildFiles) prepare(path string, text []byte) ([]byte, error) {
 		return text, nil
 	}
 	return f.edit(path, text, k)
+}
+
+// inlineTexts returns the strings of a kustomization that can be YAML.
+func inlineTexts(k *types.Kustomization) []string {
+	texts := slices.Concat(k.Transformers, k.Generators, k.Validators)
+	//lint:ignore SA1019 kustomize still reads this field
+	for _, patch := range slices.Concat(k.Patches, k.PatchesJson6902) {
+		texts = append(texts, patch.Patch)
+	}
+	//lint:ignore SA1019 kustomize still reads this field
+	for _, patch := range k.PatchesStrategicMerge {
+		texts = append(texts, string(patch))
+	}
+	return texts
 }
 
 // edit returns the text unchanged unless the build needs another kustomization than the written one.
@@ -217,7 +241,7 @@ func (f *buildFiles) edit(path string, text []byte, written *types.Kustomization
 	if err != nil {
 		return nil, fmt.Errorf("editing the kustomization: %w", err)
 	}
-	return edited, f.checkAliases(edited)
+	return edited, f.aliases.CheckEach(edited)
 }
 
 // useDownloads replaces what kustomize would download or render, unless a flag leaves that to kustomize.

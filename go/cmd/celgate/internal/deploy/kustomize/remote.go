@@ -72,7 +72,7 @@ func (f *buildFiles) readURL(address string) ([]byte, error) {
 		return nil, err
 	}
 	f.fetched = append(f.fetched, content)
-	return content, errors.Join(f.count(content), f.checkAliases(content))
+	return content, errors.Join(f.count(content), f.aliases.CheckEach(content))
 }
 
 func (f *buildFiles) noteMissing(requests ...pulled.Request) {

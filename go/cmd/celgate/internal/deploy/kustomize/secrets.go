@@ -3,6 +3,7 @@ package kustomize
 import (
 	"bytes"
 	"cmp"
+	"errors"
 	"regexp"
 	"slices"
 	"strings"
@@ -41,6 +42,18 @@ func (f *buildFiles) hideSecrets(message string) string {
 		}
 	}
 	return values.Hide(manifests.WithoutValues(byteList.ReplaceAllString(message, secrets.Hidden)))
+}
+
+// WithoutSecrets is for the error of a build in memory, which has only a text with objects, and a kustomization with inline patches.
+func WithoutSecrets(err error, objects, kustomization []byte) error {
+	values := &secrets.Values{}
+	addDocuments(values, objects, false)
+	var k types.Kustomization
+	_ = k.Unmarshal(kustomization) // it has the fields that are valid
+	for _, patch := range k.Patches {
+		addDocuments(values, []byte(patch.Patch), patch.Target != nil && patch.Target.Kind == "Secret")
+	}
+	return errors.New(values.Hide(manifests.WithoutValues(noise.ReplaceAllString(err.Error(), ""))))
 }
 
 func (f *buildFiles) addGenerator(values *secrets.Values, dir string, generator types.SecretArgs) {

@@ -15,14 +15,31 @@ const maxAliased = 16 << 20
 
 var errAliases = fmt.Errorf("the YAML aliases of this file expand to more than %d MiB, which is the limit", maxAliased>>20)
 
-// IsAliasLimit reports whether Check has failed because of the limit, and not because of the syntax.
-func IsAliasLimit(err error) bool { return errors.Is(err, errAliases) }
+var errRecursive = errors.New("a YAML anchor contains itself")
+
+// CheckInline is for texts that kustomize has decoded from strings, and parses as YAML.
+func CheckInline(texts ...string) error {
+	for _, text := range texts {
+		if err := new(AliasLimit).CheckEach([]byte(text)); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// IsRecursive reports whether Check has found an alias inside its own anchor.
+func IsRecursive(err error) bool { return errors.Is(err, errRecursive) }
+
+// IsAliasLimit reports whether Check has failed because of the aliases, and not because of the syntax.
+func IsAliasLimit(err error) bool { return errors.Is(err, errAliases) || errors.Is(err, errRecursive) }
 
 // AliasLimit sums the expanded size of the aliases in the documents of one file.
 type AliasLimit struct {
 	// Inline also counts the aliases in strings. Kustomize parses inline patches as YAML.
 	Inline bool
 	used   int
+	// isRecursive is true once the current text has an alias inside its own anchor. Kustomize would expand that forever.
+	isRecursive bool
 }
 
 // Check fails if the documents of a text take the file over the limit. It expands nothing.
@@ -32,6 +49,7 @@ func (l *AliasLimit) Check(text []byte) error {
 	}
 	decoder := yamlv3.NewDecoder(bytes.NewReader(text))
 	sizes := map[*yamlv3.Node]int{}
+	l.isRecursive = false
 	for {
 		var root yamlv3.Node
 		if err := decoder.Decode(&root); errors.Is(err, io.EOF) {
@@ -40,16 +58,29 @@ func (l *AliasLimit) Check(text []byte) error {
 			return err
 		}
 		l.measure(&root, sizes)
+		if l.isRecursive {
+			return errRecursive
+		}
 		if l.used > maxAliased && (len(sizes) > 0 || l.Inline) {
 			return errAliases
 		}
 	}
 }
 
+// CheckEach is like Check, but leaves syntax errors to the tool that reads the text, and goes on after them.
+func (l *AliasLimit) CheckEach(text []byte) error {
+	for document := range bytes.SplitSeq(text, []byte("\n---")) {
+		if err := l.Check(document); IsAliasLimit(err) {
+			return err
+		}
+	}
+	return nil
+}
+
 // measure returns the expanded size of a node. sizes has those of the anchors so far.
 func (l *AliasLimit) measure(node *yamlv3.Node, sizes map[*yamlv3.Node]int) int {
 	if node.Kind == yamlv3.AliasNode {
-		// An anchor precedes its aliases. An alias inside its own anchor counts as zero: the parser rejects it.
+		l.isRecursive = l.isRecursive || sizes[node.Alias] == 0 // an anchor precedes its aliases, so it has not ended yet
 		l.used = min(l.used+sizes[node.Alias], maxAliased+1)
 		return sizes[node.Alias]
 	}

@@ -29,8 +29,8 @@ func Split(text []byte) iter.Seq2[Chunk, error] {
 		aliases := &AliasLimit{}
 		for {
 			chunk, line, err := chunks.next()
-			if IsAliasLimit(aliases.Check(chunk)) {
-				err = errAliases
+			if refusal := aliases.Check(chunk); IsAliasLimit(refusal) {
+				err = refusal
 			}
 			skipped := bytes.Count(chunk[:startOf(chunk)], []byte("\n"))
 			if errors.Is(err, io.EOF) || !yield(Chunk{chunk, line, line + skipped}, err) || err != nil {

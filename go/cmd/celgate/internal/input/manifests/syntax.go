@@ -70,13 +70,18 @@ func mayBeSecret(text []byte) bool {
 	return bytes.Contains(text, []byte("Secret")) || bytes.Contains(text, []byte("secretGenerator")) || bytes.Contains(text, []byte("stringData"))
 }
 
-var indentedWithTab = regexp.MustCompile(`(?m)^[ -]*\t`)
+var (
+	indentedWithTab = regexp.MustCompile(`(?m)^[ -]*\t`)
+	conflictMarker  = regexp.MustCompile(`(?m)^(<{7}|={7}|>{7})( |$)`)
+)
 
 // hintFor returns the likely cause of a syntax error in a document, or "". near has the lines around the error.
 func hintFor(chunk, near []byte) string {
 	switch {
 	case !utf8.Valid(chunk) || bytes.IndexByte(chunk, 0) >= 0:
 		return "Save the file as UTF-8"
+	case conflictMarker.Match(chunk):
+		return "Resolve the merge conflict, whose markers are still in the file"
 	case indentedWithTab.Match(near):
 		return "Indent with spaces instead of tabs"
 	case bytes.Contains(near, []byte("\u00a0")):

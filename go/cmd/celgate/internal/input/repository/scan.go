@@ -35,9 +35,15 @@ func Scan(fsys *files.FS, paths []string, options Options) (*Repository, error) 
 		}
 	}
 	r.entries = slices.DeleteFunc(r.entries, func(file *File) bool {
-		return file.skipped == LinkedDirectory && r.directories[files.Canonical(file.Path)] != ""
+		isNamedToo := !file.Named && file.skipped != Excluded && r.hasNamed(file.Path)
+		return isNamedToo || file.skipped == LinkedDirectory && r.directories[files.Canonical(file.Path)] != ""
 	})
 	return r, nil
+}
+
+// hasNamed reports whether the user has named the file at a File.Path.
+func (r *Repository) hasNamed(path string) bool {
+	return slices.ContainsFunc(r.byPath[path], func(file *File) bool { return file.Named })
 }
 
 // ScannedMarkers returns Options.Markers.
