@@ -72,6 +72,8 @@ type Comparison struct {
 	unpairedFailures []*cluster.Verdict
 	// changedSecrets has the values that a Secret has in only one version.
 	changedSecrets secrets.Values
+	// allSecrets also has the unchanged values.
+	allSecrets secrets.Values
 	// located caches locate.
 	located sync.Map
 }

@@ -15,13 +15,13 @@ import (
 
 // hider keeps the secret values of all passes out of the changed fields.
 type hider struct {
-	all secrets.Values
+	all *secrets.Values
 	// inherited are the values that a template could read. Only these can have become a key of a Secret.
 	inherited secrets.Values
 }
 
 func (o versions) newHider() *hider {
-	h := &hider{}
+	h := &hider{all: &secrets.Values{}}
 	for _, v := range []*cluster.Verdict{o.base, o.repeat, o.fresh, o.update} {
 		if v == nil {
 			continue
@@ -78,7 +78,7 @@ func (h *hider) text(text string, isSecret bool) string {
 	if isSecret || secretKind.MatchString(text) && secretData.MatchString(text) {
 		return secrets.Hidden
 	}
-	return h.all.Hide(ciphertext.ReplaceAllString(text, secrets.Hidden))
+	return secrets.HideInURLs(h.all.Hide(ciphertext.ReplaceAllString(text, secrets.Hidden)))
 }
 
 func (h *hider) value(value any, isSecret bool) any {

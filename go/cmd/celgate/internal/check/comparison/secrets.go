@@ -13,7 +13,7 @@ import (
 	"github.com/celgate/celgate/go/cmd/celgate/internal/support/secrets"
 )
 
-// This file hides the changed values of Secrets in the fields of other objects, such as the values of a HelmRelease.
+// This file hides the values of Secrets in the fields of other objects, such as the values of a HelmRelease.
 
 // secretValue is a value of a Secret, or one of its lines.
 type secretValue struct{ secret, text string }
@@ -32,8 +32,14 @@ func (c *Comparison) collectSecrets() {
 		return found
 	}
 	for _, p := range c.pairs {
-		for id := range p.changed {
-			addDiffering(&c.changedSecrets, of(p.old.parts[id]), of(p.current.parts[id]))
+		if len(p.changed) == 0 {
+			continue
+		}
+		for id := range p.ids() {
+			old := of(p.old.parts[id])
+			current := of(p.current.parts[id])
+			addDiffering(&c.changedSecrets, old, current)
+			addDiffering(&c.allSecrets, nil, slices.Concat(old, current))
 		}
 	}
 }
@@ -46,14 +52,22 @@ func (c *Comparison) hideSecrets(p *pair) {
 		}
 		return found
 	}
-	h := &hider{}
-	h.all.AddAll(&c.changedSecrets)
-	addDiffering(&h.all, of(p.base), of(p.fresh))
+	var changed, all secrets.Values
+	addDiffering(&changed, of(p.base), of(p.fresh))
+	addDiffering(&all, nil, slices.Concat(of(p.base), of(p.fresh)))
 	for _, v := range p.results {
-		for i, f := range v.Effect.Fields {
-			v.Effect.Fields[i].Path = h.all.Hide(f.Path)
-			v.Effect.Fields[i].Old = h.value(f.Old, false)
-			v.Effect.Fields[i].New = h.value(f.New, false)
+		hidden := []*secrets.Values{&c.changedSecrets, &changed}
+		// These objects can have the values from which Secrets are made. In others, an unchanged value is mostly a name.
+		if deployment.IsUnit(v.GroupVersionKind().GroupKind()) || v.Kind == "ConfigMap" && v.Template == "" {
+			hidden = []*secrets.Values{&c.allSecrets, &all}
+		}
+		for _, values := range hidden {
+			h := &hider{all: values}
+			for i, f := range v.Effect.Fields {
+				v.Effect.Fields[i].Path = values.Hide(f.Path)
+				v.Effect.Fields[i].Old = h.value(f.Old, false)
+				v.Effect.Fields[i].New = h.value(f.New, false)
+			}
 		}
 	}
 }

@@ -14,6 +14,7 @@ import (
 	"unicode/utf8"
 
 	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime"
 	utiljson "k8s.io/apimachinery/pkg/util/json"
@@ -26,6 +27,8 @@ const Hidden = "(not shown)"
 // Values is a set of secret values, each in all the forms in which a message may quote it. The zero value is empty.
 type Values struct {
 	forms map[string]bool
+	// byPrefix is nil for few forms. It has them by their first bytes, so that Hide need not try each.
+	byPrefix map[string][]string
 	// keys are the keys of Secrets that may be parts of values. They are in forms, too.
 	keys map[string]bool
 }
@@ -42,8 +45,11 @@ func Of(values []string) *Values {
 // IsEmpty reports whether there is nothing to hide.
 func (v *Values) IsEmpty() bool { return len(v.forms) == 0 }
 
-// IsSecret reports whether a manifest is a Secret, even one with a wrong apiVersion.
-func IsSecret(manifest map[string]any) bool { return manifest["kind"] == "Secret" }
+// IsSecret reports whether a manifest is a Secret, even one with a wrong apiVersion, or with its kind in lower case.
+func IsSecret(manifest map[string]any) bool {
+	kind, _ := manifest["kind"].(string)
+	return strings.EqualFold(kind, "Secret")
+}
 
 // HoldsValues reports whether a map is a Secret or a patch of Secrets, and a field of it may hold values.
 // A reference to a Secret has no metadata.
@@ -87,8 +93,16 @@ func (v *Values) addStored(data map[string][]byte, annotations map[string]string
 	}
 }
 
-// addManifest adds all fields that may hold values, which includes a misspelt stringData.
+var metadataFields = metav1.ObjectMeta{}.SwaggerDoc()
+
+// addManifest adds all fields that may hold values, which includes a stringData that is misspelt or indented too far.
 func (v *Values) addManifest(manifest map[string]any) {
+	metadata, _ := manifest["metadata"].(map[string]any)
+	for name, value := range metadata {
+		if _, isKnown := metadataFields[name]; !isKnown && !slices.Contains(publicFields, name) {
+			v.AddTree(value)
+		}
+	}
 	for name, value := range manifest {
 		if !slices.Contains(publicFields, name) {
 			v.AddTree(value)
@@ -169,13 +183,47 @@ func isEscaped(r rune) bool {
 }
 
 func (v *Values) addForm(form string) {
-	if form == "" {
+	if form == "" || v.forms[form] {
 		return
 	}
 	if v.forms == nil {
 		v.forms = map[string]bool{}
 	}
 	v.forms[form] = true
+	if v.byPrefix != nil {
+		v.index(form)
+	} else if len(v.forms) > fewForms {
+		v.byPrefix = map[string][]string{}
+		for known := range v.forms {
+			v.index(known)
+		}
+	}
+}
+
+// fewForms is the number of forms up to which a search for each is faster than a lookup at each byte of a text.
+const fewForms = 256
+
+func (v *Values) index(form string) {
+	prefix := form[:min(len(form), cutValue)]
+	v.byPrefix[prefix] = append(v.byPrefix[prefix], form)
+}
+
+// candidates returns the forms that a text may have.
+func (v *Values) candidates(text string) map[string]bool {
+	if v.byPrefix == nil {
+		return v.forms
+	}
+	found := map[string]bool{}
+	for start := range len(text) {
+		for end := start + 1; end <= min(len(text), start+cutValue); end++ {
+			if forms := v.byPrefix[text[start:end]]; len(forms) > 0 && !found[forms[0]] {
+				for _, form := range forms {
+					found[form] = true
+				}
+			}
+		}
+	}
+	return found
 }
 
 // shortValue is the length below which a value is hidden only as a whole word. "a" would otherwise garble every message.
@@ -190,7 +238,7 @@ func (v *Values) Hide(text string) string {
 		return text
 	}
 	covered := make([]bool, len(text))
-	for form := range v.forms {
+	for form := range v.candidates(text) {
 		cover(covered, text, form)
 	}
 	var hidden strings.Builder

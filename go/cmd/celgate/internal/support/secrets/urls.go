@@ -1,6 +1,9 @@
 package secrets
 
-import "regexp"
+import (
+	"regexp"
+	"strings"
+)
 
 // userinfo must not match the host of a valid URL, such as https://a.example?@b.example. Its second form has a password
 // with unescaped characters, which is told from a port by not being a number.
@@ -10,3 +13,20 @@ var urlCredentials = regexp.MustCompile(`(://)` + userinfo + `|(?i:([?&][\w-]*(?
 
 // StripFromURLs removes the users, passwords and tokens from the URLs in a text.
 func StripFromURLs(text string) string { return urlCredentials.ReplaceAllString(text, "$1$2") }
+
+// HideInURLs is like StripFromURLs, but shows where something is hidden. It keeps the user of ssh://git@host.
+func HideInURLs(text string) string {
+	if !strings.Contains(text, "://") {
+		return text
+	}
+	return urlCredentials.ReplaceAllStringFunc(text, func(found string) string {
+		switch {
+		case found == "://git@", strings.HasSuffix(found, "=(not"): // the start of Hidden
+			return found
+		case strings.HasPrefix(found, "://"):
+			return "://" + Hidden + "@"
+		}
+		name, _, _ := strings.Cut(found, "=")
+		return name + "=" + Hidden
+	})
+}
