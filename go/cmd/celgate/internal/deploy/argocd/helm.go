@@ -59,11 +59,15 @@ func (r *renderer) renderChart(options *api.Helm) error {
 	return nil
 }
 
-// atTemplate places an error at the first template that it names, if the checkout has that file. Helm has the name only as text.
+// atTemplate places an error at the first template that it names, or at the chart if that template is in a packaged
+// dependency. Helm has the name only as text.
 func (r *renderer) atTemplate(err error) error {
 	found := regexp.MustCompile(`/((?:charts/[\w.-]+/)*templates/[^\s:)"]+)(?::(\d+))?`).FindStringSubmatch(err.Error())
-	if found == nil || r.tree.Local(path.Join(r.dir, found[1])) == "" {
+	if found == nil {
 		return err
+	}
+	if r.tree.Local(path.Join(r.dir, found[1])) == "" {
+		return r.failureAt(path.Join(r.dir, chartFile), 1, err)
 	}
 	line, _ := strconv.Atoi(found[2])
 	return r.failureAt(path.Join(r.dir, found[1]), max(line, 1), err)

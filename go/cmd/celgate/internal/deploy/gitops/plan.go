@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"maps"
+	"regexp"
 	"slices"
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/deploy/deployer"
@@ -115,12 +116,21 @@ func (r *rollout) routeOf(u *unit) deployment.Route {
 	return deployment.Route{Cluster: r.name, Destination: r.destination, Chain: u.chain(), Builds: r.buildsOf(u)}
 }
 
+// passesValues matches the JSON of a unit that has values, patches or variables for its build.
+var passesValues = regexp.MustCompile(`"(helm|kustomize|jsonnet|values|valuesFrom|postBuild|patches)":`)
+
+// mayCause reports whether the unit's own spec may be the cause of a failure, and not only the files that it builds.
+func (r *rollout) mayCause(u *unit, failure *deployment.Failure) bool {
+	builds := r.buildsOf(u)
+	return cmp.Or(failure.Place, u.Origin.Place) == u.Origin.Place || len(builds) > 0 && passesValues.MatchString(builds[0].JSON)
+}
+
 func (r *rollout) failuresOf(u *unit) (entries []deployment.Entry) {
 	for _, shared := range slices.Concat(r.failures[u], u.Failures, u.Unchecked) {
 		failure := *shared
 		failure.IsUnchecked = failure.IsUnchecked || slices.Contains(u.Unchecked, shared)
 		failure.Text = u.parent.secrets().Hide(failure.Text)
-		if release := r.points[0].release; release != nil && release.IsDefault() && !failure.IsUnchecked {
+		if release := r.points[0].release; release != nil && release.IsDefault() && !failure.IsUnchecked && r.mayCause(u, &failure) {
 			failure.Text += "\nThe entry point " + release.Path + " has only its default values. If it needs others, give it `values` under `clusters` in celgate.yaml, or exclude it"
 		}
 		failure.Place = cmp.Or(failure.Place, u.Origin.Place)
