@@ -67,6 +67,7 @@ var borders = []struct{ from, to, reason string }{
 	{`input/settings`, `input/(repository|deployment)`, "settings come first"},
 	{`cluster/.+`, `input/(settings|repository|deployment)`, "the server knows no repository"},
 	{`deploy/(kustomize|helmclient|sourcetree)`, `cluster.*|deploy/deployer`, "workers have no cluster"},
+	{`check/comparison`, `deploy/(kubectl|kustomize|helm.*|gitops|flux|argocd.*)`, "it learns about tools only through deployer.Deployer"},
 	{`check/(provenance|comparison)`, `check/findings|output/.+`, "assessment comes before presentation"},
 }
 

@@ -93,9 +93,8 @@ type Verdict struct {
 	Existing bool    `json:"existing,omitempty"`
 
 	// Part is the ID of the deployment.Part, and Digest stands for the manifest. Both are set only if there is a base.
-	Part, Digest string `json:"-"`
-	// IsDormant is true if the tool does not send the object now.
-	IsDormant bool `json:"-"`
+	Part, Digest         string `json:"-"`
+	deployment.Lifecycle `json:"-"`
 	// Entry is what was sent.
 	Entry deployment.Entry `json:"-"`
 	// Status is the server's error, or nil. TooLarge is true if only server-side apply can send the object.
@@ -110,8 +109,6 @@ type Verdict struct {
 	StillWarned bool `json:"-"`
 	// isPremature is true if the object is denied because it needs one of Request.Pending.
 	isPremature bool
-	// AwaitsPod is true if the tool fails when the Pod is denied.
-	AwaitsPod bool `json:"-"`
 	// IdlePolicies are the policies for a skipped object's kind, which lacks a CRD.
 	IdlePolicies []string `json:"-"`
 	// Secrets are the values that the verdict's texts may quote. Print only what Redacted returns.

@@ -12,11 +12,8 @@ import (
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/deploy/deployer"
-	"github.com/celgate/celgate/go/cmd/celgate/internal/deploy/gitops"
-	"github.com/celgate/celgate/go/cmd/celgate/internal/deploy/helm"
-	"github.com/celgate/celgate/go/cmd/celgate/internal/deploy/helmclient"
-	"github.com/celgate/celgate/go/cmd/celgate/internal/deploy/kubectl"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/cause"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/input/deployment"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/files"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/support/lists"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/support/secrets"
@@ -37,7 +34,7 @@ func identityOf(v *cluster.Verdict) identity {
 	if strings.Contains(id.namespace, secrets.Hidden) {
 		id.namespace = cmp.Or(object.GetNamespace(), id.namespace)
 	}
-	if v.Phase == helmclient.PhaseRecord {
+	if v.Role == deployment.Record {
 		id.name = "" // it has the revision
 	}
 	return id
@@ -173,9 +170,9 @@ func (c *Comparison) matchUnknownScopes(p *pair) {
 // isLeftBehind reports whether an object of the base is in the cluster, and is the user's concern.
 func (c *Comparison) isLeftBehind(p *pair, old *cluster.Verdict) bool {
 	switch {
-	case old.Entry.Document == nil, old.Entry.Excluded, old.Phase == helmclient.PhaseRecord:
+	case old.Entry.Document == nil, old.Entry.Excluded, old.Role == deployment.Record:
 		return false
-	case isHook(old) && (p.deployment().Deployer != helm.Name || !p.journals[old.Part].Has(old)):
+	case isHook(old) && (!old.Stays || !p.journals[old.Part].Has(old)):
 		return false
 	case old.Cause == cause.UnknownKind, old.Decision == cluster.Denied && !p.journals[old.Part].Has(old):
 		return false
@@ -183,10 +180,7 @@ func (c *Comparison) isLeftBehind(p *pair, old *cluster.Verdict) bool {
 	return !c.New.Workspace.Settings.Exclude.Match(c.locate(old.File))
 }
 
-// isHook reports whether a tool creates an object anew whenever it deploys, instead of keeping it up to date.
-func isHook(v *cluster.Verdict) bool {
-	return v.Entry.Document != nil && v.Phase != "" && v.Phase != helmclient.PhaseCRDs && deployer.IsHook(v.Entry.Document)
-}
+func isHook(v *cluster.Verdict) bool { return v.Role == deployment.Hook }
 
 // collectOrphans follows the passes base and fresh over the changed deployments of kubectl and Helm.
 func (c *Comparison) collectOrphans() {
@@ -196,7 +190,7 @@ func (c *Comparison) collectOrphans() {
 			c.match(p)
 			all = append(all, p.gone...)
 		}
-		if p.deployment().Deployer != gitops.Name {
+		if p.scope() != deployer.Cluster {
 			c.mended = append(c.mended, c.ownFailures(p.base, p.fresh)...)
 			c.broken = append(c.broken, c.ownFailures(p.fresh, p.base)...)
 			if p.current.Deployment == nil {
@@ -210,13 +204,13 @@ func (c *Comparison) collectOrphans() {
 // offersOrphans reports whether another deployment may take over what this one leaves behind. A release that the settings
 // do not name may never have been installed.
 func (p *pair) offersOrphans() bool {
-	return p.deployment().Deployer == kubectl.Name || p.current.Deployment == nil && helm.IsNamed(p.old.Deployment)
+	return p.scope() == deployer.Objects || p.current.Deployment == nil && p.old.IsNamed
 }
 
 // adopt returns the orphans that an object replaces. Of several, those from the same file count.
 func (c *Comparison) adopt(p *pair, v *cluster.Verdict) []*cluster.Verdict {
 	candidates := c.orphans[identityOf(v)]
-	if p.deployment().Deployer == helm.Name { // a release that is not paired may be for another cluster
+	if p.scope() == deployer.Release { // a release that is not paired may be for another cluster
 		candidates = lists.Filter(candidates, func(old *cluster.Verdict) bool { return old.Release == "" })
 	}
 	if len(candidates) == 0 {

@@ -6,8 +6,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/sets"
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster"
-	"github.com/celgate/celgate/go/cmd/celgate/internal/deploy/gitops"
-	"github.com/celgate/celgate/go/cmd/celgate/internal/deploy/helmclient"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/input/deployment"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/support/lists"
 )
 
@@ -20,27 +19,25 @@ func (p *pair) isPrunedFirst(old *cluster.Verdict, successors []*cluster.Verdict
 	if len(old.Chain) == 0 || len(successors) == 0 || slices.ContainsFunc(successors, isApplied) {
 		return false
 	}
-	transition := gitops.NewTransition(p.old.Deployment, p.current.Deployment)
-	return transition != nil && transition.FateOf(old).IsDeleted
+	return p.transition != nil && p.transition.Deletes(old)
 }
 
 // matchReleased matches the objects that leave or join a HelmRelease. One that the old unit keeps is updated. One that it
 // deletes is gone, and is created again.
 func (p *pair) matchReleased() {
-	transition := gitops.NewTransition(p.old.Deployment, p.current.Deployment)
-	if transition == nil {
+	if p.transition == nil {
 		return
 	}
 	unmatched := groupBy(lists.Filter(p.fresh, func(v *cluster.Verdict) bool { return p.predecessors[v] == nil }), identityOf)
 	kept := sets.New[*cluster.Verdict]()
 	for _, old := range p.gone {
 		for _, v := range unmatched[identityOf(old)] {
-			fate := transition.FateOf(old)
-			if fate.IsKept() {
+			isKept := p.transition.Keeps(old)
+			if isKept {
 				p.moved = append(p.moved, old)
 				kept.Insert(old)
 			}
-			if fate.IsKept() || fate.IsDeleted {
+			if isKept || p.transition.Deletes(old) {
 				p.predecessors[v] = old
 			}
 		}
@@ -50,10 +47,9 @@ func (p *pair) matchReleased() {
 
 // keptParts returns the applied objects that leave the repository, but are not pruned. A policy among them stays in force.
 func (p *pair) keptParts() (ids []string) {
-	transition := gitops.NewTransition(p.old.Deployment, p.current.Deployment)
 	for _, old := range p.gone {
 		hasOneOwner := len(p.oldByIdentity[identityOf(old)]) == 1
-		if transition != nil && hasOneOwner && !p.isRelease(old.Part) && transition.FateOf(old).IsKept() {
+		if p.transition != nil && hasOneOwner && !p.isRelease(old.Part) && p.transition.Keeps(old) {
 			ids = append(ids, old.Part)
 		}
 	}
@@ -62,8 +58,7 @@ func (p *pair) keptParts() (ids []string) {
 
 // settleMoves warns about races between units, and joins the deletion of a recreated object with its creation.
 func (p *pair) settleMoves() {
-	transition := gitops.NewTransition(p.old.Deployment, p.current.Deployment)
-	if transition == nil {
+	if p.transition == nil {
 		return
 	}
 	deletions := groupBy(lists.Filter(p.results, func(v *cluster.Verdict) bool { return v.Effect.Type == cluster.Deleted }), identityOf)
@@ -71,7 +66,7 @@ func (p *pair) settleMoves() {
 	for _, v := range lists.Filter(p.results, func(v *cluster.Verdict) bool { return !isRemoval(v) }) {
 		own := deletions[identityOf(v)]
 		if len(own) == 0 {
-			p.warnAboutRace(v, transition)
+			p.warnAboutRace(v)
 		} else if deletion := own[0]; v.Effect.Type == cluster.Recreated && deletion.Decision == cluster.Admitted {
 			v.Effect.Reason = deletion.Effect.Reason
 			v.AddDeletion(deletion)
@@ -83,16 +78,16 @@ func (p *pair) settleMoves() {
 }
 
 // warnAboutRace leaves out the objects that several units had, as it is not known which of them is the owner.
-func (p *pair) warnAboutRace(v *cluster.Verdict, transition *gitops.Transition) {
+func (p *pair) warnAboutRace(v *cluster.Verdict) {
 	old := lists.Filter(p.oldByIdentity[identityOf(v)], isManaged)
 	if len(old) != 1 || !isManaged(v) {
 		return
 	}
-	if risk := transition.RiskOf(old[0], v); risk != "" {
+	if risk := p.transition.RiskOf(old[0], v); risk != "" {
 		v.Warnings = append(v.Warnings, risk)
 		v.Existing = false
 	}
 }
 
 // isManaged is false for the namespace that Helm creates for a release. That does not keep another unit from pruning it.
-func isManaged(v *cluster.Verdict) bool { return v.Phase != helmclient.PhaseNamespace }
+func isManaged(v *cluster.Verdict) bool { return v.Role != deployment.Prerequisite }

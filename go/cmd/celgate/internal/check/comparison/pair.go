@@ -20,6 +20,7 @@ import (
 // version is a deployment of one side. The Deployment is nil if the side lacks it.
 type version struct {
 	*deployment.Deployment
+	deployer.Traits
 	parts map[string]*deployment.Part
 }
 
@@ -30,6 +31,8 @@ type pair struct {
 	changed, selected sets.Set[string]
 	// hasNewContext is true if the cluster may treat its unchanged parts differently.
 	hasNewContext bool
+	// transition is nil unless the old version consists of units.
+	transition deployer.Transition
 	// absent are the deleted objects that the passes must not assume to exist.
 	absent []*cluster.Verdict
 	verdicts
@@ -42,6 +45,13 @@ type pair struct {
 
 func (p *pair) deployment() *deployment.Deployment {
 	return cmp.Or(p.current.Deployment, p.old.Deployment)
+}
+
+func (p *pair) scope() deployer.Scope {
+	if p.current.Deployment == nil {
+		return p.old.Scope
+	}
+	return p.current.Scope
 }
 
 func (p *pair) ids() sets.Set[string] {
@@ -76,6 +86,9 @@ func (c *Comparison) findPairs(ctx context.Context) error {
 		c.pairs = append(c.pairs, &pair{old: v, current: c.remainder(ctx, v)})
 	}
 	for _, p := range c.pairs {
+		if p.old.Deployment != nil {
+			p.transition = c.DeployerOf(p.old.Deployment).Transition(p.old.Deployment, p.current.Deployment)
+		}
 		p.changed = sets.New(lists.Filter(sets.List(p.ids()), func(id string) bool { return !c.areEqual(p.old.parts[id], p.current.parts[id]) })...)
 	}
 	return nil
@@ -98,8 +111,11 @@ func (c *Comparison) build(ctx context.Context, side *Side) ([]version, error) {
 // remainder returns what stands for an old deployment that has no pair.
 func (c *Comparison) remainder(ctx context.Context, old version) version {
 	d := old.Remainder
-	if d == nil || len(d.Entries) == 0 {
-		return version{Deployment: d}
+	if d == nil {
+		return version{}
+	}
+	if len(d.Entries) == 0 {
+		return version{Deployment: d, Traits: c.DeployerOf(d).Traits(d)}
 	}
 	c.New.Workspace.Repository.Warn(d.Name + " becomes the base of another kustomization. After this change, it is checked by itself only if you name it")
 	return c.describe(ctx, c.New, d)
@@ -108,7 +124,8 @@ func (c *Comparison) remainder(ctx context.Context, old version) version {
 func (c *Comparison) describe(ctx context.Context, side *Side, d *deployment.Deployment) version {
 	target := side.Target
 	target.Pass = &deployer.Pass{}
-	return version{d, merge(c.DeployerOf(d).Parts(ctx, side.Workspace, d, &target))}
+	tool := c.DeployerOf(d)
+	return version{d, tool.Traits(d), merge(tool.Parts(ctx, side.Workspace, d, &target))}
 }
 
 func merge(parts []deployment.Part) map[string]*deployment.Part {

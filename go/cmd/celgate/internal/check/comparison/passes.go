@@ -12,9 +12,6 @@ import (
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/deploy/deployer"
-	"github.com/celgate/celgate/go/cmd/celgate/internal/deploy/helm"
-	"github.com/celgate/celgate/go/cmd/celgate/internal/deploy/helmclient"
-	"github.com/celgate/celgate/go/cmd/celgate/internal/deploy/kubectl"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/cause"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/deployment"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/settings"
@@ -164,7 +161,7 @@ func (c *Comparison) needsUpdate(p *pair, id string) bool {
 	case p.changed.Has(id) || c.changesMethod(p):
 		return true
 	case p.differing.Has(id): // helm-controller does not upgrade for what a chart looks up
-		return !p.isRelease(id) || p.deployment().Deployer == helm.Name || c.HasNewContext
+		return !p.isRelease(id) || p.scope() == deployer.Release || c.HasNewContext
 	case part == nil:
 		return false
 	case part.IsRelease:
@@ -179,15 +176,15 @@ func (c *Comparison) changesMethod(p *pair) bool {
 	switch {
 	case p.old.Deployment == nil || p.current.Deployment == nil:
 		return false
-	case p.current.Deployer == kubectl.Name:
+	case p.scope() == deployer.Objects:
 		return c.Old.Target.Request.ServerSide != c.New.Target.Request.ServerSide
 	}
-	return helm.IsClientSide(p.old.Deployment) != helm.IsClientSide(p.current.Deployment)
+	return p.old.IsClientSide != p.current.IsClientSide
 }
 
 // upgradesAlways is true for the charts of --old, with which users also try an upgrade to the same version.
 func (c *Comparison) upgradesAlways(p *pair) bool {
-	return c.base.IsDirectory && p.deployment().Deployer == helm.Name
+	return c.base.IsDirectory && p.scope() == deployer.Release
 }
 
 func (c *Comparison) deployAndRemove(ctx context.Context, p *pair, target *deployer.Target) error {
@@ -200,7 +197,7 @@ func (c *Comparison) deployAndRemove(ctx context.Context, p *pair, target *deplo
 		if v.Entry.Failure != nil && !v.Entry.Failure.IsUnchecked {
 			failed.Insert(v.Part)
 		}
-		if v.Phase == helmclient.PhaseInstall {
+		if v.IsFirstInstall {
 			installed.Insert(v.Part)
 		}
 		if !c.NeedsServer {
@@ -246,8 +243,7 @@ const leftRelease = "the release no longer has it"
 
 // isMissedByUpgrade reports whether Helm would delete an object of the base that is not stored here, as its CRD or a value is unknown.
 func (p *pair) isMissedByUpgrade(old *cluster.Verdict) bool {
-	isKept := old.Entry.Document.Object.GetAnnotations()["helm.sh/resource-policy"] == "keep"
-	return old.Phase == helmclient.PhaseInstall && p.current.parts[old.Part] != nil && !p.journals[old.Part].Has(old) && !isKept
+	return old.IsFirstInstall && p.current.parts[old.Part] != nil && !p.journals[old.Part].Has(old) && !old.Stays
 }
 
 // oldPlainObjects returns the value for Pass.Old.
@@ -279,7 +275,7 @@ func haveSameManifests(a, b []*cluster.Verdict) bool {
 	digests := func(all []*cluster.Verdict) sets.Set[string] {
 		found := sets.New[string]()
 		for _, v := range all {
-			if v.Phase != helmclient.PhaseRecord {
+			if v.Role != deployment.Record {
 				found.Insert(fmt.Sprint(v.Digest, v.Phase, isRemoval(v)))
 			}
 		}

@@ -13,7 +13,6 @@ import (
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/deploy/deployer"
-	"github.com/celgate/celgate/go/cmd/celgate/internal/deploy/gitops"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/deployment"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/support/lists"
 )
@@ -35,7 +34,7 @@ func (c *Comparison) tryChanged(ctx context.Context) error {
 		p.err = c.try(ctx, p)
 		return p
 	}
-	early := lists.Filter(c.pairs, func(p *pair) bool { return len(p.changed) > 0 && p.deployment().Deployer != gitops.Name })
+	early := lists.Filter(c.pairs, func(p *pair) bool { return len(p.changed) > 0 && p.scope() != deployer.Cluster })
 	for _, p := range slices.Collect(c.each(ctx, early, try)) {
 		if p.err != nil {
 			return p.err

@@ -11,7 +11,6 @@ import (
 	"k8s.io/apimachinery/pkg/util/sets"
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster"
-	"github.com/celgate/celgate/go/cmd/celgate/internal/deploy/helmclient"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/cause"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/deployment"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/settings"
@@ -216,9 +215,9 @@ func (s *settlement) effectOf(o versions) *cluster.Effect {
 	exists := o.base != nil && (s.journals[o.base.Part].Has(o.base) || slices.Contains(s.moved, o.base))
 	isUnknown := o.base != nil && !exists && o.base.Cause != "" && o.base.Cause != cause.UnknownKind
 	switch {
-	case v.IsDormant && v.Phase == helmclient.PhaseCRDs && (o.base == nil || o.base.Digest != v.Digest):
+	case v.IsDormant && v.Role == deployment.InstalledOnce && (o.base == nil || o.base.Digest != v.Digest):
 		return &cluster.Effect{Type: cluster.NoEffect, Reason: "Helm does not apply changes in crds/ when it upgrades"}
-	case v.IsDormant, v.Entry.Excluded, v.Phase == helmclient.PhaseRecord:
+	case v.IsDormant, v.Entry.Excluded, v.Role == deployment.Record:
 		return &cluster.Effect{Type: cluster.NoEffect}
 	case o.base == nil && (v.Unchanged || s.isOnlyInUpgrades(o)):
 		return &cluster.Effect{Type: cluster.NoEffect}
@@ -253,7 +252,7 @@ func hookReason(v *cluster.Verdict) string {
 func (s *settlement) creation(v *cluster.Verdict) *cluster.Effect {
 	failure := s.hiddenBy(s.pair, v, s.failures)
 	switch {
-	case v.IsDormant || v.Entry.Excluded || v.Phase == helmclient.PhaseRecord:
+	case v.IsDormant || v.Entry.Excluded || v.Role == deployment.Record:
 		return &cluster.Effect{Type: cluster.NoEffect}
 	case s.unknownParts[v.Part] != "":
 		return &cluster.Effect{Type: cluster.UnknownEffect, Reason: s.unknownParts[v.Part]}

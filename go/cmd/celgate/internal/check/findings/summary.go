@@ -194,7 +194,7 @@ func (s *Summary) addPlace(v *cluster.Verdict) {
 	if v.Entry.Document == nil || v.Entry.Document.Object.GetName() == "" || hasEffect(v, cluster.Deleted) {
 		return
 	}
-	if v.Phase == "crds" && len(v.Chain) > 0 { // several releases may have the same file in crds/
+	if v.Role == deployment.InstalledOnce && len(v.Chain) > 0 { // several releases may have the same file in crds/
 		return
 	}
 	key := v.Phase + "/" + v.GroupVersionKind().Group + "/" + v.Object()

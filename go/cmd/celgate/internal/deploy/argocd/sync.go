@@ -53,6 +53,7 @@ func (a *application) runTask(ctx context.Context, target *deployer.Target, t *t
 	}
 	if t.IsHook {
 		v.Phase = phases[t.Phase].name
+		v.Role = deployment.Hook
 		v.IsDormant = t.Phase >= syncFail
 	}
 	return target.Report(v)

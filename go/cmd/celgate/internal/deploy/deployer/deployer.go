@@ -30,6 +30,10 @@ type Deployer interface {
 	Parts(context.Context, *Workspace, *deployment.Deployment, *Target) []deployment.Part
 	// Remove reports what becomes of the objects that only the old version has. current may be nil.
 	Remove(ctx context.Context, old, current *deployment.Deployment, gone []*cluster.Verdict, target *Target) error
+	// Traits describes one of the deployer's deployments to a comparison.
+	Traits(*deployment.Deployment) Traits
+	// Transition returns nil unless the old deployment consists of units. current may be nil.
+	Transition(old, current *deployment.Deployment) Transition
 }
 
 // Goal is what deployments are built for.

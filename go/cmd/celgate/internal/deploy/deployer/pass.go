@@ -151,9 +151,3 @@ func (t *Target) Orphan(gone []*cluster.Verdict, reason func(*cluster.Verdict) s
 	}
 	return nil
 }
-
-// IsHook reports whether an object is marked as a hook of Helm or Argo CD.
-func IsHook(d *manifests.Document) bool {
-	annotations := d.Object.GetAnnotations()
-	return annotations["argocd.argoproj.io/hook"] != "" || annotations["helm.sh/hook"] != ""
-}

@@ -8,6 +8,7 @@ import (
 	"helm.sh/helm/v4/pkg/kube"
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/deploy/deployer"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/deployment"
 )
 
@@ -24,8 +25,22 @@ type Transition struct {
 	outcome func(Key, Fate) Fate
 }
 
-// NewTransition returns nil unless the old deployment is one of this deployer. Both may be nil.
-func NewTransition(before, after *deployment.Deployment) *Transition {
+// Transition implements deployer.Deployer.
+func (Deployer) Transition(old, current *deployment.Deployment) deployer.Transition {
+	if t := newTransition(old, current); t != nil {
+		return t
+	}
+	return nil
+}
+
+// Deletes implements deployer.Transition.
+func (t *Transition) Deletes(old *cluster.Verdict) bool { return t.FateOf(old).IsDeleted }
+
+// Keeps implements deployer.Transition.
+func (t *Transition) Keeps(old *cluster.Verdict) bool { return t.FateOf(old).IsKept() }
+
+// newTransition returns nil unless the old deployment is one of this deployer. Both may be nil.
+func newTransition(before, after *deployment.Deployment) *Transition {
 	old := rolloutOf(before)
 	if old == nil {
 		return nil

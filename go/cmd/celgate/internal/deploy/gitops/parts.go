@@ -129,3 +129,8 @@ func (r *rollout) inherit(target *deployer.Target) error {
 	}
 	return target.Inherit(ids...)
 }
+
+// Traits implements deployer.Deployer.
+func (Deployer) Traits(*deployment.Deployment) deployer.Traits {
+	return deployer.Traits{Scope: deployer.Cluster}
+}

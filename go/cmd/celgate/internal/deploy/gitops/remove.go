@@ -34,7 +34,7 @@ type removal struct {
 // the entry point is gone.
 func (Deployer) Remove(ctx context.Context, old, current *deployment.Deployment, gone []*cluster.Verdict, target *deployer.Target) error {
 	r := &removal{
-		Transition: NewTransition(old, current), ctx: ctx, target: *target,
+		Transition: newTransition(old, current), ctx: ctx, target: *target,
 		gone: map[Key]*cluster.Verdict{}, remaining: map[Key]bool{}, applied: sets.New[Key](),
 		definitions: map[schema.GroupKind]Key{}, settled: map[Key]*Fate{},
 	}

@@ -234,8 +234,7 @@ func (in *installation) describe(v *cluster.Verdict, r result) {
 	v.Release = in.Release
 	v.Phase = r.phase.Name
 	v.Template = r.template
-	v.IsDormant = r.phase.IsDormant
-	v.AwaitsPod = r.phase.IsHook && v.Kind == "Job"
+	v.Lifecycle = in.lifecycleOf(v, r.phase)
 	v.Assumptions = append(v.Assumptions, in.reader.Assumptions...)
 	in.reader.Assumptions = nil
 	if in.isAdopting {

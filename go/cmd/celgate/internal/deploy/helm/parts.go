@@ -10,7 +10,6 @@ import (
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/deploy/deployer"
-	"github.com/celgate/celgate/go/cmd/celgate/internal/deploy/helmclient"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/charts"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/deployment"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/manifests"
@@ -46,18 +45,6 @@ func (r *release) keys() []string {
 		return append(keys, id)
 	}
 	return append(keys, id, variant, r.Namespace+" "+location)
-}
-
-// IsNamed reports whether a deployment is a release whose name the user has chosen.
-func IsNamed(d *deployment.Deployment) bool {
-	r, ok := d.Spec.(*release)
-	return ok && r.Release != defaultName
-}
-
-// IsClientSide reports whether a deployment is a release without server-side apply.
-func IsClientSide(d *deployment.Deployment) bool {
-	r, ok := d.Spec.(*release)
-	return ok && r.ClientSide
 }
 
 func (r *release) fullName() string { return r.Namespace + "/" + r.Release }
@@ -132,9 +119,9 @@ func Load(ctx context.Context, workers *worker.Pool, source charts.Source) (*Inp
 func (Deployer) Remove(_ context.Context, before, current *deployment.Deployment, gone []*cluster.Verdict, target *deployer.Target) error {
 	return target.Orphan(gone, func(old *cluster.Verdict) string {
 		switch {
-		case old.Phase == helmclient.PhaseCRDs:
+		case old.Role == deployment.InstalledOnce:
 			return "Helm never deletes what it has installed from crds/"
-		case deployer.IsHook(old.Entry.Document):
+		case old.Role == deployment.Hook:
 			return "Helm does not delete a hook that it no longer runs"
 		case current == nil || current.Spec.(*release).fullName() != before.Spec.(*release).fullName():
 			return "the release " + old.Release + " stays until someone runs helm uninstall"

@@ -67,7 +67,11 @@ func sendRendered(ctx context.Context, d *deployment.Deployment, target *deploye
 			if isHook(entry.Document) != hooks {
 				continue
 			}
-			if err := target.Send(ctx, entry, deployer.ForHook(entry, request)); err != nil {
+			own := request
+			if hooks {
+				own = deployer.ForHook(entry, request)
+			}
+			if err := target.Send(ctx, entry, own); err != nil {
 				return err
 			}
 		}

@@ -55,3 +55,11 @@ func inherit(d *deployment.Deployment, target *deployer.Target) error {
 func (Deployer) Remove(_ context.Context, _, _ *deployment.Deployment, gone []*cluster.Verdict, target *deployer.Target) error {
 	return target.Orphan(gone, func(*cluster.Verdict) string { return "if it was applied, it stays, as kubectl apply deletes nothing" })
 }
+
+// Traits implements deployer.Deployer.
+func (Deployer) Traits(*deployment.Deployment) deployer.Traits {
+	return deployer.Traits{Scope: deployer.Objects}
+}
+
+// Transition implements deployer.Deployer.
+func (Deployer) Transition(_, _ *deployment.Deployment) deployer.Transition { return nil }

@@ -1,0 +1,34 @@
+package deployer
+
+import "github.com/celgate/celgate/go/cmd/celgate/internal/cluster"
+
+// Traits are what a comparison must know about a deployment, whichever tool deploys it.
+type Traits struct {
+	Scope Scope
+	// IsNamed is true for a release whose name the user has chosen. Another release may never have been installed.
+	IsNamed bool
+	// IsClientSide is true for a release without server-side apply.
+	IsClientSide bool
+}
+
+// Scope is how much a deployment is responsible for.
+type Scope int
+
+// The scopes.
+const (
+	// Objects are applied one by one, with the user's flags. Nothing owns or deletes them.
+	Objects Scope = iota
+	// Release is installed and upgraded as a whole, whenever someone runs the tool.
+	Release
+	// Cluster is all that the units below an entry point deploy. No other deployment takes over its objects.
+	Cluster
+)
+
+// Transition tells what becomes of the objects of units between two versions of a deployment.
+type Transition interface {
+	// Deletes and Keeps report what happens to an object that leaves its unit. Both are false if that is not known.
+	Deletes(old *cluster.Verdict) bool
+	Keeps(old *cluster.Verdict) bool
+	// RiskOf returns a warning about an object that moves between units, or "".
+	RiskOf(before, after *cluster.Verdict) string
+}

@@ -1,0 +1,32 @@
+package deployment
+
+// Lifecycle says how a tool treats an object over time. The deployer that sends the object states it, as the same
+// annotation can mean different things to different tools. The zero value is for an object that is kept up to date.
+type Lifecycle struct {
+	Role Role
+	// IsFirstInstall is true for the manifest of a release that is installed, and not upgraded.
+	IsFirstInstall bool
+	// Stays is true if a release leaves the object in the cluster once its chart no longer has it.
+	Stays bool
+	// IsDormant is true if the tool does not send the object now.
+	IsDormant bool
+	// AwaitsPod is true if the tool fails when the object's Pod is denied.
+	AwaitsPod bool
+}
+
+// Role is what an object is to the tool that sends it.
+type Role int
+
+// The roles.
+const (
+	// Managed objects are kept up to date.
+	Managed Role = iota
+	// Hook objects are created anew whenever the tool deploys.
+	Hook
+	// InstalledOnce objects are created, but neither updated nor deleted, like those in a chart's crds/.
+	InstalledOnce
+	// Prerequisite objects are created if they are missing, and not owned, like the namespace of a release.
+	Prerequisite
+	// Record objects hold the tool's own state. Their names and contents differ each time.
+	Record
+)
