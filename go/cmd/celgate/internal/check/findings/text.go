@@ -25,24 +25,42 @@ func (s *Summary) Annotations() (annotations []string) {
 }
 
 // Notes returns a line for each cause of unchecked things, and for each warning, assumption and note about the version.
-func (s *Summary) Notes() string {
+func (s *Summary) Notes() string { return s.notes(s.allLines()) }
+
+func (s *Summary) notes(shown lineCounts) string {
 	var notes strings.Builder
-	for _, group := range s.uncheckedGroups() {
+	groups := s.uncheckedGroups()
+	for _, group := range groups[:shown.unchecked] {
 		fmt.Fprintf(&notes, "%s%s.\n", notChecked, display.Printable(s.uncheckedLine(group)))
-		for _, line := range s.reasonLines(group) {
+		reasons := s.reasonLines(group)
+		for _, line := range reasons[:min(len(reasons), shown.reasons)] {
 			fmt.Fprintf(&notes, "  %s\n", display.Printable(line))
+			shown.reasons--
 		}
 	}
+	writeRest(&notes, notChecked, len(slices.Concat(groups[shown.unchecked:]...)), shown.unchecked, "things")
 	if s.settings.Verbose {
 		s.writeDetails(&notes)
 	}
-	for _, warning := range s.Warnings {
+	for _, warning := range s.Warnings[:shown.warnings] {
 		fmt.Fprintf(&notes, "Warning: %s.\n", display.Printable(warning))
 	}
-	for _, assumption := range s.Assumptions {
+	writeRest(&notes, "Warning: ", len(s.Warnings)-shown.warnings, shown.warnings, "doubts about the input")
+	for _, assumption := range s.Assumptions[:shown.assumptions] {
 		fmt.Fprintf(&notes, "Assumed: %s.\n", display.Printable(assumption))
 	}
+	writeRest(&notes, "Assumed: ", len(s.Assumptions)-shown.assumptions, shown.assumptions, "facts about the cluster")
 	return notes.String() + s.VersionText()
+}
+
+// writeRest counts what a brief summary leaves out, which is never a single line.
+func writeRest(out io.Writer, label string, omitted, shown int, what string) {
+	if shown > 0 {
+		what = "more " + what
+	}
+	if omitted > 0 {
+		fmt.Fprintf(out, "%s%d %s, which --verbose lists.\n", label, omitted, what)
+	}
 }
 
 func (s *Summary) writeDetails(out io.Writer) {
@@ -76,11 +94,13 @@ const (
 	maxCauses   = 8
 )
 
-func (s *Summary) String() string {
+func (s *Summary) String() string { return s.text(s.allLines()) }
+
+func (s *Summary) text(shown lineCounts) string {
 	var text strings.Builder
-	text.WriteString(s.Notes())
-	if s.Causes.total() > fewFindings {
-		text.WriteString("Findings by cause:\n" + s.Causes.table(maxCauses))
+	text.WriteString(s.notes(shown))
+	if shown.causes > 0 {
+		text.WriteString("Findings by cause:\n" + s.Causes.table(shown.causes))
 	}
 	text.WriteString(s.podsLine())
 	text.WriteString(s.Comparison.line())
