@@ -3,6 +3,7 @@ package cluster
 import (
 	"encoding/json"
 	"net/http"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -10,6 +11,9 @@ import (
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster/apiserver"
 )
+
+// imposedFinalizer matches the server's warning about the name of a finalizer that Argo CD has chosen, and not the user.
+var imposedFinalizer = regexp.MustCompile(`^metadata\.finalizers: "[\w-]+\.argocd\.argoproj\.io": prefer `)
 
 // decide derives the verdict from the server's answers and the client's result.
 func (a *attempt) decide() (err error) {
@@ -24,7 +28,7 @@ func (a *attempt) decide() (err error) {
 		unknown = append(unknown, answer.Unknown...)
 		v.Assumptions = append(v.Assumptions, answer.Assumptions...)
 		for _, warning := range answer.Warnings {
-			if !slices.Contains(v.Warnings, warning) {
+			if !slices.Contains(v.Warnings, warning) && !imposedFinalizer.MatchString(warning) {
 				v.Warnings = append(v.Warnings, warning)
 			}
 		}

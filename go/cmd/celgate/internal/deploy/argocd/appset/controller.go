@@ -6,8 +6,6 @@ import (
 	"bytes"
 	"context"
 	"encoding/json"
-	"slices"
-	"strings"
 	"sync"
 
 	"github.com/google/uuid"
@@ -123,11 +121,5 @@ func send(ctx context.Context, target *deployer.Target, document *manifests.Docu
 	if err != nil {
 		return err
 	}
-	v.Warnings = slices.DeleteFunc(v.Warnings, isAboutOwnFinalizer)
 	return target.Report(v)
-}
-
-// isAboutOwnFinalizer recognizes the server's warning about a name that Argo CD has chosen, and not the user.
-func isAboutOwnFinalizer(warning string) bool {
-	return strings.HasPrefix(warning, `metadata.finalizers: "`+argocd.ResourcesFinalizer+`"`)
 }
