@@ -8,7 +8,7 @@ long_tests := TestCopiedListsAsUpstream TestSmallPatchesAsInPlainMode TestSmallS
 long_tests += TestQueryFindsCostlyPolicy TestNamedMetricsExist TestRandomObjects TestMutationsWithTheDefaultsOfKubernetes
 # The command.
 long_tests += TestCommands TestComparisons TestPull TestUpgradeFindsEachCause TestSuitesAreFreed TestSnapshotOfServer \
-	TestSameAnswersAsServer TestTraceImpliesAnswer TestSameObjectsAreDeniedAsByServer TestAdvice
+	TestSameAnswersAsServer TestTraceImpliesAnswer TestSameObjectsAreDeniedAsByServer TestAdvice TestNoOutputHasSecrets
 
 long_pattern := ($(shell echo $(long_tests) | tr ' ' '|'))
 test-quick test-celgate: skipped_tests = |^$(long_pattern)$$

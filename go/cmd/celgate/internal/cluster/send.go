@@ -224,15 +224,21 @@ func (c *Cluster) sendKnown(ctx context.Context, document *manifests.Document, r
 	if hidden := hiddenFromPlugins(v.Kind, unknown); len(hidden) > 0 && v.Decision == Admitted {
 		v.setUnknownValues(hidden, "other objects depend on")
 	}
-	if len(unknown) == 0 || v.Decision == Undecided {
+	if v.Decision == Undecided {
 		return v, nil
 	}
-	return v, c.checkUnknownValues(v, unknown, func(omitted []unknownValue) (*Verdict, error) {
+	retry := func(omitted []unknownValue) (*Verdict, error) {
 		object, _ := withPlaceholders(document)
 		probe := *r
 		probe.isProbe = true
 		return c.attempt(ctx, document, without(object, omitted), &probe, send)
-	})
+	}
+	if len(unknown) > 0 {
+		if err := c.checkUnknownValues(v, unknown, retry); err != nil {
+			return nil, err
+		}
+	}
+	return v, c.diagnose(ctx, v, r, send)
 }
 
 // copyOf returns the object for an attempt, which sets its namespace.

@@ -13,6 +13,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster/apiserver"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster/finding"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/cause"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/deployment"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/manifests"
@@ -61,6 +62,8 @@ type Verdict struct {
 	Message string `json:"message,omitempty"`
 	// Reason is the server's reason of a denial, such as Invalid or Forbidden.
 	Reason string `json:"reason,omitempty"`
+	// Findings are the mistakes for which the server itself rejects the object. Message may have only the first.
+	Findings []finding.Finding `json:"findings,omitempty"`
 	// Hint says how a denial can be avoided by sending the object in another way.
 	Hint string `json:"hint,omitempty"`
 	// Unchanged is true if kubectl sends no request because the object already matches the file.
@@ -130,7 +133,7 @@ type Verdict struct {
 
 // Mention is a line with a rejected value or field.
 type Mention struct {
-	manifests.Place
+	finding.Source
 	Text string `json:"text"`
 }
 
@@ -271,18 +274,23 @@ func (v *Verdict) HideInNames(values []string) {
 	}
 }
 
+// Hide removes the values of Secrets and the credentials of URLs from a text about the verdict.
+func (v *Verdict) Hide(text string) string {
+	if v.Secrets != nil {
+		text = v.Secrets.Hide(text)
+	}
+	return secrets.HideInURLs(text)
+}
+
 // Redacted returns a copy without the values of Secrets in the fields that JSON output has. Its message is the same in each run.
 func (v *Verdict) Redacted() *Verdict {
 	shown := *v
-	shown.Message = withoutBookkeeping(v.Message)
 	if v.Pod != nil {
 		shown.Pod = v.Pod.Redacted()
 	}
-	if v.Secrets == nil || v.Secrets.IsEmpty() {
-		return &shown
-	}
-	hide := v.Secrets.Hide
+	hide := v.Hide
 	shown.Message = withoutBookkeeping(hide(v.Message))
+	shown.Findings = v.redactedFindings(hide)
 	shown.Hint = hide(v.Hint)
 	if v.Effect != nil {
 		shown.Effect = new(*v.Effect)
@@ -299,6 +307,9 @@ func (v *Verdict) Redacted() *Verdict {
 	shown.Violations = slices.Clone(v.Violations)
 	for i, violation := range v.Violations {
 		shown.Violations[i].Message = hide(violation.Message)
+	}
+	if v.Secrets == nil {
+		return &shown
 	}
 	shown.Changes = slices.Clone(v.Changes)
 	for i, change := range v.Changes {

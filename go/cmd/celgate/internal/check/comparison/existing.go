@@ -1,35 +1,32 @@
 package comparison
 
 import (
-	"cmp"
 	"fmt"
 	"regexp"
-	"strings"
+	"slices"
 
 	"k8s.io/apimachinery/pkg/util/sets"
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster/finding"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/support/lists"
 )
 
-// findingsOf returns a text for each finding on an object, without its Pod. The texts are the same for a creation and an update.
+// findingsOf returns an identity for each finding on an object, without its Pod. These are the same for a creation and an update.
 func (c *Comparison) findingsOf(v *cluster.Verdict) (found []string) {
 	for violation := range v.Evaluated.Trace.Violations() {
-		found = append(found, fmt.Sprintln(violation.Policy, violation.Actions, violation.Message))
+		found = append(found, finding.OfViolation(violation).ID)
 	}
 	found = append(found, v.ServerWarnings()...)
 	switch _, byPolicy := v.Denial(); {
 	case v.Decision == cluster.Admitted || byPolicy:
 	case v.Decision != cluster.Denied:
 		found = append(found, fmt.Sprintln(v.Decision, v.Cause, lineNumber.ReplaceAllString(c.base.Rename(v.Message), "")))
-	case v.Status == nil:
+	case len(v.Findings) == 0: // the tool has refused it
 		found = append(found, c.base.Rename(v.Message))
-	case v.Status.Details == nil || len(v.Status.Details.Causes) == 0:
-		_, reason, _ := strings.Cut(v.Status.Message, ": ") // the start may have a generated name
-		found = append(found, cmp.Or(reason, v.Status.Message))
 	default:
-		for _, detail := range v.Status.Details.Causes {
-			found = append(found, fmt.Sprintln(detail))
+		for _, f := range v.Findings {
+			found = append(found, f.ID)
 		}
 	}
 	if v.Remaining != nil {
@@ -55,8 +52,19 @@ func (c *Comparison) markExisting(v *cluster.Verdict, old ...*cluster.Verdict) {
 	}
 	own := c.findingsOf(v)
 	v.Existing = len(own) > 0 && known.HasAll(own...) && !c.HasNewServer
+	confirmNew(v, known)
 	if v.Pod != nil {
 		c.markExisting(v.Pod, pods...)
+	}
+}
+
+// confirmNew shows the doubtful findings that only the change can have caused, as all others are those of the base.
+func confirmNew(v *cluster.Verdict, known sets.Set[string]) {
+	if slices.ContainsFunc(v.Findings, func(f finding.Finding) bool { return !f.IsDoubtful && !known.Has(f.ID) }) {
+		return
+	}
+	for i, f := range v.Findings {
+		v.Findings[i].IsDoubtful = f.IsDoubtful && known.Has(f.ID)
 	}
 }
 

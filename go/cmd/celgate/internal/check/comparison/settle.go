@@ -5,9 +5,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
-	"strings"
 
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/util/sets"
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster"
@@ -138,7 +136,6 @@ func (s *settlement) afterUpdate(o versions) *cluster.Verdict {
 	if v.Decision == cluster.Denied && o.fresh != nil && o.fresh.Decision == cluster.Admitted && s.deployment().IsShared() && s.IsLoose(v.File) {
 		v.ReduceToWarning("no cluster in celgate.yaml deploys this file, so this fails only if someone applies it again. To make it count, name it or use --strict")
 	}
-	o.explainPatch()
 	if o.fresh == nil || v.Decision != cluster.Admitted || v.Operation == settings.Create {
 		return v
 	}
@@ -171,16 +168,6 @@ func (o versions) countFailedRecreation() {
 	}
 	for v := o.update; v != nil; v = v.Pod {
 		v.Existing = v.Existing && v.Decision != cluster.Denied
-	}
-}
-
-// explainPatch adds a hint to the denial of a patch that cannot be decoded. Only the message for a creation names the field.
-func (o versions) explainPatch() {
-	v := o.update
-	isAboutPatch := strings.Contains(v.Message, "is invalid: patch: ")
-	if isAboutPatch && v.Hint == "" && o.fresh != nil && o.fresh.Reason == string(metav1.StatusReasonBadRequest) {
-		v.Secrets.AddAll(o.fresh.Secrets)
-		v.Hint = "Creating the object fails with: " + o.fresh.Message
 	}
 }
 

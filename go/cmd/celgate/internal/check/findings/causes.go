@@ -78,8 +78,12 @@ func reasonOf(v *cluster.Verdict) any {
 		return []any{denial.Policy, denial.Index, withoutObject(v, denial.Message)}
 	case v.Decision != cluster.Denied:
 		return v.Message
-	case v.Status != nil && v.Status.Details != nil && len(v.Status.Details.Causes) > 0:
-		return v.Status.Details.Causes
+	case len(v.Findings) > 0 && v.Findings[0].Field != "":
+		var messages []string
+		for _, f := range v.Findings {
+			messages = append(messages, f.Message)
+		}
+		return messages
 	}
 	return withoutObject(v, v.Message)
 }

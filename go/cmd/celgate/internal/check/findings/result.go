@@ -21,13 +21,17 @@ func Result(v *cluster.Verdict, s *settings.Settings) report.Result {
 	if s.All {
 		v.ListViolations()
 	}
-	r := ownResult(v, s.All)
+	r := ownResult(v, s)
+	r.Edit = placeToEdit(v)
 	r.Details = v.Redacted()
 	if v.BuiltFrom != "" && v.BuiltFrom != filepath.Dir(v.File) {
 		r.Title += " in " + v.BuiltFrom
 	}
 	if showsPod(v) {
 		addPod(&r, v, s)
+	}
+	for _, line := range mentionLines(v) {
+		r.Text += "\n" + line
 	}
 	if r.Level != report.OK && v.Release != "" {
 		r.Text += "\n" + releaseLine(v)
@@ -52,9 +56,6 @@ const maxInputs = 5
 func inputLines(v *cluster.Verdict) (text string) {
 	if len(v.Unset) > 0 {
 		text += "\nNot set, so Flux substitutes an empty text: ${" + strings.Join(v.Unset, "}, ${") + "}"
-	}
-	for _, mention := range v.Mentions {
-		text += fmt.Sprintf("\nSee: %s, which has %q", mention.Place, mention.Text)
 	}
 	if len(v.Inputs) > 0 {
 		text += "\nValues and patches: " + display.FirstNames(v.Inputs, maxInputs)
@@ -103,7 +104,7 @@ func showsPod(v *cluster.Verdict) bool {
 }
 
 func addPod(r *report.Result, v *cluster.Verdict, s *settings.Settings) {
-	pod := ownResult(v.Pod, s.All)
+	pod := ownResult(v.Pod, s)
 	r.Text = strings.TrimPrefix(r.Text+"\n"+v.Pod.Kind+": "+pod.Text, "\n")
 	if !s.Pods && !failsByPod(v) {
 		pod.Level = min(pod.Level, report.Warning)
@@ -123,8 +124,8 @@ func addPod(r *report.Result, v *cluster.Verdict, s *settings.Settings) {
 	}
 }
 
-func ownResult(v *cluster.Verdict, all bool) report.Result {
-	r := report.Result{Place: v.Place, Title: v.Object(), Outcome: string(v.Decision), Text: v.Secrets.Hide(strings.Join(reasonLines(v, all), "\n"))}
+func ownResult(v *cluster.Verdict, s *settings.Settings) report.Result {
+	r := report.Result{Place: v.Place, Title: v.Object(), Outcome: string(v.Decision), Text: v.Hide(strings.Join(reasonLines(v, s), "\n"))}
 	var reasons []trace.Violation
 	switch {
 	case v.Entry.Failure != nil && v.Cause != cause.Unreadable:
@@ -180,13 +181,13 @@ func ownResult(v *cluster.Verdict, all bool) report.Result {
 }
 
 // reasonLines returns the reasons of the verdict.
-func reasonLines(v *cluster.Verdict, all bool) (lines []string) {
-	lines = append(lines, v.Message)
+func reasonLines(v *cluster.Verdict, s *settings.Settings) (lines []string) {
+	lines = denialLines(v, s.Verbose)
 	for _, reason := range v.Exceptions {
 		lines = append(lines, "Exception: "+reason)
 	}
 	lines = slices.DeleteFunc(append(lines, v.Hint), func(line string) bool { return line == "" })
-	if all && v.Decision != cluster.Undecided {
+	if s.All && v.Decision != cluster.Undecided {
 		return append(lines, violationLines(v)...)
 	}
 	if v.Decision != cluster.Undecided {

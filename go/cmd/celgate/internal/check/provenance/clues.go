@@ -9,13 +9,17 @@ import (
 	"strings"
 	"sync"
 
-	"k8s.io/apimachinery/pkg/api/resource"
-
 	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster/finding"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/support/secrets"
 )
 
 // clue is what a line must have to be the cause of a finding: the last name of a field's path, a value, or both.
-type clue struct{ field, value string }
+type clue struct {
+	field, value string
+	// source is nil unless the line is known already.
+	source *finding.Source
+}
 
 func (c clue) word() string { return cmp.Or(c.value, c.field) }
 
@@ -41,16 +45,11 @@ func (c clue) patterns() (patterns []*regexp.Regexp) {
 	return patterns
 }
 
-// Fields and values are only in the texts of errors. Each pattern captures a field and then a value, and either may be empty.
+// Warnings, Pod Security and builds have fields and values only in their texts.
+// Each pattern captures a field and then a value, and either may be empty.
 var (
 	unknownField = regexp.MustCompile(`unknown field "(?:[^"]*\.)?([\w-]+)"()`)
 
-	ofServer = lazily(
-		unknownField.String(),
-		`([\w-]+): field not declared in schema()`,
-		`([\w-]+)(?:\[[^\]]*\])?: (?:Invalid value|Unsupported value|Duplicate value|Not found): ("[^"\\]+"|-?\d+)`,
-		`([\w-]+): expected [^,]+, got &value.valueUnstructured\{Value:([^{}]+)\}`,
-	)
 	ofPodSecurity = lazily(`(privileged|host[A-Z]\w+|runAsUser)=(\w+)`, `\b(hostPath|hostPort)()`, `must not include ()("\w+")`)
 	ofBuild       = lazily(
 		`additional properties '([\w.-]+)'()`,
@@ -87,21 +86,37 @@ func cluesOf(v *cluster.Verdict) (clues []clue) {
 		clues = readByPolicy(v)
 	case v.Evaluated.DeniedByPodSecurity:
 		clues = cluesIn(v.Message, ofPodSecurity())
-	case strings.Contains(v.Message, resource.ErrFormatWrong.Error()) || strings.Contains(v.Message, resource.ErrSuffix.Error()):
-		clues = scalars(v.Entry.Document.Object.Object, nil, isInvalidQuantity)
 	default:
-		clues = cluesIn(v.Message, ofServer())
+		clues = cluesOfFindings(v.Findings...)
 	}
-	return slices.DeleteFunc(clues[:min(len(clues), maxClues)], func(c clue) bool {
+	return withoutSecrets(clues[:min(len(clues), maxClues)], v.Secrets)
+}
+
+func cluesOfFindings(findings ...finding.Finding) (clues []clue) {
+	for _, f := range findings {
+		if f.IsDoubtful || f.IsMissing {
+			continue
+		}
+		if f.Value == nil && f.IsUndecodable() {
+			clues = append(clues, clue{field: f.Path.LastKey(), source: f.Source})
+		} else if f.Value != nil && f.Value != "" {
+			clues = append(clues, clue{f.Path.LastKey(), fmt.Sprint(f.Value), f.Source})
+		}
+	}
+	return clues
+}
+
+func withoutSecrets(clues []clue, hidden *secrets.Values) []clue {
+	return slices.DeleteFunc(clues, func(c clue) bool {
 		text := c.field + " " + c.value
-		return len(text) > maxClueBytes || v.Secrets.Hide(text) != text
+		return len(text) > maxClueBytes || secrets.HideInURLs(hidden.Hide(text)) != text
 	})
 }
 
 func cluesIn(message string, patterns []*regexp.Regexp) (clues []clue) {
 	for _, pattern := range patterns {
 		for _, match := range pattern.FindAllStringSubmatch(message, maxClues) {
-			clues = append(clues, clue{match[1], strings.Trim(strings.TrimSuffix(match[2], ":"), `"`)})
+			clues = append(clues, clue{field: match[1], value: strings.Trim(strings.TrimSuffix(match[2], ":"), `"`)})
 		}
 	}
 	return clues
@@ -126,18 +141,6 @@ func readByPolicy(v *cluster.Verdict) []clue {
 	})
 }
 
-// isInvalidQuantity knows the usual places of quantities, as the server names neither the field nor the value.
-func isInvalidQuantity(path []string, value string) bool {
-	isQuantity := func(field string) bool {
-		return slices.Contains([]string{"limits", "requests", "hard", "capacity", "sizeLimit"}, field)
-	}
-	if !slices.ContainsFunc(path[max(len(path)-2, 0):], isQuantity) {
-		return false
-	}
-	_, err := resource.ParseQuantity(value)
-	return err != nil
-}
-
 // scalars returns the wanted leaves of an object. Paths have no indexes of lists.
 func scalars(value any, path []string, isWanted func(path []string, value string) bool) (clues []clue) {
 	switch value := value.(type) {
@@ -152,7 +155,7 @@ func scalars(value any, path []string, isWanted func(path []string, value string
 		}
 	default:
 		if text := fmt.Sprint(value); isWanted(path, text) {
-			clues = []clue{{path[len(path)-1], text}}
+			clues = []clue{{field: path[len(path)-1], value: text}}
 		}
 	}
 	return clues

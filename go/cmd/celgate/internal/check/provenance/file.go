@@ -21,6 +21,8 @@ type file struct {
 	// documents have the type of a kustomization, which also has the kind and name of any other object.
 	documents      func() []types.Kustomization
 	mayHaveSecrets func() bool
+	lines          func() []string
+	parts          func() []document
 }
 
 // secretKind matches a Secret or its generator, but not the usual references to one.
@@ -35,17 +37,25 @@ func (in *Inputs) read(path string) *file {
 		text, _ := manifests.ReadText(in.settings.Files, path) // its build reports the error
 		f.text = string(text)
 	}
+	f.lines = sync.OnceValue(func() []string { return strings.Split(f.text, "\n") })
+	f.parts = sync.OnceValue(func() []document { return documentsOf(f.text) })
 	f.documents = sync.OnceValue(func() []types.Kustomization { return parse(f.text) })
 	f.mayHaveSecrets = sync.OnceValue(func() bool { return secretKind.MatchString(f.text) })
 	in.byPath[path] = f
 	return f
 }
 
-func parse(text string) (documents []types.Kustomization) {
+func split(text string) (chunks []manifests.Chunk) {
 	for chunk, err := range manifests.Split([]byte(text)) {
-		if err != nil {
-			break
+		if err == nil {
+			chunks = append(chunks, chunk)
 		}
+	}
+	return chunks
+}
+
+func parse(text string) (documents []types.Kustomization) {
+	for _, chunk := range split(text) {
 		var document types.Kustomization
 		_ = yaml.Unmarshal(chunk.Text, &document) // it has the fields that are valid
 		documents = append(documents, document)

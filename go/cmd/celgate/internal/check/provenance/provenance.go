@@ -9,11 +9,13 @@ import (
 	"strings"
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster/finding"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/cause"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/deployment"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/files"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/manifests"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/settings"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/support/secrets"
 )
 
 // Inputs reads the files of builds, and caches them. It is not safe for concurrent use.
@@ -28,25 +30,33 @@ func New(s *settings.Settings) *Inputs { return &Inputs{settings: s, byPath: map
 // maxMentions is the number of lines above which a search says nothing.
 const maxMentions = 3
 
-// Trace sets Mentions, Inputs and Unset if a verdict of a deployment has a finding.
+// maxSources is the number of findings on one object whose lines are looked up.
+const maxSources = 100
+
+// Trace sets the sources of a verdict's findings. For an object that is built, it also sets Mentions, Inputs and Unset.
 func (in *Inputs) Trace(v *cluster.Verdict, d *deployment.Deployment) {
 	builds := v.Builds
 	if builds == nil {
 		builds = d.Builds
 	}
 	rejected := rejectedPart(v)
-	if builds == nil || rejected == nil {
+	if rejected == nil {
 		return
 	}
 	r := in.reach(v, builds)
-	isFound := false
-	for _, c := range cluesOf(rejected) {
-		for _, place := range in.locate(c, r) {
-			isFound = true
-			isListed := slices.ContainsFunc(v.Mentions, func(m cluster.Mention) bool { return m.Place == place })
-			if !isListed && !files.Same(place.File, v.File) && len(v.Mentions) < maxMentions {
-				v.Mentions = append(v.Mentions, cluster.Mention{Place: place, Text: c.word()})
-			}
+	for i := range min(len(v.Findings), maxSources) {
+		v.Findings[i].Source = in.sourceOf(v, &v.Findings[i], r)
+	}
+	if builds == nil {
+		return
+	}
+	mentions := in.mentionsOf(rejected, r)
+	for _, mention := range mentions {
+		isListed := slices.ContainsFunc(v.Mentions, func(m cluster.Mention) bool { return m.Place == mention.Place })
+		// The file of a failed unit can have its values, far from the line of the finding.
+		isElsewhere := !files.Same(mention.File, v.File) || v.Entry.Failure != nil && mention.Line > v.Line
+		if !isListed && isElsewhere && len(v.Mentions) < maxMentions {
+			v.Mentions = append(v.Mentions, mention)
 		}
 	}
 	if rejected.Decision == cluster.Admitted {
@@ -54,12 +64,41 @@ func (in *Inputs) Trace(v *cluster.Verdict, d *deployment.Deployment) {
 	}
 	v.Unset = slices.Compact(slices.Sorted(slices.Values(r.unset)))
 	isNamedByTitle := v.Builds == nil && !deployment.IsUnit(v.GroupVersionKind().GroupKind()) // as in "chart with values.yaml"
-	if isNamedByTitle || isFound && len(v.Unset) == 0 {
+	if isNamedByTitle || len(mentions) > 0 && len(v.Unset) == 0 {
 		return
 	}
 	for _, path := range r.paths[1:] {
 		v.Inputs = append(v.Inputs, in.settings.NameOf(path))
 	}
+}
+
+// mentionsOf returns the lines that have what is rejected. It does not search for a finding whose line is known.
+func (in *Inputs) mentionsOf(rejected *cluster.Verdict, r *reach) (mentions []cluster.Mention) {
+	for _, c := range cluesOf(rejected) {
+		var sources []finding.Source
+		if c.source != nil {
+			sources = append(sources, *c.source)
+		} else {
+			sources = in.locate(c, r, rejected.Secrets)
+		}
+		for _, source := range sources {
+			mentions = append(mentions, cluster.Mention{Source: source, Text: c.word()})
+		}
+	}
+	return mentions
+}
+
+// sourceOf returns the line to edit for a finding, or nil. A search for its text counts if that has only one result.
+func (in *Inputs) sourceOf(v *cluster.Verdict, f *finding.Finding, r *reach) *finding.Source {
+	if source := in.sourceOfField(v, f, r.paths); source != nil {
+		return source
+	}
+	for _, c := range withoutSecrets(cluesOfFindings(*f), v.Secrets) {
+		if found := in.locate(c, r, v.Secrets); len(found) == 1 {
+			return &found[0]
+		}
+	}
+	return nil
 }
 
 // rejectedPart returns the verdict on the object or on its Pod that has a finding, or nil.
@@ -77,12 +116,12 @@ func rejectedPart(v *cluster.Verdict) *cluster.Verdict {
 }
 
 // locate returns the lines that have a clue, or nil if there are too many to tell.
-func (in *Inputs) locate(c clue, r *reach) []manifests.Place {
+func (in *Inputs) locate(c clue, r *reach, hidden *secrets.Values) []finding.Source {
 	for _, pattern := range c.patterns() {
-		own := in.search(r.paths[:1], pattern, c.word())
-		others := in.search(r.paths[1:], pattern, c.word())
+		own := in.search(r.paths[:1], pattern, c.word(), hidden)
+		others := in.search(r.paths[1:], pattern, c.word(), hidden)
 		if len(own)+len(others) == 0 && c.isDistinctive() {
-			others = in.search(r.above, pattern, c.word())
+			others = in.search(r.above, pattern, c.word(), hidden)
 		}
 		if len(others) > maxMentions {
 			return nil
@@ -95,15 +134,17 @@ func (in *Inputs) locate(c clue, r *reach) []manifests.Place {
 }
 
 // search returns the matching lines that have a word. It stops soon after maxMentions.
-func (in *Inputs) search(paths []string, pattern *regexp.Regexp, word string) (found []manifests.Place) {
+func (in *Inputs) search(paths []string, pattern *regexp.Regexp, word string, hidden *secrets.Values) (found []finding.Source) {
 	for _, path := range paths {
 		f := in.read(path)
 		if !strings.Contains(f.text, word) || f.mayHaveSecrets() { // a mention would confirm a guess
 			continue
 		}
-		for i, line := range strings.Split(f.text, "\n") {
+		for i, line := range f.lines() {
 			if len(found) <= maxMentions && strings.Contains(line, word) && pattern.MatchString(line) {
-				found = append(found, manifests.Place{File: in.settings.NameOf(path), Line: i + 1})
+				source := finding.Source{Place: manifests.Place{File: in.settings.NameOf(path), Line: i + 1}}
+				mark(&source, line, word, hidden)
+				found = append(found, source)
 			}
 		}
 	}

@@ -253,21 +253,27 @@ func (withoutEvents) AddEventHandler(cache.ResourceEventHandler) (cache.Resource
 	return synced{}, nil
 }
 
-// setDefaults defaults and prunes a custom resource, as the server does when it reads one.
-func (s *Server) setDefaults(object *unstructured.Unstructured, resource schema.GroupResource) error {
+// schemaOf returns the schema of a custom resource, which may be nil, and whether the server prunes by it.
+func (s *Server) schemaOf(resource schema.GroupResource, version string) (_ *structuralschema.Structural, prunes bool, err error) {
 	found, ok := s.table(definitions.GroupResource()).get(resource.String()).(*apiextensions.CustomResourceDefinition)
 	if !ok {
-		return fmt.Errorf("there is no CustomResourceDefinition %s", resource)
+		return nil, false, fmt.Errorf("there is no CustomResourceDefinition %s", resource)
 	}
-	validation, err := apiextensions.GetSchemaForVersion(found, object.GroupVersionKind().Version)
+	validation, err := apiextensions.GetSchemaForVersion(found, version)
 	if err != nil || validation == nil || validation.OpenAPIV3Schema == nil {
-		return err
+		return nil, false, err
 	}
 	structural, err := structuralschema.NewStructural(validation.OpenAPIV3Schema)
-	if err != nil {
+	return structural, found.Spec.PreserveUnknownFields == nil || !*found.Spec.PreserveUnknownFields, err
+}
+
+// setDefaults defaults and prunes a custom resource, as the server does when it reads one.
+func (s *Server) setDefaults(object *unstructured.Unstructured, resource schema.GroupResource) error {
+	structural, prunes, err := s.schemaOf(resource, object.GroupVersionKind().Version)
+	if err != nil || structural == nil {
 		return err
 	}
-	if found.Spec.PreserveUnknownFields == nil || !*found.Spec.PreserveUnknownFields {
+	if prunes {
 		pruning.Prune(object.Object, structural, true)
 	}
 	defaulting.Default(object.Object, structural)

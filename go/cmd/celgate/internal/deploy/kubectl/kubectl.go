@@ -31,10 +31,11 @@ func (Deployer) Find(ctx context.Context, w *deployer.Workspace) (plans []deploy
 	for _, overlay := range set.TakeOverlays() {
 		build := builder(ctx, w, overlay.Path)
 		plans = append(plans, func(ctx context.Context, _ deployment.Server) []*deployment.Deployment {
-			entries := build(ctx).entries
+			built := build(ctx)
+			read, _ := built.output.Read()
 			return []*deployment.Deployment{{
-				Name: filepath.Dir(overlay.File.Name), FoundAt: overlay.Path, Keys: []string{w.Locate(overlay.Path)}, Deployer: Name, Entries: entries,
-				Remainder: asBase(ctx, w, overlay.Path),
+				Name: filepath.Dir(overlay.File.Name), FoundAt: overlay.Path, Keys: []string{w.Locate(overlay.Path)}, Deployer: Name,
+				Entries: built.entries, Builds: []deployment.Build{{Files: read}}, Remainder: asBase(ctx, w, overlay.Path),
 			}}
 		})
 	}

@@ -133,6 +133,14 @@ func uri(file string) string {
 	return location.String()
 }
 
+// withoutLinks keeps SARIF's readers from taking [text](address) for a link. Without one, brackets stay as they are.
+func withoutLinks(text string) string {
+	if !strings.Contains(text, "](") {
+		return text
+	}
+	return strings.NewReplacer(`\`, `\\`, "[", `\[`, "]", `\]`).Replace(text)
+}
+
 // sarifLevels maps levels to their SARIF names.
 var sarifLevels = map[Level]string{Notice: "note", Warning: "warning", Error: "error"}
 
@@ -161,6 +169,7 @@ func (w *sarifWriter) Add(r Result) error {
 func (w *sarifWriter) Close(fmt.Stringer) error {
 	run := sarif.NewRunWithInformationURI("celgate", "https://github.com/celgate/celgate")
 	for _, r := range w.results {
+		r.Place = cmp.Or(r.Edit, r.Place)
 		rule := display.Printable(cmp.Or(r.Rule, r.Outcome))
 		run.AddRule(rule).WithDescription(display.Printable(cmp.Or(r.RuleDescription, rule)))
 		location := sarif.NewPhysicalLocation().WithArtifactLocation(sarif.NewSimpleArtifactLocation(uri(r.File)))
@@ -169,7 +178,7 @@ func (w *sarifWriter) Close(fmt.Stringer) error {
 		}
 		result := run.CreateResultForRule(rule).
 			WithLevel(sarifLevels[r.Level]).
-			WithMessage(sarif.NewTextMessage(display.Printable(r.Title) + " " + r.Outcome + ": " + display.Lines(r.Text))).
+			WithMessage(sarif.NewTextMessage(withoutLinks(display.Printable(r.Title) + " " + r.Outcome + ": " + display.Lines(r.Text)))).
 			AddLocation(sarif.NewLocationWithPhysicalLocation(location))
 		if r.Baseline != "" {
 			result.WithBaselineState(string(r.Baseline))

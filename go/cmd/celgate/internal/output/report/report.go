@@ -2,6 +2,7 @@
 package report
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"io"
@@ -27,6 +28,8 @@ const (
 // Result is one line of a report.
 type Result struct {
 	manifests.Place
+	// Edit is the line to edit, if that is known more exactly than Place. Annotations point to it.
+	Edit  manifests.Place
 	Level Level
 	// Title names the object or test, and Outcome is its result.
 	Title, Outcome string
@@ -108,6 +111,7 @@ func (g *github) Add(r Result) error {
 	if r.Level == OK {
 		return nil
 	}
+	r.Place = cmp.Or(r.Edit, r.Place)
 	place := fmt.Sprintf("file=%s,line=%d,", property(r.File), r.Line)
 	if r.File == "-" || r.Line == 0 {
 		place = ""

@@ -1,0 +1,169 @@
+package finding
+
+import (
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+)
+
+// Path leads to a value in decoded JSON. Each step is a key, which is a string, or an index, which is an int.
+type Path []any
+
+// String returns a text such as spec.containers[0].image.
+func (p Path) String() string {
+	return p.format(nil, func(index int, _ any) string { return strconv.Itoa(index) })
+}
+
+// named is like String, but has no indexes. The elements of an object's lists have their names, if any.
+func (p Path) named(object map[string]any) string {
+	return p.format(object, func(_ int, element any) string {
+		name, _ := child(element, "name").(string)
+		return strconv.Quote(name)
+	})
+}
+
+func (p Path) format(value any, subscript func(index int, element any) string) string {
+	var text strings.Builder
+	for _, step := range p {
+		value = child(value, step)
+		if index, isIndex := step.(int); isIndex {
+			text.WriteString("[" + subscript(index, value) + "]")
+		} else {
+			text.WriteString("." + step.(string))
+		}
+	}
+	return strings.TrimPrefix(text.String(), ".")
+}
+
+// In returns the value at the path, or nil.
+func (p Path) In(value any) any {
+	for _, step := range p {
+		value = child(value, step)
+	}
+	return value
+}
+
+// LastKey returns the name of the field, or of the list that has the element. It is "" for an empty path.
+func (p Path) LastKey() string {
+	for _, step := range slices.Backward(p) {
+		if key, isKey := step.(string); isKey {
+			return key
+		}
+	}
+	return ""
+}
+
+// Overlaps reports whether one path begins with the other.
+func (p Path) Overlaps(other Path) bool {
+	common := min(len(p), len(other))
+	return slices.Equal(p[:common], other[:common])
+}
+
+// Clear removes a field. It sets the element of a list to null, so that the other elements keep their indexes.
+func (p Path) Clear(object map[string]any) {
+	if len(p) == 0 {
+		return
+	}
+	switch parent := p[:len(p)-1].In(object).(type) {
+	case map[string]any:
+		delete(parent, p[len(p)-1].(string))
+	case []any:
+		parent[p[len(p)-1].(int)] = nil
+	}
+}
+
+func child(value, step any) any {
+	switch step := step.(type) {
+	case string:
+		fields, _ := value.(map[string]any)
+		return fields[step]
+	case int:
+		if list, _ := value.([]any); step < len(list) {
+			return list[step]
+		}
+	}
+	return nil
+}
+
+// Resolve follows a field, as the server writes it, as far as an object has it. missing is the rest of the text.
+//
+// The server writes keys as .key or [key], without escaping dots. It writes elements as [0], or as [port=80,protocol="TCP"].
+func Resolve(object map[string]any, field string) (path Path, missing string) {
+	missing = "." + strings.TrimPrefix(field, ".")
+	for value := any(object); missing != ""; {
+		var step any
+		length := 0
+		switch value := value.(type) {
+		case map[string]any:
+			step, length = leadingKey(value, missing)
+			// Validation leaves out the metadata of a Pod's template.
+			if length == 0 && value["metadata"] != nil && (missing == ".labels" || missing == ".annotations") {
+				missing = ".metadata" + missing
+				step, length = leadingKey(value, missing)
+			}
+		case []any:
+			step, length = leadingElement(value, missing)
+		}
+		if length == 0 {
+			break
+		}
+		path = append(path, step)
+		value = child(value, step)
+		missing = missing[length:]
+	}
+	return path, missing
+}
+
+// maxKey is the length of the longest key that Resolve finds.
+const maxKey = 512
+
+// leadingKey returns the longest key with which a text begins, and the number of bytes that it takes.
+func leadingKey(fields map[string]any, text string) (key string, length int) {
+	for end := min(len(text), maxKey); end > 1; end-- {
+		if end < len(text) && text[end] != '.' && text[end] != '[' {
+			continue
+		}
+		key = text[1:end]
+		isClosed := true
+		if text[0] == '[' {
+			key, isClosed = strings.CutSuffix(key, "]")
+		}
+		if _, exists := fields[key]; exists && isClosed {
+			return key, end
+		}
+	}
+	return "", 0
+}
+
+// leadingElement is like leadingKey for a list.
+func leadingElement(list []any, text string) (index, length int) {
+	end := strings.IndexByte(text, ']')
+	if text[0] != '[' || end < 0 {
+		return 0, 0
+	}
+	selector := text[1:end]
+	index, err := strconv.Atoi(selector)
+	if err != nil {
+		index = slices.IndexFunc(list, func(element any) bool { return isSelected(element, selector) })
+	}
+	if index < 0 || index >= len(list) {
+		return 0, 0
+	}
+	return index, end + 1
+}
+
+// isSelected accepts an element that lacks some of the selector's keys, as the server adds their defaults.
+func isSelected(element any, selector string) bool {
+	hasKey := false
+	for pair := range strings.SplitSeq(selector, ",") {
+		key, wanted, _ := strings.Cut(pair, "=")
+		if value := child(element, key); value != nil {
+			if fmt.Sprint(value) != strings.Trim(wanted, `"`) {
+				return false
+			}
+			hasKey = true
+		}
+	}
+	return hasKey
+}

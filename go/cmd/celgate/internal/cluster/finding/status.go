@@ -1,0 +1,128 @@
+package finding
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+)
+
+// rejected is the rule of a finding for which the server gives neither a cause's type nor a reason.
+const rejected = "Rejected"
+
+// OfStatus returns the findings that a server's error states, in an order that is the same in each run.
+func OfStatus(status *metav1.Status, object map[string]any) (found []Finding) {
+	if status.Details != nil {
+		for _, cause := range status.Details.Causes {
+			found = append(found, ofCause(cause, object))
+		}
+	}
+	if len(found) == 0 {
+		found = ofApplyErrors(status.Message, object)
+	}
+	if len(found) == 0 {
+		_, reason, _ := strings.Cut(status.Message, ": ") // the start may have a generated name
+		return []Finding{{Rule: cmp.Or(string(status.Reason), rejected), Message: status.Message, ID: cmp.Or(reason, status.Message)}}
+	}
+	slices.SortStableFunc(found, func(a, b Finding) int {
+		return cmp.Or(cmp.Compare(a.Field, b.Field), cmp.Compare(a.Message, b.Message))
+	})
+	return found
+}
+
+// quotedValue matches the scalar that a cause objects to, which the status has only in its text.
+var quotedValue = regexp.MustCompile(`^(?:Invalid value|Unsupported value|Duplicate value|Not found): ("(?:[^"\\]|\\.)*"|[\w.+-]+)(?::|$)`)
+
+func ofCause(cause metav1.StatusCause, object map[string]any) Finding {
+	rule := cmp.Or(string(cause.Type), rejected)
+	if cause.Field == "" || cause.Field == "<nil>" {
+		return Finding{Rule: rule, Message: cause.Message, ID: cause.Message}
+	}
+	path, missing := Resolve(object, cause.Field)
+	var value any
+	if match := quotedValue.FindStringSubmatch(cause.Message); match != nil && missing == "" {
+		text, err := strconv.Unquote(match[1])
+		if err != nil {
+			text = match[1]
+		}
+		path, value = narrow(object, path, text)
+	}
+	if cause.Type == metav1.CauseTypeTypeInvalid && missing == "" { // it quotes the name of the type
+		value = scalar(path.In(object))
+	}
+	// The messages about custom resources repeat the field, with the indexes of its lists.
+	f := at(object, path, missing, rule, fmt.Sprint(value, " ", strings.ReplaceAll(cause.Message, cause.Field, "")))
+	f.Field = strings.TrimPrefix(cause.Field, ".")
+	f.Message = f.Field + ": " + cause.Message
+	if !mayBeSecret(path) || cause.Type != metav1.CauseTypeTypeInvalid {
+		f.Value = value
+	}
+	return f
+}
+
+// maxNarrowed is the size of the largest map whose values are searched for each of its causes.
+const maxNarrowed = 256
+
+// narrow returns the field with a rejected text, and its value if that is the text. For a label, the server names the whole map.
+func narrow(object map[string]any, path Path, text string) (Path, any) {
+	hasText := func(value any) bool { return scalar(value) != nil && fmt.Sprint(value) == text }
+	entries, isMap := path.In(object).(map[string]any)
+	if _, isKey := entries[text]; isKey {
+		return append(path, text), nil
+	}
+	if isMap && len(entries) <= maxNarrowed {
+		for _, key := range slices.Sorted(maps.Keys(entries)) {
+			if hasText(entries[key]) {
+				return append(path, key), entries[key]
+			}
+		}
+	}
+	if value := path.In(object); hasText(value) {
+		return path, value
+	}
+	return path, nil
+}
+
+// The status has the errors of server-side apply's schema only as text, with a line for each.
+var (
+	applyErrors = regexp.MustCompile(`(?s)failed to create typed patch object \([^)]*\): (?:errors:\n)?(.*)`)
+	applyError  = regexp.MustCompile(`^(\..*?): ((?:expected|duplicate entries|element \d+:|field not declared) .*)$`)
+)
+
+func ofApplyErrors(message string, object map[string]any) (found []Finding) {
+	all := applyErrors.FindStringSubmatch(message)
+	if all == nil {
+		return nil
+	}
+	for line := range strings.Lines(all[1]) {
+		found = append(found, ofApplyError(strings.TrimSpace(line), object))
+	}
+	return found
+}
+
+func ofApplyError(line string, object map[string]any) Finding {
+	match := applyError.FindStringSubmatch(line)
+	if match == nil {
+		return Finding{Rule: Malformed, Message: line, ID: line}
+	}
+	path, missing := Resolve(object, match[1])
+	problem, _, _ := strings.Cut(match[2], ", got ") // a Go value, which may have a whole subtree
+	wanted, isWrongType := strings.CutPrefix(problem, "expected ")
+	switch {
+	case missing != "":
+	case isWrongType:
+		return wrongType(object, path, cmp.Or(schemaTypes[wanted], "a "+wanted))
+	case strings.HasPrefix(problem, "field not declared"):
+		return Unknown(object, path)
+	}
+	f := at(object, path, missing, Malformed, problem)
+	f.Message = f.Field + ": " + problem
+	return f
+}
+
+var schemaTypes = map[string]string{"numeric (int or float)": "a number", "any scalar": "a number or a string"}
