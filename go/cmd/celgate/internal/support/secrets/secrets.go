@@ -200,32 +200,6 @@ func (v *Values) addForm(form string) {
 	}
 }
 
-// fewForms is the number of forms up to which a search for each is faster than a lookup at each byte of a text.
-const fewForms = 256
-
-func (v *Values) index(form string) {
-	prefix := form[:min(len(form), cutValue)]
-	v.byPrefix[prefix] = append(v.byPrefix[prefix], form)
-}
-
-// candidates returns the forms that a text may have.
-func (v *Values) candidates(text string) map[string]bool {
-	if v.byPrefix == nil {
-		return v.forms
-	}
-	found := map[string]bool{}
-	for start := range len(text) {
-		for end := start + 1; end <= min(len(text), start+cutValue); end++ {
-			if forms := v.byPrefix[text[start:end]]; len(forms) > 0 && !found[forms[0]] {
-				for _, form := range forms {
-					found[form] = true
-				}
-			}
-		}
-	}
-	return found
-}
-
 // shortValue is the length below which a value is hidden only as a whole word. "a" would otherwise garble every message.
 const shortValue = 6
 
@@ -238,8 +212,12 @@ func (v *Values) Hide(text string) string {
 		return text
 	}
 	covered := make([]bool, len(text))
-	for form := range v.candidates(text) {
-		cover(covered, text, form)
+	if v.byPrefix != nil {
+		v.coverByIndex(covered, text)
+	} else {
+		for form := range v.forms {
+			cover(covered, text, form)
+		}
 	}
 	var hidden strings.Builder
 	for i := range covered {
@@ -260,18 +238,22 @@ func cover(covered []bool, text, form string) {
 		if found < 0 {
 			return
 		}
-		start := end + found
-		end = start + len(prefix)
-		for end < len(text) && end-start < len(form) && text[end] == form[end-start] {
-			end++
-		}
-		if len(form) < shortValue && (isWordByte(text, start-1) || isWordByte(text, end)) {
-			continue
-		}
+		end = coverAt(covered, text, form, end+found)
+	}
+}
+
+// coverAt marks as much of a form as a text has from start, and returns where that ends.
+func coverAt(covered []bool, text, form string, start int) (end int) {
+	end = start
+	for end < len(text) && end-start < len(form) && text[end] == form[end-start] {
+		end++
+	}
+	if len(form) >= shortValue || !isWordByte(text, start-1) && !isWordByte(text, end) {
 		for i := start; i < end; i++ {
 			covered[i] = true
 		}
 	}
+	return end
 }
 
 func isWordByte(text string, i int) bool {
