@@ -60,9 +60,9 @@ in_modules = for module in go: go/testing: $(server_dir):server $(celgate_dir):c
 .PHONY: check-compiled-once
 check-compiled-once: celgate-module
 	@$(library_placeholder)
-	@$(call in_modules,$(GO) list -deps -f '{{with .Module}}{{$$.ImportPath}} {{.Version}}{{end}}' ./...) >build/packages
-	@twice=$$(grep -v '^github.com/celgate/' build/packages | sort -u | cut -d' ' -f1 | uniq -d); \
-	[ -z "$$twice" ] || { echo "the Go modules require different versions of these packages (see build/packages):" $$twice >&2; exit 1; }
+	@$(call in_modules,$(GO) list -deps -f '{{with .Module}}{{$$.ImportPath}} {{.Version}}{{end}}' ./...) >build/package-versions
+	@twice=$$(grep -v '^github.com/celgate/' build/package-versions | sort -u | cut -d' ' -f1 | uniq -d); \
+	[ -z "$$twice" ] || { echo "the Go modules require different versions of these packages (see build/package-versions):" $$twice >&2; exit 1; }
 
 # staticcheck does not work with -modfile, so one workspace has all modules. It has the newer libraries that Helm asks for.
 # The program that writes the images stays outside, as its requirements would upgrade those of Kubernetes. lint-celgate is an
