@@ -58,23 +58,26 @@ func (l *AliasLimit) Check(text []byte) error {
 			return err
 		}
 		l.measure(&root, sizes)
-		if l.isRecursive {
-			return errRecursive
-		}
 		if l.used > maxAliased && (len(sizes) > 0 || l.Inline) {
 			return errAliases
+		}
+		if l.isRecursive {
+			return errRecursive
 		}
 	}
 }
 
 // CheckEach is like Check, but leaves syntax errors to the tool that reads the text, and goes on after them.
-func (l *AliasLimit) CheckEach(text []byte) error {
+// A caller may accept recursion, so the limit takes precedence.
+func (l *AliasLimit) CheckEach(text []byte) (recursion error) {
 	for document := range bytes.SplitSeq(text, []byte("\n---")) {
-		if err := l.Check(document); IsAliasLimit(err) {
+		if err := l.Check(document); IsRecursive(err) {
+			recursion = err
+		} else if IsAliasLimit(err) {
 			return err
 		}
 	}
-	return nil
+	return recursion
 }
 
 // measure returns the expanded size of a node. sizes has those of the anchors so far.
