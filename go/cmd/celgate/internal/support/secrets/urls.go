@@ -19,9 +19,12 @@ func HideInURLs(text string) string {
 	if !strings.Contains(text, "://") {
 		return text
 	}
-	return urlCredentials.ReplaceAllStringFunc(text, func(found string) string {
+	// The space in Hidden would end a URL whose user is hidden already, before its password.
+	const unbroken = "(not\x00shown)"
+	text = strings.ReplaceAll(text, Hidden, unbroken)
+	text = urlCredentials.ReplaceAllStringFunc(text, func(found string) string {
 		switch {
-		case found == "://git@", strings.HasSuffix(found, "=(not"): // the start of Hidden
+		case found == "://git@":
 			return found
 		case strings.HasPrefix(found, "://"):
 			return "://" + Hidden + "@"
@@ -29,4 +32,5 @@ func HideInURLs(text string) string {
 		name, _, _ := strings.Cut(found, "=")
 		return name + "=" + Hidden
 	})
+	return strings.ReplaceAll(text, unbroken, Hidden)
 }

@@ -17,10 +17,11 @@ func TestURLsKeepTheHostAndPath(t *testing.T) {
 
 func TestHidingInURLsIsVisibleAndRepeatable(t *testing.T) {
 	for address, want := range map[string]string{
-		"postgres://user:sample@a.test/x": "postgres://(not shown)@a.test/x",
-		"https://sample@a.test/x":         "https://(not shown)@a.test/x",
-		"https://a.test/x?token=sample&b": "https://a.test/x?token=(not shown)&b",
-		"ssh://git@a.test/x":              "ssh://git@a.test/x",
+		"postgres://user:sample@a.test/x":   "postgres://(not shown)@a.test/x",
+		"https://sample@a.test/x":           "https://(not shown)@a.test/x",
+		"https://a.test/x?token=sample&b":   "https://a.test/x?token=(not shown)&b",
+		"https://(not shown):sample@a.test": "https://(not shown)@a.test",
+		"ssh://git@a.test/x":                "ssh://git@a.test/x",
 	} {
 		if got := HideInURLs(address); got != want || HideInURLs(got) != want {
 			t.Errorf("%s becomes %s, want %s", address, got, want)
