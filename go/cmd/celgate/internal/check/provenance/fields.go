@@ -11,6 +11,7 @@ import (
 	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster/finding"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/manifests"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/kube/objectdiff"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/support/secrets"
 )
 
@@ -98,7 +99,7 @@ func children(node *yamlv3.Node, step, value any) iter.Seq2[*yamlv3.Node, *yamlv
 		if node.Kind != yamlv3.SequenceNode {
 			return
 		}
-		name, _ := finding.Path{"name"}.In(value).(string)
+		name := objectdiff.Name(value)
 		index := step.(int)
 		if index < len(node.Content) && (name == "" || scalarAt(node.Content[index], "name") == name) {
 			yield(node.Content[index], resolved(node.Content[index]))

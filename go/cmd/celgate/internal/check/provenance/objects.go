@@ -21,13 +21,13 @@ type object struct {
 
 // document is a part of a file, which is parsed when a finding needs it. Its objects are in the order of their lines.
 type document struct {
-	manifests.Chunk
+	line    int
 	objects func() []object
 }
 
 func documentsOf(text string) (documents []document) {
 	for _, chunk := range split(text) {
-		documents = append(documents, document{chunk, sync.OnceValue(func() []object { return objectsOf(chunk) })})
+		documents = append(documents, document{chunk.Line, sync.OnceValue(func() []object { return objectsOf(chunk) })})
 	}
 	return documents
 }
@@ -60,7 +60,7 @@ func (f *file) objectsFor(v *cluster.Verdict, isOwn bool) (found []object) {
 		}
 		return found
 	}
-	next := sort.Search(len(documents), func(i int) bool { return documents[i].Line > v.Line })
+	next := sort.Search(len(documents), func(i int) bool { return documents[i].line > v.Line })
 	if next == 0 {
 		return nil
 	}

@@ -10,6 +10,7 @@ import (
 	"sigs.k8s.io/kustomize/api/types"
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/deploy/kustomize"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/deployment"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/files"
 )
@@ -117,7 +118,7 @@ func (r *reach) addFiles(paths []string, s subject) {
 // what the build has read, as a kustomization may name any path.
 func (r *reach) addKustomization(path string, k *types.Kustomization, s subject, read []string) {
 	resolve := func(name string) string { return files.Canonical(filepath.Join(filepath.Dir(path), name)) }
-	for _, p := range patchesOf(k) {
+	for _, p := range kustomize.PatchesOf(k) {
 		file := path
 		if p.Path != "" {
 			file = resolve(p.Path)
@@ -136,21 +137,6 @@ func (r *reach) addKustomization(path string, k *types.Kustomization, s subject,
 func (r *reach) isPatchFor(path string, s subject) bool {
 	f := r.read(path)
 	return strings.Contains(f.text, s.Kind) && hasObject(f.documents(), s)
-}
-
-// patchesOf also returns those of the deprecated fields.
-func patchesOf(k *types.Kustomization) []types.Patch {
-	//lint:ignore SA1019 kustomize still reads this field
-	patches := slices.Concat(k.Patches, k.PatchesJson6902)
-	//lint:ignore SA1019 kustomize still reads this field
-	for _, written := range k.PatchesStrategicMerge {
-		if strings.Contains(string(written), ":") {
-			patches = append(patches, types.Patch{Patch: string(written)})
-		} else {
-			patches = append(patches, types.Patch{Path: string(written)})
-		}
-	}
-	return patches
 }
 
 // sourcesOf returns the files of the generators of an object. isOwn is true if the kustomization is the object's file.

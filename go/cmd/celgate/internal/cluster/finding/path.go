@@ -5,6 +5,8 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+
+	"github.com/celgate/celgate/go/cmd/celgate/internal/kube/objectdiff"
 )
 
 // Path leads to a value in decoded JSON. Each step is a key, which is a string, or an index, which is an int.
@@ -18,8 +20,7 @@ func (p Path) String() string {
 // named is like String, but has no indexes. The elements of an object's lists have their names, if any.
 func (p Path) named(object map[string]any) string {
 	return p.format(object, func(_ int, element any) string {
-		name, _ := child(element, "name").(string)
-		return strconv.Quote(name)
+		return strconv.Quote(objectdiff.Name(element))
 	})
 }
 

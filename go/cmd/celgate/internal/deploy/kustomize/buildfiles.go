@@ -212,13 +212,8 @@ func (f *buildFiles) prepare(path string, text []byte) ([]byte, error) {
 // inlineTexts returns the strings of a kustomization that can be YAML.
 func inlineTexts(k *types.Kustomization) []string {
 	texts := slices.Concat(k.Transformers, k.Generators, k.Validators)
-	//lint:ignore SA1019 kustomize still reads this field
-	for _, patch := range slices.Concat(k.Patches, k.PatchesJson6902) {
-		texts = append(texts, patch.Patch)
-	}
-	//lint:ignore SA1019 kustomize still reads this field
-	for _, patch := range k.PatchesStrategicMerge {
-		texts = append(texts, string(patch))
+	for _, patch := range PatchesOf(k) {
+		texts = append(texts, patch.Patch, patch.Path) // kustomize first tries to parse a path of patchesStrategicMerge
 	}
 	return texts
 }

@@ -62,11 +62,11 @@ func (t *text) Close(summary fmt.Stringer) error {
 	if changes != "" && t.hasFindings {
 		changes = "\n" + changes
 	}
-	end := summary.String()
+	end := summary.String
 	if s, ok := summary.(interface{ Brief() string }); ok {
-		end = s.Brief()
+		end = s.Brief
 	}
-	_, err := fmt.Fprintln(t.out, changes+display.Lines(end))
+	_, err := fmt.Fprintln(t.out, changes+display.Lines(end()))
 	return err
 }
 
