@@ -10,7 +10,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
-	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster/finding"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster/diagnosis"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/manifests"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/settings"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/support/lists"
@@ -23,8 +23,8 @@ func (c *Cluster) diagnose(ctx context.Context, v *Verdict, r *Request, send fun
 	}
 	document := v.Entry.Document
 	object, unknown := withPlaceholders(document)
-	v.Findings = finding.OfStatus(v.Status, object.Object)
-	defer func() { finding.Number(v.Findings) }()
+	v.Findings = diagnosis.OfStatus(v.Status, object.Object)
+	defer func() { diagnosis.Number(v.Findings) }()
 	if !failsToDecode(v) || r.Subresource != "" || v.Operation == settings.Delete {
 		return nil
 	}
@@ -32,7 +32,7 @@ func (c *Cluster) diagnose(ctx context.Context, v *Verdict, r *Request, send fun
 	if err != nil {
 		return fmt.Errorf("%s: finding the invalid fields: %w", document.Place, err)
 	}
-	fields = slices.DeleteFunc(fields, func(f finding.Finding) bool {
+	fields = slices.DeleteFunc(fields, func(f diagnosis.Finding) bool {
 		return slices.ContainsFunc(unknown, func(u unknownValue) bool { return !u.literal && u.text == f.Path.In(object.Object) })
 	})
 	if len(fields) > 0 {
@@ -48,11 +48,11 @@ const maxProbes = 3
 func (c *Cluster) addFindingsBehind(ctx context.Context, v *Verdict, object *unstructured.Unstructured, r *Request, send func(*attempt) error) error {
 	probe := *r
 	probe.isProbe = true
-	var cleared []finding.Finding
+	var cleared []diagnosis.Finding
 	latest := v.Findings
 	for range maxProbes {
-		blocking := lists.Filter(latest, func(f finding.Finding) bool { return f.IsUndecodable() && !f.IsMissing && len(f.Path) > 0 })
-		if len(blocking) == 0 || len(blocking) >= finding.MaxUndecodable {
+		blocking := lists.Filter(latest, func(f diagnosis.Finding) bool { return f.IsUndecodable() && !f.IsMissing && len(f.Path) > 0 })
+		if len(blocking) == 0 || len(blocking) >= diagnosis.MaxUndecodable {
 			break
 		}
 		for _, f := range blocking {
@@ -79,33 +79,33 @@ func failsToDecode(v *Verdict) bool {
 	return isUndecodable(v) || v.Status.Details != nil && slices.ContainsFunc(v.Status.Details.Causes, isAboutPatch)
 }
 
-func findingsOfProbe(v *Verdict, exceptions settings.Exceptions) (found []finding.Finding) {
+func findingsOfProbe(v *Verdict, exceptions settings.Exceptions) (found []diagnosis.Finding) {
 	if _, byPolicy := v.Denial(); !byPolicy {
-		found = finding.OfStatus(v.Status, v.Entry.Document.Object.Object)
+		found = diagnosis.OfStatus(v.Status, v.Entry.Document.Object.Object)
 	}
 	for _, violation := range v.Causing(v1.Deny) {
 		if len(exceptions.OfPolicy(violation.Policy)) == 0 {
-			found = append(found, finding.OfViolation(violation))
+			found = append(found, diagnosis.OfViolation(violation))
 		}
 	}
 	// A variable or a ciphertext stands for a value that may be valid.
-	return slices.DeleteFunc(found, func(f finding.Finding) bool {
+	return slices.DeleteFunc(found, func(f diagnosis.Finding) bool {
 		return len(manifests.VariablesIn(f.Message)) > 0 || strings.Contains(f.Message, manifests.Encrypted)
 	})
 }
 
 // mayFollowFrom reports whether a finding may only be due to the absence of some fields. The server drops unknown ones anyway.
-func mayFollowFrom(f *finding.Finding, cleared []finding.Finding) bool {
+func mayFollowFrom(f *diagnosis.Finding, cleared []diagnosis.Finding) bool {
 	rejectsValue := f.Rule == string(metav1.CauseTypeFieldValueInvalid) || f.Rule == string(metav1.CauseTypeFieldValueNotSupported)
 	standsAlone := f.IsUndecodable() || rejectsValue && f.Value != nil
-	return slices.ContainsFunc(cleared, func(gone finding.Finding) bool {
-		return gone.Rule != finding.UnknownField && (!standsAlone || gone.Path.Overlaps(f.Path))
+	return slices.ContainsFunc(cleared, func(gone diagnosis.Finding) bool {
+		return gone.Rule != diagnosis.UnknownField && (!standsAlone || gone.Path.Overlaps(f.Path))
 	})
 }
 
 // redactedFindings returns copies of the findings that are not doubtful, with hide applied.
-func (v *Verdict) redactedFindings(hide func(string) string) []finding.Finding {
-	shown := lists.Filter(v.Findings, func(f finding.Finding) bool { return !f.IsDoubtful })
+func (v *Verdict) redactedFindings(hide func(string) string) []diagnosis.Finding {
+	shown := lists.Filter(v.Findings, func(f diagnosis.Finding) bool { return !f.IsDoubtful })
 	for i, f := range shown {
 		shown[i].ID = ""
 		shown[i].Path = nil

@@ -16,7 +16,7 @@ import (
 	"k8s.io/apiserver/pkg/authentication/serviceaccount"
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster/apiserver"
-	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster/redact"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster/taint"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/cause"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/deployment"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/manifests"
@@ -289,7 +289,7 @@ func (c *Cluster) attempt(
 		v.Evaluated.Inherited.AddAll(r.Inherited)
 	}
 	if err == nil {
-		err = redact.AddSecrets(v.Secrets, &v.Evaluated, c.server.Policies())
+		err = taint.AddSecrets(v.Secrets, &v.Evaluated, c.server.Policies())
 	}
 	if err != nil {
 		return nil, fmt.Errorf("%s: %s", document.Place, v.Secrets.Hide(err.Error()))

@@ -13,7 +13,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster/apiserver"
-	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster/finding"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster/diagnosis"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/cause"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/deployment"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/manifests"
@@ -63,7 +63,7 @@ type Verdict struct {
 	// Reason is the server's reason of a denial, such as Invalid or Forbidden.
 	Reason string `json:"reason,omitempty"`
 	// Findings are the mistakes for which the server itself rejects the object. Message may have only the first.
-	Findings []finding.Finding `json:"findings,omitempty"`
+	Findings []diagnosis.Finding `json:"findings,omitempty"`
 	// Hint says how a denial can be avoided by sending the object in another way.
 	Hint string `json:"hint,omitempty"`
 	// Unchanged is true if kubectl sends no request because the object already matches the file.
@@ -133,7 +133,7 @@ type Verdict struct {
 
 // Mention is a line with a rejected value or field.
 type Mention struct {
-	finding.Source
+	diagnosis.Source
 	Text string `json:"text"`
 }
 

@@ -8,14 +8,14 @@ import (
 	"k8s.io/apimachinery/pkg/util/sets"
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster"
-	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster/finding"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster/diagnosis"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/support/lists"
 )
 
 // findingsOf returns an identity for each finding on an object, without its Pod. These are the same for a creation and an update.
 func (c *Comparison) findingsOf(v *cluster.Verdict) (found []string) {
 	for violation := range v.Evaluated.Trace.Violations() {
-		found = append(found, finding.OfViolation(violation).ID)
+		found = append(found, diagnosis.OfViolation(violation).ID)
 	}
 	found = append(found, v.ServerWarnings()...)
 	switch _, byPolicy := v.Denial(); {
@@ -60,7 +60,7 @@ func (c *Comparison) markExisting(v *cluster.Verdict, old ...*cluster.Verdict) {
 
 // confirmNew shows the doubtful findings that only the change can have caused, as all others are those of the base.
 func confirmNew(v *cluster.Verdict, known sets.Set[string]) {
-	if slices.ContainsFunc(v.Findings, func(f finding.Finding) bool { return !f.IsDoubtful && !known.Has(f.ID) }) {
+	if slices.ContainsFunc(v.Findings, func(f diagnosis.Finding) bool { return !f.IsDoubtful && !known.Has(f.ID) }) {
 		return
 	}
 	for i, f := range v.Findings {

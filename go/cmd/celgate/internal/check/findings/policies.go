@@ -11,6 +11,7 @@ import (
 	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/kube/policyset"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/support/display"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/support/lists"
 )
 
 type policyName struct {
@@ -43,7 +44,7 @@ func (p *policyUse) addVerdict(v *cluster.Verdict) {
 		p.outside[resource.GroupResource()] = v.File
 	}
 	for _, policy := range v.IdlePolicies {
-		p.idle = appendNew(p.idle, fmt.Sprintf("%s (%s)", policy, v.Kind))
+		p.idle = lists.AppendNew(p.idle, fmt.Sprintf("%s (%s)", policy, v.Kind))
 	}
 	for ; v != nil; v = v.Pod {
 		for _, e := range v.Evaluated.Trace.Evaluations {
@@ -64,7 +65,7 @@ func (p *policyUse) addDeployment(name string, policies *policyset.Set, hasObjec
 		}
 	}
 	if hasOwn && !p.isCluster {
-		p.withOwn = appendNew(p.withOwn, name)
+		p.withOwn = lists.AppendNew(p.withOwn, name)
 	} else if hasObjects {
 		p.hasOthers = true
 	}
@@ -116,7 +117,7 @@ func (p *policyUse) missedByClusters() (names []string) {
 		}
 		for _, policy := range p.ofClusters {
 			if constraints := policy.Spec.MatchConstraints; constraints != nil && slices.ContainsFunc(constraints.ResourceRules, matches) {
-				names = appendNew(names, file)
+				names = lists.AppendNew(names, file)
 			}
 		}
 	}

@@ -9,7 +9,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster"
-	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster/finding"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster/diagnosis"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/manifests"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/support/display"
 )
@@ -49,7 +49,7 @@ func replacesMessage(v *cluster.Verdict) bool {
 }
 
 // sourceLines names a line, and shows it with the mistake marked. The source may be nil.
-func sourceLines(source *finding.Source) []string {
+func sourceLines(source *diagnosis.Source) []string {
 	if source == nil {
 		return nil
 	}
@@ -65,7 +65,7 @@ func sourceLines(source *finding.Source) []string {
 // mentionLines returns the lines of patches and values that no finding has shown.
 func mentionLines(v *cluster.Verdict) (lines []string) {
 	for _, mention := range v.Mentions {
-		isShown := func(f finding.Finding) bool { return f.Source != nil && f.Source.Place == mention.Place }
+		isShown := func(f diagnosis.Finding) bool { return f.Source != nil && f.Source.Place == mention.Place }
 		switch {
 		case slices.ContainsFunc(v.Findings, isShown):
 		case mention.Excerpt == "":

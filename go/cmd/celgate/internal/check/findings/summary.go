@@ -21,6 +21,7 @@ import (
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/settings"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/kube/policyset"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/support/display"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/support/lists"
 )
 
 // Summary counts verdicts, and collects what is not checked, warnings and assumptions. docs/output.schema.json describes its JSON.
@@ -110,15 +111,6 @@ func count(counter *int, holds bool) {
 	}
 }
 
-func appendNew(list []string, elements ...string) []string {
-	for _, element := range elements {
-		if !slices.Contains(list, element) {
-			list = append(list, element)
-		}
-	}
-	return list
-}
-
 // Add counts a verdict.
 func (s *Summary) Add(v *cluster.Verdict) {
 	s.Comparison.add(v)
@@ -162,7 +154,7 @@ func (s *Summary) addDetails(v *cluster.Verdict, prefix string) {
 		s.Causes.add(prefix + causeText(v))
 	}
 	s.markUsed(v.Applied)
-	s.Webhooks = appendNew(s.Webhooks, v.Webhooks...)
+	s.Webhooks = lists.AppendNew(s.Webhooks, v.Webhooks...)
 	s.Assume(v.Assumptions)
 }
 
@@ -217,7 +209,7 @@ func (s *Summary) isEntryPoint(dir string) bool {
 // first, and have the name "".
 func (s *Summary) EndDeployment(name string, policies *policyset.Set, warnings []string) {
 	s.policies.addDeployment(name, policies, s.Total() > 0)
-	s.Warnings = appendNew(s.Warnings, warnings...)
+	s.Warnings = lists.AppendNew(s.Warnings, warnings...)
 	clear(s.places)
 }
 
@@ -240,8 +232,8 @@ func (s *Summary) Finish(account repository.Account, otherSkipped []repository.S
 		s.Assumptions = append(s.Assumptions, s.assumptionText(fact))
 	}
 	hasUnseenObjects := slices.ContainsFunc(s.Unchecked, func(u *Unchecked) bool { return u.What == deployment.Contents })
-	s.Warnings = appendNew(s.Warnings, s.policies.warnings(hasUnseenObjects && !s.Comparison.hasBase)...)
-	s.Warnings = appendNew(s.Warnings, account.Warnings...)
+	s.Warnings = lists.AppendNew(s.Warnings, s.policies.warnings(hasUnseenObjects && !s.Comparison.hasBase)...)
+	s.Warnings = lists.AppendNew(s.Warnings, account.Warnings...)
 	s.warnAboutObjects(account)
 	s.warnAboutExceptions()
 }

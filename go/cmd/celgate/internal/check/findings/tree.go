@@ -11,6 +11,7 @@ import (
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/cause"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/deployment"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/support/display"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/support/lists"
 )
 
 // Tree counts verdicts by cluster, unit and build.
@@ -56,7 +57,7 @@ func (t *Tree) Add(v *cluster.Verdict, deployer string) {
 	}
 	node := t.child(top).follow(v.Route)
 	if v.Entry.Failure != nil {
-		node.Unchecked = appendNew(node.Unchecked, v.Secrets.Hide(v.Entry.Failure.Text))
+		node.Unchecked = lists.AppendNew(node.Unchecked, v.Secrets.Hide(v.Entry.Failure.Text))
 		return
 	}
 	node.count(v)

@@ -17,6 +17,7 @@ import (
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/settings"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/output/report"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/support/display"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/support/lists"
 )
 
 // Unchecked is something that may be deployed, but has no verdict.
@@ -159,7 +160,7 @@ func (s *Summary) uncheckedGroups() (groups [][]*Unchecked) {
 		byWhat := map[string][]*Unchecked{}
 		for _, u := range s.Unchecked {
 			if u.Cause == d.Cause {
-				whats = appendNew(whats, u.What)
+				whats = lists.AppendNew(whats, u.What)
 				byWhat[u.What] = append(byWhat[u.What], u)
 			}
 		}
@@ -186,7 +187,7 @@ func (s *Summary) uncheckedLine(group []*Unchecked) string {
 	var excepted, existing int
 	for _, u := range group {
 		if u.Kind == "" {
-			names = appendNew(names, u.File)
+			names = lists.AppendNew(names, u.File)
 		} else {
 			kinds.add(u.Kind)
 		}
@@ -233,8 +234,8 @@ func (s *Summary) reasonLines(group []*Unchecked) (lines []string) {
 	for _, u := range group {
 		hasReason := u.Message != "" && (u.What == deployment.Contents || u.Cause == cause.UnknownBase)
 		if hasReason && !u.failsAnyway && (s.settings.Verbose || !u.isWaived() && u.Cause != cause.NeedsDownload) {
-			reasons = appendNew(reasons, u.Message)
-			units[u.Message] = appendNew(units[u.Message], fmt.Sprintf("%s %s (%s)", u.Kind, cache.NewObjectName(u.Namespace, u.Name), u.Place))
+			reasons = lists.AppendNew(reasons, u.Message)
+			units[u.Message] = lists.AppendNew(units[u.Message], fmt.Sprintf("%s %s (%s)", u.Kind, cache.NewObjectName(u.Namespace, u.Name), u.Place))
 		}
 	}
 	for i, reason := range reasons {

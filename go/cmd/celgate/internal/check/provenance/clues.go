@@ -10,7 +10,7 @@ import (
 	"sync"
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster"
-	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster/finding"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster/diagnosis"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/support/secrets"
 )
 
@@ -18,7 +18,7 @@ import (
 type clue struct {
 	field, value string
 	// source is nil unless the line is known already.
-	source *finding.Source
+	source *diagnosis.Source
 }
 
 func (c clue) word() string { return cmp.Or(c.value, c.field) }
@@ -92,7 +92,7 @@ func cluesOf(v *cluster.Verdict) (clues []clue) {
 	return withoutSecrets(clues[:min(len(clues), maxClues)], v.Secrets)
 }
 
-func cluesOfFindings(findings ...finding.Finding) (clues []clue) {
+func cluesOfFindings(findings ...diagnosis.Finding) (clues []clue) {
 	for _, f := range findings {
 		if f.IsDoubtful || f.IsMissing {
 			continue

@@ -4,7 +4,7 @@ import (
 	"regexp"
 	"strings"
 
-	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster/finding"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster/diagnosis"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/support/display"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/support/secrets"
 )
@@ -20,7 +20,7 @@ var (
 )
 
 // mark sets the excerpt of a source to a word of its line, with the word's key. It does nothing if a line has the word twice.
-func mark(source *finding.Source, line, word string, hidden *secrets.Values) {
+func mark(source *diagnosis.Source, line, word string, hidden *secrets.Values) {
 	line = strings.TrimSpace(line)
 	var excerpts []string
 	for end := 0; word != "" && len(excerpts) < 2; {

@@ -4,7 +4,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster/finding"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster/diagnosis"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/support/secrets"
 )
 
@@ -21,7 +21,7 @@ func TestAnExcerptHasOnlyItsWordAndKey(t *testing.T) {
 		{"name: a\x1b[2J", "a\x1b[2J", ""},
 		{"name: " + strings.Repeat("a", 100), strings.Repeat("a", 100), ""},
 	} {
-		var source finding.Source
+		var source diagnosis.Source
 		mark(&source, test.line, test.word, secrets.Of([]string{"hidden-value"}))
 		if source.Excerpt != test.want {
 			t.Errorf("%q: got %q, want %q", test.line, source.Excerpt, test.want)

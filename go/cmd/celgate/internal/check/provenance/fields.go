@@ -9,7 +9,7 @@ import (
 	yamlv3 "go.yaml.in/yaml/v3"
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster"
-	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster/finding"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster/diagnosis"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/manifests"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/kube/objectdiff"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/support/secrets"
@@ -18,7 +18,7 @@ import (
 // This file finds a field by its path, in the object's own document or in a patch with the same structure.
 
 // sourceOfField returns the line that writes the field of a finding, or nil. paths begins with the object's own file.
-func (in *Inputs) sourceOfField(v *cluster.Verdict, f *finding.Finding, paths []string) *finding.Source {
+func (in *Inputs) sourceOfField(v *cluster.Verdict, f *diagnosis.Finding, paths []string) *diagnosis.Source {
 	document := v.Entry.Document
 	if len(f.Path) == 0 {
 		return nil
@@ -43,7 +43,7 @@ func (in *Inputs) sourceOfField(v *cluster.Verdict, f *finding.Finding, paths []
 			if line == 0 || root.offset+line > len(text.lines()) {
 				continue
 			}
-			source := &finding.Source{Place: manifests.Place{File: in.settings.NameOf(path), Line: root.offset + line}}
+			source := &diagnosis.Source{Place: manifests.Place{File: in.settings.NameOf(path), Line: root.offset + line}}
 			if path == own {
 				source.File = v.File
 			}
@@ -56,7 +56,7 @@ func (in *Inputs) sourceOfField(v *cluster.Verdict, f *finding.Finding, paths []
 	return nil
 }
 
-func markField(source *finding.Source, line string, f *finding.Finding, hidden *secrets.Values) {
+func markField(source *diagnosis.Source, line string, f *diagnosis.Finding, hidden *secrets.Values) {
 	if f.Value != nil {
 		mark(source, line, fmt.Sprint(f.Value), hidden)
 	}
@@ -67,12 +67,12 @@ func markField(source *finding.Source, line string, f *finding.Finding, hidden *
 
 // walk follows the path of a finding through YAML nodes.
 type walk struct {
-	*finding.Finding
+	*diagnosis.Finding
 	acceptsAnyValue bool
 }
 
 // lineOf returns the line of a path below a node, or 0. value is what the object has in the place of the node.
-func (w walk) lineOf(node *yamlv3.Node, path finding.Path, value any) int {
+func (w walk) lineOf(node *yamlv3.Node, path diagnosis.Path, value any) int {
 	value = path[:1].In(value)
 	for start, inner := range children(node, path[0], value) {
 		if len(path) > 1 {

@@ -9,7 +9,7 @@ import (
 	"strings"
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster"
-	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster/finding"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster/diagnosis"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/cause"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/deployment"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/files"
@@ -75,7 +75,7 @@ func (in *Inputs) Trace(v *cluster.Verdict, d *deployment.Deployment) {
 // mentionsOf returns the lines that have what is rejected. It does not search for a finding whose line is known.
 func (in *Inputs) mentionsOf(rejected *cluster.Verdict, r *reach) (mentions []cluster.Mention) {
 	for _, c := range cluesOf(rejected) {
-		var sources []finding.Source
+		var sources []diagnosis.Source
 		if c.source != nil {
 			sources = append(sources, *c.source)
 		} else {
@@ -89,7 +89,7 @@ func (in *Inputs) mentionsOf(rejected *cluster.Verdict, r *reach) (mentions []cl
 }
 
 // sourceOf returns the line to edit for a finding, or nil. A search for its text counts if that has only one result.
-func (in *Inputs) sourceOf(v *cluster.Verdict, f *finding.Finding, r *reach) *finding.Source {
+func (in *Inputs) sourceOf(v *cluster.Verdict, f *diagnosis.Finding, r *reach) *diagnosis.Source {
 	if source := in.sourceOfField(v, f, r.paths); source != nil {
 		return source
 	}
@@ -116,7 +116,7 @@ func rejectedPart(v *cluster.Verdict) *cluster.Verdict {
 }
 
 // locate returns the lines that have a clue, or nil if there are too many to tell.
-func (in *Inputs) locate(c clue, r *reach, hidden *secrets.Values) []finding.Source {
+func (in *Inputs) locate(c clue, r *reach, hidden *secrets.Values) []diagnosis.Source {
 	for _, pattern := range c.patterns() {
 		own := in.search(r.paths[:1], pattern, c.word(), hidden)
 		others := in.search(r.paths[1:], pattern, c.word(), hidden)
@@ -134,7 +134,7 @@ func (in *Inputs) locate(c clue, r *reach, hidden *secrets.Values) []finding.Sou
 }
 
 // search returns the matching lines that have a word. It stops soon after maxMentions.
-func (in *Inputs) search(paths []string, pattern *regexp.Regexp, word string, hidden *secrets.Values) (found []finding.Source) {
+func (in *Inputs) search(paths []string, pattern *regexp.Regexp, word string, hidden *secrets.Values) (found []diagnosis.Source) {
 	for _, path := range paths {
 		f := in.read(path)
 		if !strings.Contains(f.text, word) || f.mayHaveSecrets() { // a mention would confirm a guess
@@ -142,7 +142,7 @@ func (in *Inputs) search(paths []string, pattern *regexp.Regexp, word string, hi
 		}
 		for i, line := range f.lines() {
 			if len(found) <= maxMentions && strings.Contains(line, word) && pattern.MatchString(line) {
-				source := finding.Source{Place: manifests.Place{File: in.settings.NameOf(path), Line: i + 1}}
+				source := diagnosis.Source{Place: manifests.Place{File: in.settings.NameOf(path), Line: i + 1}}
 				mark(&source, line, word, hidden)
 				found = append(found, source)
 			}

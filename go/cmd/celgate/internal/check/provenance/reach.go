@@ -13,6 +13,7 @@ import (
 	"github.com/celgate/celgate/go/cmd/celgate/internal/deploy/kustomize"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/deployment"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/files"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/support/lists"
 )
 
 // reach has the canonical paths of the files that shape an object.
@@ -44,7 +45,7 @@ func (in *Inputs) reach(v *cluster.Verdict, builds []deployment.Build) *reach {
 		if b.Unit.Kind == "" {
 			break
 		}
-		r.above = appendNew(r.above, files.Canonical(b.Unit.File))
+		r.above = lists.AppendNew(r.above, files.Canonical(b.Unit.File))
 		hasFailed := i == 0 && v.Entry.Failure != nil
 		if !hasFailed && !r.isShapedBy(b, subjects[0]) {
 			break
@@ -58,17 +59,10 @@ func (in *Inputs) reach(v *cluster.Verdict, builds []deployment.Build) *reach {
 	return r
 }
 
-func appendNew(paths []string, path string) []string {
-	if slices.Contains(paths, path) {
-		return paths
-	}
-	return append(paths, path)
-}
-
 // add leaves out the objects of a real cluster.
 func (r *reach) add(path string) {
 	if files.Exists(path) {
-		r.paths = appendNew(r.paths, path)
+		r.paths = lists.AppendNew(r.paths, path)
 	}
 }
 
@@ -104,7 +98,7 @@ func (r *reach) addFiles(paths []string, s subject) {
 	for _, path := range paths {
 		switch {
 		case isKustomization(path):
-			r.above = appendNew(r.above, path)
+			r.above = lists.AppendNew(r.above, path)
 			for _, k := range r.read(path).documents() {
 				r.addKustomization(path, &k, s, paths)
 			}

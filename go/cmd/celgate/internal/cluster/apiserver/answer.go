@@ -18,6 +18,7 @@ import (
 	"k8s.io/client-go/kubernetes/scheme"
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/kube/objectdiff"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/support/lists"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/support/secrets"
 	"github.com/celgate/celgate/go/internal/trace"
 )
@@ -89,25 +90,18 @@ func (e *exchange) update(do func()) {
 	}
 }
 
-func appendNew[T comparable](list []T, element T) []T {
-	if slices.Contains(list, element) {
-		return list
-	}
-	return append(list, element)
-}
-
 // recordWebhook records that the request would call a webhook.
 func (e *exchange) recordWebhook(webhook string) {
-	e.update(func() { e.answer.Webhooks = appendNew(e.answer.Webhooks, webhook) })
+	e.update(func() { e.answer.Webhooks = lists.AppendNew(e.answer.Webhooks, webhook) })
 }
 
 // recordUnknown records missing information that the answer depends on.
 func (e *exchange) recordUnknown(what string) {
-	e.update(func() { e.answer.Unknown = appendNew(e.answer.Unknown, what) })
+	e.update(func() { e.answer.Unknown = lists.AppendNew(e.answer.Unknown, what) })
 }
 
 func (e *exchange) recordAssumption(a Assumption) {
-	e.update(func() { e.answer.Assumptions = appendNew(e.answer.Assumptions, a) })
+	e.update(func() { e.answer.Assumptions = lists.AppendNew(e.answer.Assumptions, a) })
 }
 
 func (e *exchange) recordConversion() { e.update(func() { e.needsConversion = true }) }

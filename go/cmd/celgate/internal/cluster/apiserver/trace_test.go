@@ -13,6 +13,7 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	validatingpolicy "github.com/celgate/celgate/go/admission/policy/validating"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/support/lists"
 	"github.com/celgate/celgate/go/internal/trace"
 )
 
@@ -40,7 +41,7 @@ func contradiction(e *Evaluated, answer *Answer, annotations map[string]string) 
 	var failures []validatingpolicy.ValidationFailureValue
 	for v := range e.Trace.Violations() {
 		if v.Causes(v1.Warn) {
-			warnings = appendNew(warnings, stable(v.WarningText()))
+			warnings = lists.AppendNew(warnings, stable(v.WarningText()))
 		}
 		if v.Causes(v1.Audit) {
 			failures = append(failures, validatingpolicy.ValidationFailureValue{

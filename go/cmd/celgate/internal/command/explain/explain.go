@@ -14,7 +14,7 @@ import (
 	"k8s.io/apiserver/pkg/admission/plugin/policy/matching"
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster/apiserver"
-	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster/redact"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster/taint"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/kube/evaluator"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/kube/objectdiff"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/kube/policyset"
@@ -108,7 +108,7 @@ func (e *Explainer) Explain(ctx context.Context, request *apiserver.Evaluated) (
 		return nil, fmt.Errorf("adding namespace %s: %w", request.Request.GetNamespace(), err)
 	}
 	policies := e.server.Policies()
-	redactor, err := redact.New(request, policies)
+	redactor, err := taint.New(request, policies)
 	if err != nil {
 		return nil, fmt.Errorf("finding the values of Secrets: %w", err)
 	}
@@ -140,7 +140,7 @@ type policyExplainer struct {
 	ctx      context.Context
 	request  *apiserver.Evaluated
 	policy   *policyset.Policy
-	redactor *redact.Redactor
+	redactor *taint.Redactor
 	// brief skips the evaluation of subexpressions.
 	brief bool
 }

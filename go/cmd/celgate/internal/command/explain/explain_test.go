@@ -14,7 +14,7 @@ import (
 	"k8s.io/klog/v2"
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster/apiserver"
-	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster/redact"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster/taint"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/manifests"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/support/secrets"
 )
@@ -101,7 +101,7 @@ func explainUpdate(t *testing.T, policies, old, updated string) (_ *Explanation,
 		Object: must(apiserver.Decode(object)), OldObject: must(apiserver.Decode(readObjects(old)[0])),
 	}))
 	var values secrets.Values
-	must(0, redact.AddSecrets(&values, evaluated, server.Policies()))
+	must(0, taint.AddSecrets(&values, evaluated, server.Policies()))
 	for _, e := range evaluated.Trace.Evaluations {
 		texts += values.Hide(fmt.Sprint(e.Failures, e.Annotations))
 	}

@@ -11,7 +11,7 @@ import (
 	"google.golang.org/protobuf/types/known/structpb"
 	"k8s.io/apiserver/pkg/cel/mutation"
 
-	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster/redact"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster/taint"
 )
 
 // operation is a JSON patch operation that an expression returns.
@@ -23,7 +23,7 @@ type operation struct {
 }
 
 // operationsOf returns the operations of a JSON patch, or nil for other values.
-func operationsOf(r *redact.Redactor, value ref.Val, tainted bool) (operations []operation) {
+func operationsOf(r *taint.Redactor, value ref.Val, tainted bool) (operations []operation) {
 	list, ok := value.(traits.Lister)
 	if !ok {
 		return nil
@@ -52,7 +52,7 @@ func operationsOf(r *redact.Redactor, value ref.Val, tainted bool) (operations [
 const maxText = 120
 
 // textOf returns a redacted value as JSON, or "" if it has no JSON form, such as an authorizer.
-func textOf(r *redact.Redactor, value ref.Val, tainted bool) string {
+func textOf(r *taint.Redactor, value ref.Val, tainted bool) string {
 	var content any
 	if operations := operationsOf(r, value, tainted); operations != nil {
 		content = operations

@@ -13,7 +13,7 @@ import (
 	"github.com/google/cel-go/parser"
 	admissionregistrationv1 "k8s.io/api/admissionregistration/v1"
 
-	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster/redact"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster/taint"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/kube/evaluator"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/kube/policyset"
 	"github.com/celgate/celgate/go/internal/trace"
@@ -52,7 +52,7 @@ var macros = map[string]ref.Val{"all": types.False, "exists": types.True, "exist
 type walker struct {
 	compiler   *evaluator.Compiler
 	activation *evaluator.Activation
-	redactor   *redact.Redactor
+	redactor   *taint.Redactor
 	evaluation *trace.Evaluation
 	policy     *policyset.Policy
 	// brief skips all evaluation. The activation is then nil.

@@ -10,6 +10,7 @@ import (
 	"github.com/celgate/celgate/go/cmd/celgate/internal/kube/kubeversion"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/output/report"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/support/display"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/support/lists"
 )
 
 // Kind is what changes.
@@ -102,7 +103,7 @@ func (c *Comparison) add(change *Change, examples ...Example) {
 		c.changes = append(c.changes, change)
 	}
 	known := c.byKey[key]
-	known.subjects = appendNew(known.subjects, change.subjects...)
+	known.subjects = lists.AppendNew(known.subjects, change.subjects...)
 	for _, example := range examples {
 		if example.File == "" && slices.Contains(known.Examples, example) {
 			continue // the same typical object in another deployment

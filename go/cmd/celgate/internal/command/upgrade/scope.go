@@ -8,6 +8,7 @@ import (
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/manifests"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/kube/policyset"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/support/lists"
 )
 
 // Policy is a policy with its bindings, as one deployment has it.
@@ -44,11 +45,11 @@ func (c *Comparison) NewScope(deployment string, policies []*Policy) (*Scope, er
 		if err != nil {
 			return nil, &manifests.Error{Place: policy.Place, Err: fmt.Errorf("checking policy %s: %w", policy.Name, err)}
 		}
-		s.places = appendNew(s.places, policy.Place)
+		s.places = lists.AppendNew(s.places, policy.Place)
 		if deployment == "" {
 			s.shared = true
 		} else {
-			s.deployments = appendNew(s.deployments, deployment)
+			s.deployments = lists.AppendNew(s.deployments, deployment)
 		}
 		scope.subjects[PolicyKey{policy.Kind(), policy.Name}] = s
 	}
@@ -115,10 +116,10 @@ func (c *Comparison) isCompletedElsewhere(s *subject) bool {
 func (c *Comparison) locate(change *Change) {
 	for _, s := range change.subjects {
 		for _, place := range s.places[1:] {
-			change.Copies = appendNew(change.Copies, place.String())
+			change.Copies = lists.AppendNew(change.Copies, place.String())
 		}
 		if slices.ContainsFunc(c.subjects, func(other *subject) bool { return other != s && other.policy.Name == s.policy.Name }) {
-			change.Deployments = appendNew(change.Deployments, s.deployments...)
+			change.Deployments = lists.AppendNew(change.Deployments, s.deployments...)
 		}
 	}
 }

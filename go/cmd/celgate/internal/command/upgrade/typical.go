@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/support/display"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/support/lists"
 )
 
 // Trial has the requests for typical objects that were sent to a policy with one binding and one param.
@@ -78,7 +79,7 @@ func (c *Comparison) reportGaps(subjects []*subject) {
 				continue
 			}
 			if c.hasObjects {
-				policies = appendNew(policies, s.policy.Name)
+				policies = lists.AppendNew(policies, s.policy.Name)
 			} else {
 				c.cannotTell(s, g.reason, g.fix)
 			}

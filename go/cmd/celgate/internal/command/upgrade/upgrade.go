@@ -13,6 +13,7 @@ import (
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/manifests"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/kube/kubeversion"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/support/display"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/support/lists"
 )
 
 // Comparison collects the differences between two versions.
@@ -57,7 +58,7 @@ func (c *Comparison) Note(note string) { c.summary.General = append(c.summary.Ge
 
 // Warn adds warnings about the inputs, each once.
 func (c *Comparison) Warn(warnings ...string) {
-	c.summary.Warnings = appendNew(c.summary.Warnings, warnings...)
+	c.summary.Warnings = lists.AppendNew(c.summary.Warnings, warnings...)
 }
 
 // AddUnknown reports an input that cannot be compared. fix may be empty.
@@ -71,12 +72,12 @@ func (c *Comparison) Finish() ([]*Change, *Summary) {
 	var unbound, definitions, unreached []string
 	for _, s := range subjects {
 		c.checkSyntax(s)
-		definitions = appendNew(definitions, s.definition)
+		definitions = lists.AppendNew(definitions, s.definition)
 		if !s.reached {
-			unreached = appendNew(unreached, s.definition)
+			unreached = lists.AppendNew(unreached, s.definition)
 		}
 		if len(s.policy.Bindings) == 0 {
-			unbound = appendNew(unbound, s.policy.Name)
+			unbound = lists.AppendNew(unbound, s.policy.Name)
 		}
 	}
 	c.summary.Policies = len(definitions)
@@ -99,13 +100,4 @@ func (c *Comparison) Finish() ([]*Change, *Summary) {
 			"for both versions, built-in kinds are defaulted and validated by the code of %s, with their feature gates as far as it knows them", kubeversion.Built))
 	}
 	return c.changes, c.summary
-}
-
-func appendNew[T comparable](list []T, elements ...T) []T {
-	for _, element := range elements {
-		if !slices.Contains(list, element) {
-			list = append(list, element)
-		}
-	}
-	return list
 }

@@ -7,3 +7,13 @@ import "slices"
 func Filter[T any](all []T, keep func(T) bool) []T {
 	return slices.DeleteFunc(slices.Clone(all), func(element T) bool { return !keep(element) })
 }
+
+// AppendNew appends the elements that a list lacks.
+func AppendNew[T comparable](list []T, elements ...T) []T {
+	for _, element := range elements {
+		if !slices.Contains(list, element) {
+			list = append(list, element)
+		}
+	}
+	return list
+}

@@ -19,7 +19,7 @@ import (
 	"github.com/celgate/celgate/go/cmd/celgate/internal/check/pipeline"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster/apiserver"
-	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster/redact"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster/taint"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/command/lint"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/command/upgrade"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/deploy/deployer"
@@ -240,7 +240,7 @@ func (s *side) evaluate(ctx context.Context, request *lint.Request, a *apiserver
 		}
 	}
 	v.Secrets = &secrets.Values{}
-	if err := redact.AddSecrets(v.Secrets, &v.Evaluated, s.cluster.Server().Policies()); err != nil {
+	if err := taint.AddSecrets(v.Secrets, &v.Evaluated, s.cluster.Server().Policies()); err != nil {
 		return nil, fmt.Errorf("%s: %w", v.Object(), err)
 	}
 	return observe(s.cluster.Server(), v)

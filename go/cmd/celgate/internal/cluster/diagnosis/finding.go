@@ -1,6 +1,6 @@
-// Package finding describes why a server rejects an object, as data: a rule, a field and a value. The server's own
+// Package diagnosis describes why a server rejects an object, as data: a rule, a field and a value. The server's own
 // message may name no field, stop at the first mistake, or list its mistakes in random order.
-package finding
+package diagnosis
 
 import (
 	"fmt"

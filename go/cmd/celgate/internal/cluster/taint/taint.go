@@ -1,5 +1,5 @@
-// Package redact finds what policies derive from the values of Secrets, so that it can be kept out of the output.
-package redact
+// Package taint finds what policies derive from the values of Secrets, so that it can be kept out of the output.
+package taint
 
 import (
 	"fmt"

@@ -1,4 +1,4 @@
-package redact
+package taint
 
 import "testing"
 
