@@ -19,7 +19,6 @@ import (
 	"k8s.io/apimachinery/pkg/labels"
 	utiljson "k8s.io/apimachinery/pkg/util/json"
 	"k8s.io/cli-runtime/pkg/resource"
-	"sigs.k8s.io/yaml"
 )
 
 // Place is a line of a file. Stdin is the file "-". Objects that are not in a file have the line 0.
@@ -99,32 +98,25 @@ var helmSource = regexp.MustCompile(`\A\s*# Source: (\S[^\n]*)`)
 // objects of these kinds, and may omit errors.
 func (r Reader) Read(file string, stream io.Reader, kinds []string) iter.Seq2[*Document, error] {
 	return func(yield func(*Document, error) bool) {
-		chunks := newSplitter(stream)
 		aliases := &AliasLimit{}
 		template := ""
-		for {
-			chunk, line, err := chunks.next()
-			if errors.Is(err, io.EOF) {
-				return
-			}
+		for chunk, err := range chunksOf(stream) {
 			var unresolved []string
 			if err == nil {
-				chunk, unresolved, err = r.Variables.substitute(chunk)
+				chunk.Text, unresolved, err = r.Variables.substitute(chunk.Text)
 			}
-			place := Place{file, line}
+			place := Place{file, chunk.Line}
 			if err != nil {
 				yield(nil, &Error{place, err})
 				return
 			}
-			if r.Template != nil {
-				if source := helmSource.FindSubmatch(chunk); source != nil {
-					template = r.Template(string(source[1]))
-				}
+			if path := chunk.Template(); path != "" && r.Template != nil {
+				template = r.Template(path)
 			}
-			if kinds != nil && !mayHave(chunk, kinds) {
+			if kinds != nil && !mayHave(chunk.Text, kinds) {
 				continue
 			}
-			for document, err := range parse(place, chunk, aliases) {
+			for document, err := range parse(place, chunk.Text, aliases) {
 				if unreadable, ok := errors.AsType[*Error](err); ok && template != "" {
 					unreadable.Place = Place{template, 1}
 				} else if err == nil {
@@ -174,10 +166,8 @@ func parse(place Place, chunk []byte, aliases *AliasLimit) iter.Seq2[*Document, 
 					yield(nil, &Error{at, err})
 					return
 				}
-				for document, err := range objects(at, value, value) {
-					if !yield(document, err) {
-						return
-					}
+				if !yieldObjects(yield, at, value, value) {
+					return
 				}
 			}
 		}
@@ -185,22 +175,14 @@ func parse(place Place, chunk []byte, aliases *AliasLimit) iter.Seq2[*Document, 
 			yield(nil, &Error{place, err})
 			return
 		}
-		if err := aliases.Check(chunk); err != nil {
-			yield(nil, syntaxError(place, chunk, err))
-			return
-		}
-		value, err := yaml.YAMLToJSON(chunk)
-		if err != nil {
-			yield(nil, syntaxError(place, chunk, err))
+		value, wrong := toJSON(place, chunk, aliases)
+		if wrong != nil {
+			yield(nil, wrong)
 			return
 		}
 		start := startOf(chunk)
 		place.Line += bytes.Count(chunk[:start], []byte("\n"))
-		for document, err := range objects(place, value, chunk[start:]) {
-			if !yield(document, err) {
-				return
-			}
-		}
+		yieldObjects(yield, place, value, chunk[start:])
 	}
 }
 
@@ -243,35 +225,32 @@ func startOf(chunk []byte) int {
 	return 0
 }
 
-// objects returns the object of a JSON value, or those of a list. Source is the document's text.
-func objects(place Place, value, source []byte) iter.Seq2[*Document, error] {
-	return func(yield func(*Document, error) bool) {
-		if bytes.Equal(bytes.TrimSpace(value), []byte("null")) {
-			return
+// yieldObjects yields the object of a JSON value, or those of a list. Source is the document's text. It returns false
+// if yield does.
+func yieldObjects(yield func(*Document, error) bool, place Place, value, source []byte) bool {
+	if bytes.Equal(bytes.TrimSpace(value), []byte("null")) {
+		return true
+	}
+	if err := identify(value); err != nil {
+		return yield(nil, &Error{place, err})
+	}
+	// This is how kubectl decodes objects, checks their metadata, and flattens lists.
+	builder := resource.NewLocalBuilder().Unstructured().ContinueOnError()
+	infos, err := builder.Stream(bytes.NewReader(value), streamName).Flatten().Do().Infos()
+	var lines []int
+	if len(infos) > 1 || bytes.Contains(value, []byte(`"items"`)) {
+		lines = LinesOf(source, "items")
+	}
+	for i, info := range infos {
+		at := place
+		if len(lines) == len(infos) {
+			at.Line += lines[i] - 1
 		}
-		if err := identify(value); err != nil {
-			yield(nil, &Error{place, err})
-			return
-		}
-		// This is how kubectl decodes objects, checks their metadata, and flattens lists.
-		infos, err := resource.NewLocalBuilder().Unstructured().ContinueOnError().Stream(bytes.NewReader(value), streamName).Flatten().Do().Infos()
-		var lines []int
-		if len(infos) > 1 || bytes.Contains(value, []byte(`"items"`)) {
-			lines = LinesOf(source, "items")
-		}
-		for i, info := range infos {
-			at := place
-			if len(lines) == len(infos) {
-				at.Line += lines[i] - 1
-			}
-			if !yield(&Document{Place: at, Object: info.Object.(*unstructured.Unstructured)}, nil) {
-				return
-			}
-		}
-		if err != nil {
-			yield(nil, &Error{place, decodingError(value, err)})
+		if !yield(&Document{Place: at, Object: info.Object.(*unstructured.Unstructured)}, nil) {
+			return false
 		}
 	}
+	return err == nil || yield(nil, &Error{place, decodingError(value, err)})
 }
 
 // streamName is what kubectl's errors call a document.

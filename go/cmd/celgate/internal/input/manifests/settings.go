@@ -23,16 +23,9 @@ func DecodeSettings(text []byte) (json.RawMessage, error) {
 	if len(text) > maxSettings {
 		return nil, fmt.Errorf("it is larger than %d MiB, which is the limit", maxSettings>>20)
 	}
-	withLine := func(err error) error {
-		wrong := syntaxError(Place{Line: 1}, text, err)
-		return fmt.Errorf("line %d: %w", wrong.Line, wrong.Err)
-	}
-	if err := new(AliasLimit).Check(text); err != nil {
-		return nil, withLine(err)
-	}
-	value, err := yaml.YAMLToJSON(text)
-	if err != nil {
-		return nil, withLine(err)
+	value, wrong := toJSON(Place{Line: 1}, text, &AliasLimit{})
+	if wrong != nil {
+		return nil, fmt.Errorf("line %d: %w", wrong.Line, wrong.Err)
 	}
 	root, err := singleDocument(text)
 	if err != nil {
@@ -106,7 +99,7 @@ func mergeFirst(node *yamlv3.Node) (moved bool) {
 // DecodeStrict decodes strictly. For a type error, it names the field and the expected type.
 func DecodeStrict(value []byte, into any) error {
 	unknown, err := kjson.UnmarshalStrict(value, into)
-	if wrong := (*json.UnmarshalTypeError)(nil); errors.As(err, &wrong) {
+	if wrong, ok := errors.AsType[*json.UnmarshalTypeError](err); ok {
 		wanted := map[reflect.Kind]string{
 			reflect.Struct: "a mapping", reflect.Map: "a mapping",
 			reflect.Slice: "a list", reflect.Bool: "true or false",

@@ -2,8 +2,6 @@ package manifests
 
 import (
 	"bytes"
-	"errors"
-	"io"
 	"iter"
 )
 
@@ -25,15 +23,13 @@ func (c Chunk) Template() string {
 // Split is for a tool that decodes documents in another way than kubectl. It ends at the first error.
 func Split(text []byte) iter.Seq2[Chunk, error] {
 	return func(yield func(Chunk, error) bool) {
-		chunks := newSplitter(bytes.NewReader(text))
 		aliases := &AliasLimit{}
-		for {
-			chunk, line, err := chunks.next()
-			if refusal := aliases.Check(chunk); IsAliasLimit(refusal) {
+		for chunk, err := range chunksOf(bytes.NewReader(text)) {
+			if refusal := aliases.Check(chunk.Text); IsAliasLimit(refusal) {
 				err = refusal
 			}
-			skipped := bytes.Count(chunk[:startOf(chunk)], []byte("\n"))
-			if errors.Is(err, io.EOF) || !yield(Chunk{chunk, line, line + skipped}, err) || err != nil {
+			chunk.ContentLine = chunk.Line + bytes.Count(chunk.Text[:startOf(chunk.Text)], []byte("\n"))
+			if !yield(chunk, err) || err != nil {
 				return
 			}
 		}

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"iter"
 	"unicode/utf8"
 
 	yamlv3 "go.yaml.in/yaml/v3"
@@ -18,17 +19,15 @@ const maxDocument = 64 << 20
 
 var errTooLarge = fmt.Errorf("the document is larger than %d MiB", maxDocument>>20)
 
-// splitter separates the documents of a stream.
-type splitter struct {
-	lines *bufio.Reader
-	// line is the number of the next line.
-	line int
-	done bool
-}
+// errSeparator is for a document that begins on the separator's line, which kubectl rejects.
+var errSeparator = errors.New("invalid Yaml document separator: the line has text after ---")
 
-func newSplitter(stream io.Reader) *splitter {
+// lineReader reads the lines of a stream in UTF-8.
+type lineReader struct{ *bufio.Reader }
+
+func newLineReader(stream io.Reader) lineReader {
 	buffered := bufio.NewReader(stream)
-	return &splitter{lines: bufio.NewReader(transform.NewReader(buffered, decoder(buffered))), line: 1}
+	return lineReader{bufio.NewReader(transform.NewReader(buffered, decoder(buffered)))}
 }
 
 // decoder returns the decoder to UTF-8. Windows writes UTF-16, mostly with a byte-order mark.
@@ -45,48 +44,46 @@ func decoder(stream *bufio.Reader) transform.Transformer {
 	return unicode.BOMOverride(transform.Nop)
 }
 
-// next returns the text up to the next separator, and the number of its first line. Lines end with \n.
-func (s *splitter) next() (text []byte, first int, err error) {
-	if s.done {
-		return nil, s.line, io.EOF
-	}
-	first = s.line
-	var chunk bytes.Buffer
-	for {
-		line, err := s.readLine(maxDocument - chunk.Len())
-		if errors.Is(err, io.EOF) {
-			s.done = true
-		} else if err != nil {
-			s.done = true
-			return nil, s.line, err
-		}
-		s.line++
-		if after, ok := bytes.CutPrefix(line, []byte("---")); ok {
-			after = bytes.TrimSpace(after)
-			if len(after) == 0 || after[0] == '#' {
-				return chunk.Bytes(), first, nil
+// chunksOf returns the texts between the separators of a stream, without ContentLine. Lines end with \n. It ends at the
+// first error, which comes with its Line.
+func chunksOf(stream io.Reader) iter.Seq2[Chunk, error] {
+	return func(yield func(Chunk, error) bool) {
+		lines := newLineReader(stream)
+		chunk := Chunk{Line: 1}
+		for number := 1; ; number++ {
+			line, err := lines.readLine(maxDocument - len(chunk.Text))
+			isLast := errors.Is(err, io.EOF)
+			if err != nil && !isLast {
+				yield(Chunk{Line: number}, err)
+				return
 			}
-			// kubectl rejects a document that begins on the separator's line.
-			s.done = true
-			return nil, s.line - 1, errors.New("invalid Yaml document separator: the line has text after ---")
-		}
-		chunk.Write(line)
-		if s.done {
-			return chunk.Bytes(), first, nil
+			after, isSeparator := bytes.CutPrefix(line, []byte("---"))
+			if !isSeparator {
+				chunk.Text = append(chunk.Text, line...)
+			} else if rest := bytes.TrimSpace(after); len(rest) > 0 && rest[0] != '#' {
+				yield(Chunk{Line: number}, errSeparator)
+				return
+			}
+			if isSeparator || isLast {
+				if !yield(chunk, nil) || isLast {
+					return
+				}
+				chunk = Chunk{Line: number + 1}
+			}
 		}
 	}
 }
 
 // readLine reads a line that ends with \n, \r\n or \r, and returns it with \n. The last line may have no end.
-func (s *splitter) readLine(limit int) ([]byte, error) {
+func (r lineReader) readLine(limit int) ([]byte, error) {
 	var line []byte
 	for {
-		c, err := s.lines.ReadByte()
+		c, err := r.ReadByte()
 		if err != nil {
 			return line, err
 		}
 		if c == '\r' {
-			if next, err := s.lines.Peek(1); err == nil && next[0] == '\n' {
+			if next, err := r.Peek(1); err == nil && next[0] == '\n' {
 				continue
 			}
 			c = '\n'
@@ -126,7 +123,7 @@ func Normalize(text []byte) ([]byte, error) {
 	if utf8.Valid(text) && bytes.IndexByte(text, '\r') < 0 && bytes.IndexByte(text, 0) < 0 {
 		return bytes.TrimPrefix(text, []byte("\ufeff")), nil
 	}
-	lines := newSplitter(bytes.NewReader(text))
+	lines := newLineReader(bytes.NewReader(text))
 	var normal []byte
 	for {
 		line, err := lines.readLine(maxDocument)

@@ -14,23 +14,28 @@ import (
 
 // CheckSyntax returns the first syntax error in the YAML documents of a normalized text, with its likely cause, or nil.
 func CheckSyntax(file string, text []byte) *Error {
-	chunks := newSplitter(bytes.NewReader(text))
 	aliases := &AliasLimit{}
-	for {
-		chunk, line, err := chunks.next()
-		if err != nil {
-			return nil
-		}
-		if checkLarge(chunk) != nil {
+	for chunk, err := range chunksOf(bytes.NewReader(text)) {
+		if err != nil || checkLarge(chunk.Text) != nil {
 			continue
 		}
-		if err = aliases.Check(chunk); err == nil {
-			_, err = yaml.YAMLToJSON(chunk)
-		}
-		if err != nil {
-			return syntaxError(Place{file, line}, chunk, err)
+		if _, wrong := toJSON(Place{file, chunk.Line}, chunk.Text, aliases); wrong != nil {
+			return wrong
 		}
 	}
+	return nil
+}
+
+// toJSON converts the YAML document at a place, unless its aliases exceed the limit.
+func toJSON(place Place, text []byte, aliases *AliasLimit) ([]byte, *Error) {
+	if err := aliases.Check(text); err != nil {
+		return nil, syntaxError(place, text, err)
+	}
+	value, err := yaml.YAMLToJSON(text)
+	if err != nil {
+		return nil, syntaxError(place, text, err)
+	}
+	return value, nil
 }
 
 var lineOfError = regexp.MustCompile(`^(?:error converting YAML to JSON: )?yaml: (?:line (\d+): )?`)
