@@ -1,6 +1,7 @@
 package lint
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -46,21 +47,11 @@ func checkParamRef(l *linter, b *binding) {
 	if err != nil {
 		return
 	}
-	others := false
-	for _, other := range l.others {
-		if other.Object.GetAPIVersion() != kind.APIVersion || other.Object.GetKind() != kind.Kind {
-			continue
-		}
-		// Without paramRef.namespace, params are looked up in the object's namespace.
-		if paramRef.Namespace != "" && namespaceOf(other.Object) != paramRef.Namespace {
-			continue
-		}
-		others = true
-		if other.Object.GetName() == paramRef.Name || paramRef.Name == "" && selector.Matches(labels.Set(other.Object.GetLabels())) {
-			return
-		}
-	}
-	if !others {
+	candidates := l.paramCandidates(b.policy, paramRef)
+	if len(candidates) == 0 || slices.ContainsFunc(candidates, func(param *unstructured.Unstructured) bool {
+		isSelected := paramRef.Name == "" && selector.Matches(labels.Set(param.GetLabels()))
+		return isSelected || param.GetName() == paramRef.Name
+	}) {
 		return
 	}
 	field := "spec.paramRef.name"
@@ -77,11 +68,19 @@ func checkParamRef(l *linter, b *binding) {
 		"correct the reference, or pass the param's file with --with")
 }
 
-func namespaceOf(object *unstructured.Unstructured) string {
-	if object.GetNamespace() == "" {
-		return metav1.NamespaceDefault
+// paramCandidates returns the objects of a policy's paramKind in the namespace of a paramRef.
+func (l *linter) paramCandidates(p *policy, ref *v1.ParamRef) (found []*unstructured.Unstructured) {
+	for _, other := range l.others {
+		// Without paramRef.namespace, params are looked up in the object's namespace.
+		if HasParamKind(p.Policy, other.Object) && (ref.Namespace == "" || namespaceOf(other.Object) == ref.Namespace) {
+			found = append(found, other.Object)
+		}
 	}
-	return object.GetNamespace()
+	return found
+}
+
+func namespaceOf(object *unstructured.Unstructured) string {
+	return cmp.Or(object.GetNamespace(), metav1.NamespaceDefault)
 }
 
 // paramOf returns the param that a binding names, if it is among the files.
@@ -89,12 +88,9 @@ func (l *linter) paramOf(p *policy, b *binding) *unstructured.Unstructured {
 	if p.Spec.ParamKind == nil || b == nil || b.Spec.ParamRef == nil || b.Spec.ParamRef.Name == "" {
 		return nil
 	}
-	for _, other := range l.others {
-		object := other.Object
-		paramRef := b.Spec.ParamRef
-		if object.GetAPIVersion() == p.Spec.ParamKind.APIVersion && object.GetKind() == p.Spec.ParamKind.Kind && object.GetName() == paramRef.Name &&
-			(paramRef.Namespace == "" || namespaceOf(object) == paramRef.Namespace) {
-			return object
+	for _, param := range l.paramCandidates(p, b.Spec.ParamRef) {
+		if param.GetName() == b.Spec.ParamRef.Name {
+			return param
 		}
 	}
 	return nil

@@ -3,10 +3,10 @@ package lint
 import (
 	"cmp"
 	"fmt"
-	"slices"
 	"strings"
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/support/display"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/support/lists"
 )
 
 // combinedEffects replace, in combined findings, the effects that name a kind or a single policy.
@@ -28,9 +28,7 @@ func Combine(findings []Finding) (combined []Finding) {
 		group := groups[keyOf(f)]
 		var names, places []string
 		for _, other := range group {
-			if !slices.Contains(names, other.Name) {
-				names = append(names, other.Name)
-			}
+			names = lists.AppendNew(names, other.Name)
 			places = append(places, fmt.Sprintf("%s (%s)", other.Name, other.Place))
 		}
 		switch {

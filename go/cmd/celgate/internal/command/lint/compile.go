@@ -28,7 +28,7 @@ type expression struct {
 	text  string
 
 	ast     *celast.AST
-	nodes   map[int64]celast.NavigableExpr
+	nodes   []celast.NavigableExpr
 	program *evaluator.Program
 }
 
@@ -37,15 +37,12 @@ func (p *policy) compile() (err error) {
 	if p.compiler, err = evaluator.NewCompiler(p.Spec.Variables); err != nil {
 		return err
 	}
-	for _, e := range p.view().Expressions() {
+	for _, e := range p.Expressions() {
 		program, err := p.programOf(e)
 		if err != nil {
 			return fmt.Errorf("%s: %w", e.Field, err)
 		}
-		nodes := map[int64]celast.NavigableExpr{}
-		for _, node := range celast.MatchDescendants(celast.NavigateAST(program.AST), celast.AllMatcher()) {
-			nodes[node.ID()] = node
-		}
+		nodes := celast.MatchDescendants(celast.NavigateAST(program.AST), celast.AllMatcher())
 		p.expressions = append(p.expressions, &expression{
 			role: e.Role, field: e.Field, index: e.Index, text: e.Text, ast: program.AST, nodes: nodes, program: program,
 		})

@@ -6,24 +6,11 @@ import (
 	"strings"
 
 	apiextensionsv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
-	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 )
 
 // maxDepth limits the depth of samples for CRDs whose schema is as large as a pod's, or larger.
 const maxDepth = 8
-
-// definitionsOf returns the CRDs among documents. The server has already decoded all of them.
-func definitionsOf(documents []*document) []*apiextensionsv1.CustomResourceDefinition {
-	var all []*apiextensionsv1.CustomResourceDefinition
-	for _, d := range documents {
-		definition := &apiextensionsv1.CustomResourceDefinition{}
-		if d.Object.GetKind() == "CustomResourceDefinition" && runtime.DefaultUnstructuredConverter.FromUnstructured(d.Object.Object, definition) == nil {
-			all = append(all, definition)
-		}
-	}
-	return all
-}
 
 // schemasOf returns the schemas of the versions that are served.
 func schemasOf(definition *apiextensionsv1.CustomResourceDefinition) map[schema.GroupVersionKind]*apiextensionsv1.JSONSchemaProps {
@@ -79,12 +66,9 @@ func valueOf(props *apiextensionsv1.JSONSchemaProps, depth int) any {
 	switch props.Type {
 	case "object":
 		object := map[string]any{}
-		required := map[string]bool{}
-		for _, name := range props.Required {
-			required[name] = true
-		}
 		for name, property := range props.Properties {
-			if required[name] || depth > 0 && property.Type == "object" && len(property.Properties) > 0 {
+			isNested := property.Type == "object" && len(property.Properties) > 0
+			if slices.Contains(props.Required, name) || depth > 0 && isNested {
 				object[name] = valueOf(&property, depth-1)
 			}
 		}

@@ -2,7 +2,6 @@ package lint
 
 import (
 	"fmt"
-	"strings"
 
 	celast "github.com/google/cel-go/common/ast"
 	"github.com/google/cel-go/common/types"
@@ -16,10 +15,7 @@ import (
 // reportFailure reports why an expression failed in a trial, if that is a mistake in the policy.
 func (l *linter) reportFailure(p *policy, b *binding, t *trial, x *expression, value ref.Val) {
 	failed := evaluator.FailureOf(value)
-	if failed == nil {
-		return
-	}
-	if l.recordTypeError(p, t, failed) {
+	if failed == nil || l.recordTypeError(p, t, failed) {
 		return
 	}
 	origin := p.originOf(failed)
@@ -30,8 +26,8 @@ func (l *linter) reportFailure(p *policy, b *binding, t *trial, x *expression, v
 		}
 		if p.Spec.Validations[x.index].Message == "" {
 			l.report(p.document, MessageExpression, x.field, line,
-				fmt.Sprintf("on %s of %s %s, the messageExpression fails: %s. Users then see the text of the expression", t.operation,
-					article(t.kind()), t.kind(), p.redact(message, failed.Error())),
+				fmt.Sprintf("on %s of %s, the messageExpression fails: %s. Users then see the text of the expression",
+					t.operation, t.aKind(), p.redact(message, failed.Error())),
 				"add a message, which is shown instead, or read only fields that are always present")
 		}
 		return
@@ -48,6 +44,7 @@ func (l *linter) reportFailure(p *policy, b *binding, t *trial, x *expression, v
 	field := origin.field
 	consequence := "the expression fails, and " + p.onFailure()
 	root := origin.rootOf(read.node, p)
+	isObject := root == plugincel.ObjectVarName || root == plugincel.OldObjectVarName
 	switch {
 	case root == plugincel.ObjectVarName && t.object == nil:
 		l.report(p.document, NullObject, field, line, "object is null on DELETE: "+consequence,
@@ -60,28 +57,24 @@ func (l *linter) reportFailure(p *policy, b *binding, t *trial, x *expression, v
 			l.report(b.document, MissingParam, "spec", 0,
 				fmt.Sprintf("the binding has no paramRef, and params is null in policy %s: %s", p.Name, consequence), "add a paramRef")
 		}
-	case root == plugincel.ObjectVarName || root == plugincel.OldObjectVarName:
-		if l.fields.isUnknown(p, origin, t.any().GroupVersionKind(), key) {
-			l.report(p.document, UnknownField, field, line, fmt.Sprintf("%s %s has no field %s: %s", article(t.kind()), t.kind(), read.text, consequence),
-				"correct the name, or exclude the kind first, with object.kind or with a separate rule")
-			return
-		}
-		l.reportOptional(p, origin, read, line, fmt.Sprintf("%s %s may have no %s: %s", article(t.kind()), t.kind(), read.text, consequence))
+	case isObject && l.fields.isUnknown(p, origin, t.any().GroupVersionKind(), key):
+		l.report(p.document, UnknownField, field, line,
+			fmt.Sprintf("%s has no field %s: %s", t.aKind(), read.text, consequence),
+			"correct the name, or exclude the kind first, with object.kind or with a separate rule")
+	case isObject:
+		l.report(p.document, OptionalField, field, line,
+			fmt.Sprintf("%s may have no %s: %s", t.aKind(), read.text, consequence), origin.presenceAdvice(read))
 	case root == plugincel.NamespaceVarName && x.role == matchCondition: // reported by its own rule
 	case root != "":
-		l.reportOptional(p, origin, read, line, fmt.Sprintf("a request may have no %s: %s", read.text, consequence))
+		l.report(p.document, OptionalField, field, line,
+			fmt.Sprintf("a request may have no %s: %s", read.text, consequence), origin.presenceAdvice(read))
 	}
-}
-
-// reportOptional reports a field or key that needs a presence test.
-func (l *linter) reportOptional(p *policy, x *expression, read *read, line int, effect string) {
-	l.report(p.document, OptionalField, x.field, line, effect, x.presenceAdvice(read))
 }
 
 // onFailure describes the effect of the policy's failurePolicy.
 func (p *policy) onFailure() string {
 	if p.Spec.FailurePolicy != nil && *p.Spec.FailurePolicy == v1.Ignore {
-		if len(p.mutations) > 0 {
+		if len(p.Mutations) > 0 {
 			return "failurePolicy Ignore admits the object unchanged"
 		}
 		return "failurePolicy Ignore admits the request unchecked"
@@ -89,14 +82,7 @@ func (p *policy) onFailure() string {
 	return "failurePolicy Fail denies the request"
 }
 
-func article(kind string) string {
-	if strings.ContainsAny(kind[:1], "AEIOU") {
-		return "an"
-	}
-	return "a"
-}
-
 // mayBeNull reports whether an expression contains a conditional or null, and so may have no value.
 func (x *expression) mayBeNull() bool {
-	return x.has(func(node celast.Expr) bool { return isCall(node, "_?_:_") || isLiteral(node, types.NullValue) })
+	return x.has(func(node celast.Expr) bool { return isCall(node, "_?_:_") || node.AsLiteral() == types.NullValue })
 }

@@ -14,6 +14,7 @@ import (
 	apiextensionsv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
 	apiextensionsvalidation "k8s.io/apiextensions-apiserver/pkg/apiserver/validation"
 	"k8s.io/apimachinery/pkg/api/meta"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	upstream "k8s.io/apiserver/pkg/admission/plugin/policy/validating"
 	"k8s.io/apiserver/pkg/cel/openapi/resolver"
@@ -22,21 +23,18 @@ import (
 	generatedopenapi "k8s.io/kubernetes/pkg/generated/openapi"
 
 	"github.com/celgate/celgate/go/admission/policy/validating"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/support/lists"
 )
 
 // fieldChecker finds unknown fields and other type errors with the server's type checking, one kind at a time.
 type fieldChecker struct {
 	l       *linter
 	builtIn func() resolver.SchemaResolver
-	// checker caches the schemas that it has encoded. Its mapper returns the kind being checked.
-	checker typeChecker
+	// check caches the schemas that it has encoded. Its mapper returns the kind being checked.
+	check   func(*v1.ValidatingAdmissionPolicy) []v1.ExpressionWarning
 	mapper  *oneKind
 	schemas map[schema.GroupVersionKind]*spec.Schema
 	checked map[checkedKind]map[*expression][]typeError
-}
-
-type typeChecker interface {
-	Check(*v1.ValidatingAdmissionPolicy) []v1.ExpressionWarning
 }
 
 type checkedKind struct {
@@ -54,9 +52,9 @@ func newFieldChecker(l *linter) *fieldChecker {
 		checked: map[checkedKind]map[*expression][]typeError{},
 		mapper:  &oneKind{},
 	}
-	f.checker = &validating.TypeChecker{SchemaResolver: f, RestMapper: f.mapper}
+	f.check = (&validating.TypeChecker{SchemaResolver: f, RestMapper: f.mapper}).Check
 	if l.server.Upstream {
-		f.checker = &upstream.TypeChecker{SchemaResolver: f, RestMapper: f.mapper}
+		f.check = (&upstream.TypeChecker{SchemaResolver: f, RestMapper: f.mapper}).Check
 	}
 	return f
 }
@@ -83,7 +81,7 @@ func (f *fieldChecker) of(p *policy, kind schema.GroupVersionKind) map[*expressi
 	if known, ok := f.checked[key]; ok {
 		return known
 	}
-	tried := p.DeepCopy()
+	tried := &v1.ValidatingAdmissionPolicy{ObjectMeta: metav1.ObjectMeta{Name: p.Name}, Spec: p.Spec}
 	tried.Spec.MatchConstraints = &v1.MatchResources{ResourceRules: []v1.NamedRuleWithOperations{{RuleWithOperations: v1.RuleWithOperations{
 		Rule: v1.Rule{APIGroups: []string{kind.Group}, APIVersions: []string{kind.Version}, Resources: []string{"any"}},
 	}}}}
@@ -97,7 +95,7 @@ func (f *fieldChecker) of(p *policy, kind schema.GroupVersionKind) map[*expressi
 	}
 	found := map[*expression][]typeError{}
 	f.mapper.kind = kind
-	for _, warning := range f.checker.Check(tried) {
+	for _, warning := range f.check(tried) {
 		var index int
 		if _, err := fmt.Sscanf(warning.FieldRef, "spec.validations[%d]", &index); err != nil {
 			continue
@@ -137,12 +135,8 @@ func (f *fieldChecker) ResolveSchema(kind schema.GroupVersionKind) (*spec.Schema
 // checker would drop such fields, and report resources.limits as undefined.
 func acceptAny(s *spec.Schema) {
 	if len(s.Type) == 0 && len(s.Properties) == 0 && s.Ref.String() == "" {
-		extensions := maps.Clone(s.Extensions)
-		if extensions == nil {
-			extensions = spec.Extensions{}
-		}
-		extensions["x-kubernetes-int-or-string"] = true
-		s.Extensions = extensions
+		s.Extensions = maps.Clone(s.Extensions)
+		s.AddExtension("x-kubernetes-int-or-string", true)
 	}
 	for name, property := range s.Properties {
 		acceptAny(&property)
@@ -209,12 +203,10 @@ func (l *linter) kindsOf(p *policy) (kinds []schema.GroupVersionKind, complete b
 				for _, version := range rule.APIVersions {
 					if kind, ok := l.kindOf(schema.GroupVersionResource{Group: group, Version: version, Resource: resource}); ok {
 						found = true
-						if !slices.Contains(kinds, kind) {
-							kinds = append(kinds, kind)
-						}
+						kinds = lists.AppendNew(kinds, kind)
 					}
 				}
-				if !found && (l.resources.isCustom(group) || len(rule.APIGroups) == 1) {
+				if !found && (isCustom(group) || len(rule.APIGroups) == 1) {
 					complete = false
 				}
 			}
@@ -224,8 +216,8 @@ func (l *linter) kindsOf(p *policy) (kinds []schema.GroupVersionKind, complete b
 }
 
 func (l *linter) kindOf(resource schema.GroupVersionResource) (schema.GroupVersionKind, bool) {
-	if !l.resources.isCustom(resource.Group) {
-		kind, ok := l.resources.of(resource.Group)[resource]
+	if !isCustom(resource.Group) {
+		kind, ok := l.resourcesOf(resource.Group)[resource]
 		return kind, ok
 	}
 	for _, definition := range l.definitions {

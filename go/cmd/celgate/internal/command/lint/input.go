@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"net/http"
 	"net/url"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -16,6 +17,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/kubernetes/pkg/api/legacyscheme"
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster/apiserver"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/manifests"
@@ -33,8 +35,9 @@ type linter struct {
 	// definitions are the CRDs. They are also in others.
 	definitions []*apiextensionsv1.CustomResourceDefinition
 	// server holds the CRDs and the one policy under test.
-	server    *apiserver.Server
-	resources *resources
+	server *apiserver.Server
+	// resources caches the built-in resources of each group.
+	resources map[string]kindsByResource
 	samples   *samples
 	fields    *fieldChecker
 	found     map[Finding]Finding
@@ -50,22 +53,16 @@ type document struct {
 	with bool
 }
 
-// policy is a defaulted ValidatingAdmissionPolicy, or the fields that a MutatingAdmissionPolicy shares with one.
+// policy is a defaulted policy of either kind.
 type policy struct {
 	*document
-	*v1.ValidatingAdmissionPolicy
-	// mutations is only set for a MutatingAdmissionPolicy.
-	mutations   []v1.Mutation
+	*policyset.Policy
 	compiler    *evaluator.Compiler
 	expressions []*expression
 	// provenErrors are set by trials.
 	provenErrors map[provenError]bool
-	// bindings are those that name the policy.
+	// bindings are those that name the policy. Policy.Bindings is empty.
 	bindings []*binding
-}
-
-func (p *policy) view() *policyset.Policy {
-	return &policyset.Policy{Spec: p.Spec, Mutations: p.mutations}
 }
 
 // bindingsOrNone returns the policy's bindings, or one nil.
@@ -76,15 +73,18 @@ func (p *policy) bindingsOrNone() []*binding {
 	return p.bindings
 }
 
-// binding is a defaulted ValidatingAdmissionPolicyBinding, or the fields that a MutatingAdmissionPolicyBinding shares with one.
+// binding is a defaulted binding of either kind.
 type binding struct {
 	*document
-	*v1.ValidatingAdmissionPolicyBinding
+	policyset.Binding
 	// policy is nil if it is not known.
 	policy *policy
 	// valid is true if the server accepts it.
 	valid bool
 }
+
+// policyKind is the kind of the policies that the binding can name.
+func (b *binding) policyKind() string { return strings.TrimSuffix(b.Kind(), "Binding") }
 
 // read reads all files.
 func (l *linter) read(options *Options) error {
@@ -124,27 +124,29 @@ func (l *linter) readSource(source manifests.Source, with bool) error {
 
 // classify adds an object to the list for its kind. Older versions of policies have the same fields.
 func (l *linter) classify(d *document) error {
-	var typed runtime.Object
-	if strings.HasPrefix(d.Object.GetAPIVersion(), v1.GroupName+"/") {
-		switch d.Object.GetKind() {
-		case "ValidatingAdmissionPolicy":
-			p := &policy{document: d, ValidatingAdmissionPolicy: &v1.ValidatingAdmissionPolicy{}, provenErrors: map[provenError]bool{}}
-			l.policies = append(l.policies, p)
-			typed = p.ValidatingAdmissionPolicy
-		case "ValidatingAdmissionPolicyBinding":
-			b := &binding{document: d, ValidatingAdmissionPolicyBinding: &v1.ValidatingAdmissionPolicyBinding{}}
-			l.bindings = append(l.bindings, b)
-			typed = b.ValidatingAdmissionPolicyBinding
-		case "MutatingAdmissionPolicy", "MutatingAdmissionPolicyBinding":
-			return l.addMutating(d)
-		}
-	}
-	if typed == nil {
+	kind := d.Object.GetKind()
+	if !strings.HasPrefix(d.Object.GetAPIVersion(), v1.GroupName+"/") || !policyKinds.MatchString(kind) {
 		l.others = append(l.others, d)
 		return nil
 	}
-	return readTyped(d, typed)
+	typed, err := legacyscheme.Scheme.New(v1.SchemeGroupVersion.WithKind(kind))
+	if err != nil {
+		return fmt.Errorf("finding the type of %s: %w", kind, err)
+	}
+	// An object that cannot be converted is still added, so that the server reports its other errors.
+	if err = runtime.DefaultUnstructuredConverter.FromUnstructured(d.Object.Object, typed); err == nil {
+		legacyscheme.Scheme.Default(typed)
+	}
+	if strings.HasSuffix(kind, "Binding") {
+		l.bindings = append(l.bindings, &binding{document: d, Binding: *policyset.NewBinding(typed)})
+	} else {
+		p := &policy{document: d, Policy: policyset.NewPolicy(typed), provenErrors: map[provenError]bool{}}
+		l.policies = append(l.policies, p)
+	}
+	return err
 }
+
+var policyKinds = regexp.MustCompile(`^(Validating|Mutating)AdmissionPolicy(Binding)?$`)
 
 // prepare starts the server and validates the input.
 func (l *linter) prepare() error {
@@ -171,26 +173,27 @@ func (l *linter) start() (err error) {
 		if err := l.server.Add(other.Object.DeepCopy()); err != nil {
 			return &manifests.Error{Place: other.Place, Err: err}
 		}
+		definition := &apiextensionsv1.CustomResourceDefinition{}
+		if runtime.DefaultUnstructuredConverter.FromUnstructured(other.Object.Object, definition) == nil {
+			l.definitions = append(l.definitions, definition) // the server has decoded it, too
+		}
 	}
 	if err := l.server.Start(); err != nil {
 		return err
 	}
-	l.definitions = definitionsOf(l.others)
-	l.resources = newResources(l.server)
+	l.resources = map[string]kindsByResource{}
 	if l.samples, err = newSamples(l); err != nil {
 		return err
 	}
-	for _, b := range l.bindings {
-		for _, p := range l.policies {
-			if p.Name == b.Spec.PolicyName && p.Object.GetKind() == b.policyKind() {
+	l.hasPolicies = map[string]bool{}
+	for _, p := range l.policies {
+		l.hasPolicies[p.Kind()] = true
+		for _, b := range l.bindings {
+			if p.Name == b.Spec.PolicyName && p.Kind() == b.policyKind() {
 				b.policy = p
 				p.bindings = append(p.bindings, b)
 			}
 		}
-	}
-	l.hasPolicies = map[string]bool{}
-	for _, p := range l.policies {
-		l.hasPolicies[p.Object.GetKind()] = true
 	}
 	return nil
 }

@@ -3,52 +3,21 @@ package lint
 import (
 	"fmt"
 	"net/http"
-	"strings"
 
 	"github.com/google/cel-go/common/types"
 	"github.com/google/cel-go/common/types/ref"
 	"github.com/google/cel-go/common/types/traits"
-	v1 "k8s.io/api/admissionregistration/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apiserver/pkg/admission"
 	celmutation "k8s.io/apiserver/pkg/cel/mutation"
 	"k8s.io/apiserver/pkg/cel/mutation/dynamic"
-	"k8s.io/kubernetes/pkg/api/legacyscheme"
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster/apiserver"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/kube/objectdiff"
-	"github.com/celgate/celgate/go/cmd/celgate/internal/kube/policyset"
 	"github.com/celgate/celgate/go/internal/trace"
 )
-
-// addMutating adds a MutatingAdmissionPolicy or its binding, converted to the validating type, so that all rules that
-// are not about validations apply to it.
-func (l *linter) addMutating(d *document) error {
-	if d.Object.GetKind() == "MutatingAdmissionPolicyBinding" {
-		typed := &v1.MutatingAdmissionPolicyBinding{}
-		err := readTyped(d, typed)
-		common := &v1.ValidatingAdmissionPolicyBinding{ObjectMeta: typed.ObjectMeta, Spec: policyset.NewBinding(typed).Spec}
-		l.bindings = append(l.bindings, &binding{document: d, ValidatingAdmissionPolicyBinding: common})
-		return err
-	}
-	typed := &v1.MutatingAdmissionPolicy{}
-	err := readTyped(d, typed)
-	common := &v1.ValidatingAdmissionPolicy{ObjectMeta: typed.ObjectMeta, Spec: policyset.NewPolicy(typed).Spec}
-	l.policies = append(l.policies, &policy{
-		document: d, provenErrors: map[provenError]bool{}, mutations: typed.Spec.Mutations, ValidatingAdmissionPolicy: common,
-	})
-	return err
-}
-
-func readTyped(d *document, typed runtime.Object) error {
-	if err := runtime.DefaultUnstructuredConverter.FromUnstructured(d.Object.Object, typed); err != nil {
-		return err
-	}
-	legacyscheme.Scheme.Default(typed)
-	return nil
-}
 
 // checkMutations reports the mutations that fail in a trial, or whose change the server prunes or rejects. It stops
 // once the object depends on an unknown param.
@@ -85,8 +54,8 @@ func (l *linter) checkMutations(p *policy, b *binding, t *trial, o *trialResult)
 		}
 		for _, change := range pruned {
 			l.report(p.document, PatchError, x.field, 1,
-				fmt.Sprintf("%s %s has no field %s: the server drops it from the object",
-					article(t.kind()), t.kind(), p.redact(mutation, objectdiff.PathText(change.Path))),
+				fmt.Sprintf("%s has no field %s: the server drops it from the object",
+					t.aKind(), p.redact(mutation, objectdiff.PathText(change.Path))),
 				"correct the field (see `kubectl explain`)")
 		}
 	}
@@ -100,14 +69,14 @@ func (l *linter) reportPatchError(p *policy, t *trial, x *expression, failure *t
 	case failure.Fatal:
 		consequence = "the server rejects the request regardless of the failurePolicy"
 		advice = "correct the field (see `kubectl explain`)"
-	case p.mutations[x.index].ApplyConfiguration != nil:
+	case p.Mutations[x.index].ApplyConfiguration != nil:
 		advice = "correct the field (see `kubectl explain`), or use a JSONPatch for lists and maps that can only be replaced as a whole"
 	case copiesStruct:
 		advice = "patch single elements by their index: after a matchCondition, a struct that is read from object cannot be the value of a patch"
 	}
 	l.report(p.document, PatchError, x.field, 1,
-		fmt.Sprintf("%s %s may be incompatible with the mutation: %s. Then %s",
-			article(t.kind()), t.kind(), p.redact(mutation, failure.Message), consequence), advice)
+		fmt.Sprintf("%s may be incompatible with the mutation: %s. Then %s",
+			t.aKind(), p.redact(mutation, failure.Message), consequence), advice)
 }
 
 // copiesStruct reports whether a JSON patch uses a map from the request's object as a value. Literals have other Go types.
@@ -154,8 +123,8 @@ func (l *linter) checkUpdate(p *policy, t *trial, o *trialResult) error {
 	}
 	l.report(p.document, ImmutableField, "spec.matchConstraints.resourceRules", 0,
 		fmt.Sprintf("the policy changes %s on UPDATE, but the field is immutable: "+
-			"%s %s that predates the policy can no longer be updated or have finalizers removed",
-			p.redact(mutation, objectdiff.PathText(o.evaluated.Changes[0].Path)), article(t.kind()), t.kind()),
+			"%s that predates the policy can no longer be updated or have finalizers removed",
+			p.redact(mutation, objectdiff.PathText(o.evaluated.Changes[0].Path)), t.aKind()),
 		fmt.Sprintf(
 			"remove UPDATE from operations, or add a matchCondition: request.operation != 'UPDATE' || request.resource.resource != '%s'", t.resource.Resource))
 	return nil
@@ -183,6 +152,3 @@ func (l *linter) updateRejection(old, object *unstructured.Unstructured) (*metav
 	}
 	return answer.Status, nil
 }
-
-// policyKind is the kind of the policies that the binding can name.
-func (b *binding) policyKind() string { return strings.TrimSuffix(b.Object.GetKind(), "Binding") }

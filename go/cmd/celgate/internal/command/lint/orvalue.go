@@ -26,7 +26,7 @@ type OrCall struct {
 }
 
 func checkOrCalls(l *linter, p *policy) error {
-	for _, call := range OrCalls(p.view()) {
+	for _, call := range OrCalls(p.Policy) {
 		l.report(p.document, OrValue, call.Field, call.Line,
 			fmt.Sprintf("%s is not optional: until 1.36, %s ignores its argument, and since 1.37 it always fails", call.Receiver, call.Function),
 			call.Advice)

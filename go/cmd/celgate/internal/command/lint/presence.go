@@ -1,7 +1,6 @@
 package lint
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 
@@ -18,6 +17,9 @@ var trueByDefault = []string{"allowPrivilegeEscalation", "automountServiceAccoun
 // zero represents the value of a missing field: false, 0, or an empty string, list or map, depending on its type.
 var zero ref.Val = types.NullValue
 
+// branching are the operators that take conditions.
+var branching = []string{operators.LogicalAnd, operators.LogicalOr, operators.Conditional}
+
 // presenceAdvice suggests a presence test to put before the condition that reads a field.
 func (x *expression) presenceAdvice(read *read) string {
 	test := "has(" + read.text + ")"
@@ -26,7 +28,7 @@ func (x *expression) presenceAdvice(read *read) string {
 		test = read.keyText + " in " + read.parent
 		absent = "!(" + test + ")"
 	}
-	condition, value := x.conditionOf(read)
+	condition, value := conditionOf(read)
 	if !x.isCondition(condition) {
 		return fmt.Sprintf("check for it first: %s ? … : <the value without it>", test)
 	}
@@ -49,29 +51,26 @@ func (x *expression) presenceAdvice(read *read) string {
 
 // conditionOf returns the largest condition around an access that contains it without crossing && or ||, and its value
 // if the field has its zero value. The value is nil if only the author can know what a missing field means.
-func (x *expression) conditionOf(read *read) (celast.NavigableExpr, ref.Val) {
+func conditionOf(read *read) (celast.NavigableExpr, ref.Val) {
 	node := outermost(read.node)
 	value := zero
-	if node.Kind() == celast.SelectKind {
-		if selected := node.AsSelect(); selected.IsTestOnly() {
-			value = types.False
-		} else if slices.Contains(trueByDefault, selected.FieldName()) {
-			value = types.True
-		}
+	if node.AsSelect().IsTestOnly() {
+		value = types.False
+	} else if slices.Contains(trueByDefault, node.AsSelect().FieldName()) {
+		value = types.True
 	}
 	for {
 		parent, ok := node.Parent()
-		if !ok || isCall(parent, operators.LogicalAnd) || isCall(parent, operators.LogicalOr) || isCall(parent, operators.Conditional) ||
-			isBodyOf(node, parent) {
+		if !ok || isCall(parent, branching...) || isBodyOf(node, parent) {
 			return node, value
 		}
-		value = x.valueAround(parent, node, value)
+		value = valueAround(parent, node, value)
 		node = parent
 	}
 }
 
 // valueAround returns the value of node given the value of one operand, or nil if that does not determine it.
-func (x *expression) valueAround(node, operand celast.NavigableExpr, value ref.Val) ref.Val {
+func valueAround(node, operand celast.NavigableExpr, value ref.Val) ref.Val {
 	if node.Kind() == celast.ComprehensionKind && value == zero {
 		// The server does not track macro calls, so the accumulator's initial value identifies the macro.
 		switch empty := node.AsComprehension().AccuInit(); {
@@ -98,17 +97,10 @@ func (x *expression) valueAround(node, operand celast.NavigableExpr, value ref.V
 	case operators.Equals, operators.NotEquals, operators.Less, operators.LessEquals, operators.Greater, operators.GreaterEquals:
 		args := node.AsCall().Args()
 		if args[0].ID() == operand.ID() {
-			return compare(function, value, literalOf(args[1]))
+			return compare(function, value, args[1].AsLiteral())
 		}
 	}
 	return nil
-}
-
-func literalOf(node celast.Expr) ref.Val {
-	if node.Kind() != celast.LiteralKind {
-		return nil
-	}
-	return node.AsLiteral()
 }
 
 // compare returns the value of a comparison with a literal. It returns nil if a missing string or number is compared
@@ -131,11 +123,10 @@ func compare(function string, value, literal ref.Val) ref.Val {
 	if !ok || value.Type() != literal.Type() {
 		return nil
 	}
-	order, ok := comparer.Compare(literal).(types.Int)
+	sign, ok := comparer.Compare(literal).(types.Int)
 	if !ok {
 		return nil
 	}
-	sign := cmp.Compare(order, 0)
 	return types.Bool(map[string]bool{
 		operators.Equals: sign == 0, operators.NotEquals: sign != 0,
 		operators.Less: sign < 0, operators.LessEquals: sign <= 0, operators.Greater: sign > 0, operators.GreaterEquals: sign >= 0,
@@ -160,7 +151,7 @@ func (x *expression) isCondition(node celast.NavigableExpr) bool {
 	case isCall(parent, operators.Conditional) && parent.AsCall().Args()[0].ID() != node.ID():
 		return x.isCondition(parent)
 	default:
-		return isCall(parent, operators.LogicalAnd) || isCall(parent, operators.LogicalOr) || isCall(parent, operators.Conditional)
+		return isCall(parent, branching...)
 	}
 }
 
@@ -172,14 +163,13 @@ func isPartOfAnd(node celast.NavigableExpr) bool {
 
 // isAccumulator reports whether a node is a macro's accumulator variable.
 func isAccumulator(node celast.Expr) bool {
-	return node.Kind() == celast.IdentKind && (node.AsIdent() == "@result" || node.AsIdent() == "__result__")
+	return node.AsIdent() == "@result" || node.AsIdent() == "__result__"
 }
 
 // isRequired reports whether an expression can be false because a condition is false, but not because it is true.
 func isRequired(node celast.NavigableExpr) bool {
 	for parent, ok := node.Parent(); ok; parent, ok = node.Parent() {
-		inMacro := parent.Kind() == celast.ComprehensionKind && isBodyOf(node, parent)
-		if !inMacro && !isCall(parent, operators.LogicalAnd) && !isCall(parent, operators.LogicalOr) {
+		if !isBodyOf(node, parent) && !isCall(parent, operators.LogicalAnd, operators.LogicalOr) {
 			return false
 		}
 		node = parent

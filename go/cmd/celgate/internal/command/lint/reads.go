@@ -1,6 +1,7 @@
 package lint
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -8,7 +9,6 @@ import (
 	"github.com/google/cel-go/cel"
 	celast "github.com/google/cel-go/common/ast"
 	"github.com/google/cel-go/common/operators"
-	"github.com/google/cel-go/common/types/ref"
 	v1 "k8s.io/api/admissionregistration/v1"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	plugincel "k8s.io/apiserver/pkg/admission/plugin/cel"
@@ -25,12 +25,9 @@ type read struct {
 	keyText string
 }
 
-func isCall(node celast.Expr, function string) bool {
-	return node.Kind() == celast.CallKind && node.AsCall().FunctionName() == function
-}
-
-func isLiteral(node celast.Expr, value ref.Val) bool {
-	return node.Kind() == celast.LiteralKind && node.AsLiteral() == value
+// isCall reports whether a node is a call of one of the functions.
+func isCall(node celast.Expr, functions ...string) bool {
+	return slices.Contains(functions, node.AsCall().FunctionName())
 }
 
 // operandOf returns the operand of a select or index node, and the field, key or index, which is "" if it is computed.
@@ -52,13 +49,13 @@ func operandOf(node celast.NavigableExpr) (operand celast.NavigableExpr, key str
 // readOf returns the access to a missing key in the chain of accesses, such as a.b['c'], that a node is part of. It is the
 // innermost, as that is read first.
 func (x *expression) readOf(id int64, key string) *read {
-	node := x.nodes[id]
-	if node == nil {
+	at := slices.IndexFunc(x.nodes, func(node celast.NavigableExpr) bool { return node.ID() == id })
+	if at < 0 {
 		return nil
 	}
 	var named, computed *read
-	for node = outermost(node); node != nil; {
-		if isCall(node, operators.OptSelect) || isCall(node, operators.OptIndex) { // its operand is read as usual
+	for node := outermost(x.nodes[at]); node != nil; {
+		if isCall(node, operators.OptSelect, operators.OptIndex) { // its operand is read as usual
 			node = node.Children()[0]
 			continue
 		}
@@ -78,10 +75,7 @@ func (x *expression) readOf(id int64, key string) *read {
 		}
 		node = operand
 	}
-	if named == nil {
-		return computed
-	}
-	return named
+	return cmp.Or(named, computed)
 }
 
 // outermost returns the last access in the chain that a node is part of.
@@ -113,13 +107,8 @@ func (x *expression) textOf(node celast.Expr) string {
 // rootOf returns the name of the policy variable, such as object, that a value comes from. It follows the variables of
 // macros to their lists, and variables of the policy to their expressions.
 func (x *expression) rootOf(node celast.NavigableExpr, p *policy) string {
-	for {
-		operand, _, _ := operandOf(node)
-		if operand == nil {
-			break
-		}
-		if operand.Kind() == celast.IdentKind && operand.AsIdent() == plugincel.VariableVarName {
-			_, name, _ := operandOf(node)
+	for operand, name, _ := operandOf(node); operand != nil; operand, name, _ = operandOf(node) {
+		if operand.AsIdent() == plugincel.VariableVarName {
 			for _, v := range p.expressions {
 				if v.role == variable && p.Spec.Variables[v.index].Name == name {
 					return v.rootOf(celast.NavigateAST(v.ast), p)
@@ -129,16 +118,14 @@ func (x *expression) rootOf(node celast.NavigableExpr, p *policy) string {
 		}
 		node = operand
 	}
-	if node.Kind() == celast.IdentKind {
-		name := node.AsIdent()
+	if name := node.AsIdent(); name != "" {
 		for outer, ok := node.Parent(); ok; outer, ok = outer.Parent() {
-			if outer.Kind() == celast.ComprehensionKind {
-				if c := outer.AsComprehension(); c.IterVar() == name || c.IterVar2() == name {
-					return x.rootOf(outer.Children()[0], p)
-				}
+			loop := outer.AsComprehension()
+			if outer.Kind() == celast.ComprehensionKind && (loop.IterVar() == name || loop.IterVar2() == name) {
+				return x.rootOf(outer.Children()[0], p)
 			}
 		}
-		if name == "@result" || name == "__result__" {
+		if isAccumulator(node) {
 			return ""
 		}
 		return name
@@ -193,12 +180,7 @@ func checkNamespaceReads(l *linter, p *policy) error {
 
 // has reports whether any node of an expression satisfies test.
 func (x *expression) has(test func(celast.Expr) bool) bool {
-	for _, node := range x.nodes {
-		if test(node) {
-			return true
-		}
-	}
-	return false
+	return slices.ContainsFunc(x.nodes, func(node celast.NavigableExpr) bool { return test(node) })
 }
 
 // selected returns the field that a node such as a.b or a.?b reads, or "".

@@ -21,7 +21,7 @@ func tryRequests(l *linter, p *policy) error {
 	if err != nil {
 		return err
 	}
-	annotations := &annotations{}
+	annotations := &annotations{admitted: map[*expression]bool{}, omitted: map[*expression]bool{}}
 	for _, b := range p.bindingsOrNone() {
 		if err := l.tryBinding(p, b, trials, annotations); err != nil {
 			return err
@@ -92,11 +92,10 @@ func (l *linter) trials(p *policy) ([]*trial, error) {
 
 // mayMatch reports whether a rule names a resource or one of its subresources.
 func mayMatch(rule *v1.NamedRuleWithOperations, resource schema.GroupVersionResource) bool {
-	return (slices.Contains(rule.APIGroups, resource.Group) || slices.Contains(rule.APIGroups, "*")) &&
-		slices.ContainsFunc(rule.Resources, func(name string) bool {
-			name, _, _ = strings.Cut(name, "/")
-			return name == "*" || name == resource.Resource
-		})
+	return has(rule.APIGroups, resource.Group) && slices.ContainsFunc(rule.Resources, func(name string) bool {
+		name, _, _ = strings.Cut(name, "/")
+		return name == "*" || name == resource.Resource
+	})
 }
 
 // requestsFor returns requests that create, change and delete an object.
@@ -157,12 +156,8 @@ func debugContainer(name string, securityContext map[string]any) map[string]any 
 
 // hasScale reports whether a built-in resource has the subresource scale.
 func hasScale(resource schema.GroupResource) bool {
-	switch resource.String() {
-	case "deployments.apps", "replicasets.apps", "statefulsets.apps", "replicationcontrollers":
-		return true
-	default:
-		return false
-	}
+	scaled := []string{"deployments.apps", "replicasets.apps", "statefulsets.apps", "replicationcontrollers"}
+	return slices.Contains(scaled, resource.String())
 }
 
 // exceptFinalizerRemoval is a match condition that is false if an update removes finalizers and changes nothing else.
@@ -211,10 +206,6 @@ type annotations struct {
 }
 
 func (a *annotations) record(p *policy, o *trialResult) {
-	if a.admitted == nil {
-		a.admitted = map[*expression]bool{}
-		a.omitted = map[*expression]bool{}
-	}
 	admitted := !slices.ContainsFunc(p.expressions, func(x *expression) bool { return x.role == validation && o.values[x] != types.True })
 	for x, value := range o.values {
 		if x.role != auditAnnotation {

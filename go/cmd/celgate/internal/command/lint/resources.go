@@ -2,6 +2,7 @@ package lint
 
 import (
 	"fmt"
+	"reflect"
 	"slices"
 	"strings"
 
@@ -13,49 +14,36 @@ import (
 	apiversion "k8s.io/apimachinery/pkg/util/version"
 	"k8s.io/apiserver/pkg/cel/environment"
 	"k8s.io/kubernetes/pkg/api/legacyscheme"
-
-	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster/apiserver"
 )
 
 // definitions is the API group of CRDs. Kubernetes registers it in a separate scheme.
 const definitions = "apiextensions.k8s.io"
 
-// resources are the built-in resources.
-type resources struct {
-	server *apiserver.Server
-	// groups caches the resources of each group.
-	groups map[string]map[schema.GroupVersionResource]schema.GroupVersionKind
-}
-
-func newResources(server *apiserver.Server) *resources {
-	return &resources{server: server, groups: map[string]map[schema.GroupVersionResource]schema.GroupVersionKind{}}
-}
+// kindsByResource has the kinds of the resources of one group.
+type kindsByResource map[schema.GroupVersionResource]schema.GroupVersionKind
 
 // isCustom reports whether a group is not built in.
-func (r *resources) isCustom(group string) bool {
+func isCustom(group string) bool {
 	return group != definitions && !legacyscheme.Scheme.IsGroupRegistered(group)
 }
 
-// of returns the resources of a group that is not custom.
-func (r *resources) of(group string) map[schema.GroupVersionResource]schema.GroupVersionKind {
-	if known, ok := r.groups[group]; ok {
+// resourcesOf returns the resources of a group that is not custom.
+func (l *linter) resourcesOf(group string) kindsByResource {
+	if known, ok := l.resources[group]; ok {
 		return known
 	}
-	known := map[schema.GroupVersionResource]schema.GroupVersionKind{}
+	known := kindsByResource{}
 	for _, version := range legacyscheme.Scheme.PrioritizedVersionsForGroup(group) {
-		for name := range legacyscheme.Scheme.KnownTypes(version) {
-			kind := version.WithKind(name)
-			if object, err := legacyscheme.Scheme.New(kind); err != nil {
-				continue
-			} else if _, ok := object.(metav1.Object); !ok {
+		for name, goType := range legacyscheme.Scheme.KnownTypes(version) {
+			if !reflect.PointerTo(goType).Implements(reflect.TypeFor[metav1.Object]()) {
 				continue
 			}
-			if mapping, err := r.server.Find(kind); err == nil {
-				known[mapping.Resource] = kind
+			if mapping, err := l.server.Find(version.WithKind(name)); err == nil {
+				known[mapping.Resource] = version.WithKind(name)
 			}
 		}
 	}
-	r.groups[group] = known
+	l.resources[group] = known
 	return known
 }
 
@@ -72,15 +60,15 @@ func (l *linter) mayExist(rule *v1.NamedRuleWithOperations, resource string) boo
 			return !ok || found.Resource == resource
 		case group == definitions:
 			return true
-		case l.resources.isCustom(group):
+		case isCustom(group):
 			return l.mayBeDefined(group, rule.APIVersions, resource)
 		}
-		for served := range l.resources.of(group) {
+		for served := range l.resourcesOf(group) {
 			if served.Resource == resource && has(rule.APIVersions, served.Version) {
 				return true
 			}
 		}
-		return l.resources.isOff(group, rule.APIVersions, resource)
+		return isOff(group, rule.APIVersions, resource)
 	})
 }
 
@@ -106,25 +94,20 @@ func (l *linter) mayBeDefined(group string, versions []string, resource string) 
 }
 
 // isOff reports whether a resource is in a version that Kubernetes has, but does not serve by default.
-func (r *resources) isOff(group string, versions []string, resource string) bool {
+func isOff(group string, versions []string, resource string) bool {
 	current := environment.DefaultCompatibilityVersion()
 	for _, version := range legacyscheme.Scheme.PrioritizedVersionsForGroup(group) {
-		if !has(versions, version.Version) {
-			continue
-		}
-		for name := range legacyscheme.Scheme.KnownTypes(version) {
-			if plural, _ := meta.UnsafeGuessKindToResource(version.WithKind(name)); plural.Resource != resource {
+		for name, goType := range legacyscheme.Scheme.KnownTypes(version) {
+			plural, _ := meta.UnsafeGuessKindToResource(version.WithKind(name))
+			if plural.Resource != resource || !has(versions, version.Version) {
 				continue
 			}
-			object, err := legacyscheme.Scheme.New(version.WithKind(name))
-			if err != nil {
-				continue
-			}
-			lifecycle, ok := object.(interface{ APILifecycleRemoved() (major, minor int) })
+			lifecycle, ok := reflect.New(goType).Interface().(interface{ APILifecycleRemoved() (major, minor int) })
 			if !ok {
 				continue
 			}
-			if major, minor := lifecycle.APILifecycleRemoved(); current.LessThan(apiversion.MajorMinor(uint(major), uint(minor))) {
+			major, minor := lifecycle.APILifecycleRemoved()
+			if current.LessThan(apiversion.MajorMinor(uint(major), uint(minor))) {
 				return true
 			}
 		}
@@ -164,7 +147,7 @@ func (l *linter) similar(rule *v1.NamedRuleWithOperations, name string) (schema.
 		}
 	}
 	for _, version := range legacyscheme.Scheme.PrioritizedVersionsAllGroups() {
-		for served, kind := range l.resources.of(version.Group) {
+		for served, kind := range l.resourcesOf(version.Group) {
 			if served.Version == version.Version && (served.Resource == name || strings.ToLower(kind.Kind) == name) {
 				return served, true
 			}

@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"net/http"
 
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
@@ -89,7 +88,8 @@ func newSamples(l *linter) (*samples, error) {
 		}
 	}
 	for _, other := range l.others {
-		if _, err := l.server.Find(other.Object.GroupVersionKind()); err == nil && l.resources.isCustom(other.Object.GroupVersionKind().Group) {
+		kind := other.Object.GroupVersionKind()
+		if _, err := l.server.Find(kind); err == nil && isCustom(kind.Group) {
 			object := other.Object.DeepCopy()
 			object.SetNamespace("")
 			s.write(object.Object)
@@ -137,9 +137,7 @@ func (s *samples) accept(object *unstructured.Unstructured) (*unstructured.Unstr
 	}
 	request := &apiserver.Request{Method: http.MethodPost, Resource: mapping.Resource, Absent: object.GetName()}
 	if mapping.Scope.Name() == "namespace" {
-		if object.GetNamespace() == "" {
-			object.SetNamespace(metav1.NamespaceDefault)
-		}
+		object.SetNamespace(namespaceOf(object))
 		request.Namespace = object.GetNamespace()
 		request.Absent = object.GetNamespace() + "/" + object.GetName()
 	}
@@ -151,7 +149,7 @@ func (s *samples) accept(object *unstructured.Unstructured) (*unstructured.Unstr
 		return nil, err
 	}
 	if answer.Status != nil {
-		if !s.l.resources.isCustom(mapping.Resource.Group) {
+		if !isCustom(mapping.Resource.Group) {
 			return nil, fmt.Errorf("samples.yaml: %s", answer.Status.Message)
 		}
 		return nil, nil

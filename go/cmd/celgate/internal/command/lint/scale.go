@@ -2,29 +2,27 @@ package lint
 
 import (
 	"fmt"
-	"maps"
 	"slices"
 	"strings"
 
 	celast "github.com/google/cel-go/common/ast"
 	v1 "k8s.io/api/admissionregistration/v1"
 	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apimachinery/pkg/util/sets"
 	plugincel "k8s.io/apiserver/pkg/admission/plugin/cel"
+
+	"github.com/celgate/celgate/go/cmd/celgate/internal/support/lists"
 )
 
 // checkScale reports a validation of replicas that `kubectl scale` bypasses. It skips validations that read fields that
 // a Scale lacks, because they could not check one.
 func (l *linter) checkScale(p *policy, x *expression) {
-	line := 0
-	for path, at := range x.pathsOf(p) {
-		switch {
-		case path == "spec.replicas":
-			line = at
-		case path != "kind" && path != "apiVersion" && !strings.HasPrefix(path, "metadata") && path != "spec":
-			return
-		}
+	paths := x.pathsOf(p)
+	isMissingInScale := func(path string) bool {
+		return !slices.Contains([]string{"kind", "apiVersion", "spec", "spec.replicas"}, path) &&
+			!strings.HasPrefix(path, "metadata")
 	}
-	if line == 0 {
+	if !slices.Contains(paths, "spec.replicas") || slices.ContainsFunc(paths, isMissingInScale) {
 		return
 	}
 	for i, rule := range p.Spec.MatchConstraints.ResourceRules {
@@ -47,11 +45,8 @@ func (l *linter) checkScale(p *policy, x *expression) {
 // scaleAdvice says how to check the subresource. A Scale has neither labels nor a template, and omits zero replicas.
 func (p *policy) scaleAdvice(resource string) string {
 	const read = "read object.spec.?replicas.orValue(0), as a Scale omits zero"
-	needsMore := func(x *expression) bool {
-		return slices.ContainsFunc(slices.Collect(maps.Keys(x.pathsOf(p))), func(path string) bool {
-			return !slices.Contains([]string{"spec", "spec.replicas", "metadata.name", "metadata.namespace"}, path)
-		})
-	}
+	inScale := sets.New("spec", "spec.replicas", "metadata.name", "metadata.namespace")
+	needsMore := func(x *expression) bool { return !inScale.HasAll(x.pathsOf(p)...) }
 	if slices.ContainsFunc(p.expressions, needsMore) {
 		return fmt.Sprintf("check %s/scale in a separate policy, as a Scale lacks the other fields, and %s", resource, read)
 	}
@@ -63,25 +58,20 @@ func has[T ~string](list []T, wanted T) bool {
 	return slices.Contains(list, wanted) || slices.Contains(list, "*")
 }
 
-// pathsOf returns the fields of object that an expression and its variables read, and their lines in the expression.
-func (x *expression) pathsOf(p *policy) map[string]int {
-	paths := map[string]int{}
+// pathsOf returns the fields of object that an expression and its variables read.
+func (x *expression) pathsOf(p *policy) (paths []string) {
 	for _, node := range x.nodes {
-		if node.Kind() != celast.IdentKind {
-			continue
-		}
-		line := x.line(node.ID())
-		switch path := accessed(node); node.AsIdent() {
+		switch node.AsIdent() {
 		case plugincel.ObjectVarName:
-			paths[path] = line
+			paths = lists.AppendNew(paths, accessed(node))
 		case plugincel.VariableVarName:
-			name, rest, _ := strings.Cut(path, ".")
+			name, rest, _ := strings.Cut(accessed(node), ".")
 			for _, v := range p.expressions {
 				if v.role != variable || p.Spec.Variables[v.index].Name != name {
 					continue
 				}
-				for inner := range v.pathsOf(p) {
-					paths[strings.TrimSuffix(inner+"."+rest, ".")] = line
+				for _, inner := range v.pathsOf(p) {
+					paths = lists.AppendNew(paths, strings.TrimSuffix(inner+"."+rest, "."))
 				}
 			}
 		}

@@ -18,7 +18,7 @@ var secretFields = []policyset.Path{
 // redact returns a text that the expressions with a role have produced, unless it may be derived from a Secret.
 func (p *policy) redact(role policyset.Role, text string) string {
 	hasSecret := p.Spec.ParamKind != nil && *p.Spec.ParamKind == v1.ParamKind{APIVersion: "v1", Kind: "Secret"}
-	if hasSecret && slices.ContainsFunc(secretFields, p.view().Reads(role).Includes) {
+	if hasSecret && slices.ContainsFunc(secretFields, p.Reads(role).Includes) {
 		return secrets.Hidden
 	}
 	return text

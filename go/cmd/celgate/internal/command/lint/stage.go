@@ -33,12 +33,12 @@ func (l *linter) stage(p *policy, b *binding) (*stage, error) {
 	s := &stage{linter: l, policy: p, binding: b, constraints: []*v1.MatchResources{p.Spec.MatchConstraints}, exact: true, namespaces: map[string]bool{}}
 	policyObject := inV1(p.document)
 	spec := map[string]any{"policyName": p.Name}
-	if len(p.mutations) == 0 {
+	if len(p.Mutations) == 0 {
 		spec["validationActions"] = []any{string(v1.Deny)}
 	}
 	if b != nil && b.valid && b.Spec.MatchResources != nil {
 		s.constraints = append(s.constraints, b.Spec.MatchResources)
-		spec["matchResources"], _, _ = unstructured.NestedFieldCopy(b.Object.Object, "spec", "matchResources")
+		spec["matchResources"], _, _ = unstructured.NestedFieldCopy(b.Document.Object.Object, "spec", "matchResources")
 	}
 	if p.Spec.ParamKind != nil {
 		if err := s.addParam(policyObject, spec); err != nil {

@@ -1,6 +1,7 @@
 package lint
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -66,10 +67,8 @@ func checkSubresources(l *linter, p *policy) error {
 			continue
 		}
 		name := b.resource.Resource + "/" + b.subresource
-		advice := b.advice
-		if advice == "" {
-			advice = fmt.Sprintf("add %s with operation UPDATE to the resourceRules of the policy, and of its bindings if they have any", name)
-		}
+		advice := cmp.Or(b.advice, "add "+name+" with operation UPDATE to the resourceRules of the policy, "+
+			"and of its bindings if they have any")
 		rule := Subresource
 		if b.subresource == "scale" {
 			rule = Scale
@@ -132,7 +131,7 @@ func (b *bypass) guardIn(p *policy) *expression {
 		if x.role != validation {
 			continue
 		}
-		reads := p.view().ReadsOf(x.text)
+		reads := p.ReadsOf(x.text)
 		isRead := func(path string) bool { return reads.Includes(strings.Split("object."+path, ".")) }
 		if slices.ContainsFunc(b.paths, isRead) && !reads.Includes(strings.Split(b.unless, ".")) {
 			return x

@@ -1,8 +1,10 @@
 package lint
 
 import (
+	"cmp"
 	"maps"
 	"slices"
+	"strings"
 
 	"github.com/google/cel-go/common/types"
 	"github.com/google/cel-go/common/types/ref"
@@ -10,6 +12,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apiserver/pkg/admission"
@@ -45,6 +48,14 @@ func (t *trial) any() *unstructured.Unstructured {
 
 // kind returns the object's kind, for messages.
 func (t *trial) kind() string { return t.any().GetKind() }
+
+// aKind returns the object's kind with its indefinite article.
+func (t *trial) aKind() string {
+	if strings.ContainsAny(t.kind()[:1], "AEIOU") {
+		return "an " + t.kind()
+	}
+	return "a " + t.kind()
+}
 
 var (
 	someone = &user.DefaultInfo{Name: "alice", Groups: []string{"developers", user.AllAuthenticated}}
@@ -92,15 +103,11 @@ func (t *trial) labelled(constraints ...*v1.MatchResources) *trial {
 	changed := *t
 	isNamespace := t.kind() == "Namespace"
 	if isNamespace {
-		ofObject = maps.Clone(ofObject)
-		maps.Copy(ofObject, ofNamespace)
+		ofObject = labels.Merge(ofObject, ofNamespace)
 	}
 	changed.object = withLabels(t.object, ofObject)
 	changed.oldObject = withLabels(t.oldObject, ofObject)
-	name := t.any().GetNamespace()
-	if wanted := ofNamespace[corev1.LabelMetadataName]; wanted != "" {
-		name = wanted
-	}
+	name := cmp.Or(ofNamespace[corev1.LabelMetadataName], t.any().GetNamespace())
 	if name == "" || isNamespace {
 		return &changed
 	}
@@ -120,12 +127,7 @@ func withLabels(object *unstructured.Unstructured, wanted map[string]string) *un
 	}
 	object = object.DeepCopy()
 	if len(wanted) > 0 {
-		labels := object.GetLabels()
-		if labels == nil {
-			labels = map[string]string{}
-		}
-		maps.Copy(labels, wanted)
-		object.SetLabels(labels)
+		object.SetLabels(labels.Merge(object.GetLabels(), wanted))
 	}
 	return object
 }

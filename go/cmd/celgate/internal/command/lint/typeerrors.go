@@ -8,6 +8,7 @@ import (
 
 	"github.com/google/cel-go/common/operators"
 	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apimachinery/pkg/util/sets"
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/kube/evaluator"
 )
@@ -31,21 +32,12 @@ func (e *typeError) isCertain() bool {
 	if match == nil || match[1] == operators.Conditional {
 		return false
 	}
-	onlyNumbers := true
-	for _, operand := range strings.FieldsFunc(match[2], func(r rune) bool { return strings.ContainsRune("(),. ", r) }) {
-		switch operand {
-		case "int", "uint", "double":
-		case "string", "bool":
-			onlyNumbers = false
-		case "list":
-			if match[1] != operators.In {
-				return false
-			}
-		default:
-			return false
-		}
+	operands := sets.New(strings.FieldsFunc(match[2], func(r rune) bool { return strings.ContainsRune("(),. ", r) })...)
+	certain := sets.New("int", "uint", "double", "string", "bool")
+	if match[1] == operators.In {
+		certain.Insert("list")
 	}
-	return !onlyNumbers
+	return certain.IsSuperset(operands) && operands.HasAny("string", "bool")
 }
 
 // isAt reports whether two errors are the same, ignoring the kind.

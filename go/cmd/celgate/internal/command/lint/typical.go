@@ -75,7 +75,7 @@ func (l *linter) allTypical(p *policy, documents []*manifests.Document) (all []*
 			b.valid = true
 			spec = &b.Spec
 		}
-		params := distinctParams(p.view(), spec, documents)
+		params := distinctParams(p.Policy, spec, documents)
 		if len(params) == 0 {
 			params = []typicalParam{{}}
 		}
@@ -91,14 +91,14 @@ func (l *linter) allTypical(p *policy, documents []*manifests.Document) (all []*
 }
 
 func (l *linter) typical(p *policy, b *binding, param *unstructured.Unstructured, trials []*trial) (*Typical, error) {
-	s, err := l.stage(p, withNamedParam(p, b, param))
+	s, err := l.stage(p, withNamedParam(b, param))
 	defer s.clear()
 	if err != nil {
 		return nil, err
 	}
 	typical := &Typical{HasParams: s.exact}
-	if b != nil && len(p.mutations) == 0 {
-		actions, _, _ := unstructured.NestedFieldCopy(b.Object.Object, "spec", "validationActions")
+	if b != nil && len(p.Mutations) == 0 {
+		actions, _, _ := unstructured.NestedFieldCopy(b.Document.Object.Object, "spec", "validationActions")
 		s.objects[len(s.objects)-1].Object["spec"].(map[string]any)["validationActions"] = actions
 	}
 	for _, t := range trials {
@@ -116,14 +116,13 @@ func (l *linter) typical(p *policy, b *binding, param *unstructured.Unstructured
 }
 
 // withNamedParam returns a copy of b that names a param. Both b and param may be nil.
-func withNamedParam(p *policy, b *binding, param *unstructured.Unstructured) *binding {
+func withNamedParam(b *binding, param *unstructured.Unstructured) *binding {
 	if param == nil {
 		return b
 	}
-	named := binding{document: &document{Document: p.Document}, ValidatingAdmissionPolicyBinding: &v1.ValidatingAdmissionPolicyBinding{}}
+	var named binding
 	if b != nil {
 		named = *b
-		named.ValidatingAdmissionPolicyBinding = b.ValidatingAdmissionPolicyBinding.DeepCopy()
 	}
 	named.Spec.ParamRef = &v1.ParamRef{Name: param.GetName(), Namespace: namespaceOf(param)}
 	return &named

@@ -44,7 +44,7 @@ func ParamDigests(p *policyset.Policy, documents []*manifests.Document) (digests
 	return digests
 }
 
-// Digest identifies a decoded JSON value.
+// Digest identifies a value that was decoded from JSON, or that consists of such values.
 func Digest(value any) string {
 	text, _ := json.Marshal(value) // it was decoded from JSON
 	return fmt.Sprintf("%x", sha256.Sum256(text))
