@@ -144,9 +144,7 @@ func (s *upgradeScope) addUnboundParams(entries []deployment.Entry) {
 func (u *upgradeRun) describePolicy(policy *policyset.Policy) (*upgrade.Policy, error) {
 	d := u.current.find(documentKey{kind: schema.GroupKind{Group: v1.GroupName, Kind: policy.Kind()}, name: policy.Name})
 	described := &upgrade.Policy{Policy: policy, Place: d.Place, Params: lint.ParamDigests(policy, u.current.documents)}
-	for _, call := range lint.OrCalls(policy) {
-		described.OrCalls = append(described.OrCalls, upgrade.OrCall(call))
-	}
+	described.OrCalls = lint.OrCalls(policy)
 	for _, other := range u.current.documents {
 		if isCRDFor(policy, other) {
 			described.CRDs = append(described.CRDs, lint.Digest(other.Object.Object["spec"]))

@@ -47,8 +47,7 @@ func (u *upgradeRun) compareSuites(ctx context.Context, content *pipeline.Conten
 func (u *upgradeRun) compareSuite(ctx context.Context, path string, used map[string]bool) error {
 	s, err := suite.Load(u.Settings.Files, path)
 	if err != nil {
-		u.comparison.AddUnknown(manifests.Place{File: path, Line: 1}, "suite", err.Error(), "")
-		return nil
+		return &sides.InputError{Text: err.Error()}
 	}
 	if _, err := u.load(ctx, s.AddTo(*u.Settings), kubectl.PlainFiles(nil)); err != nil {
 		return err

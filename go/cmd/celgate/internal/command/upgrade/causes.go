@@ -8,6 +8,7 @@ import (
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/kube/kubeversion"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/kube/policyset"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/support/lists"
 )
 
 // Explanation says why something changes, and what to do about it.
@@ -107,11 +108,9 @@ func (c *Comparison) crosses(since kubeversion.Minor) bool { return (c.from < si
 func (c *Comparison) explain(e *evidence) Explanation {
 	if calls := e.orCallsOf(e.field); len(calls) > 0 && c.crosses(37) && e.mayLackOverload() {
 		explanation := orValueCause
-		fixes := []string{}
+		var fixes []string
 		for _, call := range calls {
-			if fix := fmt.Sprintf("in %s, %s", call.Field, call.Advice); !slices.Contains(fixes, fix) {
-				fixes = append(fixes, fix)
-			}
+			fixes = lists.AppendNew(fixes, fmt.Sprintf("in %s, %s", call.Field, call.Advice))
 		}
 		explanation.Fix = strings.Join(fixes, "; ")
 		return explanation

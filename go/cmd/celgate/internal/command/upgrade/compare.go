@@ -126,9 +126,9 @@ func (c *Comparison) compareUndecided(r *request) {
 	case apiserver.CanServe(c.from, r.Kind) && !apiserver.CanServe(c.to, r.Kind):
 		c.addUnserved(r.Place, r.Kind.Kind+" "+r.Name, r.Kind)
 	case r.Before.Decision == Undecided:
-		c.add(&Change{Place: r.Place, Change: Unknown, Object: r.Title, Text: r.Before.Message})
+		c.AddUnknown(r.Place, r.Title, r.Before.Message, "")
 	default:
-		c.add(&Change{Place: r.Place, Change: Unknown, Object: r.Title, Text: fmt.Sprintf("with %s: %s", c.to, r.After.Message)})
+		c.AddUnknown(r.Place, r.Title, fmt.Sprintf("with %s: %s", c.to, r.After.Message), "")
 	}
 }
 

@@ -1,11 +1,10 @@
 package upgrade
 
 import (
-	"crypto/sha256"
-	"encoding/json"
 	"fmt"
 	"slices"
 
+	"github.com/celgate/celgate/go/cmd/celgate/internal/command/lint"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/manifests"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/kube/policyset"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/support/lists"
@@ -17,17 +16,9 @@ type Policy struct {
 	Place manifests.Place
 	// Lines may be empty. Changes are then reported at Place.
 	Lines   manifests.Fields
-	OrCalls []OrCall
+	OrCalls []lint.OrCall
 	// Params and CRDs identify the content of the policy's params and of the CRDs that it refers to. They are never printed.
 	Params, CRDs []string
-}
-
-// OrCall is a call of or or orValue on a value that is not optional. It has the fields of lint.OrCall.
-type OrCall struct {
-	policyset.Expression
-	Line               int
-	Function, Receiver string
-	Advice             string
 }
 
 // Scope is a set of policies that are in force together.
@@ -58,18 +49,12 @@ func (c *Comparison) NewScope(deployment string, policies []*Policy) (*Scope, er
 
 // subjectFor identifies a policy by its content, because overlays patch a policy without changing its name or its place.
 func (c *Comparison) subjectFor(policy *Policy) (*subject, error) {
-	definition, err := digestOf(policy.Kind(), policy.Name, policy.Spec, policy.Mutations)
-	if err != nil {
-		return nil, err
-	}
+	definition := lint.Digest([]any{policy.Kind(), policy.Name, policy.Spec, policy.Mutations})
 	parts := []any{definition, policy.Params, policy.CRDs}
 	for _, binding := range policy.Bindings {
 		parts = append(parts, binding.Spec)
 	}
-	digest, err := digestOf(parts...)
-	if err != nil {
-		return nil, err
-	}
+	digest := lint.Digest(parts)
 	if known := c.byDigest[digest]; known != nil {
 		return known, nil
 	}
@@ -77,11 +62,6 @@ func (c *Comparison) subjectFor(policy *Policy) (*subject, error) {
 	c.byDigest[digest] = s
 	c.subjects = append(c.subjects, s)
 	return s, c.checkPolicy(s)
-}
-
-func digestOf(parts ...any) (string, error) {
-	text, err := json.Marshal(parts)
-	return fmt.Sprintf("%x", sha256.Sum256(text)), err
 }
 
 // markReached records that one of the user's objects has reached a policy. That also holds for the shared version of which a

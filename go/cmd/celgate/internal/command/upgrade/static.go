@@ -13,6 +13,7 @@ import (
 	"k8s.io/kubernetes/pkg/kubeapiserver/admission/exclusion"
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster/apiserver"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/command/lint"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/manifests"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/kube/policyset"
 )
@@ -194,7 +195,7 @@ func (c *Comparison) checkSyntax(s *subject) {
 }
 
 // decides reports whether an expression other than a message depends on a call.
-func (s *subject) decides(call OrCall) bool {
+func (s *subject) decides(call lint.OrCall) bool {
 	return slices.ContainsFunc(s.policy.Expressions(), func(e policyset.Expression) bool {
 		return e.Role != policyset.Variable && e.Role != policyset.Message && slices.Contains(s.orCallsOf(e.Field), call)
 	})

@@ -7,8 +7,10 @@ import (
 
 	v1 "k8s.io/api/admissionregistration/v1"
 
+	"github.com/celgate/celgate/go/cmd/celgate/internal/command/lint"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/manifests"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/kube/policyset"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/support/lists"
 )
 
 // subject is a policy with its bindings and params. Deployments and suites in which these are equal share a subject.
@@ -64,9 +66,10 @@ func (s *subject) expressionsOf(field string) (found []policyset.Expression) {
 }
 
 // orCallsOf returns the calls of or and orValue on plain values that a field depends on.
-func (s *subject) orCallsOf(field string) []OrCall {
+func (s *subject) orCallsOf(field string) []lint.OrCall {
 	expressions := s.expressionsOf(field)
-	return slices.DeleteFunc(slices.Clone(s.policy.OrCalls), func(call OrCall) bool { return !slices.Contains(expressions, call.Expression) })
+	isRead := func(call lint.OrCall) bool { return slices.Contains(expressions, call.Expression) }
+	return lists.Filter(s.policy.OrCalls, isRead)
 }
 
 // stopsCompiling reports whether a field depends on an expression that compiles only in the old version.

@@ -42,7 +42,13 @@ var (
 )
 
 func gapOf(s *subject, trials []Trial) gap {
-	applied := appliedEvaluations(trials)
+	var all []*Evaluation
+	for _, trial := range trials {
+		for _, r := range trial.Requests {
+			all = append(all, slices.Concat(r.Before.Evaluations, r.After.Evaluations)...)
+		}
+	}
+	applied := lists.Filter(all, func(e *Evaluation) bool { return e.Applied })
 	switch {
 	case len(applied) == 0:
 		return noObject
@@ -58,16 +64,6 @@ func gapOf(s *subject, trials []Trial) gap {
 		}
 	}
 	return gap{}
-}
-
-func appliedEvaluations(trials []Trial) (all []*Evaluation) {
-	for _, trial := range trials {
-		for _, r := range trial.Requests {
-			all = append(all, r.Before.Evaluations...)
-			all = append(all, r.After.Evaluations...)
-		}
-	}
-	return slices.DeleteFunc(all, func(e *Evaluation) bool { return !e.Applied })
 }
 
 // reportGaps reports the policies that were not compared. If the user has supplied objects, it only warns.
