@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 	"sync"
+	"unique"
 
 	v1 "k8s.io/api/admissionregistration/v1"
 	"k8s.io/apimachinery/pkg/runtime/schema"
@@ -20,12 +21,10 @@ import (
 type collector struct {
 	server  *apiserver.Server
 	results map[*policyset.Policy]*Policy
-	// texts interns messages. Thousands of objects may have the same one.
-	texts map[string]string
 }
 
 func newCollector(server *apiserver.Server, result *Result) *collector {
-	c := &collector{server: server, results: map[*policyset.Policy]*Policy{}, texts: map[string]string{}}
+	c := &collector{server: server, results: map[*policyset.Policy]*Policy{}}
 	for _, policy := range server.Policies().Policies {
 		actions := []string{} // JSON has a list even if there are no bindings
 		for _, binding := range policy.Bindings {
@@ -117,7 +116,7 @@ func (c *collector) finding(request *apiserver.Admission, policy *policyset.Poli
 		f.Expression = policy.Spec.Validations[v.Index].Expression
 	}
 	if !mayQuoteSecret(request, policy) {
-		f.Message = c.intern(hidden.Hide(v.Message))
+		f.Message = intern(hidden.Hide(v.Message))
 	}
 	return f
 }
@@ -134,7 +133,7 @@ func (c *collector) mutation(request *apiserver.Admission, evaluated *apiserver.
 	m := &Mutation{Subject: subjectOf(request, e)}
 	hidden := evaluated.Secrets()
 	for _, change := range found {
-		m.Fields = append(m.Fields, c.intern(hidden.Hide(objectdiff.PathText(change.Path))))
+		m.Fields = append(m.Fields, intern(hidden.Hide(objectdiff.PathText(change.Path))))
 	}
 	quotesSecret := func(change objectdiff.Change) bool {
 		text := fmt.Sprint(change.Path, " ", change.Old, " ", change.New)
@@ -167,13 +166,5 @@ func isNamespace(kind schema.GroupVersionKind) bool {
 	return kind.Group == "" && kind.Kind == "Namespace"
 }
 
-// intern returns the canonical copy of message.
-func (c *collector) intern(message string) string {
-	if known, ok := c.texts[message]; ok {
-		return known
-	}
-	if len(c.texts) < 10000 {
-		c.texts[message] = message
-	}
-	return message
-}
+// intern returns the canonical copy of a message. Thousands of objects may have the same one.
+func intern(message string) string { return unique.Make(message).Value() }

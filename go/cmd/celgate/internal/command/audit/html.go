@@ -5,9 +5,9 @@ import (
 	"fmt"
 	"html/template"
 	"io"
-	"maps"
-	"slices"
 	"strings"
+
+	"k8s.io/apimachinery/pkg/util/sets"
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/support/display"
 )
@@ -88,8 +88,8 @@ func (r *Result) writeHTML(out io.Writer) error {
 	for _, p := range r.All() {
 		most = max(most, p.Objects()+p.Changed)
 	}
-	namespaces := map[string]bool{}
-	kinds := map[string]bool{}
+	namespaces := sets.New[string]()
+	kinds := sets.New[string]()
 	for _, p := range r.All() {
 		if len(p.Findings)+len(p.Mutations) == 0 {
 			continue
@@ -97,13 +97,12 @@ func (r *Result) writeHTML(out io.Writer) error {
 		rows, hidden := rowsOf(p.rows())
 		page.Violated = append(page.Violated, htmlPolicy{p, percent(p.Denied, most), percent(p.Others, most), percent(p.Changed, most), rows, hidden})
 		for _, f := range rows {
-			namespaces[f.Namespace] = true
-			kinds[f.Kind] = true
+			namespaces.Insert(f.Namespace)
+			kinds.Insert(f.Kind)
 		}
 	}
-	delete(namespaces, "")
-	page.Namespaces = slices.Sorted(maps.Keys(namespaces))
-	page.Kinds = slices.Sorted(maps.Keys(kinds))
+	page.Namespaces = sets.List(namespaces.Delete(""))
+	page.Kinds = sets.List(kinds)
 	var text strings.Builder
 	if err := pageTemplate.Execute(&text, page); err != nil {
 		return fmt.Errorf("rendering HTML: %w", err)

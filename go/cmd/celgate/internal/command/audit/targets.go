@@ -24,6 +24,8 @@ type Target struct {
 	Created map[*policyset.Policy]bool
 	// Mutated is true if a mutating policy matches.
 	Mutated bool
+	// direct is the number of policies that name the resource's version.
+	direct int
 }
 
 // Targets returns the resources whose objects the server's policies can match. Resources that cannot be read become
@@ -62,29 +64,21 @@ func Targets(ctx context.Context, cluster *live.Cluster, server *apiserver.Serve
 // empty, it limits the result to the resources that the user named.
 func targets(policies []*policyset.Policy, known *live.Resources, wanted []schema.GroupResource, namespaced bool) []*Target {
 	var found []*Target
-	best := map[schema.GroupResource]int{}
 	chosen := map[schema.GroupResource]*Target{}
 	for _, resource := range known.All {
 		name := resource.GroupResource()
 		if !resource.Writable || !resource.Namespaced && namespaced || len(wanted) > 0 && !slices.Contains(wanted, name) || exempt(resource.Kind) {
 			continue
 		}
-		t, direct := targetOf(policies, known, resource)
-		if !t.Updates && len(t.Created) == 0 {
-			continue
-		}
-		if chosen[name] == nil {
-			if hasEquivalent(known, resource, chosen) {
-				continue
-			}
+		t := targetOf(policies, known, resource)
+		switch earlier := chosen[name]; {
+		case !t.Updates && len(t.Created) == 0:
+		case earlier == nil && !hasEquivalent(known, resource, chosen):
 			chosen[name] = t
 			found = append(found, t)
-		} else if direct > best[name] {
-			*chosen[name] = *t
-		} else {
-			continue
+		case earlier != nil && t.direct > earlier.direct:
+			*earlier = *t
 		}
-		best[name] = direct
 	}
 	return found
 }
@@ -113,9 +107,9 @@ func hasEquivalent(known *live.Resources, resource live.Resource, chosen map[sch
 	})
 }
 
-// targetOf returns how policies match a resource. direct is the number of policies that name its version.
-func targetOf(policies []*policyset.Policy, known *live.Resources, resource live.Resource) (t *Target, direct int) {
-	t = &Target{Resource: resource, Created: map[*policyset.Policy]bool{}}
+// targetOf returns how policies match a resource.
+func targetOf(policies []*policyset.Policy, known *live.Resources, resource live.Resource) *Target {
+	t := &Target{Resource: resource, Created: map[*policyset.Policy]bool{}}
 	for _, policy := range policies {
 		constraints := policy.Spec.MatchConstraints
 		if constraints == nil {
@@ -137,12 +131,12 @@ func targetOf(policies []*policyset.Policy, known *live.Resources, resource live
 			}
 			t.Mutated = t.Mutated || policy.Mutating
 			if i == 0 {
-				direct++
+				t.direct++
 			}
 			break
 		}
 	}
-	return t, direct
+	return t
 }
 
 func matches(

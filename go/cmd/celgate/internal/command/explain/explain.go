@@ -18,6 +18,7 @@ import (
 	"github.com/celgate/celgate/go/cmd/celgate/internal/kube/evaluator"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/kube/objectdiff"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/kube/policyset"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/support/lists"
 	"github.com/celgate/celgate/go/internal/trace"
 )
 
@@ -165,7 +166,7 @@ func (p *policyExplainer) explain(evaluations []*trace.Evaluation, isOneOfMany b
 		return explained, nil
 	}
 	for _, binding := range p.policy.Bindings {
-		own := slices.DeleteFunc(slices.Clone(evaluations), func(e *trace.Evaluation) bool { return e.Binding != binding.Name })
+		own := lists.Filter(evaluations, func(e *trace.Evaluation) bool { return e.Binding == binding.Name })
 		b, err := p.explainBinding(binding, own)
 		if err != nil {
 			return nil, err

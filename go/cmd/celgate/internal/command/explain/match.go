@@ -1,6 +1,7 @@
 package explain
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -42,44 +43,33 @@ func selector(s *metav1.LabelSelector) (labels.Selector, error) {
 // matcher on all constraints, and then on one at a time.
 func (p *policyExplainer) whyUnmatched(constraints *admissionregistrationv1.MatchResources) string {
 	a := p.request.Request
-	o := p.request.Interfaces
 	resource := a.GetResource().GroupResource()
 	if slices.Contains(exclusion.Excluded(), resource) ||
 		resource.Group == admissionregistrationv1.GroupName && strings.Contains(resource.Resource, "admissionpolic") {
 		return "no policy applies to " + resource.String()
 	}
-	if constraints == nil {
+	fails := func(part criteria) bool {
+		matches, _, _, err := p.matcher.Matches(a, p.request.Interfaces, &part)
+		return err == nil && !matches
+	}
+	if constraints == nil || !fails(criteria(*constraints)) {
 		return ""
 	}
-	if matches, _, _, err := p.matcher.Matches(a, o, (*criteria)(constraints)); err != nil || matches {
-		return ""
-	}
-	request := fmt.Sprintf("%s of %s", a.GetOperation(), a.GetResource().GroupResource())
+	request := fmt.Sprintf("%s of %s", a.GetOperation(), resource)
 	if a.GetSubresource() != "" {
 		request += "/" + a.GetSubresource()
 	}
-	parts := []struct {
-		part   admissionregistrationv1.MatchResources
-		reason string
-	}{
-		{
-			admissionregistrationv1.MatchResources{ResourceRules: constraints.ResourceRules, MatchPolicy: constraints.MatchPolicy},
-			"no resource rule matches " + request + " in " + a.GetResource().Version,
-		},
-		{
-			admissionregistrationv1.MatchResources{ExcludeResourceRules: constraints.ExcludeResourceRules, MatchPolicy: constraints.MatchPolicy},
-			"excludeResourceRules have " + request,
-		},
-		{admissionregistrationv1.MatchResources{NamespaceSelector: constraints.NamespaceSelector},
-			fmt.Sprintf("namespaceSelector requires %s, but namespace %s has %s",
-				metav1.FormatLabelSelector(constraints.NamespaceSelector), a.GetNamespace(), p.namespaceLabels(a))},
-		{admissionregistrationv1.MatchResources{ObjectSelector: constraints.ObjectSelector}, fmt.Sprintf("objectSelector requires %s, but the object has %s",
-			metav1.FormatLabelSelector(constraints.ObjectSelector), p.redactor.Hide(objectLabels(a)))},
-	}
-	for _, candidate := range parts {
-		if matches, _, _, err := p.matcher.Matches(a, o, (*criteria)(&candidate.part)); err == nil && !matches {
-			return candidate.reason
-		}
+	switch {
+	case fails(criteria{ResourceRules: constraints.ResourceRules, MatchPolicy: constraints.MatchPolicy}):
+		return "no resource rule matches " + request + " in " + a.GetResource().Version
+	case fails(criteria{ExcludeResourceRules: constraints.ExcludeResourceRules, MatchPolicy: constraints.MatchPolicy}):
+		return "excludeResourceRules have " + request
+	case fails(criteria{NamespaceSelector: constraints.NamespaceSelector}):
+		return fmt.Sprintf("namespaceSelector requires %s, but namespace %s has %s",
+			metav1.FormatLabelSelector(constraints.NamespaceSelector), a.GetNamespace(), p.namespaceLabels(a))
+	case fails(criteria{ObjectSelector: constraints.ObjectSelector}):
+		return fmt.Sprintf("objectSelector requires %s, but the object has %s",
+			metav1.FormatLabelSelector(constraints.ObjectSelector), p.redactor.Hide(objectLabels(a)))
 	}
 	return "its constraints do not match"
 }
@@ -100,9 +90,4 @@ func objectLabels(a admission.Attributes) string {
 	return labelText(accessor.GetLabels())
 }
 
-func labelText(set map[string]string) string {
-	if len(set) == 0 {
-		return "no labels"
-	}
-	return labels.Set(set).String()
-}
+func labelText(set labels.Set) string { return cmp.Or(set.String(), "no labels") }

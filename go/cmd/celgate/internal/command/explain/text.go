@@ -8,6 +8,7 @@ import (
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/kube/objectdiff"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/support/display"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/support/lists"
 )
 
 // A policy is shown in full if it fits these limits. Otherwise only the deciding subexpressions are shown, in shorter lines.
@@ -25,8 +26,9 @@ const (
 
 // Text returns the human-readable explanation. Violated policies come first. Long ones are shortened unless full is set.
 func (e *Explanation) Text(full bool) string {
-	policies := slices.Concat(e.Mutating, e.Policies)
-	slices.SortStableFunc(policies, func(a, b *Policy) int { return a.rank() - b.rank() })
+	all := slices.Concat(e.Mutating, e.Policies)
+	policies := lists.Filter(all, func(p *Policy) bool { return p.violated })
+	policies = append(policies, lists.Filter(all, func(p *Policy) bool { return !p.violated })...)
 	var paragraphs, closing []string
 	groups := map[string][]string{}
 	for _, p := range policies {
@@ -60,13 +62,6 @@ func (e *Explanation) Text(full bool) string {
 		text.WriteString(display.Lines(paragraph) + "\n\n")
 	}
 	return text.String()
-}
-
-func (p *Policy) rank() int {
-	if p.violated {
-		return 0
-	}
-	return 1
 }
 
 // summary returns a line under which the policy can be grouped with others, or "" if it needs more detail.
@@ -152,7 +147,7 @@ func (p *printer) evaluation(e *Evaluation, depth int) {
 			suffix = ignored
 		}
 		p.add(depth, "its match conditions fail%s", suffix)
-		failing := slices.DeleteFunc(slices.Clone(e.Conditions), func(v *Value) bool { return v.Error == "" })
+		failing := lists.Filter(e.Conditions, func(v *Value) bool { return v.Error != "" })
 		for _, condition := range failing {
 			p.tree(condition, depth)
 		}
@@ -163,7 +158,7 @@ func (p *printer) evaluation(e *Evaluation, depth int) {
 	for _, text := range e.Errors {
 		p.add(depth, "error: %s", text)
 	}
-	passed := slices.DeleteFunc(slices.Clone(e.Validations), func(v *Value) bool { return v.failed })
+	passed := lists.Filter(e.Validations, func(v *Value) bool { return !v.failed })
 	for _, value := range e.Validations {
 		if value.failed {
 			p.tree(value, depth)

@@ -155,9 +155,7 @@ func (w *walker) parts(e ast.Expr, s *scope, depth int) (found []*Value) {
 	case ast.SelectKind:
 		return w.selection(e, s, depth)
 	case ast.ListKind:
-		for _, element := range e.AsList().Elements() {
-			found = append(found, w.part(element, s, depth)...)
-		}
+		return w.eachPart(e.AsList().Elements(), s, depth)
 	case ast.StructKind:
 		for _, field := range e.AsStruct().Fields() {
 			found = append(found, w.part(field.AsStructField().Value(), s, depth)...)
@@ -185,9 +183,14 @@ func (w *walker) parts(e ast.Expr, s *scope, depth int) (found []*Value) {
 				return found // filter, map and others, whose arguments have variables of their own
 			}
 		}
-		for _, arg := range call.Args() {
-			found = append(found, w.part(arg, s, depth)...)
-		}
+		return append(found, w.eachPart(call.Args(), s, depth)...)
+	}
+	return found
+}
+
+func (w *walker) eachPart(all []ast.Expr, s *scope, depth int) (found []*Value) {
+	for _, e := range all {
+		found = append(found, w.part(e, s, depth)...)
 	}
 	return found
 }
@@ -212,9 +215,7 @@ func (w *walker) conditional(args []ast.Expr, s *scope, depth int) []*Value {
 // effect.
 func (w *walker) logical(call ast.CallExpr, s *scope, depth int) (found []*Value) {
 	decisive := strconv.FormatBool(call.FunctionName() == operators.LogicalOr)
-	for _, operand := range operands(call) {
-		found = append(found, w.part(operand, s, depth)...)
-	}
+	found = w.eachPart(operands(call), s, depth)
 	if slices.ContainsFunc(found, func(v *Value) bool { return v.Text == decisive }) {
 		found = slices.DeleteFunc(found, func(v *Value) bool { return v.Error != "" })
 	}
@@ -229,7 +230,7 @@ func (w *walker) logical(call ast.CallExpr, s *scope, depth int) (found []*Value
 // operands flattens a chain of the same operator, which the parser represents as a balanced tree.
 func operands(call ast.CallExpr) (found []ast.Expr) {
 	for _, arg := range call.Args() {
-		if arg.Kind() == ast.CallKind && arg.AsCall().FunctionName() == call.FunctionName() {
+		if arg.AsCall().FunctionName() == call.FunctionName() {
 			found = append(found, operands(arg.AsCall())...)
 		} else {
 			found = append(found, arg)
@@ -241,15 +242,12 @@ func operands(call ast.CallExpr) (found []ast.Expr) {
 // selection expands variables.x to the variable's expression, once. Other field paths need no explanation.
 func (w *walker) selection(e ast.Expr, s *scope, depth int) []*Value {
 	path := e.AsSelect()
-	if operand := path.Operand(); operand.Kind() != ast.IdentKind || operand.AsIdent() != "variables" {
-		if operand.Kind() == ast.SelectKind {
-			return w.selection(operand, s, depth)
-		}
-		return nil
+	if path.Operand().Kind() == ast.SelectKind {
+		return w.selection(path.Operand(), s, depth)
 	}
 	name := path.FieldName()
 	at := slices.IndexFunc(w.policy.Spec.Variables, func(v admissionregistrationv1.Variable) bool { return v.Name == name })
-	if at < 0 || slices.Contains(w.variables, name) {
+	if path.Operand().AsIdent() != "variables" || at < 0 || slices.Contains(w.variables, name) {
 		return nil
 	}
 	w.variables = append(w.variables, name)

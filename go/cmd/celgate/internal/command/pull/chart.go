@@ -110,19 +110,11 @@ func (p *Puller) findRepository(address string) (*repo.Entry, error) {
 	return &repo.Entry{URL: address}, nil
 }
 
-type indexResult struct {
-	*index
-	err error
-}
-
 // fetchFromIndex downloads from an HTTP repository. The address ends with the chart's name.
 func (p *Puller) fetchFromIndex(ctx context.Context, address, wanted string) (*fetched, error) {
 	repository, name := path.Split(address)
 	repository = strings.TrimSuffix(repository, "/")
-	listed := p.indexes.get(repository, func() indexResult {
-		listed, err := p.fetchIndex(ctx, repository)
-		return indexResult{listed, err}
-	})
+	listed := p.indexes.get(repository, func() *index { return p.fetchIndex(ctx, repository) })
 	if listed.err != nil {
 		return nil, fmt.Errorf("reading index.yaml: %w", listed.err)
 	}
@@ -158,17 +150,17 @@ func (p *Puller) fetchFromIndex(ctx context.Context, address, wanted string) (*f
 	return &fetched{content, version}, err
 }
 
-func (p *Puller) fetchIndex(ctx context.Context, repository string) (listed *index, err error) {
-	listed = &index{}
-	if listed.server, err = p.serverOf(repository); err != nil {
-		return nil, err
+func (p *Puller) fetchIndex(ctx context.Context, repository string) *index {
+	s, err := p.serverOf(repository)
+	if err != nil {
+		return &index{err: err}
 	}
 	address, err := repo.ResolveReferenceURL(repository, "index.yaml")
 	if err != nil {
-		return nil, err
+		return &index{err: err}
 	}
-	listed.text, err = listed.server.get(ctx, address)
-	return listed, err
+	text, err := s.get(ctx, address)
+	return &index{text, s, err}
 }
 
 // serverOf applies the login and the TLS settings that Helm has for a repository.

@@ -124,14 +124,7 @@ func (s server) send(request *http.Request) ([]byte, error) {
 	case response.ContentLength > files.MaxSize:
 		return nil, files.ErrTooLarge
 	}
-	return readLimited(response.Body)
-}
-
-// errInterrupted marks the errors after which another attempt may succeed.
-var errInterrupted = errors.New("the transfer was interrupted")
-
-func readLimited(body io.Reader) ([]byte, error) {
-	content, err := io.ReadAll(io.LimitReader(body, files.MaxSize+1))
+	content, err := io.ReadAll(io.LimitReader(response.Body, files.MaxSize+1))
 	if err != nil {
 		return nil, fmt.Errorf("%w: %w", errInterrupted, err)
 	}
@@ -140,6 +133,9 @@ func readLimited(body io.Reader) ([]byte, error) {
 	}
 	return content, nil
 }
+
+// errInterrupted marks the errors after which another attempt may succeed.
+var errInterrupted = errors.New("the transfer was interrupted")
 
 // withRetries repeats a transfer whose connection breaks.
 func withRetries[T any](ctx context.Context, transfer func() (T, error)) (T, error) {

@@ -16,6 +16,8 @@ import (
 type index struct {
 	text   []byte
 	server server
+	// err is why the index could not be downloaded.
+	err error
 }
 
 // indexEntry has the few fields of a chart's version that are needed.

@@ -39,7 +39,7 @@ type Puller struct {
 	registries   *auth.Client
 	repositories func() (*repo.File, error)
 	parser       *worker.Pool
-	indexes      memo[string, indexResult]
+	indexes      memo[string, *index]
 	results      memo[pulled.Reference, Result]
 }
 
