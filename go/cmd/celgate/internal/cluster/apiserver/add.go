@@ -16,6 +16,7 @@ import (
 	"k8s.io/client-go/tools/cache"
 	"k8s.io/kubernetes/pkg/api/legacyscheme"
 	"k8s.io/kubernetes/pkg/apis/admissionregistration"
+	api "k8s.io/kubernetes/pkg/apis/core"
 	"k8s.io/utils/lru"
 )
 
@@ -129,9 +130,7 @@ func (s *Server) Has(resource schema.GroupResource, key string) bool {
 }
 
 // HasNamespace reports whether a namespace exists.
-func (s *Server) HasNamespace(name string) bool {
-	return s.table(schema.GroupResource{Resource: "namespaces"}).get(name) != nil
-}
+func (s *Server) HasNamespace(name string) bool { return s.Has(api.Resource("namespaces"), name) }
 
 // Get returns an object as a client would read it, or nil.
 func (s *Server) Get(mapping *meta.RESTMapping, key string) (*unstructured.Unstructured, error) {
@@ -154,20 +153,18 @@ func toUnstructured(stored runtime.Object, kind schema.GroupVersionKind) (*unstr
 
 // decode returns the defaulted object in the registry's internal form.
 func (s *Server) decode(object *unstructured.Unstructured, resource schema.GroupResource) (runtime.Object, error) {
-	name := resource.Group
 	data, err := object.MarshalJSON()
 	if err != nil {
 		return nil, err
 	}
-	if !schemeOf(name).IsGroupRegistered(name) {
+	if !IsBuiltIn(resource.Group) {
 		if err := object.UnmarshalJSON(data); err != nil { // storage turns 3.0 into 3
 			return nil, err
 		}
 		return object, s.setDefaults(object, resource)
 	}
-	codecs := codecsOf(name)
-	internal := schema.GroupVersion{Group: name, Version: runtime.APIVersionInternal}
-	decoded, err := runtime.Decode(codecs.UniversalDecoder(internal), data)
+	internal := schema.GroupVersion{Group: resource.Group, Version: runtime.APIVersionInternal}
+	decoded, err := runtime.Decode(codecsOf(resource.Group).UniversalDecoder(internal), data)
 	if definition, ok := decoded.(*apiextensions.CustomResourceDefinition); ok {
 		establish(definition)
 	}

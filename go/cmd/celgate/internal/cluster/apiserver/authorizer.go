@@ -33,7 +33,7 @@ func (s *Server) newAuthorizer() (authorizer.Authorizer, error) {
 		}
 		decision, reason, err := upstream.Authorize(ctx, a)
 		if decision != authorizer.DecisionAllow && !s.Complete {
-			if apierrors.IsNotFound(err) || err != nil {
+			if err != nil {
 				s.current.Load().recordUnknown(fmt.Sprintf("a role: %s", err))
 			} else if !s.hasBindings(bindings, clusterBindings.ClusterRoleBindingLister) {
 				s.current.Load().recordUnknown(fmt.Sprintf("the permissions of %q: no RoleBinding or ClusterRoleBinding is known", a.GetUser().GetName()))

@@ -30,6 +30,8 @@ import (
 	"k8s.io/apiserver/pkg/storage/storagebackend"
 	"k8s.io/client-go/tools/cache"
 	openapiutil "k8s.io/kube-openapi/pkg/util"
+
+	"github.com/celgate/celgate/go/cmd/celgate/internal/support/lists"
 )
 
 var definitions = apiextensionsv1.SchemeGroupVersion.WithResource("customresourcedefinitions")
@@ -136,20 +138,19 @@ var definitionIndexes = cache.Indexers{
 }
 
 // definitionsBy returns the CRDs with a key in one of the indexes.
-func (s *Server) definitionsBy(index, key string) (all []*apiextensionsv1.CustomResourceDefinition) {
+func (s *Server) definitionsBy(index, key string) []*apiextensionsv1.CustomResourceDefinition {
 	found, _ := s.definitions().indexer.ByIndex(index, key) // New has added the index
-	for _, definition := range found {
-		all = append(all, definition.(*apiextensionsv1.CustomResourceDefinition))
-	}
-	return all
+	return asDefinitions(found)
 }
 
 // definedKinds returns all CRDs.
-func (s *Server) definedKinds() (all []*apiextensionsv1.CustomResourceDefinition) {
-	for _, found := range s.definitions().indexer.List() {
-		if definition, ok := found.(*apiextensionsv1.CustomResourceDefinition); ok {
-			all = append(all, definition)
-		}
+func (s *Server) definedKinds() []*apiextensionsv1.CustomResourceDefinition {
+	return asDefinitions(s.definitions().indexer.List())
+}
+
+func asDefinitions(objects []any) (all []*apiextensionsv1.CustomResourceDefinition) {
+	for _, object := range objects {
+		all = append(all, object.(*apiextensionsv1.CustomResourceDefinition))
 	}
 	return all
 }
@@ -169,8 +170,8 @@ func establish(definition *apiextensions.CustomResourceDefinition) {
 		holds(apiextensions.Established, "InitialNamesAccepted", "the initial names have been accepted"),
 	}
 	for _, version := range definition.Spec.Versions {
-		if version.Storage && !slices.Contains(definition.Status.StoredVersions, version.Name) {
-			definition.Status.StoredVersions = append(definition.Status.StoredVersions, version.Name)
+		if version.Storage {
+			definition.Status.StoredVersions = lists.AppendNew(definition.Status.StoredVersions, version.Name)
 		}
 	}
 }

@@ -117,9 +117,6 @@ func (s *Server) group(name string) (*genericapiserver.APIGroupInfo, error) {
 		if err != nil {
 			return nil, fmt.Errorf("API group %q: %w", name, err)
 		}
-		if s.groups.byName == nil {
-			s.groups.byName = map[string]*genericapiserver.APIGroupInfo{}
-		}
 		s.groups.byName[name] = &info
 		return &info, nil
 	}

@@ -36,10 +36,6 @@ type informerFactory struct {
 	byKind map[schema.GroupVersionKind]*informer
 }
 
-func newInformerFactory(s *Server) *informerFactory {
-	return &informerFactory{server: s, byKind: map[schema.GroupVersionKind]*informer{}}
-}
-
 // InformerFor implements informers.SharedInformerFactory.
 func (f *informerFactory) InformerFor(object runtime.Object, _ internalinterfaces.NewInformerFunc) cache.SharedIndexInformer {
 	kinds, _, err := legacyscheme.Scheme.ObjectKinds(object)

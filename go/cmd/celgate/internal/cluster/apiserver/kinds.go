@@ -9,6 +9,8 @@ import (
 	apiextensionsv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apiserver/pkg/registry/rest"
+
+	"github.com/celgate/celgate/go/cmd/celgate/internal/support/lists"
 )
 
 // Served returns all kinds that the server serves.
@@ -100,15 +102,14 @@ func (s *Server) CanGet(resource schema.GroupVersionResource) bool {
 }
 
 // Scaled returns the resources with a scale subresource that have an object under key.
-func (s *Server) Scaled(key string) (found []schema.GroupVersionResource) {
+func (s *Server) Scaled(key string) []schema.GroupVersionResource {
 	candidates := []schema.GroupVersionResource{
 		{Group: "apps", Version: "v1", Resource: "deployments"},
 		{Group: "apps", Version: "v1", Resource: "statefulsets"},
 		{Group: "apps", Version: "v1", Resource: "replicasets"},
 		{Version: "v1", Resource: "replicationcontrollers"},
 	}
-	for _, object := range s.definitions().indexer.List() {
-		definition := object.(*apiextensionsv1.CustomResourceDefinition)
+	for _, definition := range s.definedKinds() {
 		for _, version := range definition.Spec.Versions {
 			if version.Served && version.Subresources != nil && version.Subresources.Scale != nil {
 				candidates = append(candidates, schema.GroupVersionResource{
@@ -118,10 +119,6 @@ func (s *Server) Scaled(key string) (found []schema.GroupVersionResource) {
 			}
 		}
 	}
-	for _, resource := range candidates {
-		if s.Has(resource.GroupResource(), key) {
-			found = append(found, resource)
-		}
-	}
-	return found
+	exists := func(resource schema.GroupVersionResource) bool { return s.Has(resource.GroupResource(), key) }
+	return lists.Filter(candidates, exists)
 }

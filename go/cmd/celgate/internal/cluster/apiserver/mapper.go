@@ -1,15 +1,15 @@
 package apiserver
 
 import (
+	"cmp"
 	"strings"
 	"sync"
 
+	apiextensionsv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
 	"k8s.io/apimachinery/pkg/api/meta"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apiserver/pkg/endpoints"
 	"k8s.io/apiserver/pkg/registry/rest"
-
-	apiextensionsv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
 )
 
 // restMapper maps the kinds that the server serves. It builds a group's storage on first use.
@@ -72,10 +72,7 @@ func customMapper(custom []*apiextensionsv1.CustomResourceDefinition) *meta.Defa
 			}
 			version := schema.GroupVersion{Group: definition.Spec.Group, Version: served.Name}
 			names := definition.Spec.Names
-			singular := names.Singular
-			if singular == "" {
-				singular = strings.ToLower(names.Kind)
-			}
+			singular := cmp.Or(names.Singular, strings.ToLower(names.Kind))
 			mapper.AddSpecific(version.WithKind(names.Kind), version.WithResource(names.Plural), version.WithResource(singular), scope)
 		}
 	}

@@ -4,16 +4,16 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"maps"
 	"strings"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/util/validation"
 	"k8s.io/apiserver/pkg/admission"
 	"k8s.io/client-go/tools/cache"
+	api "k8s.io/kubernetes/pkg/apis/core"
 	"k8s.io/kubernetes/pkg/apis/scheduling"
 	schedulingv1 "k8s.io/kubernetes/pkg/apis/scheduling/v1"
-
-	api "k8s.io/kubernetes/pkg/apis/core"
 )
 
 // errUnknown aborts a request whose answer depends on unknown objects. Answer.Unknown lists them.
@@ -136,10 +136,7 @@ func (s *Server) addIfAbsent(prefix, key, version, kind, namespace, name string,
 	if s.objects.table(prefix).get(key) != nil {
 		return nil
 	}
-	object := &unstructured.Unstructured{Object: map[string]any{}}
-	for field, value := range content {
-		object.Object[field] = value
-	}
+	object := &unstructured.Unstructured{Object: maps.Clone(content)}
 	object.SetAPIVersion(version)
 	object.SetKind(kind)
 	object.SetNamespace(namespace)

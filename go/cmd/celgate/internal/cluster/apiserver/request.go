@@ -25,9 +25,8 @@ type Request struct {
 	Name        string
 	// Query has further parameters, such as the command for pods/exec.
 	Query url.Values
-	// Body may be empty. ContentType defaults to JSON.
-	Body        []byte
-	ContentType string
+	// Body is JSON, or empty.
+	Body []byte
 	// User is the requesting user. It defaults to an administrator.
 	User   string
 	Groups []string
@@ -45,7 +44,7 @@ func (r *Request) httpRequest(ctx context.Context) (*http.Request, error) {
 	if err != nil {
 		return nil, err
 	}
-	sent.Header.Set("Content-Type", cmp.Or(r.ContentType, "application/json"))
+	sent.Header.Set("Content-Type", "application/json")
 	sent.Header.Set("Accept", cmp.Or(r.Accept, "application/json"))
 	sent.Header.Set("User-Agent", cmp.Or(r.UserAgent, "kubectl"))
 	impersonate(sent, r.User, r.Groups)
@@ -63,10 +62,7 @@ func impersonate(r *http.Request, name string, groups []string) {
 var administrator = &user.DefaultInfo{Name: "kubernetes-admin", Groups: []string{user.SystemPrivilegedGroup, user.AllAuthenticated}}
 
 func (r *Request) url() string {
-	parts := []string{"/apis", r.Resource.Group, r.Resource.Version}
-	if r.Resource.Group == "" {
-		parts = []string{"/api", r.Resource.Version}
-	}
+	parts := []string{root(r.Resource.GroupVersion()), r.Resource.Group, r.Resource.Version}
 	if r.Namespace != "" {
 		parts = append(parts, "namespaces", r.Namespace)
 	}

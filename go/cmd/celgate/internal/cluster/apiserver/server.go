@@ -97,9 +97,10 @@ func New() (*Server, error) {
 	kubeversion.Fix()
 	s := &Server{
 		Upstream: Engine() == "upstream", objects: newObjects(), enabled: controlplane.DefaultAPIResourceConfigSource(), assumedNamespaces: map[string]bool{},
-		groups: apiGroups{handlers: map[schema.GroupResource]http.Handler{}}, inputs: map[runtime.Object]*inputs{},
-		arbitrary: map[types.UID][]string{}, acceptsCBOR: enableCBOR(),
+		inputs: map[runtime.Object]*inputs{}, arbitrary: map[types.UID][]string{}, acceptsCBOR: enableCBOR(),
 	}
+	s.groups.byName = map[string]*genericapiserver.APIGroupInfo{}
+	s.groups.handlers = map[schema.GroupResource]http.Handler{}
 	s.ctx, s.cancel = context.WithCancel(context.Background())
 	etcd := serveroptions.NewEtcdOptions(storagebackend.NewDefaultConfig("/registry", nil))
 	etcd.DefaultStorageMediaType = runtime.ContentTypeProtobuf // as in kube-apiserver
@@ -113,7 +114,7 @@ func New() (*Server, error) {
 		return nil, err
 	}
 	s.equivalent = runtime.NewEquivalentResourceRegistryWithIdentity(s.prefix)
-	s.informers = newInformerFactory(s)
+	s.informers = &informerFactory{server: s, byKind: map[schema.GroupVersionKind]*informer{}}
 	if err := s.definitions().AddIndexers(definitionIndexes); err != nil {
 		return nil, err
 	}

@@ -1,7 +1,6 @@
 package apiserver
 
 import (
-	"iter"
 	"net"
 	"net/http"
 	"net/netip"
@@ -89,14 +88,11 @@ func familyOf(prefix netip.Prefix) api.IPFamily {
 }
 
 // services returns the Services that exist for the current request.
-func (s *Server) services() iter.Seq[*api.Service] {
-	return func(yield func(*api.Service) bool) {
-		for _, stored := range s.session.Load().list(s.table(api.Resource("services")), "") {
-			if !yield(stored.(*api.Service)) {
-				return
-			}
-		}
+func (s *Server) services() (all []*api.Service) {
+	for _, stored := range s.session.Load().list(s.table(api.Resource("services")), "") {
+		all = append(all, stored.(*api.Service))
 	}
+	return all
 }
 
 // isArbitrary reports whether this server has picked an address or port for a Service. A real server would pick another,
@@ -119,7 +115,7 @@ type addresses struct {
 
 func (a *addresses) taken() map[string]bool {
 	taken := map[string]bool{}
-	for service := range a.server.services() {
+	for _, service := range a.server.services() {
 		for _, ip := range service.Spec.ClusterIPs {
 			taken[ip] = taken[ip] || !a.server.isArbitrary(service, ip)
 		}
@@ -185,7 +181,7 @@ type nodePorts struct {
 // taken has a key for each port in use. The value is false if a manifest may still ask for the port.
 func (n nodePorts) taken() map[int]bool {
 	taken := map[int]bool{}
-	for service := range n.server.services() {
+	for _, service := range n.server.services() {
 		ports := []int{int(service.Spec.HealthCheckNodePort)}
 		for _, port := range service.Spec.Ports {
 			ports = append(ports, int(port.NodePort))

@@ -215,9 +215,6 @@ func (s *tableStorage) Stats(context.Context) (storage.Stats, error) {
 // ReadinessCheck implements storage.Interface.
 func (s *tableStorage) ReadinessCheck() error { return nil }
 
-// RequestWatchProgress implements storage.Interface.
-func (s *tableStorage) RequestWatchProgress(context.Context) error { return nil }
-
 // GetCurrentResourceVersion implements storage.Interface.
 func (s *tableStorage) GetCurrentResourceVersion(context.Context) (uint64, error) {
 	s.table.all.lock.RLock()
@@ -227,6 +224,3 @@ func (s *tableStorage) GetCurrentResourceVersion(context.Context) (uint64, error
 
 // EnableResourceSizeEstimation implements storage.Interface.
 func (s *tableStorage) EnableResourceSizeEstimation(storage.KeysFunc) error { return nil }
-
-// CompactRevision implements storage.Interface.
-func (s *tableStorage) CompactRevision() int64 { return 0 }

@@ -13,6 +13,7 @@ import (
 	"k8s.io/apiserver/pkg/admission/plugin/policy/generic"
 	"k8s.io/apiserver/pkg/admission/plugin/webhook/matchconditions"
 
+	"github.com/celgate/celgate/go/cmd/celgate/internal/support/lists"
 	"github.com/celgate/celgate/go/internal/trace"
 )
 
@@ -50,7 +51,7 @@ func (t *tracer[P, B, E]) Dispatch(ctx context.Context, a admission.Attributes, 
 	}
 	err := t.Dispatcher.Dispatch(ctx, a, o, hooks)
 	if t.mutating { // this dispatcher matches all policies before it evaluates one
-		all = slices.Concat(slices.DeleteFunc(slices.Clone(all), func(e *trace.Evaluation) bool { return !isSkipped(e) }), slices.DeleteFunc(all, isSkipped))
+		all = slices.Concat(lists.Filter(all, isSkipped), slices.DeleteFunc(all, isSkipped))
 	}
 	for _, e := range all {
 		if isSkipped(e) || begun[e] {

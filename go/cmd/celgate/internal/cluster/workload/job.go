@@ -11,6 +11,8 @@ import (
 	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/apiserver/pkg/storage/names"
 	"k8s.io/kubernetes/pkg/controller"
+
+	"github.com/celgate/celgate/go/cmd/celgate/internal/support/lists"
 )
 
 // scheduledTime is when a CronJob's Job is taken to run. It is fixed, so that results are.
@@ -37,9 +39,7 @@ func jobPod(job *batchv1.Job, owner *metav1.OwnerReference) (*corev1.Pod, error)
 	if err != nil {
 		return nil, err
 	}
-	if !slices.Contains(pod.Finalizers, batchv1.JobTrackingFinalizer) {
-		pod.Finalizers = append(pod.Finalizers, batchv1.JobTrackingFinalizer)
-	}
+	pod.Finalizers = lists.AppendNew(pod.Finalizers, batchv1.JobTrackingFinalizer)
 	if job.Spec.CompletionMode == nil || *job.Spec.CompletionMode != batchv1.IndexedCompletion {
 		return pod, nil
 	}

@@ -16,7 +16,7 @@ import (
 
 // addDependencies adds the dependencies that charts/ lacks. It mirrors Helm's downloader.Manager.Build, which needs the
 // network and writes into the chart.
-func (l *Loader) addDependencies(c *chart.Chart, dir *directory) error {
+func (l *Loader) addDependencies(c *chart.Chart, dir *directory) (err error) {
 	vendored := slices.Clone(c.Dependencies())
 	isLacking := func(d *chart.Dependency) bool { return findVendored(c, vendored, d) == nil }
 	if !slices.ContainsFunc(c.Metadata.Dependencies, isLacking) {
@@ -26,9 +26,13 @@ func (l *Loader) addDependencies(c *chart.Chart, dir *directory) error {
 	if l.AsFlux && c.Lock != nil {
 		declared = slices.DeleteFunc(c.Lock.Dependencies, func(d *chart.Dependency) bool { return d == nil })
 	}
-	wanted, err := l.lockedDependencies(c, declared)
-	if err != nil {
-		return err
+	wanted := declared
+	if c.Lock != nil && !l.AsFlux {
+		if !isLockCurrent(c.Lock, declared) {
+			return fmt.Errorf("the lock file of chart %s is out of sync with its dependencies. "+
+				"Run `helm dependency update`", c.Name())
+		}
+		wanted = c.Lock.Dependencies
 	}
 	var resolved []*chart.Dependency
 	for i, d := range wanted {
@@ -92,17 +96,6 @@ func (l *Loader) loadDependency(d *chart.Dependency, dir string) (*chart.Chart, 
 		return nil, fmt.Errorf("version %q is required, but %s has %s %s", d.Version, d.Repository, c.Name(), c.Metadata.Version)
 	}
 	return c, err
-}
-
-// lockedDependencies returns the dependencies of Chart.lock, or without that file those of Chart.yaml.
-func (l *Loader) lockedDependencies(c *chart.Chart, declared []*chart.Dependency) ([]*chart.Dependency, error) {
-	if c.Lock == nil || l.AsFlux {
-		return declared, nil
-	}
-	if !isLockCurrent(c.Lock, declared) {
-		return nil, fmt.Errorf("the lock file of chart %s is out of sync with its dependencies. Run `helm dependency update`", c.Name())
-	}
-	return c.Lock.Dependencies, nil
 }
 
 // isLockCurrent mirrors the use of Helm's internal resolver.HashReq and HashV2Req.

@@ -17,6 +17,7 @@ import (
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/files"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/pulled"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/support/lists"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/support/lrucache"
 )
 
@@ -121,9 +122,7 @@ func (l *Loader) LoadRemote(r pulled.Reference) (*chart.Chart, error) {
 func (l *Loader) loadArchive(r pulled.Reference) (*chart.Chart, error) {
 	packed, err := l.Downloads.Read(r)
 	if errors.Is(err, pulled.ErrMissing) {
-		if request := (pulled.Request{Reference: r}); !slices.Contains(l.Missing, request) {
-			l.Missing = append(l.Missing, request)
-		}
+		l.Missing = lists.AppendNew(l.Missing, pulled.Request{Reference: r})
 		return nil, nil
 	}
 	if err != nil {

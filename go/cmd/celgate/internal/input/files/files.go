@@ -35,12 +35,12 @@ type FS struct {
 	lock sync.RWMutex
 	// readable and writable are canonical paths of directories and files.
 	readable, writable []string
-	pipes              map[string]*pipe
+	pipes              map[string]pipe
 }
 
 // New returns a file system in which some paths can be read.
 func New(paths ...string) *FS {
-	f := &FS{pipes: map[string]*pipe{}}
+	f := &FS{pipes: map[string]pipe{}}
 	for _, path := range paths {
 		f.Allow(path)
 	}
@@ -141,9 +141,12 @@ func (f *FS) open(name string) (*os.File, error) {
 
 // Open opens a regular file, or a pipe that was allowed. A pipe can be opened more than once.
 func (f *FS) Open(name string) (io.ReadCloser, error) {
-	if p := f.pipe(name); p != nil {
-		stream, err := p.open()
-		return stream, named(name, err)
+	if spooled := f.pipe(name); spooled != nil {
+		content, err := spooled()
+		if err != nil {
+			return nil, named(name, err)
+		}
+		return io.NopCloser(io.NewSectionReader(content, 0, content.Size())), nil
 	}
 	if info, err := os.Stat(name); err == nil && !info.Mode().IsRegular() {
 		return nil, named(name, ErrNotRegular)

@@ -14,9 +14,7 @@ const maxPipe = 1 << 30
 
 // pipe is an input that can be read only once. Manifests are read more than once and may not fit in memory, so it is
 // copied to an unlinked temporary file.
-type pipe struct {
-	content func() (*io.SectionReader, error)
-}
+type pipe func() (*io.SectionReader, error)
 
 // AllowArgument allows a path from the command line. It may be Stdin, or a pipe such as the shell's <(command).
 func (f *FS) AllowArgument(name string, stdin io.Reader) {
@@ -29,7 +27,7 @@ func (f *FS) AllowArgument(name string, stdin io.Reader) {
 	if f.pipes[name] != nil {
 		return
 	}
-	f.pipes[name] = &pipe{sync.OnceValues(func() (*io.SectionReader, error) {
+	f.pipes[name] = sync.OnceValues(func() (*io.SectionReader, error) {
 		if name == Stdin {
 			return spool(stdin)
 		}
@@ -39,7 +37,7 @@ func (f *FS) AllowArgument(name string, stdin io.Reader) {
 		}
 		defer stream.Close()
 		return spool(stream)
-	})}
+	})
 }
 
 func isStream(name string) bool {
@@ -54,18 +52,10 @@ func isStream(name string) bool {
 // IsPipe reports whether a name is that of a pipe that was allowed.
 func (f *FS) IsPipe(name string) bool { return f.pipe(name) != nil }
 
-func (f *FS) pipe(name string) *pipe {
+func (f *FS) pipe(name string) pipe {
 	f.lock.RLock()
 	defer f.lock.RUnlock()
 	return f.pipes[name]
-}
-
-func (p *pipe) open() (io.ReadCloser, error) {
-	content, err := p.content()
-	if err != nil {
-		return nil, err
-	}
-	return io.NopCloser(io.NewSectionReader(content, 0, content.Size())), nil
 }
 
 func spool(stream io.Reader) (*io.SectionReader, error) {

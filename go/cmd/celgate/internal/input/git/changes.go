@@ -14,8 +14,6 @@ type Changes struct {
 	hasNewLayout   bool
 }
 
-func newChanges() Changes { return Changes{changed: map[string]bool{}, above: map[string]bool{}} }
-
 // Differs reports whether anything at or below a path may differ, also behind symlinks.
 func (c *Changes) Differs(path string) bool { return c.above[path] || hasAtOrAbove(c.changed, path) }
 

@@ -51,7 +51,8 @@ func NewCopy(root, commit, dir, reach string) (*Copy, error) {
 		return nil, err
 	}
 	defer out.Close()
-	c := &Copy{Dir: dir, Changes: newChanges(), root: root, unversioned: map[string]bool{}, links: map[string]string{}, out: out}
+	c := &Copy{Dir: dir, root: root, unversioned: map[string]bool{}, links: map[string]string{}, out: out}
+	c.Changes = Changes{changed: map[string]bool{}, above: map[string]bool{}}
 	if err := out.MkdirAll("."+root, 0o700); err != nil {
 		return nil, err
 	}

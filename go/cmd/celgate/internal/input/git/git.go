@@ -74,7 +74,7 @@ func line(dir string, args ...string) string {
 	return strings.TrimSpace(output)
 }
 
-// records splits the output of a command with -z.
-func records(output string) []string {
+// Records splits the output of a command with -z.
+func Records(output string) []string {
 	return strings.FieldsFunc(output, func(r rune) bool { return r == 0 })
 }

@@ -29,7 +29,7 @@ func listCommit(root, commit string) (entries []entry, err error) {
 	if err != nil {
 		return nil, err
 	}
-	for _, record := range records(listed) {
+	for _, record := range Records(listed) {
 		header, name, _ := strings.Cut(record, "\t")
 		fields := strings.Fields(header)
 		if len(fields) != 3 || !fs.ValidPath(strings.ToValidUTF8(name, "?")) || slices.ContainsFunc(strings.Split(name, "/"), isGitDir) {
@@ -62,7 +62,7 @@ func listWorkingTree(root string) (*workingTree, error) {
 		return nil, err
 	}
 	w := &workingTree{root: root, index: map[string]entry{}, skipped: map[string]bool{}}
-	for _, record := range records(listed) {
+	for _, record := range Records(listed) {
 		header, name, _ := strings.Cut(record, "\t")
 		fields := strings.Fields(header)
 		if fields[0] == "?" {
@@ -75,7 +75,7 @@ func listWorkingTree(root string) (*workingTree, error) {
 		}
 	}
 	listed, err = Run(root, "ls-files", "-z", "--others", "--ignored", "--directory", "--exclude-standard")
-	w.ignored = records(listed)
+	w.ignored = Records(listed)
 	return w, err
 }
 

@@ -82,7 +82,7 @@ func trackedFiles(root string) (map[string]bool, error) {
 	if err != nil {
 		return nil, err
 	}
-	for name := range strings.SplitSeq(listed, "\x00") {
+	for _, name := range git.Records(listed) {
 		for path := filepath.Join(root, name); !tracked[path]; path = filepath.Dir(path) {
 			tracked[path] = true
 		}

@@ -3,7 +3,6 @@ package repository
 import (
 	"path/filepath"
 	"slices"
-	"strings"
 	"sync"
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/git"
@@ -18,10 +17,8 @@ func (r *Repository) IgnoredByGit(root string) []string {
 
 func listIgnored(root string) (names []string) {
 	listed, _ := git.Run(root, "ls-files", "-z", "--others", "--ignored", "--directory", "--exclude-per-directory=.gitignore")
-	for name := range strings.SplitSeq(listed, "\x00") {
-		if name != "" {
-			names = append(names, filepath.Clean(name))
-		}
+	for _, name := range git.Records(listed) {
+		names = append(names, filepath.Clean(name))
 	}
 	slices.Sort(names)
 	return names

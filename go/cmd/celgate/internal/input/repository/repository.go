@@ -10,6 +10,7 @@ import (
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/cause"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/files"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/manifests"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/support/lists"
 )
 
 // Repository is the content of some paths. Its methods are safe for concurrent use.
@@ -82,15 +83,10 @@ func (r Reason) Cause() cause.Cause {
 }
 
 // Unclaimed returns the files that are neither skipped nor claimed so far.
-func (r *Repository) Unclaimed() (unclaimed []*File) {
+func (r *Repository) Unclaimed() []*File {
 	r.lock.Lock()
 	defer r.lock.Unlock()
-	for _, file := range r.entries {
-		if file.skipped == "" {
-			unclaimed = append(unclaimed, file)
-		}
-	}
-	return unclaimed
+	return lists.Filter(r.entries, func(file *File) bool { return file.skipped == "" })
 }
 
 // Claim keeps a file from being checked as a plain manifest. It is reported with the reason unless a build uses it.
@@ -181,9 +177,7 @@ func (r *Repository) IsNamed(path string) bool { return r.named[path] }
 func (r *Repository) Warn(warning string) {
 	r.lock.Lock()
 	defer r.lock.Unlock()
-	if !slices.Contains(r.warnings, warning) {
-		r.warnings = append(r.warnings, warning)
-	}
+	r.warnings = lists.AppendNew(r.warnings, warning)
 }
 
 // Account says what has become of the files.

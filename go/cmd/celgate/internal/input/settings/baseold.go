@@ -8,20 +8,19 @@ import (
 	yamlv3 "go.yaml.in/yaml/v3"
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/files"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/support/lists"
 )
 
 const chartFile = "Chart.yaml"
 
-func isNoDir(name string) bool { return !files.IsDir(name) }
-
 // openOld returns the base that the directories of --old are, or nil. Each may stand for the repository, a checked directory or a chart.
 func (s *Settings) openOld() *Base {
-	old := slices.DeleteFunc(slices.Clone(s.Old), isNoDir)
+	old := lists.Filter(s.Old, files.IsDir)
 	if len(old) == 0 || !slices.ContainsFunc(s.Paths, files.IsDir) || !s.Request.AsDeployed || s.Request.DryRun {
 		return nil
 	}
 	b := &Base{Name: strings.Join(old, ", "), IsDirectory: true, current: s}
-	checked := mapPaths(slices.DeleteFunc(slices.Clone(s.Paths), isNoDir), files.Canonical)
+	checked := mapPaths(lists.Filter(s.Paths, files.IsDir), files.Canonical)
 	var paths, charts []string
 	for i, dir := range mapPaths(old, files.Canonical) {
 		pair := counterparts{dir, s.mostSimilar(dir, checked[min(i, len(checked)-1)], checked)}
@@ -95,7 +94,7 @@ func (pair counterparts) oldPaths(checked []string) (paths []string) {
 			paths = append(paths, pair.old)
 		}
 	}
-	return slices.DeleteFunc(paths, func(path string) bool { return !hasContent(path) })
+	return lists.Filter(paths, hasContent)
 }
 
 // pairMovedCharts pairs the charts that have no counterpart by their path, if their name is unambiguous. It returns the old ones.

@@ -215,9 +215,7 @@ func (b *Base) readOwnLock() {
 	var names []string
 	switch {
 	case b.IsDirectory:
-		for _, old := range slices.DeleteFunc(slices.Clone(s.Old), isNoDir) {
-			names = append(names, findAbove(old, lockIn))
-		}
+		names = s.oldLocks()
 	case b.File != s.File:
 		names = []string{lockIn(filepath.Dir(b.File))}
 	default:

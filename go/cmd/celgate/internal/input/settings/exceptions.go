@@ -14,6 +14,7 @@ import (
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/cause"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/files"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/manifests"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/support/lists"
 )
 
 // Exception makes findings not count. It applies to the findings for which all its fields hold.
@@ -52,7 +53,7 @@ type Subject struct {
 
 // About returns the exceptions for a subject.
 func (all Exceptions) About(s Subject) Exceptions {
-	return all.where(func(e *Exception) bool {
+	return lists.Filter(all, func(e *Exception) bool {
 		if e.IsVoid() || len(e.Empty) > 0 && s.Namespace != "" {
 			return false
 		}
@@ -64,31 +65,20 @@ func (all Exceptions) About(s Subject) Exceptions {
 
 // OfCause returns the exceptions that cover a cause. With "", it returns those that cover every finding.
 func (all Exceptions) OfCause(c cause.Cause) Exceptions {
-	return all.where(func(e *Exception) bool { return e.Policy == "" && (e.Cause == "" || e.Cause == c) })
+	return lists.Filter(all, func(e *Exception) bool { return e.Policy == "" && (e.Cause == "" || e.Cause == c) })
 }
 
 // OfPolicy returns the exceptions that name a policy.
 func (all Exceptions) OfPolicy(name string) Exceptions {
-	return all.where(func(e *Exception) bool { return e.Policy != "" && matches(e.Policy, name) })
+	return lists.Filter(all, func(e *Exception) bool { return e.Policy != "" && matches(e.Policy, name) })
 }
 
 // Reasons returns the distinct reasons.
 func (all Exceptions) Reasons() (reasons []string) {
 	for _, e := range all {
-		if !slices.Contains(reasons, e.Reason) {
-			reasons = append(reasons, e.Reason)
-		}
+		reasons = lists.AppendNew(reasons, e.Reason)
 	}
 	return reasons
-}
-
-func (all Exceptions) where(holds func(*Exception) bool) (found Exceptions) {
-	for _, e := range all {
-		if holds(e) {
-			found = append(found, e)
-		}
-	}
-	return found
 }
 
 func matches(pattern, name string) bool {

@@ -63,9 +63,8 @@ func (o *Operation) Set(text string) error {
 	case Apply, Create, Update, Delete, Connect:
 		*o = operation
 		return nil
-	default:
-		return fmt.Errorf("it must be apply, create, update, delete or connect")
 	}
+	return errors.New("it must be apply, create, update, delete or connect")
 }
 
 func (o *Operation) String() string { return strings.ToLower(string(*o)) }

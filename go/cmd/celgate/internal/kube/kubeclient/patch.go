@@ -2,7 +2,6 @@ package kubeclient
 
 import (
 	"io"
-	"maps"
 	"reflect"
 	"sync"
 
@@ -10,6 +9,7 @@ import (
 	apiextensionsv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
 	"k8s.io/apimachinery/pkg/api/meta"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/cli-runtime/pkg/resource"
@@ -79,9 +79,7 @@ func setOriginal(current runtime.Object, file *unstructured.Unstructured) error 
 	if err != nil {
 		return err
 	}
-	annotations := map[string]string{}
-	maps.Copy(annotations, accessor.GetAnnotations())
-	annotations[corev1.LastAppliedConfigAnnotation] = string(original)
-	accessor.SetAnnotations(annotations)
+	lastApplied := labels.Set{corev1.LastAppliedConfigAnnotation: string(original)}
+	accessor.SetAnnotations(labels.Merge(accessor.GetAnnotations(), lastApplied))
 	return nil
 }

@@ -92,10 +92,7 @@ func New(name string, config *rest.Config) (*Cluster, error) {
 	if err != nil {
 		return nil, fmt.Errorf("creating a client for the cluster: %w", err)
 	}
-	if name == "" {
-		name = config.Host
-	}
-	return &Cluster{Name: name, Namespace: "default", client: client}, nil
+	return &Cluster{Name: cmp.Or(name, config.Host), Namespace: "default", client: client}, nil
 }
 
 // Version returns the minor version of the server's binary, and the one that it emulates.

@@ -3,6 +3,7 @@ package live
 import (
 	"context"
 	"fmt"
+	"slices"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
@@ -27,10 +28,10 @@ var (
 	Namespaces = resources("", "namespaces")
 	Roles      = resources("rbac.authorization.k8s.io", "clusterroles", "clusterrolebindings", "roles", "rolebindings")
 	// References are what the server's own plugins look up.
-	References = append(resources("", "serviceaccounts", "limitranges"), schema.GroupResource{Group: "scheduling.k8s.io", Resource: "priorityclasses"},
-		schema.GroupResource{Group: "node.k8s.io", Resource: "runtimeclasses"}, schema.GroupResource{Group: "storage.k8s.io", Resource: "storageclasses"},
-		schema.GroupResource{Group: "networking.k8s.io", Resource: "ingressclasses"},
-		schema.GroupResource{Group: "networking.k8s.io", Resource: "servicecidrs"})
+	References = slices.Concat(
+		resources("", "serviceaccounts", "limitranges"), resources("scheduling.k8s.io", "priorityclasses"),
+		resources("node.k8s.io", "runtimeclasses"), resources("storage.k8s.io", "storageclasses"),
+		resources("networking.k8s.io", "ingressclasses", "servicecidrs"))
 	// Services hold cluster IPs and node ports, which must be unique.
 	Services = resources("", "services")
 )

@@ -53,14 +53,13 @@ func (c *Cluster) Pages(ctx context.Context, resource Resource, selection Select
 			page, err := c.page(ctx, resource, selection, typed, limit, token)
 			if apierrors.IsResourceExpired(err) && token != "" {
 				token = newToken(err)
-				if token == "" {
-					if skipTo == last {
-						yield(Page{}, readError("list", resource.GroupResource(), selection.Namespace, err))
-						return
-					}
-					skipTo = last
+				if token != "" {
+					continue
 				}
-				continue
+				if skipTo != last { // the list has made progress since its last start
+					skipTo = last
+					continue
+				}
 			}
 			if err != nil {
 				yield(Page{}, readError("list", resource.GroupResource(), selection.Namespace, err))

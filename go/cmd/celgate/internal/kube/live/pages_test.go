@@ -16,8 +16,8 @@ import (
 	"k8s.io/client-go/rest"
 )
 
-// lists answers requests for the ConfigMaps a-0 to a-N, as an API server does.
-type lists struct {
+// listServer answers requests for the ConfigMaps a-0 to a-N, as an API server does.
+type listServer struct {
 	objects int
 	// expire says whether a continue token is too old. Its answer has a new token if offer is set.
 	expire func(token string) bool
@@ -25,7 +25,7 @@ type lists struct {
 	limits []int
 }
 
-func (l *lists) ServeHTTP(w http.ResponseWriter, r *http.Request) {
+func (l *listServer) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	token := r.URL.Query().Get("continue")
 	start, _ := strconv.Atoi(strings.TrimPrefix(token, "new-"))
 	limit, _ := strconv.Atoi(r.URL.Query().Get("limit"))
@@ -81,7 +81,7 @@ func TestEachObjectIsReadOnce(t *testing.T) {
 		expired[token] = true
 		return !before && !strings.HasPrefix(token, "new-")
 	}
-	for name, server := range map[string]*lists{
+	for name, server := range map[string]*listServer{
 		"all tokens are valid":             {objects: 1234},
 		"expired tokens get a new one":     {objects: 1234, expire: once, offer: true},
 		"an expired token gets no new one": {objects: 1234, expire: func(token string) bool { return len(token) > 3 && once("") }},
@@ -112,7 +112,7 @@ func TestEachObjectIsReadOnce(t *testing.T) {
 }
 
 func TestTokensThatAlwaysExpireEndTheList(t *testing.T) {
-	cluster := connect(t, &lists{objects: 1000, expire: func(string) bool { return true }})
+	cluster := connect(t, &listServer{objects: 1000, expire: func(string) bool { return true }})
 	var last error
 	for _, err := range cluster.Pages(context.Background(), configMaps, Selection{}, true) {
 		last = err

@@ -10,60 +10,53 @@ import (
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/runtime/schema"
+
+	"github.com/celgate/celgate/go/cmd/celgate/internal/support/lists"
 )
 
 // problems collects read errors.
 type problems struct {
 	texts []string
-	// missing are permissions that the user does not have.
-	missing []*permissionError
+	// missing are the permissions that the user does not have, with all resources of a verb and a namespace in one.
+	missing []permissionError
 }
 
 // permissionError is a missing permission.
 type permissionError struct {
 	verb, namespace string
-	resource        schema.GroupResource
+	resources       []string
 }
 
 func (e *permissionError) Error() string {
-	return needs(e, e.resource.String())
-}
-
-func needs(e *permissionError, resources string) string {
 	where := "in all namespaces"
 	if e.namespace != "" {
 		where = "in namespace " + e.namespace
 	}
-	return fmt.Sprintf("your user needs the verb %q %s on %s", e.verb, where, resources)
+	return fmt.Sprintf("your user needs the verb %q %s on %s", e.verb, where, strings.Join(e.resources, ", "))
 }
 
 // Problems returns human-readable descriptions of the read errors so far.
 func (c *Cluster) Problems() []string {
 	texts := slices.Clone(c.problems.texts)
-	for i, first := range c.problems.missing {
-		same := func(other *permissionError) bool {
-			return other.verb == first.verb && other.namespace == first.namespace
-		}
-		if slices.ContainsFunc(c.problems.missing[:i], same) {
-			continue
-		}
-		var resources []string
-		for _, other := range c.problems.missing[i:] {
-			if name := other.resource.String(); same(other) && !slices.Contains(resources, name) {
-				resources = append(resources, name)
-			}
-		}
-		texts = append(texts, needs(first, strings.Join(resources, ", ")))
+	for _, missing := range c.problems.missing {
+		texts = append(texts, missing.Error())
 	}
 	return texts
 }
 
 // Add records a read error.
 func (c *Cluster) Add(problem error) {
-	if missing := (*permissionError)(nil); errors.As(problem, &missing) {
-		c.problems.missing = append(c.problems.missing, missing)
-	} else if text := problem.Error(); !slices.Contains(c.problems.texts, text) {
-		c.problems.texts = append(c.problems.texts, text)
+	p := &c.problems
+	denied, ok := errors.AsType[*permissionError](problem)
+	if !ok {
+		p.texts = lists.AppendNew(p.texts, problem.Error())
+		return
+	}
+	isSame := func(e permissionError) bool { return e.verb == denied.verb && e.namespace == denied.namespace }
+	if at := slices.IndexFunc(p.missing, isSame); at >= 0 {
+		p.missing[at].resources = lists.AppendNew(p.missing[at].resources, denied.resources...)
+	} else {
+		p.missing = append(p.missing, *denied)
 	}
 }
 
@@ -71,7 +64,7 @@ func (c *Cluster) Add(problem error) {
 func readError(verb string, resource schema.GroupResource, namespace string, err error) error {
 	switch {
 	case apierrors.IsForbidden(err):
-		return &permissionError{verb, namespace, resource}
+		return &permissionError{verb, namespace, []string{resource.String()}}
 	case apierrors.IsUnauthorized(err):
 		return fmt.Errorf("%s cannot be read: the server does not accept your credentials", resource)
 	default:

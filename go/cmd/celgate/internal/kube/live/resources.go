@@ -11,6 +11,8 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/client-go/discovery"
+
+	"github.com/celgate/celgate/go/cmd/celgate/internal/support/lists"
 )
 
 // Resource is a resource in one of its versions.
@@ -48,7 +50,7 @@ func (c *Cluster) Resources(context.Context) (*Resources, error) {
 	if c.resources != nil {
 		return c.resources, nil
 	}
-	groups, lists, err := discovery.NewDiscoveryClient(c.client).ServerGroupsAndResources()
+	groups, discovered, err := discovery.NewDiscoveryClient(c.client).ServerGroupsAndResources()
 	switch {
 	case apierrors.IsUnauthorized(err), apierrors.IsForbidden(err):
 		return nil, fmt.Errorf("cluster %s does not accept your credentials, or they may not read /api and /apis", c.Name)
@@ -59,7 +61,7 @@ func (c *Cluster) Resources(context.Context) (*Resources, error) {
 	for _, group := range groups {
 		preferred[group.Name] = group.PreferredVersion.Version
 	}
-	c.resources = newResources(lists, preferred)
+	c.resources = newResources(discovered, preferred)
 	failed, _ := discovery.GroupDiscoveryFailedErrorGroups(err)
 	for version, cause := range failed {
 		c.resources.Failed[version.Group] = fmt.Errorf("discovery of %s failed, so its objects cannot be read: %w", version, withTimeoutHint(cause))
@@ -67,9 +69,10 @@ func (c *Cluster) Resources(context.Context) (*Resources, error) {
 	return c.resources, nil
 }
 
-func newResources(lists []*metav1.APIResourceList, preferred map[string]string) *Resources {
+func newResources(discovered []*metav1.APIResourceList, preferred map[string]string) *Resources {
 	r := &Resources{Equivalent: runtime.NewEquivalentResourceRegistryWithIdentity(identity), Failed: map[string]error{}}
-	for _, list := range lists {
+	var others []Resource
+	for _, list := range discovered {
 		version, err := schema.ParseGroupVersion(list.GroupVersion)
 		if err != nil {
 			continue
@@ -85,53 +88,42 @@ func newResources(lists []*metav1.APIResourceList, preferred map[string]string) 
 				names:     append(found.ShortNames, found.SingularName, strings.ToLower(found.Kind)),
 			}
 			r.Equivalent.RegisterKindFor(resource.GroupVersionResource, "", resource.Kind)
-			r.All = append(r.All, resource)
+			if resource.Preferred {
+				r.All = append(r.All, resource)
+			} else {
+				others = append(others, resource)
+			}
 		}
 	}
 	// A group may have resources that its preferred version does not have.
-	slices.SortStableFunc(r.All, func(a, b Resource) int {
-		switch {
-		case a.Preferred == b.Preferred:
-			return 0
-		case a.Preferred:
-			return -1
-		default:
-			return 1
-		}
-	})
+	r.All = append(r.All, others...)
 	return r
 }
 
 // Find returns a resource in its preferred version, or nil.
 func (r *Resources) Find(resource schema.GroupResource) *Resource {
-	for i := range r.All {
-		if r.All[i].GroupResource() == resource {
-			return &r.All[i]
-		}
-	}
-	return nil
+	return r.first(func(other Resource) bool { return other.GroupResource() == resource })
 }
 
 // OfKind returns the resource of a kind, or nil.
 func (r *Resources) OfKind(kind schema.GroupVersionKind) *Resource {
-	for i := range r.All {
-		if r.All[i].Kind == kind {
-			return &r.All[i]
-		}
+	return r.first(func(other Resource) bool { return other.Kind == kind })
+}
+
+func (r *Resources) first(matches func(Resource) bool) *Resource {
+	if at := slices.IndexFunc(r.All, matches); at >= 0 {
+		return &r.All[at]
 	}
 	return nil
 }
 
 // Named resolves a user-supplied resource name, such as pods, deployments.apps or deploy.
-func (r *Resources) Named(word string) []schema.GroupResource {
-	word = strings.ToLower(word)
-	name, group, qualified := strings.Cut(word, ".")
-	var found []schema.GroupResource
-	for i := range r.All {
-		resource := &r.All[i]
-		if (resource.Resource == name || slices.Contains(resource.names, name)) && (!qualified || resource.Group == group) &&
-			!slices.Contains(found, resource.GroupResource()) {
-			found = append(found, resource.GroupResource())
+func (r *Resources) Named(word string) (found []schema.GroupResource) {
+	name, group, qualified := strings.Cut(strings.ToLower(word), ".")
+	for _, resource := range r.All {
+		hasName := resource.Resource == name || slices.Contains(resource.names, name)
+		if hasName && (!qualified || resource.Group == group) {
+			found = lists.AppendNew(found, resource.GroupResource())
 		}
 	}
 	return found

@@ -2,9 +2,9 @@ package policyset
 
 import (
 	"fmt"
-	"slices"
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/support/display"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/support/lists"
 )
 
 // Ineffective collects the policies without a binding, and the bindings without their policy.
@@ -13,14 +13,12 @@ type Ineffective struct{ Unbound, Orphans []string }
 // Add adds those of a set.
 func (i *Ineffective) Add(s *Set) {
 	for _, policy := range s.Policies {
-		if len(policy.Bindings) == 0 && !slices.Contains(i.Unbound, policy.Name) {
-			i.Unbound = append(i.Unbound, policy.Name)
+		if len(policy.Bindings) == 0 {
+			i.Unbound = lists.AppendNew(i.Unbound, policy.Name)
 		}
 	}
 	for _, binding := range s.Orphans {
-		if orphan := fmt.Sprintf("%s (policyName %s)", binding.Name, binding.Spec.PolicyName); !slices.Contains(i.Orphans, orphan) {
-			i.Orphans = append(i.Orphans, orphan)
-		}
+		i.Orphans = lists.AppendNew(i.Orphans, fmt.Sprintf("%s (policyName %s)", binding.Name, binding.Spec.PolicyName))
 	}
 }
 

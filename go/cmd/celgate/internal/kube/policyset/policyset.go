@@ -13,6 +13,7 @@ import (
 	"k8s.io/client-go/informers"
 	"k8s.io/client-go/tools/cache"
 
+	"github.com/celgate/celgate/go/cmd/celgate/internal/support/lists"
 	"github.com/celgate/celgate/go/internal/ordered"
 	"github.com/celgate/celgate/go/internal/trace"
 )
@@ -140,7 +141,7 @@ func (s *Set) Of(e *trace.Evaluation) *Policy { return s.byName[key{e.Policy, e.
 
 // InForce returns the policies that have a binding.
 func (s *Set) InForce() []*Policy {
-	return slices.DeleteFunc(slices.Clone(s.Policies), func(p *Policy) bool { return len(p.Bindings) == 0 })
+	return lists.Filter(s.Policies, func(p *Policy) bool { return len(p.Bindings) > 0 })
 }
 
 // MayMatch reports whether a policy in force has a rule for a resource that exists in one group only.
