@@ -191,3 +191,22 @@ func (e *exchange) finish(r *response) (*Answer, error) {
 
 // ConversionWebhook is added to Answer.Unknown if the request needs a custom resource converted to another version.
 const ConversionWebhook = "the answer of the conversion webhook"
+
+// Secrets returns the values of the Secrets that the policies could read: the object, its old version, and params.
+func (e *Evaluated) Secrets() *secrets.Values {
+	values := &secrets.Values{}
+	values.AddAll(e.Inherited)
+	if e.Request != nil {
+		values.AddObject(e.Request.GetObject())
+		values.AddObject(e.Request.GetOldObject())
+	}
+	for _, evaluation := range e.Trace.Evaluations {
+		values.AddObject(evaluation.Param)
+		values.AddObject(evaluation.Object)
+		for _, mutation := range evaluation.Mutations {
+			values.AddObject(mutation.Before)
+			values.AddObject(mutation.After)
+		}
+	}
+	return values
+}

@@ -1,7 +1,9 @@
 package charts
 
 import (
+	"bytes"
 	"cmp"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"maps"
@@ -89,4 +91,14 @@ func (t Template) releaseName(functions template.FuncMap) (string, error) {
 	var name strings.Builder
 	err = parsed.Execute(&name, nil)
 	return name.String(), err
+}
+
+// MayReadAPIVersions reports whether the output of a chart may depend on the kinds that the cluster serves. Through tpl, any
+// file or value can be a template.
+func MayReadAPIVersions(c *chart.Chart, values map[string]any) bool {
+	field := []byte("APIVersions")
+	encoded, _ := json.Marshal([]any{values, c.Values}) // they were decoded from YAML
+	return bytes.Contains(encoded, field) ||
+		slices.ContainsFunc(slices.Concat(c.Templates, c.Files), func(file *common.File) bool { return bytes.Contains(file.Data, field) }) ||
+		slices.ContainsFunc(c.Dependencies(), func(subchart *chart.Chart) bool { return MayReadAPIVersions(subchart, nil) })
 }

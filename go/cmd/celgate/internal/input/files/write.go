@@ -117,3 +117,35 @@ func (f *FS) change(path string, do func(root *os.Root, relative string) error) 
 	defer root.Close()
 	return do(root, relative)
 }
+
+// Append adds to a file that the user has named in a flag, and creates it if necessary. In a repository it follows no
+// symlink, which a pull request could have put there.
+func (f *FS) Append(name string, data []byte) error {
+	if f.PassesSymlink(name) {
+		return named(name, errors.New("it is behind a symlink of the repository"))
+	}
+	file, err := os.OpenFile(name, os.O_WRONLY|os.O_CREATE|os.O_APPEND, 0o666)
+	if err != nil {
+		return named(name, err)
+	}
+	_, err = file.Write(data)
+	return named(name, errors.Join(err, file.Close()))
+}
+
+// WriteCached creates or replaces a file of the cache atomically. No part of its name may come from a repository. It does
+// not wait for the disk, as readers verify digests. Only the user can enter new directories, as downloads may be private.
+func WriteCached(name string, data []byte) error {
+	temporary := name + "." + rand.Text() + ".tmp"
+	defer os.Remove(temporary)
+	err := os.MkdirAll(filepath.Dir(name), 0o700)
+	if err == nil {
+		err = os.WriteFile(temporary, data, 0o666)
+	}
+	if err == nil {
+		err = os.Rename(temporary, name)
+	}
+	if err != nil {
+		return fmt.Errorf("writing to the cache: %w", named(filepath.Dir(name), err))
+	}
+	return nil
+}

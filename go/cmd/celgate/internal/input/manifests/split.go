@@ -1,8 +1,17 @@
 package manifests
 
 import (
+	"bufio"
 	"bytes"
+	"errors"
+	"fmt"
+	"io"
 	"iter"
+	"unicode/utf8"
+
+	yamlv3 "go.yaml.in/yaml/v3"
+	"golang.org/x/text/encoding/unicode"
+	"golang.org/x/text/transform"
 )
 
 // Chunk is the text between two separators of a YAML stream.
@@ -32,6 +41,129 @@ func Split(text []byte) iter.Seq2[Chunk, error] {
 			if !yield(chunk, err) || err != nil {
 				return
 			}
+		}
+	}
+}
+
+// maxDocument bounds the memory for a document. kube-apiserver accepts objects of 3 MiB.
+const maxDocument = 64 << 20
+
+var errTooLarge = fmt.Errorf("the document is larger than %d MiB", maxDocument>>20)
+
+// errSeparator is for a document that begins on the separator's line, which kubectl rejects.
+var errSeparator = errors.New("invalid Yaml document separator: the line has text after ---")
+
+// lineReader reads the lines of a stream in UTF-8.
+type lineReader struct{ *bufio.Reader }
+
+func newLineReader(stream io.Reader) lineReader {
+	buffered := bufio.NewReader(stream)
+	return lineReader{bufio.NewReader(transform.NewReader(buffered, decoder(buffered)))}
+}
+
+// decoder returns the decoder to UTF-8. Windows writes UTF-16, mostly with a byte-order mark.
+func decoder(stream *bufio.Reader) transform.Transformer {
+	start, _ := stream.Peek(2)
+	if len(start) == 2 {
+		switch {
+		case start[0] == 0 && start[1] != 0:
+			return unicode.UTF16(unicode.BigEndian, unicode.IgnoreBOM).NewDecoder()
+		case start[0] != 0 && start[1] == 0:
+			return unicode.UTF16(unicode.LittleEndian, unicode.IgnoreBOM).NewDecoder()
+		}
+	}
+	return unicode.BOMOverride(transform.Nop)
+}
+
+// chunksOf returns the texts between the separators of a stream, without ContentLine. Lines end with \n. It ends at the
+// first error, which comes with its Line.
+func chunksOf(stream io.Reader) iter.Seq2[Chunk, error] {
+	return func(yield func(Chunk, error) bool) {
+		lines := newLineReader(stream)
+		chunk := Chunk{Line: 1}
+		for number := 1; ; number++ {
+			line, err := lines.readLine(maxDocument - len(chunk.Text))
+			isLast := errors.Is(err, io.EOF)
+			if err != nil && !isLast {
+				yield(Chunk{Line: number}, err)
+				return
+			}
+			after, isSeparator := bytes.CutPrefix(line, []byte("---"))
+			if !isSeparator {
+				chunk.Text = append(chunk.Text, line...)
+			} else if rest := bytes.TrimSpace(after); len(rest) > 0 && rest[0] != '#' {
+				yield(Chunk{Line: number}, errSeparator)
+				return
+			}
+			if isSeparator || isLast {
+				if !yield(chunk, nil) || isLast {
+					return
+				}
+				chunk = Chunk{Line: number + 1}
+			}
+		}
+	}
+}
+
+// readLine reads a line that ends with \n, \r\n or \r, and returns it with \n. The last line may have no end.
+func (r lineReader) readLine(limit int) ([]byte, error) {
+	var line []byte
+	for {
+		c, err := r.ReadByte()
+		if err != nil {
+			return line, err
+		}
+		if c == '\r' {
+			if next, err := r.Peek(1); err == nil && next[0] == '\n' {
+				continue
+			}
+			c = '\n'
+		}
+		line = append(line, c)
+		if c == '\n' {
+			return line, nil
+		}
+		if len(line) > limit {
+			return nil, errTooLarge
+		}
+	}
+}
+
+// LinesOf returns the 1-based lines on which the items of the list in field begin, or nil if the text cannot be parsed.
+func LinesOf(text []byte, field string) []int {
+	var root yamlv3.Node
+	if yamlv3.Unmarshal(text, &root) != nil || len(root.Content) == 0 {
+		return nil
+	}
+	list := root.Content[0].Content
+	for i := 0; i+1 < len(list); i += 2 {
+		if list[i].Value != field {
+			continue
+		}
+		lines := make([]int, len(list[i+1].Content))
+		for item, node := range list[i+1].Content {
+			lines[item] = node.Line
+		}
+		return lines
+	}
+	return nil
+}
+
+// Normalize returns text in UTF-8 whose lines end with \n.
+func Normalize(text []byte) ([]byte, error) {
+	if utf8.Valid(text) && bytes.IndexByte(text, '\r') < 0 && bytes.IndexByte(text, 0) < 0 {
+		return bytes.TrimPrefix(text, []byte("\ufeff")), nil
+	}
+	lines := newLineReader(bytes.NewReader(text))
+	var normal []byte
+	for {
+		line, err := lines.readLine(maxDocument)
+		normal = append(normal, line...)
+		if errors.Is(err, io.EOF) {
+			return normal, nil
+		}
+		if err != nil {
+			return nil, err
 		}
 	}
 }

@@ -3,6 +3,7 @@ package policyset
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
 	"strings"
 
@@ -13,6 +14,7 @@ import (
 	"k8s.io/client-go/informers"
 	"k8s.io/client-go/tools/cache"
 
+	"github.com/celgate/celgate/go/cmd/celgate/internal/support/display"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/support/lists"
 	"github.com/celgate/celgate/go/internal/ordered"
 	"github.com/celgate/celgate/go/internal/trace"
@@ -165,4 +167,30 @@ func (s *Set) Names() (names []string) {
 	}
 	slices.Sort(names)
 	return slices.Compact(names)
+}
+
+// Ineffective collects the policies without a binding, and the bindings without their policy.
+type Ineffective struct{ Unbound, Orphans []string }
+
+// Add adds those of a set.
+func (i *Ineffective) Add(s *Set) {
+	for _, policy := range s.Policies {
+		if len(policy.Bindings) == 0 {
+			i.Unbound = lists.AppendNew(i.Unbound, policy.Name)
+		}
+	}
+	for _, binding := range s.Orphans {
+		i.Orphans = lists.AppendNew(i.Orphans, fmt.Sprintf("%s (policyName %s)", binding.Name, binding.Spec.PolicyName))
+	}
+}
+
+// Warnings names them.
+func (i *Ineffective) Warnings() (warnings []string) {
+	if len(i.Unbound) > 0 {
+		warnings = append(warnings, "policies without a binding have no effect: "+display.Names(i.Unbound))
+	}
+	if len(i.Orphans) > 0 {
+		warnings = append(warnings, "bindings without their policy have no effect: "+display.Names(i.Orphans))
+	}
+	return warnings
 }

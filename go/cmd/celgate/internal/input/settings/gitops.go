@@ -2,6 +2,7 @@ package settings
 
 import (
 	"fmt"
+	"maps"
 	"slices"
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/files"
@@ -47,6 +48,43 @@ func (f *file) parseClusters() error {
 					return fmt.Errorf("clusters[%d]: there is no %s. Paths are relative to %s", i, path, FileName)
 				}
 			}
+		}
+	}
+	return nil
+}
+
+// Flux says how Flux's controllers are started. What is nil is read from their Deployments.
+type Flux struct {
+	StrictSubstitution    *bool   `json:"strictSubstitution"`
+	DefaultServiceAccount *string `json:"defaultServiceAccount"`
+	NoCrossNamespaceRefs  *bool   `json:"noCrossNamespaceRefs"`
+}
+
+// ArgoCD describes the installation of Argo CD.
+type ArgoCD struct {
+	// Namespace is where it runs, or "".
+	Namespace string `json:"namespace"`
+	// Config overrides keys of the ConfigMap argocd-cm.
+	Config map[string]string `json:"config"`
+	// Plugins has the tools that give the same objects as some config management plugins, by the plugins' names.
+	Plugins map[string]string `json:"plugins"`
+	// UnknownFields is FailOnDeny or FailOnWarn. If it is empty, only the unknown fields of downloads are warnings.
+	UnknownFields string `json:"unknownFields"`
+}
+
+// The values of ArgoCD.Plugins.
+const (
+	PluginKustomize = "kustomize"
+	PluginDirectory = "directory"
+)
+
+func (a *ArgoCD) validate() error {
+	if !slices.Contains([]string{"", FailOnDeny, FailOnWarn}, a.UnknownFields) {
+		return fmt.Errorf("argoCD.unknownFields is %q, but must be deny or warn", a.UnknownFields)
+	}
+	for _, name := range slices.Sorted(maps.Keys(a.Plugins)) {
+		if tool := a.Plugins[name]; tool != PluginKustomize && tool != PluginDirectory {
+			return fmt.Errorf("argoCD.plugins.%s is %q, but must be kustomize or directory", name, tool)
 		}
 	}
 	return nil
