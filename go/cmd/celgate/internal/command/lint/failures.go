@@ -2,6 +2,7 @@ package lint
 
 import (
 	"fmt"
+	"slices"
 
 	celast "github.com/google/cel-go/common/ast"
 	"github.com/google/cel-go/common/types"
@@ -10,6 +11,8 @@ import (
 	plugincel "k8s.io/apiserver/pkg/admission/plugin/cel"
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/kube/evaluator"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/kube/policyset"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/support/secrets"
 )
 
 // reportFailure reports why an expression failed in a trial, if that is a mistake in the policy.
@@ -85,4 +88,18 @@ func (p *policy) onFailure() string {
 // mayBeNull reports whether an expression contains a conditional or null, and so may have no value.
 func (x *expression) mayBeNull() bool {
 	return x.has(func(node celast.Expr) bool { return isCall(node, "_?_:_") || node.AsLiteral() == types.NullValue })
+}
+
+// secretFields hold the values of a param that is a Secret. Trials read no other Secret of the input.
+var secretFields = []policyset.Path{
+	{plugincel.ParamsVarName, "data"}, {plugincel.ParamsVarName, "stringData"}, {plugincel.ParamsVarName, "metadata", "annotations"},
+}
+
+// redact returns a text that the expressions with a role have produced, unless it may be derived from a Secret.
+func (p *policy) redact(role policyset.Role, text string) string {
+	hasSecret := p.Spec.ParamKind != nil && *p.Spec.ParamKind == v1.ParamKind{APIVersion: "v1", Kind: "Secret"}
+	if hasSecret && slices.ContainsFunc(secretFields, p.Reads(role).Includes) {
+		return secrets.Hidden
+	}
+	return text
 }

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	v1 "k8s.io/api/admissionregistration/v1"
+	apiextensionsv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime/schema"
@@ -14,6 +15,8 @@ import (
 	apiversion "k8s.io/apimachinery/pkg/util/version"
 	"k8s.io/apiserver/pkg/cel/environment"
 	"k8s.io/kubernetes/pkg/api/legacyscheme"
+
+	"github.com/celgate/celgate/go/cmd/celgate/internal/support/lists"
 )
 
 // definitions is the API group of CRDs. Kubernetes registers it in a separate scheme.
@@ -154,4 +157,78 @@ func (l *linter) similar(rule *v1.NamedRuleWithOperations, name string) (schema.
 		}
 	}
 	return schema.GroupVersionResource{}, false
+}
+
+// kindsOf returns the known kinds that a policy matches, and whether that list is complete.
+func (l *linter) kindsOf(p *policy) (kinds []schema.GroupVersionKind, complete bool) {
+	complete = true
+	for _, rule := range p.Spec.MatchConstraints.ResourceRules {
+		for _, group := range rule.APIGroups {
+			for _, resource := range rule.Resources {
+				if group == "*" || strings.ContainsAny(resource, "*/") {
+					complete = false
+					continue
+				}
+				found := false
+				for _, version := range rule.APIVersions {
+					if kind, ok := l.kindOf(schema.GroupVersionResource{Group: group, Version: version, Resource: resource}); ok {
+						found = true
+						kinds = lists.AppendNew(kinds, kind)
+					}
+				}
+				if !found && (isCustom(group) || len(rule.APIGroups) == 1) {
+					complete = false
+				}
+			}
+		}
+	}
+	return kinds, complete
+}
+
+func (l *linter) kindOf(resource schema.GroupVersionResource) (schema.GroupVersionKind, bool) {
+	if !isCustom(resource.Group) {
+		kind, ok := l.resourcesOf(resource.Group)[resource]
+		return kind, ok
+	}
+	for _, definition := range l.definitions {
+		if definition.Spec.Group == resource.Group && definition.Spec.Names.Plural == resource.Resource {
+			kind := resource.GroupVersion().WithKind(definition.Spec.Names.Kind)
+			return kind, schemasOf(definition)[kind] != nil
+		}
+	}
+	return schema.GroupVersionKind{}, false
+}
+
+// schemasOf returns the schemas of the versions that are served.
+func schemasOf(definition *apiextensionsv1.CustomResourceDefinition) map[schema.GroupVersionKind]*apiextensionsv1.JSONSchemaProps {
+	schemas := map[schema.GroupVersionKind]*apiextensionsv1.JSONSchemaProps{}
+	for _, version := range definition.Spec.Versions {
+		if version.Served && version.Schema != nil && version.Schema.OpenAPIV3Schema != nil {
+			kind := schema.GroupVersionKind{Group: definition.Spec.Group, Version: version.Name, Kind: definition.Spec.Names.Kind}
+			schemas[kind] = version.Schema.OpenAPIV3Schema
+		}
+	}
+	return schemas
+}
+
+// servedVersions returns the names of the versions that are served.
+func servedVersions(definition *apiextensionsv1.CustomResourceDefinition) []string {
+	var names []string
+	for _, version := range definition.Spec.Versions {
+		if version.Served {
+			names = append(names, version.Name)
+		}
+	}
+	return names
+}
+
+// isOtherName reports whether name is an alias of a CRD that rules do not accept, such as the singular.
+func isOtherName(definition *apiextensionsv1.CustomResourceDefinition, name string) bool {
+	names := definition.Spec.Names
+	return name == names.Singular || name == strings.ToLower(names.Kind) || slices.Contains(names.ShortNames, name)
+}
+
+// has reports whether a list of a rule, such as its operations, has a value or "*".
+func has[T ~string](list []T, wanted T) bool {
+	return slices.Contains(list, wanted) || slices.Contains(list, "*")
 }

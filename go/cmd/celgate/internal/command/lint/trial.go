@@ -15,6 +15,7 @@ import (
 	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apimachinery/pkg/util/sets"
 	"k8s.io/apiserver/pkg/admission"
 	plugincel "k8s.io/apiserver/pkg/admission/plugin/cel"
 	"k8s.io/apiserver/pkg/authentication/user"
@@ -22,6 +23,7 @@ import (
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster/apiserver"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/kube/evaluator"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/support/lists"
 	"github.com/celgate/celgate/go/internal/trace"
 )
 
@@ -213,4 +215,37 @@ func (o *trialResult) denies(p *policy) bool {
 		fails := ok && types.IsError(value) && p.Spec.FailurePolicy != nil && *p.Spec.FailurePolicy == v1.Fail
 		return x.role != message && fails || x.role == validation && value == types.False
 	})
+}
+
+// labelsFor returns a minimal set of labels that matches all selectors, or false if there is none.
+func labelsFor(selectors ...*metav1.LabelSelector) (map[string]string, bool) {
+	byKey := map[string]labels.Requirements{}
+	for _, selector := range selectors {
+		parsed, err := metav1.LabelSelectorAsSelector(selector)
+		if err != nil {
+			return nil, false
+		}
+		requirements, _ := parsed.Requirements() // nil is no selector, and not one that matches nothing
+		for _, requirement := range requirements {
+			byKey[requirement.Key()] = append(byKey[requirement.Key()], requirement)
+		}
+	}
+	chosen := map[string]string{}
+	for key, requirements := range byKey {
+		selector := labels.NewSelector().Add(requirements...)
+		if selector.Matches(labels.Set{}) {
+			continue // the label need not exist
+		}
+		candidates := sets.New("example", "other-example")
+		for _, requirement := range requirements {
+			candidates.Insert(requirement.ValuesUnsorted()...)
+		}
+		isAccepted := func(value string) bool { return selector.Matches(labels.Set{key: value}) }
+		accepted := lists.Filter(sets.List(candidates), isAccepted)
+		if len(accepted) == 0 {
+			return nil, false
+		}
+		chosen[key] = accepted[0]
+	}
+	return chosen, true
 }

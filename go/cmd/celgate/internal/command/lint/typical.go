@@ -2,15 +2,24 @@ package lint
 
 import (
 	"context"
+	"crypto/sha256"
+	"encoding/json"
 	"fmt"
+	"maps"
+	"regexp"
+	"slices"
 
 	v1 "k8s.io/api/admissionregistration/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apiserver/pkg/admission"
+	plugincel "k8s.io/apiserver/pkg/admission/plugin/cel"
 	"k8s.io/apiserver/pkg/authentication/user"
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/manifests"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/kube/policyset"
 )
 
 // Request is a request as it reaches admission. One of its objects may be nil.
@@ -126,4 +135,114 @@ func withNamedParam(b *binding, param *unstructured.Unstructured) *binding {
 	}
 	named.Spec.ParamRef = &v1.ParamRef{Name: param.GetName(), Namespace: namespaceOf(param)}
 	return &named
+}
+
+// typicalParam is a param with the digest of the content that matters to a policy.
+type typicalParam struct {
+	object *unstructured.Unstructured
+	digest string
+}
+
+// HasParamKind reports whether an object has the paramKind of a policy.
+func HasParamKind(p *policyset.Policy, object *unstructured.Unstructured) bool {
+	return p.Spec.ParamKind != nil && *p.Spec.ParamKind == v1.ParamKind{APIVersion: object.GetAPIVersion(), Kind: object.GetKind()}
+}
+
+// ParamDigests identifies the params with which EachTypical tries a policy.
+func ParamDigests(p *policyset.Policy, documents []*manifests.Document) (digests []string) {
+	if len(p.Bindings) == 0 {
+		for _, param := range distinctParams(p, nil, documents) {
+			digests = append(digests, param.digest)
+		}
+	}
+	for i, b := range p.Bindings {
+		for _, param := range distinctParams(p, &b.Spec, documents) {
+			digests = append(digests, fmt.Sprintf("%d:%s", i, param.digest))
+		}
+	}
+	return digests
+}
+
+// Digest identifies a value that was decoded from JSON, or that consists of such values.
+func Digest(value any) string {
+	text, _ := json.Marshal(value) // it was decoded from JSON
+	return fmt.Sprintf("%x", sha256.Sum256(text))
+}
+
+// distinctParams returns the params that a binding selects. If binding is nil, it returns the objects that look like params.
+func distinctParams(p *policyset.Policy, binding *v1.ValidatingAdmissionPolicyBindingSpec, documents []*manifests.Document) (params []typicalParam) {
+	if p.Spec.ParamKind == nil {
+		return nil
+	}
+	var roles []policyset.Role
+	for _, e := range p.Expressions() {
+		if e.Role != policyset.Message {
+			roles = append(roles, e.Role)
+		}
+	}
+	reads := p.Reads(roles...)
+	seen := map[string]bool{}
+	for _, d := range documents {
+		switch {
+		case !HasParamKind(p, d.Object),
+			binding != nil && !selectsParam(binding.ParamRef, d.Object),
+			binding == nil && !looksLikeParam(p, reads, d.Object):
+			continue
+		}
+		content := maps.Clone(d.Object.Object)
+		if !reads.Includes(policyset.Path{plugincel.ParamsVarName, "metadata"}) && !p.Mentions(metadataTest) {
+			delete(content, "metadata") // overlays often differ only in the namespace
+		}
+		if digest := Digest(content); !seen[digest] {
+			seen[digest] = true
+			params = append(params, typicalParam{d.Object, digest})
+		}
+	}
+	return params
+}
+
+// Policy.Reads leaves out presence tests, so these patterns find them.
+var (
+	metadataTest = regexp.MustCompile(`\bparams\W+metadata\b`)
+	paramsTest   = regexp.MustCompile(`\bparams\s*[.[]`)
+)
+
+func selectsParam(ref *v1.ParamRef, object *unstructured.Unstructured) bool {
+	switch {
+	case ref == nil, ref.Namespace != "" && object.GetNamespace() != "" && ref.Namespace != object.GetNamespace():
+		return false
+	case ref.Name != "":
+		return ref.Name == object.GetName()
+	}
+	selector, err := metav1.LabelSelectorAsSelector(ref.Selector)
+	return err == nil && selector.Matches(labels.Set(object.GetLabels()))
+}
+
+// looksLikeParam reports whether an object has a value that a policy reads. The kind alone says little: most ConfigMaps
+// are not params.
+func looksLikeParam(p *policyset.Policy, reads *policyset.Reads, object *unstructured.Unstructured) bool {
+	root := policyset.Path{plugincel.ParamsVarName}
+	if reads.Includes(root) {
+		return hasLeaf(object.Object, root, reads.Includes)
+	}
+	return !p.Mentions(paramsTest) || hasLeaf(object.Object, root, func(path policyset.Path) bool {
+		return p.Mentions(regexp.MustCompile(`\b` + regexp.QuoteMeta(path[len(path)-2]) + `\W+` + regexp.QuoteMeta(path[len(path)-1]) + `\b`))
+	})
+}
+
+// hasLeaf reports whether the path of a scalar or list within a value is wanted.
+func hasLeaf(value any, path policyset.Path, wanted func(policyset.Path) bool) bool {
+	fields, isMap := value.(map[string]any)
+	if !isMap {
+		return value != nil && wanted(path)
+	}
+	for name, field := range fields {
+		if name == "stringData" { // the server moves it
+			name = "data"
+		}
+		if hasLeaf(field, append(slices.Clip(path), name), wanted) {
+			return true
+		}
+	}
+	return false
 }
