@@ -116,12 +116,13 @@ func (h *helmRelease) useHelmRepository(key gitops.Key, spec sourcev1.HelmChartS
 }
 
 func (h *helmRelease) useTree(key gitops.Key) *gitops.Result {
-	resolved, end := resolveSource(h.env, key, h.chart.Path)
+	resolver := &sourceResolver{env: h.env}
+	found, end := resolver.find(key, h.chart.Path)
 	if end != nil {
 		return end
 	}
-	h.chart.Source = resolved.Source
-	resolved.addTo(&h.result)
+	h.chart.Source = found
+	resolver.addTo(&h.result)
 	return nil
 }
 

@@ -57,11 +57,7 @@ func (b *chartBuild) load() (*builtChart, error) {
 			l.Read = append(l.Read, name)
 		}
 	}
-	for _, name := range slices.Concat(l.Read, b.ValuesFiles) {
-		if local := tree.Local(name); local != "" {
-			built.Used = append(built.Used, local)
-		}
-	}
+	built.Used = tree.Locals(slices.Concat(l.Read, b.ValuesFiles)...)
 	if err != nil || built.Chart == nil {
 		return built, err
 	}

@@ -4,12 +4,10 @@ import (
 	"bytes"
 	"cmp"
 	"regexp"
-	"slices"
-	"strings"
 
-	"helm.sh/helm/v4/pkg/chart/common"
 	chart "helm.sh/helm/v4/pkg/chart/v2"
 
+	"github.com/celgate/celgate/go/cmd/celgate/internal/deploy/helmclient"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/deployment"
 )
 
@@ -24,8 +22,9 @@ var (
 // needsTemplates reports whether the templates are worth rendering before the install. The other objects of a published chart,
 // such as its ConfigMaps, are visible only to the units that depend on its release.
 func (r *releaseRendering) needsTemplates(built *builtChart, v *releaseValues) bool {
-	return r.WantsAll || r.IsComplete || len(v.Secrets) > 0 || built.dir != "" || v.describeUnknown() != "" || sharedValue.MatchString(asJSON(v.Tree)) ||
-		anyFile(built.Chart, func(text []byte) bool { return sharedKind.Match(text) || bytes.Contains(text, []byte(`"crds/`)) })
+	isShared := func(text []byte) bool { return sharedKind.Match(text) || bytes.Contains(text, []byte(`"crds/`)) }
+	return r.WantsAll || r.IsComplete || len(v.Secrets) > 0 || built.dir != "" || v.describeUnknown() != "" ||
+		sharedValue.MatchString(asJSON(v.Tree)) || helmclient.AnyFile(built.Chart, isShared)
 }
 
 // guardsDefinition reports whether a template may have a CRD only if the cluster lacks its kind.
@@ -47,13 +46,4 @@ func lookedUpKinds(c *chart.Chart) (kinds []string) {
 		kinds = append(kinds, lookedUpKinds(subchart)...)
 	}
 	return kinds
-}
-
-// anyFile reports whether a condition holds for a template, or for a file that one may include.
-func anyFile(c *chart.Chart, holds func([]byte) bool) bool {
-	matches := func(file *common.File) bool {
-		return !strings.HasPrefix(file.Name, "crds/") && !strings.HasSuffix(file.Name, ".md") && holds(file.Data)
-	}
-	return slices.ContainsFunc(slices.Concat(c.Templates, c.Files), matches) ||
-		slices.ContainsFunc(c.Dependencies(), func(subchart *chart.Chart) bool { return anyFile(subchart, holds) })
 }

@@ -14,7 +14,6 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
-	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster/apiserver"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/deploy/deployer"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/deploy/gitops"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/deploy/helmclient"
@@ -68,7 +67,7 @@ func (h *helmRelease) build(ctx context.Context) *gitops.Result {
 		h.result.DependsOn = append(h.result.DependsOn, gitops.Key{GroupKind: helmReleaseKind, Namespace: cmp.Or(other.Namespace, h.Namespace), Name: other.Name})
 	}
 	if h.Spec.Suspend {
-		h.result.Assumptions = append(h.result.Assumptions, resumed(h.document))
+		assumeResumed(&h.result, h.document)
 	}
 	h.addNamespace()
 	wrongValues := h.findValues()
@@ -94,8 +93,8 @@ func (h *helmRelease) build(ctx context.Context) *gitops.Result {
 		h.result.ChartContent = rendered.ChartContent
 	}
 	if rendered.HasRemoteSchema {
-		h.assume("the values of these HelmReleases match their schemas, which refer to URLs", h.Namespace+"/"+h.Name,
-			"Flux 2.10 refuses such a schema, unless disableSchemaValidation is set")
+		assume(&h.result, "the values of these HelmReleases match their schemas, which refer to URLs",
+			h.Namespace+"/"+h.Name, "Flux 2.10 refuses such a schema, unless disableSchemaValidation is set")
 	}
 	if lacking := rendered.Values.Lacking; len(lacking) > 0 {
 		return gitops.Unchecked(cause.UnknownVariable, "the release is checked without these unknown values: %s. %s", strings.Join(lacking, ", "), giveStandIns)
@@ -112,10 +111,6 @@ func (h *helmRelease) requireKnownTargets() *gitops.Result {
 		}
 	}
 	return requireKnown(h.document, "the target of a patch", targets...)
-}
-
-func (h *helmRelease) assume(fact, subject, advice string) {
-	h.result.Assumptions = append(h.result.Assumptions, apiserver.Assumption{Fact: fact, Subject: subject, Advice: advice})
 }
 
 // arguments mirrors helm-controller's newInstall, as far as Helm's command line has the same options.

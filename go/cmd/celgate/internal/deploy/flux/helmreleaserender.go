@@ -104,7 +104,7 @@ func renderRelease(ctx context.Context, r *releaseRendering) (*renderedRelease, 
 		reply.judgeSchema(charts.Validate(built.Chart, reply.Values.Tree))
 	}
 	reply.Error = rendered.Error
-	reply.MayDefine = anyFile(built.Chart, guardsDefinition)
+	reply.MayDefine = helmclient.AnyFile(built.Chart, guardsDefinition)
 	r.traceUnknown(rendered, reply)
 	r.traceSecrets(built, rendered, reply.Values)
 	r.addObjects(rendered, reply)

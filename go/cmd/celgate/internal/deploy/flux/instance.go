@@ -40,9 +40,9 @@ type instance struct {
 
 // read rejects unknown fields only in spec.sync.
 func (i *instance) read(d *manifests.Document) error {
-	written, _, _ := unstructured.NestedFieldNoCopy(d.Object.Object, "spec", "sync")
-	encoded, _ := json.Marshal(written) // it was decoded from JSON
-	return cmp.Or(json.Unmarshal([]byte(gitops.NewObject(d).JSON), i), yaml.UnmarshalStrict(encoded, &i.Spec.Sync))
+	whole := []byte(asJSON(d.Object.Object))
+	wanted := []byte(asJSON(mapAt(d.Object.Object, "spec")["sync"]))
+	return cmp.Or(json.Unmarshal(whole, i), yaml.UnmarshalStrict(wanted, &i.Spec.Sync))
 }
 
 func buildInstance(ctx context.Context, env *gitops.Environment, d *manifests.Document) *gitops.Result {

@@ -9,7 +9,6 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/util/sets"
 
-	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster/apiserver"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/deploy/gitops"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/deploy/kustomize"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/deploy/sourcetree"
@@ -44,7 +43,7 @@ func buildKustomization(ctx context.Context, env *gitops.Environment, d *manifes
 		}
 	}
 	if k.Spec.Suspend {
-		result.Assumptions = append(result.Assumptions, resumed(d))
+		assumeResumed(result, d)
 	}
 	return result
 }
@@ -60,7 +59,8 @@ func (k *kustomization) build(ctx context.Context) *gitops.Result {
 	if problem != nil {
 		return problem
 	}
-	from, problem := resolveSource(k.env, key, k.Spec.Path)
+	resolver := &sourceResolver{env: k.env}
+	source, problem := resolver.find(key, k.Spec.Path)
 	if problem != nil {
 		return problem
 	}
@@ -68,14 +68,15 @@ func (k *kustomization) build(ctx context.Context) *gitops.Result {
 	if err != nil {
 		return gitops.Failed("spec.postBuild: %s", err)
 	}
-	request := &buildRequest{Kustomization: k.Kustomization, Source: from.Source, Options: kustomize.OptionsOf(k.env.Settings), Variables: variables}
+	request := &buildRequest{Kustomization: k.Kustomization, Source: source, Variables: variables}
+	request.Options = kustomize.OptionsOf(k.env.Settings)
 	request.Options.NoRemoteBases = k.flags.noRemoteBases
 	built, err := buildTask.Run(ctx, k.env.Workers, request)
 	if err != nil {
 		return gitops.Failed("%s", err)
 	}
 	result := k.resultOf(built)
-	from.addTo(result)
+	resolver.addTo(result)
 	k.checkVariableSources(result)
 	return result
 }
@@ -95,9 +96,8 @@ func (k *kustomization) resultOf(built *buildReply) *gitops.Result {
 		dir = k.env.Settings.NameOf(built.Dir)
 	}
 	if built.UnknownField != "" {
-		result.Assumptions = append(result.Assumptions, apiserver.Assumption{
-			Fact: "these unknown fields of kustomizations are not needed", Subject: built.UnknownField + " in " + dir, Advice: "Flux ignores them",
-		})
+		assume(result, "these unknown fields of kustomizations are not needed", built.UnknownField+" in "+dir,
+			"Flux ignores them")
 	}
 	unset := sets.New[string]()
 	for _, object := range built.Objects {
@@ -112,9 +112,7 @@ func (k *kustomization) resultOf(built *buildReply) *gitops.Result {
 		}
 	}
 	for _, name := range sets.List(unset) {
-		result.Assumptions = append(result.Assumptions, apiserver.Assumption{
-			Fact: "these unset variables are meant to be empty", Subject: name, Advice: "To keep the text ${NAME}, write $${NAME}",
-		})
+		assume(result, "these unset variables are meant to be empty", name, "To keep the text ${NAME}, write $${NAME}")
 	}
 	a := &applier{k.Kustomization, k.flags, k.env.Settings.Exclude, built.Objects}
 	result.Deploy = a.deploy

@@ -18,38 +18,12 @@ import (
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/pulled"
 )
 
-// resolvedSource has the files of a sourceRef.
-type resolvedSource struct {
-	sourcetree.Source
-	assumptions []apiserver.Assumption
-	needs       []gitops.Key
-}
-
-// addTo adds what the source rests on to the result of its unit.
-func (s *resolvedSource) addTo(result *gitops.Result) {
-	result.Assumptions = append(result.Assumptions, s.assumptions...)
-	result.Needs = append(result.Needs, s.needs...)
-}
-
 func sourceKey(kind, namespace, name string) gitops.Key {
 	return gitops.Key{GroupKind: sourcev1.GroupVersion.WithKind(kind).GroupKind(), Namespace: namespace, Name: name}
 }
 
 // bootstrapSource is the GitRepository that `flux bootstrap` writes for the repository that it is in.
 var bootstrapSource = sourceKey(sourcev1.GitRepositoryKind, systemNamespace, systemNamespace)
-
-// resolveSource returns a source that can be opened, or else the result of the unit. path is what the unit expects in the source.
-func resolveSource(env *gitops.Environment, key gitops.Key, path string) (*resolvedSource, *gitops.Result) {
-	r := &sourceResolver{env: env}
-	found, problem := r.resolve(key, path)
-	if problem != nil {
-		return nil, problem
-	}
-	if missing := found.Missing(env.Settings.Downloads); len(missing) > 0 {
-		return nil, needsDownloads(missing)
-	}
-	return &resolvedSource{found, r.assumptions, r.needs}, nil
-}
 
 func needsDownloads(missing []pulled.Request) *gitops.Result {
 	result := gitops.Unchecked(cause.NeedsDownload, "%s %s", missing[0], pulled.ErrMissing)
@@ -70,6 +44,24 @@ type sourceResolver struct {
 	assumptions []apiserver.Assumption
 	needs       []gitops.Key
 	steps       int
+}
+
+// find returns a source that can be opened, or else the result of the unit. The unit expects path in the source.
+func (r *sourceResolver) find(key gitops.Key, path string) (sourcetree.Source, *gitops.Result) {
+	found, problem := r.resolve(key, path)
+	if problem != nil {
+		return sourcetree.Source{}, problem
+	}
+	if missing := found.Missing(r.env.Settings.Downloads); len(missing) > 0 {
+		return sourcetree.Source{}, needsDownloads(missing)
+	}
+	return found, nil
+}
+
+// addTo adds what the source rests on to the result of its unit.
+func (r *sourceResolver) addTo(result *gitops.Result) {
+	result.Assumptions = append(result.Assumptions, r.assumptions...)
+	result.Needs = append(result.Needs, r.needs...)
 }
 
 // maxSourceSteps ends cycles, and sources that double with each level.
@@ -117,7 +109,7 @@ func (r *sourceResolver) absent(key gitops.Key, path string) (sourcetree.Source,
 		return checkout, nil
 	}
 	r.assumptions = append(r.assumptions, apiserver.Assumption{
-		Fact: "these sources exist, and are this repository", Subject: key.String(), Advice: "Add them with --with FILE",
+		Fact: "these sources exist, and are this repository", Subject: key.String(), Advice: addWith,
 	})
 	return checkout, nil
 }

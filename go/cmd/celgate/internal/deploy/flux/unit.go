@@ -3,11 +3,16 @@ package flux
 
 import (
 	"cmp"
+	"context"
 	"encoding/json"
 	"slices"
 	"strings"
 
 	"github.com/fluxcd/pkg/apis/meta"
+	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 	kjson "sigs.k8s.io/json"
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster/apiserver"
@@ -18,6 +23,9 @@ import (
 
 // systemNamespace is where Flux runs.
 const systemNamespace = "flux-system"
+
+// addWith is the advice about objects that the repository lacks.
+const addWith = "Add them with --with FILE"
 
 // decode fills the name, the namespace and the spec of one of Flux's types. If it cannot, it returns the unit's result.
 func decode(d *manifests.Document, typed any) *gitops.Result {
@@ -62,9 +70,40 @@ func destinationOf(namespace string, kubeConfig *meta.KubeConfigReference) strin
 	return ""
 }
 
-// resumed returns the assumption for a suspended unit.
-func resumed(d *manifests.Document) apiserver.Assumption {
-	return apiserver.Assumption{
-		Fact: "these suspended objects are resumed", Subject: gitops.KeyOf(d.Object).String(), Advice: "Until then, Flux deploys nothing for them",
+// assumeResumed adds the assumption for a suspended unit.
+func assumeResumed(result *gitops.Result, d *manifests.Document) {
+	assume(result, "these suspended objects are resumed", gitops.KeyOf(d.Object).String(),
+		"Until then, Flux deploys nothing for them")
+}
+
+// assume adds an assumption to a result.
+func assume(result *gitops.Result, fact, subject, advice string) {
+	result.Assumptions = append(result.Assumptions, apiserver.Assumption{Fact: fact, Subject: subject, Advice: advice})
+}
+
+// dataClient serves ConfigMaps and Secrets to Flux's code, which calls only Get.
+type dataClient struct {
+	client.Client
+	// dataOf returns nil for an object that does not exist.
+	dataOf func(kind string, key client.ObjectKey) map[string]string
+}
+
+// Get implements client.Reader.
+func (c dataClient) Get(_ context.Context, key client.ObjectKey, into client.Object, _ ...client.GetOption) error {
+	var data map[string]string
+	switch into := into.(type) {
+	case *corev1.ConfigMap:
+		data = c.dataOf("ConfigMap", key)
+		into.Data = data
+	case *corev1.Secret:
+		data = c.dataOf("Secret", key)
+		into.Data = map[string][]byte{}
+		for name, text := range data {
+			into.Data[name] = []byte(text)
+		}
 	}
+	if data == nil {
+		return apierrors.NewNotFound(schema.GroupResource{Resource: "object"}, key.Name)
+	}
+	return nil
 }

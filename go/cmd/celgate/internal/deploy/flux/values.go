@@ -13,9 +13,6 @@ import (
 	"github.com/fluxcd/pkg/chartutil"
 	"github.com/go-logr/logr"
 	"helm.sh/helm/v4/pkg/chart/common"
-	corev1 "k8s.io/api/core/v1"
-	apierrors "k8s.io/apimachinery/pkg/api/errors"
-	"k8s.io/apimachinery/pkg/runtime/schema"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/manifests"
@@ -45,15 +42,18 @@ type releaseValues struct {
 // compose merges the values with Flux's code. The result has the secrets even after an error.
 func (s *valueSources) compose(ctx context.Context, object *helmv2.HelmRelease) (v *releaseValues, err error) {
 	v = &releaseValues{Unresolved: s.Unresolved, standIns: s.StandIns}
-	objects := valuesClient{texts: map[string]map[string]string{}}
+	texts := map[string]map[string]string{}
 	for id := range s.Texts {
-		objects.texts[id] = map[string]string{}
+		texts[id] = map[string]string{}
 	}
 	for _, ref := range object.Spec.ValuesFrom {
 		if text, exists := s.Texts[ref.Kind+"/"+ref.Name][ref.GetValuesKey()]; exists {
-			objects.texts[ref.Kind+"/"+ref.Name][ref.GetValuesKey()] = v.knownPart(ref, text)
+			texts[ref.Kind+"/"+ref.Name][ref.GetValuesKey()] = v.knownPart(ref, text)
 		}
 	}
+	objects := dataClient{dataOf: func(kind string, key client.ObjectKey) map[string]string {
+		return texts[kind+"/"+key.Name]
+	}}
 	v.Tree, err = chartutil.ChartValuesFromReferences(ctx, logr.Discard(), objects, object.Namespace, object.GetValues(), object.Spec.ValuesFrom...)
 	if wrong, ok := errors.AsType[*chartutil.ErrValuesReference](err); ok && wrong.Kind == "Secret" {
 		wrong.Err = nil // parsers quote parts of their input
@@ -128,7 +128,7 @@ func (v *releaseValues) variableFor(object, key string) string {
 		return standIn
 	}
 	v.Unresolved = append(v.Unresolved, name)
-	return "${" + name + "}"
+	return unknownValue(name)
 }
 
 var notInName = regexp.MustCompile(`^\d|\W`)
@@ -172,30 +172,4 @@ func mapLeaves(value any, path []string, replace func(path []string, leaf any) a
 		return mapped
 	}
 	return replace(path, value)
-}
-
-// valuesClient serves ConfigMaps and Secrets to Flux's code.
-type valuesClient struct {
-	client.Client // nil: methods that are not overridden must not be called
-	texts         map[string]map[string]string
-}
-
-// Get implements client.Reader.
-func (c valuesClient) Get(_ context.Context, key client.ObjectKey, into client.Object, _ ...client.GetOption) error {
-	var data map[string]string
-	switch into := into.(type) {
-	case *corev1.ConfigMap:
-		data = c.texts["ConfigMap/"+key.Name]
-		into.Data = data
-	case *corev1.Secret:
-		data = c.texts["Secret/"+key.Name]
-		into.Data = map[string][]byte{}
-		for name, text := range data {
-			into.Data[name] = []byte(text)
-		}
-	}
-	if data == nil {
-		return apierrors.NewNotFound(schema.GroupResource{Resource: "object"}, key.Name)
-	}
-	return nil
 }

@@ -30,7 +30,7 @@ func (h *helmRelease) findValues() *gitops.Result {
 			h.sources.Unresolved = slices.Concat(h.sources.Unresolved, unknownIn(found, asJSON(texts)))
 		case h.env.IsHidden(key), h.isMadeByOperator(key):
 		case ref.Optional:
-			h.assume("the cluster lacks these optional values of HelmReleases", key.String(), "Add them with --with FILE")
+			assume(&h.result, "the cluster lacks these optional values of HelmReleases", key.String(), addWith)
 			continue
 		case h.hashedName(key) != "":
 			return gitops.Failed("spec.valuesFrom refers to %s, but kustomize names it %s. Set disableNameSuffixHash in the generator's options, "+

@@ -62,7 +62,7 @@ func (v *releaseValues) disturb(_ []string, leaf any) any {
 // publicWords returns those of the chart, of the HelmRelease, and of values without their secrets.
 func (r *releaseRendering) publicWords(built *builtChart, values string) sets.Set[string] {
 	words := wordsOf(secrets.Hidden + values + asJSON([]any{r.Flux, helmclient.OriginLabels(r.Flux), built.Chart.Metadata, built.Chart.Values}))
-	anyFile(built.Chart, func(text []byte) bool {
+	helmclient.AnyFile(built.Chart, func(text []byte) bool {
 		words.Insert(word.FindAllString(string(text), -1)...)
 		return false
 	})

@@ -10,11 +10,9 @@ import (
 
 	kustomizev1 "github.com/fluxcd/kustomize-controller/api/v1"
 	fluxkustomize "github.com/fluxcd/pkg/kustomize"
-	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster/apiserver"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/deploy/gitops"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/manifests"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/support/secrets"
@@ -40,16 +38,19 @@ func (k *kustomization) loadVariables(ctx context.Context) (*variables, error) {
 	if k.Spec.PostBuild == nil {
 		return v, nil
 	}
-	sources := &variableSources{env: k.env, variables: v}
+	sources := dataClient{dataOf: func(kind string, key client.ObjectKey) map[string]string {
+		return v.dataOf(k.env, k.keyOf(kind, key.Name))
+	}}
 	loaded, err := fluxkustomize.LoadVariables(ctx, sources, asUnstructured(k.Kustomization))
 	if err != nil {
 		return nil, err
 	}
 	for _, from := range k.Spec.PostBuild.SubstituteFrom {
+		key := k.keyOf(from.Kind, from.Name)
 		if !from.Optional {
-			k.env.Require(k.keyOf(from))
+			k.env.Require(key)
 		}
-		if key := k.keyOf(from); k.env.GetValues(key) == nil {
+		if k.env.GetValues(key) == nil {
 			countsAsAbsent := from.Optional && !k.env.IsHidden(key)
 			v.LacksOptional = v.LacksOptional || countsAsAbsent
 			v.LacksRequired = v.LacksRequired || !countsAsAbsent
@@ -61,14 +62,14 @@ func (k *kustomization) loadVariables(ctx context.Context) (*variables, error) {
 	}
 	maps.Copy(v.Values, loaded)
 	for name, value := range k.Spec.PostBuild.Substitute {
-		v.Values[name] = sources.valueOf(k.document, name, value)
+		v.Values[name] = v.valueOf(k.env, k.document, name, value)
 	}
 	v.IsActive = len(v.Values) > 0 || v.LacksRequired || k.GetSubstituteStrategy() == kustomizev1.SubstituteStrategyAlways
 	return v, nil
 }
 
-func (k *kustomization) keyOf(from kustomizev1.SubstituteReference) gitops.Key {
-	return gitops.Key{GroupKind: schema.GroupKind{Kind: from.Kind}, Namespace: k.Namespace, Name: from.Name}
+func (k *kustomization) keyOf(kind, name string) gitops.Key {
+	return gitops.Key{GroupKind: schema.GroupKind{Kind: kind}, Namespace: k.Namespace, Name: name}
 }
 
 // checkVariableSources adds to a result what the objects in substituteFrom leave in doubt.
@@ -77,77 +78,55 @@ func (k *kustomization) checkVariableSources(result *gitops.Result) {
 		return
 	}
 	for _, from := range k.Spec.PostBuild.SubstituteFrom {
-		key := k.keyOf(from)
-		assume := func(fact, advice string) {
-			result.Assumptions = append(result.Assumptions, apiserver.Assumption{Fact: fact, Subject: key.String(), Advice: advice})
-		}
+		key := k.keyOf(from.Kind, from.Name)
+		assume := func(fact, advice string) { assume(result, fact, key.String(), advice) }
 		switch {
 		case !from.Optional && slices.ContainsFunc(result.Objects, func(o gitops.Object) bool { return o.Key == key }):
 			assume("these sources of variables exist before the Kustomization that needs and deploys them", "In a new cluster, apply them by hand")
 		case k.env.Get(key) != nil:
 		case k.env.IsHidden(key):
-			assume("these sources of variables, which the cluster does not show, override no value in the repository", "Add them with --with FILE")
+			assume("these sources of variables, which the cluster does not show, override no value in the repository",
+				addWith)
 		case from.Optional:
-			assume("these optional sources of variables override no value or default in the repository", "Add them with --with FILE")
+			assume("these optional sources of variables override no value or default in the repository", addWith)
 		// Snapshots lack most ConfigMaps, and operators make Secrets.
 		case k.env.Settings.Complete && k.env.Settings.Snapshot == "" && from.Kind == "ConfigMap":
 			result.Failures = append(result.Failures, gitops.Failed("spec.postBuild.substituteFrom needs %s, which the cluster lacks", key).Failures...)
 		default:
-			assume("these sources of variables exist, and override no value in the repository", "Add them with --with FILE")
+			assume("these sources of variables exist, and override no value in the repository", addWith)
 		}
 	}
 }
 
-// variableSources is the client for LoadVariables, which calls only Get.
-type variableSources struct {
-	client.Client
-	env       *gitops.Environment
-	variables *variables
-}
-
-// Get implements client.Client. An absent object is empty.
-func (s *variableSources) Get(_ context.Context, key client.ObjectKey, into client.Object, _ ...client.GetOption) error {
-	switch into := into.(type) {
-	case *corev1.ConfigMap:
-		into.Data = s.dataOf("ConfigMap", key)
-	case *corev1.Secret:
-		into.Data = map[string][]byte{}
-		for name, value := range s.dataOf("Secret", key) {
-			into.Data[name] = []byte(value)
-		}
-	}
-	return nil
-}
-
-func (s *variableSources) dataOf(kind string, key client.ObjectKey) map[string]string {
-	d := s.env.Get(gitops.Key{GroupKind: schema.GroupKind{Kind: kind}, Namespace: key.Namespace, Name: key.Name})
+// dataOf returns the variables in a ConfigMap or Secret. An absent object is empty.
+func (v *variables) dataOf(env *gitops.Environment, key gitops.Key) map[string]string {
+	values := map[string]string{}
+	d := env.Get(key)
 	if d == nil {
-		return nil
+		return values
 	}
 	var hidden secrets.Values
 	hidden.AddObject(d.Object)
-	values := map[string]string{}
 	for _, field := range []string{"data", "stringData"} {
-		data, _ := d.Object.Object[field].(map[string]any)
-		for name, value := range data {
+		for name, value := range mapAt(d.Object.Object, field) {
 			if hidden.HasKey(name) {
 				name = secrets.Hidden // Flux quotes an invalid name
 			}
-			values[name] = s.valueOf(d, name, fmt.Sprint(cmp.Or(value, "")))
+			values[name] = v.valueOf(env, d, name, fmt.Sprint(cmp.Or(value, "")))
 		}
 	}
 	return values
 }
 
 // valueOf returns what is substituted for a value in a document. That of a Secret counts as unknown, as messages could quote it.
-func (s *variableSources) valueOf(d *manifests.Document, name, written string) string {
+func (v *variables) valueOf(env *gitops.Environment, d *manifests.Document, name, written string) string {
 	if d.Object.GetKind() == "Secret" || strings.HasPrefix(written, manifests.Encrypted) {
-		if configured, ok := s.env.Variables()[name]; ok {
+		if configured, ok := env.Variables()[name]; ok {
 			return configured
 		}
-		s.variables.Unknown = append(s.variables.Unknown, name)
+		v.Unknown = append(v.Unknown, name)
 		return unknownValue(name)
 	}
-	s.variables.Unknown = append(s.variables.Unknown, unknownIn(d, written)...)
+	v.Unknown = append(v.Unknown, unknownIn(d, written)...)
 	return written
 }

@@ -95,12 +95,7 @@ func load(source charts.Source) (*charts.Loaded, error) {
 	return loaded, err
 }
 
-func helmError(err error) error {
-	if err == nil {
-		return nil
-	}
-	return fmt.Errorf("helm: %w", err)
-}
+func helmError(err error) error { return fmt.Errorf("helm: %w", err) }
 
 func newInstall(config *action.Configuration, r *Release) *action.Install {
 	install := action.NewInstall(config)

@@ -70,7 +70,7 @@ func (r *Rendering) Run(loaded *charts.Loaded) *Rendered {
 	if loaded.Chart == nil {
 		return rendered
 	}
-	if r.SkipTemplates || r.DefinitionsOnly && !mayTemplateDefinitions(loaded.Chart) {
+	if r.SkipTemplates || r.DefinitionsOnly && !AnyFile(loaded.Chart, mentionsDefinition) {
 		err = chartutil.ProcessDependencies(loaded.Chart, loaded.Values)
 	} else {
 		err = r.addTemplates(rendered, loaded)
@@ -117,10 +117,13 @@ func (r *Rendering) addTemplates(rendered *Rendered, loaded *charts.Loaded) erro
 	return nil
 }
 
-// mayTemplateDefinitions reports whether a template names the kind of CRDs, or a file that one may include.
-func mayTemplateDefinitions(c *chart.Chart) bool {
-	mentions := func(file *common.File) bool {
-		return !strings.HasPrefix(file.Name, "crds/") && !strings.HasSuffix(file.Name, ".md") && bytes.Contains(file.Data, []byte(definitionKind))
+func mentionsDefinition(text []byte) bool { return bytes.Contains(text, []byte(definitionKind)) }
+
+// AnyFile reports whether a condition holds for a template, or for a file that one may include.
+func AnyFile(c *chart.Chart, holds func([]byte) bool) bool {
+	matches := func(file *common.File) bool {
+		return !strings.HasPrefix(file.Name, "crds/") && !strings.HasSuffix(file.Name, ".md") && holds(file.Data)
 	}
-	return slices.ContainsFunc(slices.Concat(c.Templates, c.Files), mentions) || slices.ContainsFunc(c.Dependencies(), mayTemplateDefinitions)
+	return slices.ContainsFunc(slices.Concat(c.Templates, c.Files), matches) ||
+		slices.ContainsFunc(c.Dependencies(), func(subchart *chart.Chart) bool { return AnyFile(subchart, holds) })
 }

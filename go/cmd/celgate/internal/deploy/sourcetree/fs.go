@@ -97,6 +97,16 @@ func (f *FS) Local(name string) string {
 	return f.entries[resolved].local
 }
 
+// Locals returns the results of Local for the names that come from the checkout.
+func (f *FS) Locals(names ...string) (paths []string) {
+	for _, name := range names {
+		if local := f.Local(name); local != "" {
+			paths = append(paths, local)
+		}
+	}
+	return paths
+}
+
 // IsDir reports whether a name leads to a directory.
 func (f *FS) IsDir(name string) bool {
 	resolved, err := f.Resolve(name)
