@@ -14,6 +14,7 @@ import (
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime/schema"
+	kjson "sigs.k8s.io/json"
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster/apiserver"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/deploy/argocd/api"
@@ -76,7 +77,8 @@ func build(ctx context.Context, env *gitops.Environment, document *manifests.Doc
 
 func (a *application) decode(document *manifests.Document) error {
 	encoded := encode(document.Object.Object["spec"])
-	err := decodeStrict(encoded, &a.ApplicationSpec)
+	unknown, err := kjson.UnmarshalStrict(encoded, &a.ApplicationSpec, kjson.DisallowUnknownFields)
+	err = cmp.Or(err, errors.Join(unknown...)) // the known fields are decoded in any case
 	a.Normalize()
 	a.SyncPolicy = cmp.Or(a.SyncPolicy, &api.SyncPolicy{})
 	unresolved := slices.DeleteFunc(manifests.VariablesIn(string(encoded)), func(name string) bool { return !slices.Contains(document.Unresolved, name) })

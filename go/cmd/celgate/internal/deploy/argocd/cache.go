@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/deploy/gitops"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/deploy/helmclient"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/deploy/kustomize"
 )
 
@@ -22,7 +23,8 @@ func (a *application) render(ctx context.Context, env *gitops.Environment, reque
 	key := renderKey(encode(request))
 	kinds, dependOnKinds := env.Kinds(a.result.Destination)
 	request.Options = kustomize.OptionsOf(a.settings)
-	request.Options.APIVersions = apiVersions(kinds)
+	// As in Argo CD's APIResourcesToStrings.
+	request.Options.APIVersions = slices.Compact(slices.Sorted(slices.Values(helmclient.APIVersions(kinds))))
 
 	found, _ := env.Cache.Load(key)
 	output, isCached := found.(cachedOutput)

@@ -38,7 +38,7 @@ func findCluster(env *gitops.Environment, d api.Destination) registration {
 	}
 	for _, secret := range secretsOfType(env, "cluster") {
 		data := SecretData(secret)
-		maps.DeleteFunc(data, func(_, value string) bool { return value == unknownValue })
+		maps.DeleteFunc(data, func(_, value string) bool { return value == manifests.Encrypted })
 		known = append(known, registration{data["name"], data["server"], data["project"], data["namespaces"], gitops.KeyOf(secret.Object)})
 	}
 	server := strings.TrimRight(d.Server, "/")
@@ -59,9 +59,6 @@ func (c registration) destination() string {
 	return cmp.Or(c.name, c.server)
 }
 
-// unknownValue replaces a value of a Secret that is encrypted.
-const unknownValue = manifests.Encrypted
-
 // SecretTypeLabel marks the Secrets that Argo CD reads.
 const SecretTypeLabel = "argocd.argoproj.io/secret-type"
 
@@ -77,7 +74,7 @@ func SecretData(secret *manifests.Document) map[string]string {
 		texts, _, _ := unstructured.NestedNullCoercingStringMap(secret.Object.Object, field)
 		for key, text := range texts {
 			if strings.HasPrefix(text, manifests.Encrypted) {
-				text = unknownValue
+				text = manifests.Encrypted
 			} else if decoded, err := base64.StdEncoding.DecodeString(text); field == "data" && err == nil {
 				text = string(decoded)
 			}

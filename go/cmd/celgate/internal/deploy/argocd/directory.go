@@ -64,7 +64,7 @@ func (r *renderer) addFile(name string, options *api.Directory) error {
 			return nil // Argo CD skips it in silence. It stays a plain file, so that a misspelt kind: is still reported
 		}
 	}
-	r.markUsed(r.tree, name)
+	r.Used = append(r.Used, r.tree.Locals(name)...)
 	return err
 }
 

@@ -80,7 +80,7 @@ func (r *renderer) loadChart() (*chart.Chart, error) {
 		// Helm loads all files, but a manifest beside Chart.yaml, such as the Application's own, is no part of the output.
 		// Local dependencies are reached through "..".
 		if first, _, _ := strings.Cut(files.Relative(filepath.Join(r.tree.Root, r.dir), name), "/"); charts.IsAlwaysUsed(first) || first == ".." {
-			r.markUsed(r.tree, name)
+			r.Used = append(r.Used, r.tree.Locals(name)...)
 		}
 	}
 	if err != nil {

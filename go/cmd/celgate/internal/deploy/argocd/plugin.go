@@ -25,7 +25,7 @@ func (r *renderer) renderPlugin(name string) error {
 	// A plugin's input often has placeholders, so it must not be checked as it is.
 	for file, isDir := range r.tree.Walk(r.dir) {
 		if !isDir && r.dir != "." {
-			r.markUsed(r.tree, file)
+			r.Used = append(r.Used, r.tree.Locals(file)...)
 		}
 	}
 	advice := ""

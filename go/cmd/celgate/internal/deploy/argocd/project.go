@@ -47,8 +47,9 @@ func (a *application) findProject(env *gitops.Environment) *project {
 		return nil
 	}
 	for _, secret := range secretsOfType(env, "repository") {
-		if repository := SecretData(secret); repository["project"] == p.name || repository["project"] == unknownValue {
-			p.SourceRepos = append(p.SourceRepos, strings.Replace(repository["url"], unknownValue, "*", 1))
+		repository := SecretData(secret)
+		if repository["project"] == p.name || repository["project"] == manifests.Encrypted {
+			p.SourceRepos = append(p.SourceRepos, strings.Replace(repository["url"], manifests.Encrypted, "*", 1))
 		}
 	}
 	if a.cluster.project == p.name {

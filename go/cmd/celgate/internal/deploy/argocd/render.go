@@ -178,14 +178,8 @@ func (r *renderer) override(name string) error {
 }
 
 func (r *renderer) read(tree *sourcetree.FS, name string) ([]byte, error) {
-	r.markUsed(tree, name)
+	r.Used = append(r.Used, tree.Locals(name)...)
 	return tree.ReadFile(name)
-}
-
-func (r *renderer) markUsed(tree *sourcetree.FS, name string) {
-	if local := tree.Local(name); local != "" {
-		r.Used = append(r.Used, local)
-	}
 }
 
 // fail records a problem. The other objects are still checked, although Argo CD would sync none.

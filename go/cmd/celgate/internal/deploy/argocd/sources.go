@@ -5,14 +5,10 @@ import (
 	"context"
 	"fmt"
 	"path/filepath"
-	"slices"
 	"strings"
-
-	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/deploy/argocd/api"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/deploy/gitops"
-	"github.com/celgate/celgate/go/cmd/celgate/internal/deploy/helmclient"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/deploy/sourcetree"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/files"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/manifests"
@@ -87,13 +83,6 @@ func firstFileOf(s *api.Source, ref string) string {
 		}
 	}
 	return ""
-}
-
-// apiVersions mirrors Argo CD's APIResourcesToStrings.
-func apiVersions(kinds []schema.GroupVersionKind) []string {
-	versions := helmclient.APIVersions(kinds)
-	slices.Sort(versions)
-	return slices.Compact(versions)
 }
 
 // checkBuildOptions tells whether the installation allows what a kustomization has needed.

@@ -1,7 +1,6 @@
 package argocd
 
 import (
-	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -10,16 +9,8 @@ import (
 	"slices"
 	"strings"
 
-	kjson "sigs.k8s.io/json"
-
 	"github.com/celgate/celgate/go/cmd/celgate/internal/deploy/argocd/api"
 )
-
-// decodeStrict names the unknown fields in its error, but decodes the others.
-func decodeStrict(encoded []byte, into any) error {
-	unknown, err := kjson.UnmarshalStrict(encoded, into, kjson.DisallowUnknownFields)
-	return cmp.Or(err, errors.Join(unknown...))
-}
 
 func encode(value any) []byte {
 	encoded, _ := json.Marshal(value) // it was decoded from JSON

@@ -26,10 +26,13 @@ type build struct {
 	tree *sourcetree.FS
 	top  []byte
 
-	// inflated caches rendered charts, as kustomize may run more than once. partial is nil in the first run.
+	// inflated caches rendered charts, as kustomize may run more than once.
 	inflated map[string]string
-	partial  *partial
-	chartUse ChartUse
+	// isPartial lets a later run go on without the resources that are not downloaded. orphans are the names of the
+	// generators that merge into a missing object.
+	isPartial bool
+	orphans   []string
+	chartUse  ChartUse
 }
 
 // ChartUse describes the helmCharts of a build.

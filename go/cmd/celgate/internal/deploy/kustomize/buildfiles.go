@@ -250,7 +250,7 @@ func (f *buildFiles) useDownloads(path string, k *types.Kustomization) error {
 			return err
 		}
 	}
-	if f.partial != nil {
+	if f.isPartial {
 		f.tolerateMissing(dir, k)
 	}
 	namespace := cmp.Or(k.Namespace, f.namespaces.pop(dir))

@@ -20,6 +20,7 @@ import (
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/charts"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/files"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/pulled"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/support/lists"
 )
 
 // chartMarker adds the annotation for which kustomize leaves the namespaces of objects to their chart.
@@ -126,7 +127,7 @@ func (f *buildFiles) loadChart(dir, local string, h types.HelmChart) (c *chart.C
 		f.read = append(f.read, f.canonical(name))
 	}
 	if err == nil && len(l.Missing) > 0 {
-		f.noteMissing(l.Missing...)
+		f.missing = lists.AppendNew(f.missing, l.Missing...)
 		return nil, pulled.ErrMissing
 	}
 	return c, err

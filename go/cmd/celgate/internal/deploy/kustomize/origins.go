@@ -12,6 +12,7 @@ import (
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/deploy/sourcetree"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/manifests"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/support/lists"
 )
 
 // writtenObject is an object before kustomize changes it. Its file is an absolute path.
@@ -67,7 +68,7 @@ func (f *buildFiles) trackedOrigins(built []*resource.Resource) []manifests.Plac
 }
 
 func ofKind(written []writtenObject, kind string) []writtenObject {
-	return slices.DeleteFunc(slices.Clone(written), func(o writtenObject) bool { return o.kind != kind })
+	return lists.Filter(written, func(o writtenObject) bool { return o.kind == kind })
 }
 
 // bestMatches returns the objects that a built one may come from: those of its kind with the longest part of its name, to

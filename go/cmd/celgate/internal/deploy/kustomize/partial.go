@@ -10,18 +10,12 @@ import (
 	"sigs.k8s.io/kustomize/api/types"
 )
 
-// partial lets a build go on without the resources that are not downloaded.
-type partial struct {
-	// orphans are the names of the generators that merge into a missing object.
-	orphans []string
-}
-
 // orphanError matches an error for which kustomize has no type.
 var orphanError = regexp.MustCompile(`Name:\\*"([^"\\]*)\\*", Namespace:\S* does not exist; cannot merge or replace`)
 
 // runPartial repeats a build that has failed while resources are missing, without the changes to missing objects.
 func (b *build) runPartial() (*buildFiles, []*resource.Resource, error) {
-	b.partial = &partial{}
+	b.isPartial = true
 	for {
 		f := b.newFiles(false)
 		built, err := f.kustomize()
@@ -29,17 +23,17 @@ func (b *build) runPartial() (*buildFiles, []*resource.Resource, error) {
 			return f, built, nil
 		}
 		match := orphanError.FindStringSubmatch(err.Error())
-		if match == nil || slices.Contains(b.partial.orphans, match[1]) {
+		if match == nil || slices.Contains(b.orphans, match[1]) {
 			return f, nil, err
 		}
-		b.partial.orphans = append(b.partial.orphans, match[1])
+		b.orphans = append(b.orphans, match[1])
 	}
 }
 
 // tolerateMissing edits a kustomization for a partial build.
 func (f *buildFiles) tolerateMissing(dir string, k *types.Kustomization) {
 	deleteGenerators(k, func(g types.GeneratorArgs) bool {
-		return g.Behavior != "" && slices.Contains(f.partial.orphans, g.Name)
+		return g.Behavior != "" && slices.Contains(f.orphans, g.Name)
 	})
 	//lint:ignore SA1019 kustomize still reads this field
 	legacy := &k.PatchesStrategicMerge

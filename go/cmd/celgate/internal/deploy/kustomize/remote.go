@@ -10,7 +10,6 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
-	"slices"
 	"strconv"
 	"strings"
 
@@ -20,6 +19,7 @@ import (
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/files"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/manifests"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/pulled"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/support/lists"
 )
 
 var (
@@ -66,21 +66,13 @@ func fileReference(address string) pulled.Reference {
 func (f *buildFiles) readURL(address string) ([]byte, error) {
 	content, err := f.Downloads.Read(fileReference(address))
 	if errors.Is(err, pulled.ErrMissing) {
-		f.noteMissing(pulled.Request{Reference: fileReference(address)})
+		f.missing = lists.AppendNew(f.missing, pulled.Request{Reference: fileReference(address)})
 	}
 	if err != nil {
 		return nil, err
 	}
 	f.fetched = append(f.fetched, content)
 	return content, errors.Join(f.count(content), f.aliases.CheckEach(content))
-}
-
-func (f *buildFiles) noteMissing(requests ...pulled.Request) {
-	for _, request := range requests {
-		if !slices.Contains(f.missing, request) {
-			f.missing = append(f.missing, request)
-		}
-	}
 }
 
 // gitReference splits a URL into a repository and a directory. The reference is zero if the URL is not that of a repository.
@@ -120,7 +112,7 @@ func (f *buildFiles) mountBases(dir string, k *types.Kustomization) error {
 		for _, written := range *list {
 			switch path, err := f.locate(dir, written); {
 			case errors.Is(err, pulled.ErrMissing):
-				f.noteMissing(requestFor(written))
+				f.missing = lists.AppendNew(f.missing, requestFor(written))
 				f.lacksChanges = f.lacksChanges || list == &k.Components || list == &k.Transformers
 			case err != nil:
 				return err
@@ -138,7 +130,7 @@ func (f *buildFiles) mountBases(dir string, k *types.Kustomization) error {
 func (f *buildFiles) noteMissingSources(g types.GeneratorArgs) (isMissing bool) {
 	for _, source := range sourcesOf(g) {
 		if _, err := f.Downloads.Read(fileReference(source)); httpPattern.MatchString(source) && errors.Is(err, pulled.ErrMissing) {
-			f.noteMissing(pulled.Request{Reference: fileReference(source)})
+			f.missing = lists.AppendNew(f.missing, pulled.Request{Reference: fileReference(source)})
 			f.lacksChanges = f.lacksChanges || g.Behavior == "merge" || g.Behavior == "replace"
 			isMissing = true
 		}

@@ -9,6 +9,7 @@ import (
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/files"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/repository"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/settings"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/support/lists"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/support/worker"
 )
 
@@ -138,7 +139,7 @@ func (s *Set) FilesOf(k *Kustomization) (paths []string) {
 
 // Unlisted returns the kustomizations that no other one lists, without components.
 func (s *Set) Unlisted() []*Kustomization {
-	return slices.DeleteFunc(slices.Clone(s.All), func(k *Kustomization) bool { return k.IsComponent || s.listed[k.Path] })
+	return lists.Filter(s.All, func(k *Kustomization) bool { return !k.IsComponent && !s.listed[k.Path] })
 }
 
 // Reserve says that the caller builds a canonical directory, which is then no overlay. It must precede TakeOverlays.

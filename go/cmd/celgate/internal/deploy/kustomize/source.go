@@ -4,7 +4,6 @@ import (
 	"encoding/json"
 	"fmt"
 	"path/filepath"
-	"slices"
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/deploy/sourcetree"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/cause"
@@ -88,10 +87,7 @@ func buildSource(tree *sourcetree.FS, dir string, top []byte, options Options) *
 	b := &build{Options: options, Dir: filepath.Join(tree.Root, resolved), Root: tree.Root, tree: tree, top: top}
 	result := b.run()
 	result.ChartUse = b.chartUse
-	for i, path := range result.Read {
-		result.Read[i] = tree.Local(path)
-	}
-	result.Read = slices.DeleteFunc(result.Read, func(path string) bool { return path == "" })
+	result.Read = tree.Locals(result.Read...)
 	for i, object := range result.Objects {
 		if object.File != "" {
 			result.Objects[i].File = tree.Local(object.File)

@@ -19,6 +19,7 @@ import (
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/deployment"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/manifests"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/pulled"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/support/lists"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/support/secrets"
 )
 
@@ -162,9 +163,7 @@ func (g *generation) addValid(all []*api.Application) {
 }
 
 func (g *generation) assume(fact, advice string) {
-	if assumption := (apiserver.Assumption{Fact: fact, Advice: advice}); !slices.Contains(g.reply.Assumptions, assumption) {
-		g.reply.Assumptions = append(g.reply.Assumptions, assumption)
-	}
+	g.reply.Assumptions = lists.AppendNew(g.reply.Assumptions, apiserver.Assumption{Fact: fact, Advice: advice})
 }
 
 // unchecked is an error that Argo CD would not have.

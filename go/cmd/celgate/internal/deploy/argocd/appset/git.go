@@ -95,8 +95,8 @@ func (git *gitGenerator) fromFiles(g *generation, tree *sourcetree.FS) (rows []p
 			maps.Copy(row, git.pathParameters(g, path.Dir(name), path.Base(name)))
 			rows = append(rows, row)
 		}
-		if local := tree.Local(name); local != "" && !slices.ContainsFunc(objects, isManifest) {
-			g.reply.Used = append(g.reply.Used, local)
+		if !slices.ContainsFunc(objects, isManifest) {
+			g.reply.Used = append(g.reply.Used, tree.Locals(name)...)
 		}
 	}
 	return rows, nil
