@@ -4,14 +4,23 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"os"
 	"path/filepath"
+	"slices"
 	"strings"
+
+	"github.com/Masterminds/semver/v3"
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/deploy/argocd/api"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/deploy/gitops"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/deploy/helmclient"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/deploy/kustomize"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/deploy/sourcetree"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/input/cause"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/input/deployment"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/files"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/manifests"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/input/pulled"
 )
 
 // claim keeps the chart or kustomization of a source from being checked without its Application.
@@ -126,4 +135,117 @@ func (a *application) placeOf(found manifests.Place) manifests.Place {
 		return a.origin.Place
 	}
 	return manifests.Place{File: a.settings.NameOf(found.File), Line: found.Line}
+}
+
+// Locate returns the files that a source refers to: the checkout, or a download.
+func Locate(env *gitops.Environment, s *api.Source) sourcetree.Source {
+	reference := pulled.Reference{Kind: pulled.Git, URL: s.RepoURL}
+	switch {
+	case isOCI(s):
+		reference.Kind = pulled.OCI
+	case s.Chart != "" && strings.Contains(s.RepoURL, "://"):
+		return sourcetree.Source{Remote: pulled.ChartReference(s.RepoURL, s.Chart, s.TargetRevision)}
+	case s.Chart != "":
+		return sourcetree.Source{Remote: pulled.ChartReference("oci://"+s.RepoURL, s.Chart, s.TargetRevision)}
+	case env.IsCheckout(s.RepoURL, s.TargetRevision, s.Path):
+		return env.Checkout()
+	}
+	if isRange(s.TargetRevision) {
+		reference.Range = s.TargetRevision
+	} else if s.TargetRevision != "HEAD" {
+		reference.Version = s.TargetRevision
+	}
+	return sourcetree.Source{Remote: reference}
+}
+
+// isRange mirrors Argo CD's IsConstraint.
+func isRange(revision string) bool {
+	_, notVersion := semver.NewVersion(revision)
+	_, notRange := semver.NewConstraint(revision)
+	return notVersion != nil && notRange == nil
+}
+
+func isOCI(s *api.Source) bool { return strings.HasPrefix(s.RepoURL, "oci://") }
+
+// isOnlyRef reports whether a source only lends files to the others.
+func isOnlyRef(s *api.Source) bool { return s.Ref != "" && s.Path+s.Chart == "" && !isOCI(s) }
+
+// NotDownloaded says what `celgate pull` has to get.
+func NotDownloaded(missing []pulled.Request) *deployment.Failure {
+	var names []string
+	for _, request := range missing {
+		names = append(names, request.String())
+	}
+	return &deployment.Failure{Cause: cause.NeedsDownload, Text: "not downloaded: " + strings.Join(names, "; "), Needs: "`celgate pull`", Downloads: missing}
+}
+
+// renderKey identifies a renderRequest without its Options, which are the same for a whole run but for the API versions.
+type renderKey string
+
+type cachedOutput struct {
+	*rendered
+	apiVersions []string
+}
+
+// render runs a request, unless its output is known. An Application is built again when its AppProject or argocd-cm
+// appears, which seldom changes what its sources render. The caller must not change the output.
+func (a *application) render(ctx context.Context, env *gitops.Environment, request renderRequest) (*rendered, error) {
+	key := renderKey(encode(request))
+	kinds, dependOnKinds := env.Kinds(a.result.Destination)
+	request.Options = kustomize.OptionsOf(a.settings)
+	// As in Argo CD's APIResourcesToStrings.
+	request.Options.APIVersions = slices.Compact(slices.Sorted(slices.Values(helmclient.APIVersions(kinds))))
+
+	found, _ := env.Cache.Load(key)
+	output, isCached := found.(cachedOutput)
+	if !isCached || output.ReadsKinds && !slices.Equal(output.apiVersions, request.Options.APIVersions) {
+		fresh, err := renderTask.Run(ctx, env.Workers, &request)
+		if err != nil {
+			return nil, err
+		}
+		output = cachedOutput{fresh, request.Options.APIVersions}
+		for i, t := range fresh.Tasks { // the engine keeps earlier builds, whose CRDs can have many megabytes
+			shared, _ := env.Cache.LoadOrStore(t.JSON, t.JSON)
+			fresh.Tasks[i].JSON = shared.(string)
+		}
+		env.Cache.Store(key, output)
+	}
+	if output.ReadsKinds {
+		dependOnKinds()
+	}
+	return output.rendered, nil
+}
+
+// assumedCommit stands for the commit of the checkout, which may not exist yet. No prefix of it is a number in YAML.
+const assumedCommit = "abcdef0123456789abcdef0123456789abcdef01"
+
+// revisionOf returns the commit, digest or chart version of a source.
+func revisionOf(files sourcetree.Source, lock pulled.Lock) string {
+	pin, _ := lock.Find(files.Remote)
+	withoutTag := pin.Resolved[strings.Index(pin.Resolved, "@")+1:]
+	return cmp.Or(withoutTag, files.Remote.Version, assumedCommit)
+}
+
+// variables are the build environment.
+type variables map[string]string
+
+// variablesFor mirrors Argo CD's newEnv.
+func (a *application) variablesFor(s *api.Source, revision string) variables {
+	return variables{
+		"$":                                 "$",
+		"ARGOCD_APP_NAME":                   a.tracking.Instance,
+		"ARGOCD_APP_NAMESPACE":              a.Destination.Namespace,
+		"ARGOCD_APP_PROJECT_NAME":           a.Project,
+		"ARGOCD_APP_REVISION":               revision,
+		"ARGOCD_APP_REVISION_SHORT":         fmt.Sprintf("%.7s", revision),
+		"ARGOCD_APP_REVISION_SHORT_8":       fmt.Sprintf("%.8s", revision),
+		"ARGOCD_APP_SOURCE_REPO_URL":        s.RepoURL,
+		"ARGOCD_APP_SOURCE_PATH":            s.Path,
+		"ARGOCD_APP_SOURCE_TARGET_REVISION": s.TargetRevision,
+	}
+}
+
+// expand removes the references to unknown variables, as Argo CD does.
+func (v variables) expand(text string) string {
+	return os.Expand(text, func(name string) string { return v[name] })
 }

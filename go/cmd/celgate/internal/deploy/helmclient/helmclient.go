@@ -1,15 +1,21 @@
 // Package helmclient installs and upgrades releases with Helm's own code. A chart is untrusted, so Helm runs in a worker,
 // and its requests come back to the caller's Cluster.
 //
-// This file has what both processes share. The other files, except response.go, run in the worker.
+// This file has the caller's side, and what both processes share. The other files run in the worker.
 package helmclient
 
 import (
+	"bytes"
 	"context"
+	"encoding/json"
+	"net/http"
+	"slices"
 
 	helmv2 "github.com/fluxcd/helm-controller/api/v2"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/apimachinery/pkg/util/sets"
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/charts"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/kube/kubeclient"
@@ -188,4 +194,31 @@ func Handlers(c Cluster) []worker.Handler {
 		discovered.Handle(func(bool) ([]schema.GroupVersionKind, error) { return c.Discovered(), nil }),
 		begin.Handle(c.Begin), add.Handle(c.Add), warn.Handle(c.Warn), done.Handle(c.Done), refuse.Handle(c.Refuse), wait.Handle(c.Wait),
 	}
+}
+
+// briefly shortens the objects that Helm has created or applied. It would decode them, and use only their metadata.
+func briefly(serve func(Request) (kubeclient.RawResponse, error)) func(Request) (kubeclient.RawResponse, error) {
+	return func(r Request) (kubeclient.RawResponse, error) {
+		response, err := serve(r)
+		if !response.Failed() && (r.Method == http.MethodPost || r.Header.Get("Content-Type") == string(types.ApplyPatchType)) {
+			response.Body = headOf(response.Body)
+		}
+		return response, err
+	}
+}
+
+// headOf cuts off a JSON object after its type and its metadata.
+func headOf(object []byte) []byte {
+	decoder := json.NewDecoder(bytes.NewReader(object))
+	if opening, _ := decoder.Token(); opening != json.Delim('{') {
+		return object
+	}
+	for wanted := sets.New[json.Token]("apiVersion", "kind", "metadata"); len(wanted) > 0; {
+		key, err := decoder.Token()
+		if err != nil || decoder.Decode(new(json.RawMessage)) != nil {
+			return object
+		}
+		wanted.Delete(key)
+	}
+	return slices.Concat(object[:decoder.InputOffset()], []byte("}"))
 }

@@ -4,8 +4,10 @@ package appset
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"encoding/json"
+	"strings"
 	"sync"
 
 	"github.com/google/uuid"
@@ -122,4 +124,74 @@ func send(ctx context.Context, target *deployer.Target, document *manifests.Docu
 		return err
 	}
 	return target.Report(v)
+}
+
+// installation has the settings of Argo CD that affect ApplicationSets.
+type installation struct {
+	Namespace string
+	// IsKnown is true if the cluster has argocd-cmd-params-cm.
+	IsKnown                        bool
+	NewGlobbing, HiddenDirectories bool
+	// Policy is the default of applicationsSync, or "".
+	Policy          string
+	AllowsOwnPolicy bool
+}
+
+func findInstallation(env *gitops.Environment, namespace string) installation {
+	in := installation{Namespace: argocd.Namespace(env, namespace), AllowsOwnPolicy: true}
+	found := env.Get(gitops.Key{GroupKind: schema.GroupKind{Kind: "ConfigMap"}, Namespace: in.Namespace, Name: "argocd-cmd-params-cm"})
+	if found == nil {
+		return in
+	}
+	get := func(key string) string {
+		value, _, _ := unstructured.NestedString(found.Object.Object, "data", key)
+		return value
+	}
+	isEnabled := func(key string) bool { return strings.EqualFold(get(key), "true") }
+	in.IsKnown = true
+	in.NewGlobbing = isEnabled("applicationsetcontroller.enable.new.git.file.globbing")
+	in.HiddenDirectories = isEnabled("reposerver.include.hidden.directories")
+	in.Policy = get("applicationsetcontroller.policy")
+	override := strings.ToLower(get("applicationsetcontroller.enable.policy.override"))
+	in.AllowsOwnPolicy = override == "true" || override != "false" && in.Policy == ""
+	return in
+}
+
+// remover deletes the Applications of an ApplicationSet.
+type remover struct {
+	key gitops.Key
+	// namespace is that of Argo CD.
+	namespace    string
+	policy       string
+	hasFinalizer bool
+}
+
+// newRemover mirrors DefaultPolicy.
+func newRemover(set *unstructured.Unstructured, in installation) *remover {
+	policy := cmp.Or(in.Policy, "sync")
+	if own, _, _ := unstructured.NestedString(set.Object, "spec", "syncPolicy", "applicationsSync"); in.AllowsOwnPolicy {
+		policy = cmp.Or(own, policy)
+	}
+	return &remover{key: gitops.KeyOf(set), namespace: in.Namespace, policy: policy, hasFinalizer: len(set.GetFinalizers()) > 0}
+}
+
+// Prune implements gitops.Remover.
+func (r *remover) Prune(gitops.Leftover) gitops.Fate {
+	if r.policy != "sync" && r.policy != "create-delete" {
+		return gitops.Kept("%s has the policy %s", r.key, r.policy)
+	}
+	return gitops.Deleted("%s no longer generates it", r.key)
+}
+
+// Finalize implements gitops.Remover. Only a finalizer lets removeOwnerReferencesOnDeleteAppSet run before the garbage collector.
+func (r *remover) Finalize(app gitops.Leftover) gitops.Fate {
+	if fate := r.Prune(app); !fate.IsDeleted && r.hasFinalizer {
+		return fate
+	}
+	return gitops.Deleted("%s is deleted", r.key)
+}
+
+// AsUser implements gitops.Remover.
+func (r *remover) AsUser(request cluster.Request) cluster.Request {
+	return gitops.AsController(request, r.namespace, controllerName)
 }
