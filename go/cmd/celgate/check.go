@@ -11,10 +11,11 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/celgate/celgate/go/cmd/celgate/internal/check/assessment"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/check/findings"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/check/pipeline"
-	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster/apiserver"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/input/deployment"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/files"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/settings"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/output/report"
@@ -93,12 +94,12 @@ func check(command *cobra.Command, s *settings.Settings, paths []string, markdow
 	}
 	p := newPipeline(command, s)
 	defer p.Close()
-	write := func(v *cluster.Verdict, _ string, _ *apiserver.Server) error {
+	write := func(v *assessment.Verdict, d *deployment.Deployment, _ *apiserver.Server) error {
 		if !findings.IsReported(v) {
 			return nil
 		}
-		result := findings.Result(v, s)
-		if result.Level != report.OK || s.Output == "yaml" || s.Output == "json" {
+		result := findings.Result(v, p.Trace(v, d), s)
+		if result.Value().Level != report.OK || s.Output == "yaml" || s.Output == "json" {
 			p.Progress.End()
 		}
 		if err := out.Add(result); err != nil || s.Output != "yaml" {
@@ -169,7 +170,7 @@ func writeSummary(command *cobra.Command, s *settings.Settings, out report.Write
 			return err
 		}
 	}
-	if err := out.Close(summary); err != nil {
+	if err := out.Close(summary.ForReport()); err != nil {
 		return err
 	}
 	if lacksSummary(s.Output) {

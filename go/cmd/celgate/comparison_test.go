@@ -10,7 +10,7 @@ import (
 
 	"github.com/rogpeppe/go-internal/testscript"
 
-	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/check/assessment"
 )
 
 // TestComparisons runs the scripts of testdata/comparisons. Each commits a repository, and then tries changes to it.
@@ -54,7 +54,7 @@ func effectsIn(ts *testscript.TestScript) (effects []string) {
 		Name, Decision string
 		Existing       bool
 		Warnings       []string
-		Effect         cluster.Effect
+		Effect         assessment.Effect
 		Pod            *result
 	}
 	var output struct{ Results []result }

@@ -9,13 +9,17 @@ import (
 	"github.com/spf13/cobra"
 	"k8s.io/apimachinery/pkg/util/sets"
 
+	"github.com/celgate/celgate/go/cmd/celgate/internal/check/assessment"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/check/findings"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/check/pipeline"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/check/provenance"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster/apiserver"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/command/explain"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/input/deployment"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/settings"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/kube/kubeversion"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/output/redact"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/support/display"
 )
 
@@ -71,8 +75,8 @@ func explainTree(command *cobra.Command, s *settings.Settings) error {
 	p := newPipeline(command, s)
 	defer p.Close()
 	tree := &findings.Tree{}
-	add := func(v *cluster.Verdict, deployer string, _ *apiserver.Server) error {
-		tree.Add(v, deployer)
+	add := func(v *assessment.Verdict, d *deployment.Deployment, _ *apiserver.Server) error {
+		tree.Add(v, d.Deployer)
 		return nil
 	}
 	summary, err := p.Check(command.Context(), pipeline.Observer{Verdict: add, SkipPods: !s.Pods})
@@ -109,7 +113,7 @@ func explainAll(command *cobra.Command, s *settings.Settings, options explainOpt
 	defer p.Close()
 	var explainer *explain.Explainer
 	known := sets.New[string]()
-	write := func(v *cluster.Verdict, _ string, server *apiserver.Server) error {
+	write := func(v *assessment.Verdict, d *deployment.Deployment, server *apiserver.Server) error {
 		if explainer == nil {
 			explainer = explain.New(server)
 			explainer.Only = options.policy
@@ -117,10 +121,12 @@ func explainAll(command *cobra.Command, s *settings.Settings, options explainOpt
 		}
 		known.Insert(server.Policies().Names()...)
 		p.Progress.End()
+		leads := p.Trace(v, d)
 		for ; v != nil && v.Decision != cluster.Skipped; v = v.Pod {
-			if err := writeExplanation(command, s, v, explainer); err != nil {
+			if err := writeExplanation(command, s, v, leads, explainer); err != nil {
 				return fmt.Errorf("explaining %s: %s", v.Object(), v.Secrets.Hide(err.Error()))
 			}
+			leads = provenance.Leads{Sources: leads.Sources}
 		}
 		return nil
 	}
@@ -143,17 +149,21 @@ func explainAll(command *cobra.Command, s *settings.Settings, options explainOpt
 
 // explainedVerdict is a line of JSON output.
 type explainedVerdict struct {
-	*cluster.Verdict
-	*explain.Explanation
+	*findings.Details
+	// Package taint has hidden its secrets.
+	*explain.Explanation `redact:"public"`
 }
 
-func writeExplanation(command *cobra.Command, s *settings.Settings, v *cluster.Verdict, explainer *explain.Explainer) error {
+func writeExplanation(
+	command *cobra.Command, s *settings.Settings, v *assessment.Verdict, leads provenance.Leads, explainer *explain.Explainer,
+) error {
 	explanation, err := explainer.Explain(command.Context(), &v.Evaluated)
 	if err != nil {
 		return err
 	}
 	if s.Output == "json" {
-		line, err := display.JSON(explainedVerdict{v.Redacted(), explanation})
+		explained := explainedVerdict{findings.DetailsOf(v, leads, false), explanation}
+		line, err := display.JSON(redact.Hide(explained, v.AllSecrets()).Value())
 		if err != nil {
 			return err
 		}
@@ -162,11 +172,12 @@ func writeExplanation(command *cobra.Command, s *settings.Settings, v *cluster.V
 	}
 	own := *v
 	own.Pod = nil // it gets its own explanation
-	r := findings.Result(&own, s)
+	r := findings.Result(&own, leads, s).Value()
+	text := r.Text.String()
 	if !explainer.Full {
-		r.Text = explain.ShortenMessage(r.Text)
+		text = explain.ShortenMessage(text)
 	}
 	_, err = fmt.Fprintf(command.OutOrStdout(), "%s  %s  %s\n%s\n%s",
-		display.Printable(r.Place.String()), display.Printable(r.Title), r.Outcome, display.Lines(r.Text), explanation.Text(explainer.Full))
+		display.Printable(r.Place.String()), display.Printable(r.Title), r.Outcome, display.Lines(text), explanation.Text(explainer.Full))
 	return err
 }

@@ -9,11 +9,12 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/celgate/celgate/go/cmd/celgate/internal/check/assessment"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/check/pipeline"
-	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster/apiserver"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/command/draft"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/command/suite"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/input/deployment"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/files"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/repository"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/settings"
@@ -109,10 +110,11 @@ func newDraft(command *cobra.Command, s *settings.Settings) (*draft.Draft, error
 	}
 	p := newPipeline(command, s)
 	defer p.Close()
-	summary, err := p.Check(command.Context(), pipeline.Observer{Verdict: func(v *cluster.Verdict, deployer string, _ *apiserver.Server) error {
-		d.Add(s.Files, v, deployer)
+	add := func(v *assessment.Verdict, of *deployment.Deployment, _ *apiserver.Server) error {
+		d.Add(s.Files, v, of.Deployer)
 		return nil
-	}})
+	}
+	summary, err := p.Check(command.Context(), pipeline.Observer{Verdict: add})
 	if err != nil {
 		return nil, err
 	}

@@ -16,6 +16,7 @@ import (
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/settings"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/kube/kubeversion"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/kube/live"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/output/redact"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/output/report"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/support/display"
 )
@@ -118,7 +119,7 @@ func writeFindings(command *cobra.Command, s *settings.Settings, options *lint.O
 		if finding.Rule == lint.Invalid {
 			invalid++
 		}
-		if err := out.Add(result(&finding)); err != nil {
+		if err := out.Add(redact.Hide(result(&finding), nil)); err != nil {
 			return err
 		}
 	}
@@ -132,7 +133,7 @@ func writeFindings(command *cobra.Command, s *settings.Settings, options *lint.O
 	if lacksSummary(s.Output) {
 		fmt.Fprint(command.ErrOrStderr(), results.VersionText())
 	}
-	if err := out.Close(results); err != nil {
+	if err := out.Close(report.Counts(results)); err != nil {
 		return err
 	}
 	switch {
@@ -160,13 +161,9 @@ func result(finding *lint.Finding) report.Result {
 	if title == "" {
 		title = "document"
 	}
-	text := finding.Effect
-	if finding.Advice != "" {
-		text += "\n" + finding.Advice
-	}
 	return report.Result{
 		Place: finding.Place, Level: report.Error, Title: title, Outcome: finding.Rule, Rule: finding.Rule,
-		RuleDescription: lint.Describe(finding.Rule), Text: text, Details: finding,
+		RuleDescription: lint.Describe(finding.Rule), Text: report.Say(finding.Effect, finding.Advice), Details: finding,
 	}
 }
 

@@ -29,7 +29,7 @@ type jsonReport[Result, Summary any] struct {
 
 // outputs has the type of each subcommand's JSON output.
 var outputs = map[string]reflect.Type{
-	"check":   reflect.TypeFor[jsonReport[cluster.Verdict, findings.Summary]](),
+	"check":   reflect.TypeFor[jsonReport[findings.Details, findings.Summary]](),
 	"test":    reflect.TypeFor[jsonReport[suite.Details, testResults]](),
 	"lint":    reflect.TypeFor[jsonReport[lint.Finding, lintResults]](),
 	"upgrade": reflect.TypeFor[jsonReport[upgrade.Change, upgrade.Summary]](),

@@ -13,6 +13,7 @@ import (
 	"github.com/celgate/celgate/go/cmd/celgate/internal/command/suite"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/files"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/settings"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/output/redact"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/output/report"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/support/display"
 )
@@ -85,11 +86,11 @@ func runTests(command *cobra.Command, s *settings.Settings, run *suite.Run) erro
 	}
 	results := &testResults{}
 	run.Notes = command.ErrOrStderr()
-	run.Report = func(r report.Result) error {
-		if run.Update && r.Outcome == suite.Failed {
+	run.Report = func(r redact.Safe[report.Result]) error {
+		if run.Update && r.Value().Outcome == suite.Failed {
 			return nil
 		}
-		results.add(r.Outcome)
+		results.add(r.Value().Outcome)
 		return out.Add(r)
 	}
 	if err := runSuites(command, s, run); err != nil {
@@ -108,7 +109,7 @@ func runTests(command *cobra.Command, s *settings.Settings, run *suite.Run) erro
 		fmt.Fprint(command.ErrOrStderr(), results.VersionText())
 	}
 	if !run.Update {
-		if err := out.Close(results); err != nil {
+		if err := out.Close(report.Counts(results)); err != nil {
 			return fmt.Errorf("writing the summary: %w", err)
 		}
 	}

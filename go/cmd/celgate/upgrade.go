@@ -129,7 +129,7 @@ func writeChanges(command *cobra.Command, s *settings.Settings, options upgradeO
 	if lacksSummary(s.Output) {
 		fmt.Fprint(command.ErrOrStderr(), summary.Notes())
 	}
-	if err := out.Close(summary); err != nil {
+	if err := out.Close(report.Counts(summary)); err != nil {
 		return fmt.Errorf("writing the summary: %w", err)
 	}
 	switch {

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/celgate/celgate/go/cmd/celgate/internal/check/assessment"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/check/findings"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/check/pipeline"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster"
@@ -40,7 +41,7 @@ func (u *upgradeRun) comparePaths(ctx context.Context) error {
 		return err
 	}
 	summary := findings.NewSummary(u.Settings)
-	u.compareDeployed(slices.DeleteFunc(deployed, func(d sides.Deployed) bool { return d.Verdict.Entry.Excluded }), summary)
+	u.compareDeployed(slices.DeleteFunc(deployed, func(d sides.Deployed) bool { return d.Delivery.Entry.Excluded }), summary)
 	if err := u.compareBuilds(ctx, content, summary); err != nil {
 		return err
 	}
@@ -97,7 +98,7 @@ func (u *upgradeRun) compareBuilds(ctx context.Context, content *pipeline.Conten
 // compareDeployed compares the objects of a deployment. The summary gets those that the comparison does not report as unknown.
 func (u *upgradeRun) compareDeployed(deployed []sides.Deployed, summary *findings.Summary) {
 	for _, d := range deployed {
-		v := d.Verdict
+		v := assessment.Of(d.Delivery)
 		if v.Decision != cluster.Undecided {
 			summary.Add(v)
 		}

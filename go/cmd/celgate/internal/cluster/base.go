@@ -24,9 +24,9 @@ func (c *Cluster) RecordBase(j *Journal) (end func()) {
 	return func() { c.base = nil }
 }
 
-// keepForBase returns the verdict that takes effect. An object of a base may predate the policies that deny it, so it is
+// keepForBase returns the response that takes effect. An object of a base may predate the policies that deny it, so it is
 // sent again without them.
-func (c *Cluster) keepForBase(ctx context.Context, v, effective *Verdict, r Request, send func(*attempt) error) (_ *Verdict, err error) {
+func (c *Cluster) keepForBase(ctx context.Context, v, effective *Response, r Request, send func(*attempt) error) (_ *Response, err error) {
 	if c.base == nil {
 		return effective, nil
 	}
@@ -39,7 +39,7 @@ func (c *Cluster) keepForBase(ctx context.Context, v, effective *Verdict, r Requ
 			return send(a)
 		})
 	}
-	if key, ok := c.keyOfVerdict(v); ok && err == nil && effective.Decision == Admitted {
+	if key, ok := c.keyOfResponse(v); ok && err == nil && effective.Decision == Admitted {
 		encrypted := slices.DeleteFunc(unknown, func(u unknownValue) bool { return len(u.variables) > 0 })
 		v.written = &write{key, effective.Operation, effective.session, effective.Stored, encrypted}
 		c.base.writes = append(c.base.writes, v.written)
@@ -47,10 +47,10 @@ func (c *Cluster) keepForBase(ctx context.Context, v, effective *Verdict, r Requ
 	return effective, err
 }
 
-// StandFor gives a verdict what another request for its object has left of a base.
-func (v *Verdict) StandFor(other *Verdict) { v.written = other.written }
+// StandFor gives a response what another request for its object has left of a base.
+func (v *Response) StandFor(other *Response) { v.written = other.written }
 
-func (c *Cluster) keyOfVerdict(v *Verdict) (key objectKey, ok bool) {
+func (c *Cluster) keyOfResponse(v *Response) (key objectKey, ok bool) {
 	mapping, err := c.server.Find(v.GroupVersionKind())
 	if err != nil {
 		return key, false
@@ -58,8 +58,8 @@ func (c *Cluster) keyOfVerdict(v *Verdict) (key objectKey, ok bool) {
 	return objectKey{mapping.Resource.GroupResource().String(), cache.NewObjectName(v.Namespace, v.Name).String()}, true
 }
 
-// Has reports whether the object of a verdict exists at the end of the journal, which may be nil.
-func (j *Journal) Has(v *Verdict) (exists bool) {
+// Has reports whether the object of a response exists at the end of the journal, which may be nil.
+func (j *Journal) Has(v *Response) (exists bool) {
 	if j == nil || v.written == nil {
 		return false
 	}
@@ -108,8 +108,8 @@ func (c *Cluster) IsInherited(object *unstructured.Unstructured) bool {
 	return old != nil && old.inherited != nil
 }
 
-// InheritObject is like Inherit for one verdict, which may be nil. Only requests for the object itself see it.
-func (c *Cluster) InheritObject(old *Verdict) (restore func()) {
+// InheritObject is like Inherit for one response, which may be nil. Only requests for the object itself see it.
+func (c *Cluster) InheritObject(old *Response) (restore func()) {
 	if old == nil || old.written == nil {
 		return func() {}
 	}
@@ -146,15 +146,15 @@ func (a *attempt) unvalidated(mapping *meta.RESTMapping) *oldVersion {
 	object := a.object.DeepCopy()
 	object.SetUID("unknown")
 	if a.session.Put(mapping, object) != nil { // a variable stands for a number or a quantity
-		_, unknown := withPlaceholders(a.verdict.Entry.Document)
+		_, unknown := withPlaceholders(a.response.Entry.Document)
 		object = without(object, slices.DeleteFunc(unknown, func(u unknownValue) bool { return strings.HasPrefix(u.field(), "metadata.") }))
 	}
 	return &oldVersion{object: object}
 }
 
-// MarkAbsent keeps the cluster from assuming that the object of a verdict exists.
-func (c *Cluster) MarkAbsent(v *Verdict) {
-	if key, ok := c.keyOfVerdict(v); ok {
+// MarkAbsent keeps the cluster from assuming that the object of a response exists.
+func (c *Cluster) MarkAbsent(v *Response) {
+	if key, ok := c.keyOfResponse(v); ok {
 		c.expected[key.String()] = true
 	}
 }

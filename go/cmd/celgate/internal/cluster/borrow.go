@@ -21,13 +21,13 @@ func (c *Cluster) NeedsDefinition(kind schema.GroupVersionKind) bool {
 	return c.borrowed[kind.GroupKind()] != nil || mayBeCustom(kind) && !c.server.Defines(kind.GroupKind()) && !misspellsBuiltIn(kind)
 }
 
-// Borrow adds the CRD of a kind that another deployment installs. If it has BuiltFrom, verdicts state that as an assumption.
+// Borrow adds the CRD of a kind that another deployment installs. If it has BuiltFrom, responses state that as an assumption.
 func (c *Cluster) Borrow(kind schema.GroupKind, definition *manifests.Document) {
 	key := objectKey{definitions.String(), definition.Object.GetName()}
 	if c.borrowed[kind] == definition || c.borrowed[kind] == nil && c.server.Has(definitions, key.name) {
 		return
 	}
-	if c.server.AddDefinition(definition.Object) == nil { // its own verdict reports the error
+	if c.server.AddDefinition(definition.Object) == nil { // its own response reports the error
 		c.oldVersions[key] = &oldVersion{ofPolicies: true}
 		c.borrowed[kind] = definition
 		c.server.Refresh()
@@ -113,8 +113,8 @@ func (c *Cluster) takeOver(key objectKey) {
 	})
 }
 
-// noteBorrowed tells which CRD a verdict rests on.
-func (c *Cluster) noteBorrowed(v *Verdict) {
+// noteBorrowed tells which CRD a response rests on.
+func (c *Cluster) noteBorrowed(v *Response) {
 	definition := c.borrowed[v.GroupVersionKind().GroupKind()]
 	if definition == nil {
 		return

@@ -16,7 +16,7 @@ func parse(text string) (documents []*manifests.Document) {
 	return documents
 }
 
-// expect stores an object, and compares the beginning of the verdict's operation, decision and message.
+// expect stores an object, and compares the beginning of the response's operation, decision and message.
 func expect(t *testing.T, c *Cluster, operation settings.Operation, text, want string) {
 	t.Helper()
 	v := must(c.Send(t.Context(), parse(text)[0], Request{Request: settings.Request{Operation: operation}, Store: true}))

@@ -10,14 +10,15 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster/apiserver"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster/diagnosis"
 )
 
 // imposedFinalizer matches the server's warning about the name of a finalizer that Argo CD has chosen, and not the user.
 var imposedFinalizer = regexp.MustCompile(`^metadata\.finalizers: "[\w-]+\.argocd\.argoproj\.io": prefer `)
 
-// decide derives the verdict from the server's answers and the client's result.
+// decide derives the response from the server's answers and the client's result.
 func (a *attempt) decide() (err error) {
-	v := a.verdict
+	v := a.response
 	var unknown []string
 	var decisive *apiserver.Answer
 	for _, answer := range a.session.Answers {
@@ -36,7 +37,6 @@ func (a *attempt) decide() (err error) {
 	v.Warnings = append(v.Warnings, a.result.Warnings...)
 	if decisive != nil {
 		v.Evaluated = decisive.Evaluated
-		v.Changes = decisive.Changes
 		v.Stored = decisive.Object
 		v.Annotations = decisive.Annotations
 		v.Webhooks = decisive.Webhooks
@@ -52,11 +52,9 @@ func (a *attempt) decide() (err error) {
 		if refusal != nil {
 			v.Reason = string(refusal.Status.Reason)
 			v.Status = refusal.Status
+			v.Message = diagnosis.InOrder(v.Status, !apiserver.IsBuiltIn(v.GroupVersionKind().Group))
 		}
 		v.Hint = a.hint(refusal)
-		if denial, byPolicy := v.Denial(); byPolicy {
-			v.DeniedBy = a.server.Policies().Of(denial.Evaluation)
-		}
 	default:
 		v.Decision = Admitted
 		v.Unchanged = decisive == nil
@@ -104,12 +102,12 @@ func (a *attempt) hint(refusal *apiserver.Answer) string {
 	}
 	for _, detail := range refusal.Status.Details.Causes {
 		switch {
-		case a.verdict.Kind == "Secret" && detail.Type == metav1.CauseTypeFieldValueInvalid && strings.Contains(detail.Message, "config key"):
+		case a.response.Kind == "Secret" && detail.Type == metav1.CauseTypeFieldValueInvalid && strings.Contains(detail.Message, "config key"):
 			return "An invalid key may be part of a value, so it is hidden. In an env file, each line must be NAME=value"
 		case detail.Type == metav1.CauseTypeFieldManagerConflict:
 			return "--force-conflicts takes these fields over, as Flux and Argo CD do"
 		case detail.Type == metav1.CauseTypeTooLong && detail.Field == "metadata.annotations" && !a.ServerSide:
-			a.verdict.TooLarge = true
+			a.response.TooLarge = true
 			return "kubectl apply keeps a copy of the object in an annotation. --server-side does not"
 		}
 	}

@@ -70,7 +70,7 @@ func (c *Cluster) Declare(ctx context.Context, d *deployment.Deployment, request
 	return c.addLiveParams(ctx)
 }
 
-// declare installs an object. Its own verdict reports its errors. Of several with one name the first counts, and is added to own.
+// declare installs an object. Its own response reports its errors. Of several with one name the first counts, and is added to own.
 func (c *Cluster) declare(ctx context.Context, document *manifests.Document, request Request, own map[objectKey]bool) {
 	object, encrypted := c.asStored(document)
 	mapping, err := c.server.FindStored(object)
@@ -176,7 +176,7 @@ func (a *attempt) followOrder(mapping *meta.RESTMapping) error {
 		a.declared[key] = declaration{mapping: mapping, reached: true}
 	}
 	if key := (objectKey{"namespaces", a.object.GetNamespace()}); a.InFileOrder && a.isNew(key) && !a.declared[key].reached {
-		a.verdict.Assumptions = append(a.verdict.Assumptions, apiserver.Assumption{
+		a.response.Assumptions = append(a.response.Assumptions, apiserver.Assumption{
 			Fact: "these namespaces exist, although they come after their objects", Subject: key.name, Advice: "kubectl applies files in their order",
 		})
 	}

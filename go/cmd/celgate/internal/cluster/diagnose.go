@@ -1,8 +1,8 @@
 package cluster
 
 import (
-	"context"
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -11,20 +11,65 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster/diagnosis"
-	"github.com/celgate/celgate/go/cmd/celgate/internal/input/manifests"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/input/deployment"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/settings"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/support/lists"
+	"github.com/celgate/celgate/go/internal/trace"
 )
 
-// diagnose sets the findings of a verdict if the server itself has rejected the object.
-func (c *Cluster) diagnose(ctx context.Context, v *Verdict, r *Request, send func(*attempt) error) error {
-	if _, byPolicy := v.Denial(); v.Decision != Denied || v.Status == nil || byPolicy {
+// maxTrials is the number of parts of one object for which the policies are evaluated again.
+const maxTrials = 64
+
+// diagnoseViolations sets Violations. It needs the session.
+func (a *attempt) diagnoseViolations() error {
+	v := a.response
+	violations := v.Causing(v1.Deny)
+	if a.IsCompared {
+		violations = slices.Collect(v.Evaluated.Trace.Violations())
+	}
+	if len(violations) == 0 {
+		return nil
+	}
+	object, err := v.Evaluated.Object()
+	if err != nil {
+		return err
+	}
+	trials := map[string]*trace.Trace{}
+	evaluate := func(part map[string]any) *trace.Trace {
+		key := deployment.Digest(part)
+		if trials[key] == nil && len(trials) < maxTrials {
+			trials[key] = a.server.Revalidate(a.ctx, &v.Evaluated, part)
+		}
+		return trials[key]
+	}
+	admitted := diagnosis.Admitted{Object: object, Manifest: v.Entry.Document.Object.Object, Evaluate: evaluate}
+	exceptions := a.Exceptions.About(v.subject())
+	for _, violation := range violations {
+		found := admitted.OfViolation(violation, a.server.Policies().Of(violation.Evaluation))
+		v.Violations = append(v.Violations, found...)
+		if violation.Causes(v1.Deny) && len(exceptions.OfPolicy(violation.Policy)) == 0 {
+			v.denials = append(v.denials, found...)
+		}
+	}
+	return nil
+}
+
+// resendObject sends another object in place of a document's. The tool does not get the answer.
+type resendObject func(*unstructured.Unstructured) (*Response, error)
+
+// diagnose sets the findings of a denial.
+func (c *Cluster) diagnose(v *Response, r *Request, resend resendObject) error {
+	if v.Decision != Denied || v.Status == nil {
+		return nil
+	}
+	defer func() { diagnosis.Number(v.Findings) }()
+	if _, byPolicy := v.Denial(); byPolicy {
+		v.Findings = v.denials
 		return nil
 	}
 	document := v.Entry.Document
 	object, unknown := withPlaceholders(document)
 	v.Findings = diagnosis.OfStatus(v.Status, object.Object)
-	defer func() { diagnosis.Number(v.Findings) }()
 	if !failsToDecode(v) || r.Subresource != "" || v.Operation == settings.Delete {
 		return nil
 	}
@@ -32,66 +77,112 @@ func (c *Cluster) diagnose(ctx context.Context, v *Verdict, r *Request, send fun
 	if err != nil {
 		return fmt.Errorf("%s: finding the invalid fields: %w", document.Place, err)
 	}
-	fields = slices.DeleteFunc(fields, func(f diagnosis.Finding) bool {
-		return slices.ContainsFunc(unknown, func(u unknownValue) bool { return !u.literal && u.text == f.Path.In(object.Object) })
+	isCut := len(fields) >= diagnosis.MaxUndecodable
+	isLenient := !r.ServerSide && (r.FieldValidation == metav1.FieldValidationWarn || r.FieldValidation == metav1.FieldValidationIgnore)
+	mistakes := lists.Filter(fields, func(f diagnosis.Finding) bool {
+		return !(isLenient && f.Rule == diagnosis.UnknownField) && !isAboutUnknown(f, object, unknown)
 	})
-	if len(fields) > 0 {
-		v.Findings = fields
+	if len(mistakes) > 0 {
+		v.Findings = mistakes
 	}
-	return c.addFindingsBehind(ctx, v, object, r, send)
+	if isCut {
+		v.addUnsearched("too many fields cannot be decoded")
+		return nil
+	}
+	if err := v.quoteFirstUnknownField(object, resend); err != nil {
+		return err
+	}
+	return v.addFindingsBehind(object, slices.Concat(fields, v.Findings), unknown, resend)
+}
+
+// isAboutUnknown reports whether a finding is about a variable or a ciphertext, which stands for a value that may be valid.
+func isAboutUnknown(f diagnosis.Finding, object *unstructured.Unstructured, unknown []unknownValue) bool {
+	return slices.ContainsFunc(unknown, func(u unknownValue) bool {
+		isQuoted := u.text != "" && strings.Contains(f.Message, u.text)
+		return !u.literal && (isQuoted || u.text == f.Path.In(object.Object))
+	})
+}
+
+// addUnsearched says that there may be more findings. No change of the object can then be known to add none.
+func (v *Response) addUnsearched(reason string) {
+	v.Findings = append(v.Findings, diagnosis.Finding{
+		Rule: diagnosis.Unsearched, Message: "there may be further mistakes, as " + reason,
+		ID: deployment.Digest(v.Entry.Document.Object.Object),
+	})
+}
+
+var undeclaredField = regexp.MustCompile(`(?s)^(.*?\): )(?:.*\n)? *(\.[^\n]*: field not declared in schema)`)
+
+// quoteFirstUnknownField makes the message of server-side apply the same in each run. The server visits fields in random
+// order, and stops at an unknown one. The message becomes its answer about the first.
+func (v *Response) quoteFirstUnknownField(object *unstructured.Unstructured, resend resendObject) (err error) {
+	if !undeclaredField.MatchString(v.Message) {
+		return nil
+	}
+	answer := v
+	unknown := lists.Filter(v.Findings, func(f diagnosis.Finding) bool { return f.Rule == diagnosis.UnknownField })
+	if len(unknown) > 1 {
+		object = object.DeepCopy()
+		for _, f := range unknown[1:] {
+			f.Path.Clear(object.Object)
+		}
+		if answer, err = resend(object); err != nil {
+			return err
+		}
+	}
+	if match := undeclaredField.FindStringSubmatch(answer.Message); match != nil {
+		v.Message = match[1] + match[2]
+	}
+	return nil
 }
 
 // maxProbes is the number of further requests for one object. Server-side apply reports unknown fields, then types, then the rest.
 const maxProbes = 3
 
 // addFindingsBehind sends an object again without the fields that cannot be decoded, as the server has validated nothing yet.
-func (c *Cluster) addFindingsBehind(ctx context.Context, v *Verdict, object *unstructured.Unstructured, r *Request, send func(*attempt) error) error {
-	probe := *r
-	probe.isProbe = true
+func (v *Response) addFindingsBehind(
+	object *unstructured.Unstructured, latest []diagnosis.Finding, unknown []unknownValue, resend resendObject,
+) error {
 	var cleared []diagnosis.Finding
-	latest := v.Findings
-	for range maxProbes {
+	for probes := 0; ; probes++ {
 		blocking := lists.Filter(latest, func(f diagnosis.Finding) bool { return f.IsUndecodable() && !f.IsMissing && len(f.Path) > 0 })
-		if len(blocking) == 0 || len(blocking) >= diagnosis.MaxUndecodable {
-			break
+		if len(blocking) == 0 {
+			return nil
+		}
+		if probes == maxProbes {
+			v.addUnsearched("too many fields cannot be decoded")
+			return nil
 		}
 		for _, f := range blocking {
 			f.Path.Clear(object.Object)
 		}
 		cleared = append(cleared, blocking...)
-		next, err := c.attempt(ctx, v.Entry.Document, object.DeepCopy(), &probe, send)
-		if err != nil || next.Decision != Denied || next.Status == nil {
+		next, err := resend(object.DeepCopy())
+		if err != nil || next.Decision == Admitted {
 			return err
 		}
-		v.Secrets.AddAll(next.Secrets)
-		latest = findingsOfProbe(next, r.Exceptions.About(v.Subject()))
-		for i := range latest {
-			latest[i].IsDoubtful = mayFollowFrom(&latest[i], cleared)
+		if next.Decision == Undecided || next.Status == nil {
+			v.addUnsearched("the rest of the object cannot be decided")
+			return nil
 		}
-		v.Findings = append(v.Findings, latest...)
+		v.Secrets.AddAll(next.Secrets)
+		latest = next.denials
+		if _, byPolicy := next.Denial(); !byPolicy {
+			latest = append(diagnosis.OfStatus(next.Status, v.Entry.Document.Object.Object), latest...)
+		}
+		for _, f := range latest {
+			f.IsDoubtful = mayFollowFrom(&f, cleared)
+			if !isAboutUnknown(f, object, unknown) {
+				v.Findings = append(v.Findings, f)
+			}
+		}
 	}
-	return nil
 }
 
 // failsToDecode also recognizes a patch whose result cannot be decoded.
-func failsToDecode(v *Verdict) bool {
+func failsToDecode(v *Response) bool {
 	isAboutPatch := func(cause metav1.StatusCause) bool { return cause.Field == "patch" }
-	return isUndecodable(v) || v.Status.Details != nil && slices.ContainsFunc(v.Status.Details.Causes, isAboutPatch)
-}
-
-func findingsOfProbe(v *Verdict, exceptions settings.Exceptions) (found []diagnosis.Finding) {
-	if _, byPolicy := v.Denial(); !byPolicy {
-		found = diagnosis.OfStatus(v.Status, v.Entry.Document.Object.Object)
-	}
-	for _, violation := range v.Causing(v1.Deny) {
-		if len(exceptions.OfPolicy(violation.Policy)) == 0 {
-			found = append(found, diagnosis.OfViolation(violation))
-		}
-	}
-	// A variable or a ciphertext stands for a value that may be valid.
-	return slices.DeleteFunc(found, func(f diagnosis.Finding) bool {
-		return len(manifests.VariablesIn(f.Message)) > 0 || strings.Contains(f.Message, manifests.Encrypted)
-	})
+	return isUndecodable(v) || slices.ContainsFunc(v.Causes(), isAboutPatch)
 }
 
 // mayFollowFrom reports whether a finding may only be due to the absence of some fields. The server drops unknown ones anyway.
@@ -101,19 +192,4 @@ func mayFollowFrom(f *diagnosis.Finding, cleared []diagnosis.Finding) bool {
 	return slices.ContainsFunc(cleared, func(gone diagnosis.Finding) bool {
 		return gone.Rule != diagnosis.UnknownField && (!standsAlone || gone.Path.Overlaps(f.Path))
 	})
-}
-
-// redactedFindings returns copies of the findings that are not doubtful, with hide applied.
-func (v *Verdict) redactedFindings(hide func(string) string) []diagnosis.Finding {
-	shown := lists.Filter(v.Findings, func(f diagnosis.Finding) bool { return !f.IsDoubtful })
-	for i, f := range shown {
-		shown[i].ID = ""
-		shown[i].Path = nil
-		shown[i].Field = hide(f.Field)
-		shown[i].Message = withoutBookkeeping(hide(f.Message))
-		if text := fmt.Sprint(f.Value); f.Value != nil && hide(text) != text {
-			shown[i].Value = hide(text)
-		}
-	}
-	return shown
 }

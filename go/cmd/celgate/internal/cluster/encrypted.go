@@ -75,8 +75,8 @@ func (u *unknownValue) isIn(field string) bool {
 	return len(u.path) == 4 && u.path[1] == "metadata" && u.path[2] == field
 }
 
-// checkEncryptedInputs makes a verdict undecided if it depends on an encrypted value of a param, the namespace or the old object.
-func (c *Cluster) checkEncryptedInputs(v *Verdict) {
+// checkEncryptedInputs makes a response undecided if it depends on an encrypted value of a param, the namespace or the old object.
+func (c *Cluster) checkEncryptedInputs(v *Response) {
 	if v.Operation == settings.Update && v.Decision == Denied && !v.Evaluated.DeniedByPolicy {
 		for _, u := range c.encrypted[encryptedKey{v.Kind, v.Namespace, v.Name}] {
 			if u.isNamedBy(v) {
@@ -114,7 +114,7 @@ func (c *Cluster) checkEncryptedInputs(v *Verdict) {
 }
 
 // labelReader returns what selects by a label of the namespace, or "" if the value is not such a label.
-func (c *Cluster) labelReader(v *Verdict, u unknownValue) string {
+func (c *Cluster) labelReader(v *Response, u unknownValue) string {
 	if !u.isIn("labels") {
 		return ""
 	}

@@ -14,15 +14,31 @@ import (
 	"github.com/celgate/celgate/go/internal/trace"
 )
 
-// Subject returns what exceptions are matched against.
-func (v *Verdict) Subject() settings.Subject {
-	return settings.Subject{
-		File: v.File, BuiltFrom: v.BuiltFrom, Namespace: v.Namespace, Name: v.Name, Kinds: []schema.GroupVersionKind{v.GroupVersionKind()},
-	}
+// Waiver says which findings of a response do not count.
+type Waiver struct {
+	// Exceptions are the reasons for which findings do not count. Excepted is true if none counts.
+	Exceptions []string
+	Excepted   bool
+	// Applied are the exceptions of the settings among these. Remaining, which may be nil, is the denial that they leave.
+	Applied   settings.Exceptions
+	Remaining *Response
+	// StillWarned is true if a denial is excepted, but a warning is not.
+	StillWarned bool
 }
 
-// addExceptions adds exceptions to a verdict, and reports whether there are any.
-func (v *Verdict) addExceptions(exceptions settings.Exceptions) bool {
+// SubjectIn returns what exceptions are matched against if the object is in a file and a build.
+func (v *Response) SubjectIn(file, builtFrom string) settings.Subject {
+	kinds := []schema.GroupVersionKind{v.GroupVersionKind()}
+	return settings.Subject{File: file, BuiltFrom: builtFrom, Namespace: v.Namespace, Name: v.Name, Kinds: kinds}
+}
+
+func (v *Response) subject() settings.Subject {
+	place, builtFrom := v.Entry.Source()
+	return v.SubjectIn(place.File, builtFrom)
+}
+
+// addExceptions adds exceptions to a response, and reports whether there are any.
+func (v *Response) addExceptions(exceptions settings.Exceptions) bool {
 	v.Applied = append(v.Applied, exceptions...)
 	v.Exceptions = v.Applied.Reasons()
 	return len(exceptions) > 0
@@ -30,16 +46,16 @@ func (v *Verdict) addExceptions(exceptions settings.Exceptions) bool {
 
 // sendWithExceptions is sendKnown with the request's exceptions for the object, or for its workload if that is not nil.
 //
-// A denial ends a request, so an excepted one would hide later findings. effective is the verdict without the excepted
+// A denial ends a request, so an excepted one would hide later findings. effective is the response without the excepted
 // policies that deny the object.
 func (c *Cluster) sendWithExceptions(
-	ctx context.Context, document *manifests.Document, r *Request, workload *Verdict, send func(*attempt) error,
-) (v, effective *Verdict, err error) {
+	ctx context.Context, document *manifests.Document, r *Request, workload *Response, send func(*attempt) error,
+) (v, effective *Response, err error) {
 	v, err = c.sendKnown(ctx, document, r, send)
 	if err != nil || len(r.Exceptions) == 0 || v.Decision == Admitted && !v.IsWarned() && !v.IsAudited() {
 		return v, v, err
 	}
-	subject := cmp.Or(workload, v).Subject()
+	subject := cmp.Or(workload, v).subject()
 	subject.Kinds = append(subject.Kinds, v.GroupVersionKind())
 	exceptions := r.Exceptions.About(subject)
 	v.Excepted = v.addExceptions(exceptions.OfCause(v.Cause))
@@ -67,7 +83,7 @@ func (c *Cluster) sendWithExceptions(
 }
 
 // exceptViolations adds the exceptions for the violations of an attempt, and reports whether each violation has one.
-func (v *Verdict) exceptViolations(attempt *Verdict, exceptions settings.Exceptions) (all bool) {
+func (v *Response) exceptViolations(attempt *Response, exceptions settings.Exceptions) (all bool) {
 	if _, byPolicy := attempt.Denial(); !byPolicy && attempt.Decision != Admitted {
 		return false
 	}
@@ -78,8 +94,8 @@ func (v *Verdict) exceptViolations(attempt *Verdict, exceptions settings.Excepti
 	return all
 }
 
-// conclude returns the verdict to report, given the one without the excepted policies.
-func (v *Verdict) conclude(effective *Verdict, exceptions settings.Exceptions, allExcepted bool) *Verdict {
+// conclude returns the response to report, given the one without the excepted policies.
+func (v *Response) conclude(effective *Response, exceptions settings.Exceptions, allExcepted bool) *Response {
 	switch {
 	case effective == v:
 		v.Excepted = v.Decision == Admitted && allExcepted && len(v.ServerWarnings()) == 0
@@ -108,16 +124,4 @@ func (v *Verdict) conclude(effective *Verdict, exceptions settings.Exceptions, a
 		v.Hint = "Also, without an exception: " + message
 	}
 	return v
-}
-
-// ReduceToWarning makes a denial of the object or its Pod count only as a warning, for a reason.
-func (v *Verdict) ReduceToWarning(reason string) {
-	if v.Pod != nil {
-		v.Pod.ReduceToWarning(reason)
-	}
-	if (v.Decision == Denied || v.Decision == Undecided) && !v.Excepted {
-		v.Excepted = true
-		v.StillWarned = true
-		v.Exceptions = append(v.Exceptions, reason)
-	}
 }

@@ -8,12 +8,17 @@ import (
 	"net/http"
 	"strings"
 
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/api/meta"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/types"
 
+	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster/apiserver"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster/taint"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/manifests"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/settings"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/kube/kubeclient"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/support/secrets"
 )
 
 // Forwarded is a request that a tool's own code has made for an object.
@@ -25,9 +30,9 @@ type Forwarded struct {
 	Mark func(*manifests.Document)
 }
 
-// Forward returns the verdict on a tool's request, and the response for the tool. If the operation is Create, the request
+// Forward returns the response for a tool's request, and the response for the tool. If the operation is Create, the request
 // sees no old version. The caller checks the Pod, with CheckPod.
-func (c *Cluster) Forward(ctx context.Context, document *manifests.Document, f Forwarded, r Request) (*Verdict, kubeclient.RawResponse, error) {
+func (c *Cluster) Forward(ctx context.Context, document *manifests.Document, f Forwarded, r Request) (*Response, kubeclient.RawResponse, error) {
 	var response kubeclient.RawResponse
 	var key objectKey
 	if err := c.addServices(ctx, document.Object); err != nil {
@@ -66,7 +71,7 @@ func (c *Cluster) Forward(ctx context.Context, document *manifests.Document, f F
 			return nil, response, fmt.Errorf("%s: %w", document.Place, err)
 		}
 		c.oldVersions[key] = &oldVersion{deployed: true}
-		if len(effective.Changes) > 0 && !effective.Secrets.IsEmpty() {
+		if len(effective.Evaluated.Changes) > 0 && !effective.Secrets.IsEmpty() {
 			c.unmutated[key] = document.Object
 		}
 	}
@@ -91,17 +96,17 @@ func (a *attempt) forward(mapping *meta.RESTMapping, f Forwarded, response *kube
 	if err != nil {
 		return err
 	}
-	a.verdict.Secrets.AddObject(before.object)
+	a.response.Secrets.AddObject(before.object)
 	if err := a.establish(a.session, before, mapping, key, a.Request); err != nil {
 		return err
 	}
 	switch {
 	case f.Method == http.MethodDelete:
-		a.verdict.Operation = settings.Delete
+		a.response.Operation = settings.Delete
 	case f.Method == http.MethodPost || before.object == nil:
-		a.verdict.Operation = settings.Create
+		a.response.Operation = settings.Create
 	default:
-		a.verdict.Operation = settings.Update
+		a.response.Operation = settings.Update
 	}
 	if f.Header.Get("Content-Type") == string(types.ApplyPatchType) && !before.deployed && before.isStored() && len(before.object.GetManagedFields()) == 0 {
 		// Snapshots and most exports lack them. The server would see a conflict in each change.
@@ -131,7 +136,7 @@ func (a *attempt) oldVersionFor(mapping *meta.RESTMapping, f Forwarded) (*oldVer
 		existing, err := a.server.Get(mapping, keyOf(mapping, a.object).name)
 		return &oldVersion{object: existing, deployed: true}, err
 	}
-	before, err := a.oldVersionOf(a.ctx, mapping, a.object, a.verdict.Place)
+	before, err := a.oldVersionOf(a.ctx, mapping, a.object, a.response.Entry.Document.Place)
 	if err != nil {
 		return nil, err
 	}
@@ -147,30 +152,56 @@ func (a *attempt) oldVersionFor(mapping *meta.RESTMapping, f Forwarded) (*oldVer
 }
 
 // TookEffect reports whether a forwarded request was admitted, at least without the excepted policies.
-func (v *Verdict) TookEffect() bool { return v.effective != nil && v.effective.Decision == Admitted }
+func (v *Response) TookEffect() bool { return v.effective != nil && v.effective.Decision == Admitted }
 
-// CheckPod adds the verdict on the Pod to that on a forwarded request.
-func (c *Cluster) CheckPod(ctx context.Context, v *Verdict, r Request) (err error) {
+// CheckPod adds the response for the Pod to that on a forwarded request.
+func (c *Cluster) CheckPod(ctx context.Context, v *Response, r Request) (err error) {
 	if r.Pods && v.TookEffect() && v.Operation != settings.Delete && v.effective.Stored != nil {
 		v.Pod, err = c.checkPod(ctx, v.Entry.Document, &r, v, v.effective)
 	}
 	return err
 }
 
-// Refused returns the verdict on an object that a tool refuses by itself.
-func Refused(document *manifests.Document, message string, r Request) *Verdict {
-	v := newVerdict(document)
+// Refused returns the response for an object that a tool refuses by itself.
+func Refused(document *manifests.Document, message string, r Request) *Response {
+	v := newResponse(document)
 	v.Decision = Denied
 	v.Message = message
-	v.Excepted = v.addExceptions(r.Exceptions.About(v.Subject()).OfCause(v.Cause))
+	v.Excepted = v.addExceptions(r.Exceptions.About(v.subject()).OfCause(v.Cause))
 	return v
 }
 
-// Unchanged returns the verdict on an object that a tool leaves as it is.
-func Unchanged(document *manifests.Document) *Verdict {
-	v := newVerdict(document)
+// Unchanged returns the response for an object that a tool leaves as it is.
+func Unchanged(document *manifests.Document) *Response {
+	v := newResponse(document)
 	v.Decision = Admitted
 	v.Unchanged = true
 	v.effective = v
 	return v
+}
+
+// Collected returns the response for an object that Kubernetes deletes by itself, with its Namespace or CRD.
+func Collected(document *manifests.Document) *Response {
+	v := newResponse(document)
+	v.Decision = Admitted
+	v.Operation = settings.Delete
+	return v
+}
+
+// Evaluate returns what only the policies make of a request for an object.
+func (c *Cluster) Evaluate(ctx context.Context, object *unstructured.Unstructured, r *apiserver.Admission) (*Response, error) {
+	v := &Response{Kind: object.GetKind(), Namespace: object.GetNamespace(), Name: object.GetName(), Decision: Admitted}
+	v.Secrets = &secrets.Values{}
+	evaluated, err := c.server.Evaluate(ctx, r)
+	switch {
+	case apierrors.IsNotFound(err):
+		v.setUndecided(&undecidable{text: "its namespace was unknown when the comparison began"})
+		return v, nil
+	case err != nil:
+		return nil, err
+	case evaluated.DeniedByPolicy:
+		v.Decision = Denied
+	}
+	v.Evaluated = *evaluated
+	return v, taint.AddSecrets(v.Secrets, &v.Evaluated, c.server.Policies())
 }

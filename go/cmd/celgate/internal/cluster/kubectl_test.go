@@ -19,7 +19,6 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/util/diff"
-	"k8s.io/klog/v2"
 	"sigs.k8s.io/yaml"
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster/apiserver"
@@ -143,8 +142,8 @@ func stableText(object *unstructured.Unstructured) string {
 	return random.ReplaceAllString(string(must(json.MarshalIndent(object.Object, "", " "))), "RANDOM")
 }
 
-// difference returns how a verdict differs from what kubectl has made of the same file, or "".
-func (a *applied) difference(v *Verdict) string {
+// difference returns how a response differs from what kubectl has made of the same file, or "".
+func (a *applied) difference(v *Response) string {
 	outcome, admitted := a.outcomes[v.Name]
 	switch {
 	case v.Decision == Undecided || (v.Decision == Admitted) != admitted:
@@ -172,7 +171,7 @@ func (a *applied) difference(v *Verdict) string {
 }
 
 // differenceOfMessage compares the words in the first line of a denial. Their order is that of maps in some.
-func (a *applied) differenceOfMessage(v *Verdict) string {
+func (a *applied) differenceOfMessage(v *Response) string {
 	line, _, _ := strings.Cut(strings.TrimPrefix(v.Message, "kubectl: "), "\n")
 	if regexp.MustCompile(`(?m)^The \w+ "`).MatchString(a.stderr) { // kubectl's form for a single error, which has no group
 		line = regexp.MustCompile(`^\S+ (".*" is invalid)`).ReplaceAllString(line, "$1")
@@ -187,7 +186,7 @@ func (a *applied) differenceOfMessage(v *Verdict) string {
 }
 
 // errorsAbout returns kubectl's errors that name an object. Those of server-side apply may name none.
-func (a *applied) errorsAbout(v *Verdict) string {
+func (a *applied) errorsAbout(v *Response) string {
 	var own, nameless []string
 	for _, text := range regexp.MustCompile(`(?m)^(Error from server|Warning: |error when |Apply failed|The \w+ ")`).Split(a.stderr, -1) {
 		if strings.Contains(text, v.Name) && !strings.Contains(text, "seen "+v.Name) {
@@ -217,15 +216,15 @@ var ways = []struct {
 	{"other-manager-forced", kubeclient.Options{ServerSide: true, FieldManager: "helm"}, kubeclient.Options{ServerSide: true, ForceConflicts: true}},
 }
 
-// comparison counts the verdicts that were compared.
+// comparison counts the responses that were compared.
 type comparison struct {
 	*realCluster
 	counts    map[string]int
 	different int
 }
 
-// check returns the verdicts on the files of a folder.
-func (c *comparison) check(folder string, o kubeclient.Options, cluster Description) (verdicts []*Verdict) {
+// check returns the responses on the files of a folder.
+func (c *comparison) check(folder string, o kubeclient.Options, cluster Description) (verdicts []*Response) {
 	if cluster.Connection.Kubeconfig == "" { // otherwise the cluster and its context tell
 		cluster.Namespace, cluster.Complete = "open", true
 	}
@@ -239,7 +238,7 @@ func (c *comparison) check(folder string, o kubeclient.Options, cluster Descript
 	return verdicts
 }
 
-func (c *comparison) compare(what string, verdicts []*Verdict, theirs *applied) {
+func (c *comparison) compare(what string, verdicts []*Response, theirs *applied) {
 	for _, v := range verdicts {
 		outcome := string(v.Decision)
 		if v.Decision == Admitted && v.IsWarned() {
@@ -265,7 +264,7 @@ func TestSameResultsAsKubectl(t *testing.T) {
 	existing := read(c.setUp()...)
 	var bases []*unstructured.Unstructured
 	for _, document := range slices.Concat(read("apiserver/testdata/objects.yaml"), read("testdata/objects.yaml"), read("testdata/objects.yaml")) {
-		// These would change the verdicts on other pairs.
+		// These would change the responses on other pairs.
 		if !slices.Contains([]string{"LimitRange", "ResourceQuota", "ValidatingWebhookConfiguration", "ValidatingAdmissionPolicy"}, document.Object.GetKind()) {
 			bases = append(bases, document.Object)
 		}
@@ -297,7 +296,7 @@ func TestSameResultsAsKubectl(t *testing.T) {
 	c.waitForPolicies()
 	for i, way := range ways {
 		folders := prepared[i]
-		verdicts := map[string][]*Verdict{
+		verdicts := map[string][]*Response{
 			"--with an export": c.check(folders.second, way.second, Description{
 				Policies: read(policies), With: append(slices.Clip(existing), read(folders.exported)...),
 			}),

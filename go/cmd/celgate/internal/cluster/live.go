@@ -26,7 +26,7 @@ func (c *Cluster) addLiveObjects(ctx context.Context) error {
 		if err := c.live.Each(ctx, live.Policies, c.addLive); err != nil {
 			return err
 		}
-		// No verdict is reliable if policies are missing.
+		// No response is reliable if policies are missing.
 		if problems := c.live.Problems(); len(problems) > 0 && !c.description.PoliciesOnly {
 			return fmt.Errorf("cluster %s: %s", c.live.Name, strings.Join(problems, "; "))
 		}

@@ -49,9 +49,9 @@ func (c *Cluster) IsNewPrerequisite(id ObjectID) bool {
 	return c.isNew(key) && !c.oldVersions[key].deployed
 }
 
-// checkPending returns the verdict on an admitted object if it needs a pending one. An earlier commit may have deployed
+// checkPending returns the response for an admitted object if it needs a pending one. An earlier commit may have deployed
 // that, so only a complete cluster is known to lack it.
-func (c *Cluster) checkPending(ctx context.Context, v *Verdict, document *manifests.Document, r *Request, send func(*attempt) error) (*Verdict, error) {
+func (c *Cluster) checkPending(ctx context.Context, v *Response, document *manifests.Document, r *Request, send func(*attempt) error) (*Response, error) {
 	at := slices.IndexFunc(r.Pending, func(p Pending) bool { return c.refersTo(document.Object, p, r) })
 	if at < 0 {
 		return v, nil
@@ -62,7 +62,7 @@ func (c *Cluster) checkPending(ctx context.Context, v *Verdict, document *manife
 	case err != nil || early.Decision != Denied:
 		return v, err
 	case c.server.Complete:
-		early.isPremature = true
+		early.IsPremature = true
 		early.Hint = pending.Advice
 		return early, nil
 	}
@@ -87,7 +87,7 @@ func (c *Cluster) refersTo(object *unstructured.Unstructured, p Pending, r *Requ
 	}
 }
 
-func (c *Cluster) sendWithout(ctx context.Context, p Pending, document *manifests.Document, r *Request, send func(*attempt) error) (*Verdict, error) {
+func (c *Cluster) sendWithout(ctx context.Context, p Pending, document *manifests.Document, r *Request, send func(*attempt) error) (*Response, error) {
 	if p.Kind == deployment.DefinitionKind { // a client sends nothing for an unknown kind
 		return Refused(document, "the cluster lacks "+p.String()+", which comes only with "+p.Via.String(), *r), nil
 	}

@@ -19,8 +19,8 @@ import (
 )
 
 // checkPod follows the controllers from parent, which is the workload root or an object below it, to the Pod. It returns
-// the verdict on the Pod, or on an object before it that is not admitted. It returns nil unless parent is an admitted workload.
-func (c *Cluster) checkPod(ctx context.Context, document *manifests.Document, r *Request, root, parent *Verdict) (*Verdict, error) {
+// the response for the Pod, or on an object before it that is not admitted. It returns nil unless parent is an admitted workload.
+func (c *Cluster) checkPod(ctx context.Context, document *manifests.Document, r *Request, root, parent *Response) (*Response, error) {
 	user := workload.User(parent.GroupVersionKind())
 	if user == "" || parent.Decision != Admitted {
 		return nil, nil
@@ -29,8 +29,11 @@ func (c *Cluster) checkPod(ctx context.Context, document *manifests.Document, r 
 	if err != nil {
 		return nil, fmt.Errorf("%s: the Pod of %s: %w", document.Place, parent.Object(), err)
 	}
-	request := &Request{Request: settings.Request{Operation: settings.Create, User: user}, Exceptions: r.Exceptions, Inherited: parent.Secrets, Pending: r.Pending}
-	var v, effective, excepted *Verdict
+	request := &Request{
+		Request:    settings.Request{Operation: settings.Create, User: user},
+		Exceptions: r.Exceptions, Inherited: parent.Secrets, Pending: r.Pending, IsCompared: r.IsCompared,
+	}
+	var v, effective, excepted *Response
 	child := *document
 	for _, child.Object = range children {
 		if v, effective, err = c.sendWithExceptions(ctx, &child, request, root, (*attempt).sendAsController); err != nil {
@@ -58,10 +61,10 @@ func (c *Cluster) checkPod(ctx context.Context, document *manifests.Document, r 
 }
 
 // replaceRandomName makes the messages about an object with a generated name the same in each run.
-func (v *Verdict) replaceRandomName(object *unstructured.Unstructured) {
+func (v *Response) replaceRandomName(object *unstructured.Unstructured) {
 	prefix := object.GetGenerateName()
 	prefix = prefix[:min(len(prefix), names.MaxGeneratedNameLength)]
-	for _, denied := range []*Verdict{v, v.Remaining} {
+	for _, denied := range []*Response{v, v.Remaining} {
 		if object.GetName() != "" || denied == nil || denied.Status == nil || denied.Status.Details == nil {
 			continue
 		}

@@ -48,7 +48,7 @@ func (a *attempt) send() error {
 
 // sendTo sets up the object's old version, and sends the request for its operation.
 func (a *attempt) sendTo(mapping *meta.RESTMapping) error {
-	before, err := a.oldVersionOf(a.ctx, mapping, a.object, a.verdict.Place)
+	before, err := a.oldVersionOf(a.ctx, mapping, a.object, a.response.Entry.Document.Place)
 	if a.Operation == settings.Create && a.Subresource == "" && !live.IsTimeout(err) { // a user may create what they cannot read
 		if err == nil && before.object != nil {
 			a.assume("objects that exist are created as if they did not", "A server answers AlreadyExists")
@@ -72,7 +72,7 @@ func (a *attempt) sendTo(mapping *meta.RESTMapping) error {
 	if before.object == nil && a.Operation == settings.Update {
 		return undecidablef("unknown: the old version of %s %s. Pass it with --old or --with", a.object.GetKind(), a.object.GetName())
 	}
-	a.verdict.Secrets.AddObject(before.object)
+	a.response.Secrets.AddObject(before.object)
 	if err := a.establish(a.session, before, mapping, keyOf(mapping, a.object), a.Request); err != nil {
 		return err
 	}
@@ -93,9 +93,9 @@ func (a *attempt) write(mapping *meta.RESTMapping, before *oldVersion, subresour
 	}
 	client.Subresource = subresource
 	client.Absent = before.object == nil && (a.User == "" || a.IsAdministrator || !a.server.Complete) && a.server.CanGet(mapping.Resource)
-	a.verdict.Operation = settings.Update
+	a.response.Operation = settings.Update
 	if before.object == nil {
-		a.verdict.Operation = settings.Create
+		a.response.Operation = settings.Create
 	}
 	switch {
 	case a.Applies() && a.object.GetName()+a.object.GetGenerateName() != "":
@@ -122,7 +122,7 @@ func (a *attempt) noteUnknownOwners(before *oldVersion) {
 }
 
 func (a *attempt) assume(fact, advice string) {
-	a.verdict.Assumptions = append(a.verdict.Assumptions, apiserver.Assumption{Fact: fact, Advice: advice})
+	a.response.Assumptions = append(a.response.Assumptions, apiserver.Assumption{Fact: fact, Advice: advice})
 }
 
 // deleteOptions are those of `kubectl delete`.

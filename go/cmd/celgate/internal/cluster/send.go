@@ -41,7 +41,9 @@ type Request struct {
 	Exists bool
 	// InFileOrder is true if the tool does not send namespaces and CRDs first.
 	InFileOrder bool
-	Exceptions  settings.Exceptions `json:"-"`
+	// IsCompared is true if there is a base, whose findings must be told from new ones.
+	IsCompared bool
+	Exceptions settings.Exceptions `json:"-"`
 	// Inherited has secret values that may have been copied into the object, by a chart or by a mutation of its workload.
 	Inherited *secrets.Values `json:"-"`
 	// Pending are the objects that come too late for this one and for its Pod.
@@ -58,7 +60,7 @@ func (r *Request) authorize(session *apiserver.Session) {
 	}
 }
 
-// undecidable is an error that says why there is no verdict, and what the user can do.
+// undecidable is an error that says why there is no response, and what the user can do.
 type undecidable struct {
 	cause cause.Cause
 	text  string
@@ -87,40 +89,39 @@ type attempt struct {
 	ctx     context.Context
 	session *apiserver.Session
 	// object is the copy of the document's object that is sent.
-	object  *unstructured.Unstructured
-	verdict *Verdict
+	object   *unstructured.Unstructured
+	response *Response
 	// result and refused are the client's result and error.
 	result  kubeclient.Result
 	refused error
 }
 
-// SendEntry returns the verdict on an entry of a deployment. A failure is undecided.
-func (c *Cluster) SendEntry(ctx context.Context, entry deployment.Entry, r Request) (v *Verdict, err error) {
+// SendEntry returns the response for an entry of a deployment. A failure is undecided.
+func (c *Cluster) SendEntry(ctx context.Context, entry deployment.Entry, r Request) (v *Response, err error) {
 	switch {
 	case entry.Failure != nil:
-		v = failureVerdict(entry, r.Exceptions)
+		v = failureResponse(entry, r.Exceptions)
 	case entry.Excluded:
-		v = newVerdict(entry.Document)
+		v = newResponse(entry.Document)
 		v.Decision = Skipped
 	case c.skipCause(entry.Document.Object) != "":
 		v = c.skip(entry.Document)
-		v.Excepted = v.addExceptions(r.Exceptions.About(v.Subject()).OfCause(v.Cause))
+		v.Excepted = v.addExceptions(r.Exceptions.About(v.subject()).OfCause(v.Cause))
 	default:
 		if v, err = c.Send(ctx, entry.Document, r); err != nil {
 			return nil, err
 		}
 	}
 	v.Entry = entry
-	v.Route = entry.Route
-	if len(v.Chain) > 0 && entry.Document != nil {
-		v.HideInNames(entry.Document.Secrets)
+	if len(entry.Route.Chain) > 0 && entry.Document != nil {
+		v.HideInNames(entry.Document.Secrets, entry.Route.Chain)
 	}
 	return v, nil
 }
 
-func failureVerdict(entry deployment.Entry, exceptions settings.Exceptions) *Verdict {
+func failureResponse(entry deployment.Entry, exceptions settings.Exceptions) *Response {
 	failure := entry.Failure
-	v := &Verdict{Place: failure.Place, Secrets: &secrets.Values{}}
+	v := &Response{Entry: entry, Secrets: &secrets.Values{}}
 	v.setUndecided(&undecidable{failure.Cause, failure.Message()})
 	if chain := entry.Route.Chain; len(chain) > 0 && failure.What == deployment.Contents {
 		unit := chain[len(chain)-1]
@@ -129,7 +130,7 @@ func failureVerdict(entry deployment.Entry, exceptions settings.Exceptions) *Ver
 		v.Namespace = unit.Namespace
 		v.Name = unit.Name
 	}
-	exceptions = exceptions.About(v.Subject())
+	exceptions = exceptions.About(v.subject())
 	v.Excepted = v.addExceptions(exceptions.OfCause(v.Cause))
 	if failure.IsUnchecked {
 		v.Decision = Skipped
@@ -143,8 +144,8 @@ func (c *Cluster) Skips(entry deployment.Entry) bool {
 	return entry.Excluded || entry.Document != nil && c.skipCause(entry.Document.Object) == cause.SkippedKind
 }
 
-func (c *Cluster) skip(document *manifests.Document) *Verdict {
-	v := newVerdict(document)
+func (c *Cluster) skip(document *manifests.Document) *Response {
+	v := newResponse(document)
 	v.Decision = Skipped
 	v.Cause = c.skipCause(document.Object)
 	if kind := document.Object.GroupVersionKind(); c.lacksDefinition(kind) {
@@ -154,7 +155,7 @@ func (c *Cluster) skip(document *manifests.Document) *Verdict {
 }
 
 // Send decides the request for an object.
-func (c *Cluster) Send(ctx context.Context, document *manifests.Document, r Request) (*Verdict, error) {
+func (c *Cluster) Send(ctx context.Context, document *manifests.Document, r Request) (*Response, error) {
 	if err := r.Validate(); err != nil {
 		return nil, err
 	}
@@ -180,14 +181,25 @@ func (c *Cluster) Send(ctx context.Context, document *manifests.Document, r Requ
 	}
 	if r.Pods && r.Subresource == "" && r.Operation != settings.Delete {
 		v.Pod, err = c.checkPod(ctx, document, &r, v, effective)
-		v.AwaitsPod = v.Pod != nil && v.Pod.isPremature
 	}
 	return v, err
 }
 
+// deleteFirst returns the response for the deletion that Request.Recreate begins with, or nil if there is none. The deletion
+// is not stored, as the creation replaces the object.
+func (c *Cluster) deleteFirst(ctx context.Context, document *manifests.Document, r Request) (*Response, error) {
+	if !r.Recreate || r.Operation == settings.Delete || r.Subresource != "" || c.OldVersion(ctx, document) == nil {
+		return nil, nil
+	}
+	r.Operation = settings.Delete
+	r.Recreate = false
+	v, _, err := c.sendWithExceptions(ctx, document, &r, nil, (*attempt).send)
+	return v, err
+}
+
 // store makes an admitted request take effect.
-func (c *Cluster) store(v *Verdict) error {
-	key, ok := c.keyOfVerdict(v)
+func (c *Cluster) store(v *Response) error {
+	key, ok := c.keyOfResponse(v)
 	if !ok {
 		return v.session.Commit() // a Scale or an Eviction, which changes another object
 	}
@@ -210,14 +222,14 @@ func (c *Cluster) store(v *Verdict) error {
 	return nil
 }
 
-// sendKnown returns the verdict on the requests that send makes, unless it depends on a value that is not known.
-func (c *Cluster) sendKnown(ctx context.Context, document *manifests.Document, r *Request, send func(*attempt) error) (*Verdict, error) {
+// sendKnown returns the response for the requests that send makes, unless it depends on a value that is not known.
+func (c *Cluster) sendKnown(ctx context.Context, document *manifests.Document, r *Request, send func(*attempt) error) (*Response, error) {
 	object, unknown := r.copyOf(document)
 	v, err := c.attempt(ctx, document, object, r, send)
 	if err == nil && v.Decision == Admitted && v.Operation != settings.Update && !r.verbatim {
 		v, err = c.checkPending(ctx, v, document, r, send)
 	}
-	if err != nil || v.Decision == Undecided || v.isPremature {
+	if err != nil || v.Decision == Undecided || v.IsPremature {
 		return v, err
 	}
 	c.checkEncryptedInputs(v)
@@ -227,18 +239,21 @@ func (c *Cluster) sendKnown(ctx context.Context, document *manifests.Document, r
 	if v.Decision == Undecided {
 		return v, nil
 	}
-	retry := func(omitted []unknownValue) (*Verdict, error) {
-		object, _ := withPlaceholders(document)
+	resend := func(object *unstructured.Unstructured) (*Response, error) {
 		probe := *r
 		probe.isProbe = true
-		return c.attempt(ctx, document, without(object, omitted), &probe, send)
+		return c.attempt(ctx, document, object, &probe, send)
+	}
+	retry := func(omitted []unknownValue) (*Response, error) {
+		object, _ := withPlaceholders(document)
+		return resend(without(object, omitted))
 	}
 	if len(unknown) > 0 {
 		if err := c.checkUnknownValues(v, unknown, retry); err != nil {
 			return nil, err
 		}
 	}
-	return v, c.diagnose(ctx, v, r, send)
+	return v, c.diagnose(v, r, resend)
 }
 
 // copyOf returns the object for an attempt, which sets its namespace.
@@ -254,8 +269,8 @@ func (r *Request) copyOf(document *manifests.Document) (*unstructured.Unstructur
 // attempt runs send in a session of its own, which leaves the cluster unchanged.
 func (c *Cluster) attempt(
 	ctx context.Context, document *manifests.Document, object *unstructured.Unstructured, r *Request, send func(*attempt) error,
-) (*Verdict, error) {
-	v := newVerdict(document)
+) (*Response, error) {
+	v := newResponse(document)
 	if r.Operation != settings.Apply {
 		v.Operation = r.Operation
 	}
@@ -271,7 +286,7 @@ func (c *Cluster) attempt(
 		})
 	}
 	r.authorize(v.session)
-	a := &attempt{Cluster: c, Request: r, ctx: ctx, session: v.session, object: object, verdict: v}
+	a := &attempt{Cluster: c, Request: r, ctx: ctx, session: v.session, object: object, response: v}
 	err := send(a)
 	v.Namespace = object.GetNamespace()
 	if unknown, ok := errors.AsType[*undecidable](err); ok {
@@ -281,6 +296,9 @@ func (c *Cluster) attempt(
 	}
 	if err == nil {
 		err = a.decide()
+	}
+	if err == nil {
+		err = a.diagnoseViolations()
 	}
 	c.noteBorrowed(v)
 	v.Secrets.AddAll(r.Inherited)
@@ -297,10 +315,11 @@ func (c *Cluster) attempt(
 	return v, nil
 }
 
-func newVerdict(d *manifests.Document) *Verdict {
-	v := &Verdict{
-		Place: d.Place, BuiltFrom: d.BuiltFrom, APIVersion: d.Object.GetAPIVersion(), Kind: d.Object.GetKind(), Namespace: d.Object.GetNamespace(),
-		Name: cmp.Or(d.Object.GetName(), d.Object.GetGenerateName()), Entry: deployment.Entry{Document: d}, Secrets: secrets.Of(d.Secrets),
+func newResponse(d *manifests.Document) *Response {
+	v := &Response{
+		Entry: deployment.Entry{Document: d}, APIVersion: d.Object.GetAPIVersion(), Kind: d.Object.GetKind(),
+		Namespace: d.Object.GetNamespace(), Name: cmp.Or(d.Object.GetName(), d.Object.GetGenerateName()),
+		Secrets: secrets.Of(d.Secrets),
 	}
 	v.Secrets.AddObject(d.Object)
 	return v

@@ -23,14 +23,18 @@ var tokenVolume = regexp.MustCompile(`"kube-api-access-[a-z0-9]{5}"`)
 // bookkeeping matches the values that the server chooses, in JSON that may be quoted.
 var bookkeeping = regexp.MustCompile(`(\b(?:uid|resourceVersion|creationTimestamp|time)\\*":\\*")(?:[0-9a-f-]{36}|[\dT:-]{19}Z|\d+)(\\*")`)
 
-// withoutBookkeeping makes a message the same in each run. The server quotes a Job's immutable template, and the result of an invalid patch.
-func withoutBookkeeping(message string) string {
-	return bookkeeping.ReplaceAllString(message, "${1}…$2")
+// Stable returns a text about the object without the values that the server chooses, so that it is the same in each run.
+// The server quotes a Job's immutable template, and the result of an invalid patch.
+func (v *Response) Stable(text string) string {
+	if !bookkeeping.MatchString(text) {
+		return text
+	}
+	return bookkeeping.ReplaceAllString(v.Secrets.Hide(text), "${1}…$2") // the rest of a secret would not be recognized
 }
 
 // StoredObject returns the object as it would be stored, or nil. It is the same in each run: the server's bookkeeping is
 // left out, and random texts are replaced.
-func (v *Verdict) StoredObject() (map[string]any, error) {
+func (v *Response) StoredObject() (map[string]any, error) {
 	var stored unstructured.Unstructured
 	if v.Decision != Admitted || stored.UnmarshalJSON(v.Stored) != nil || stored.GetKind() == "Status" {
 		return nil, nil
@@ -81,7 +85,7 @@ func removeTimes(value any) {
 }
 
 // hideForeignData hides the values of a Secret that its manifest does not have in plain text.
-func (v *Verdict) hideForeignData(secret map[string]any) {
+func (v *Response) hideForeignData(secret map[string]any) {
 	data, _ := secret["data"].(map[string]any)
 	for key := range data {
 		encoded, inData, _ := unstructured.NestedString(v.Entry.Document.Object.Object, "data", key)
@@ -93,7 +97,7 @@ func (v *Verdict) hideForeignData(secret map[string]any) {
 }
 
 // WriteStored writes StoredObject as a YAML document, if there is one. It is for files, and has the values of a Secret's manifest.
-func (v *Verdict) WriteStored(out io.Writer) error {
+func (v *Response) WriteStored(out io.Writer) error {
 	object, err := v.StoredObject()
 	if object == nil {
 		return err

@@ -30,7 +30,7 @@ var actions = map[schema.GroupKind]action{
 var scaleKind = schema.GroupKind{Group: "autoscaling", Kind: "Scale"}
 
 func (a *attempt) sendAction(action action) error {
-	a.verdict.Operation = settings.Create
+	a.response.Operation = settings.Create
 	mapping, exists, err := a.establishParent(schema.GroupVersionKind{Version: "v1", Kind: action.kind})
 	if err != nil {
 		return err
@@ -54,7 +54,7 @@ func (a *attempt) sendScale() error {
 	case len(scaled) > 1:
 		return undecidablef("%s %s and %s can be scaled. Use --subresource scale with the intended object", key, scaled[0].Resource, scaled[1].Resource)
 	}
-	a.verdict.Operation = settings.Update
+	a.response.Operation = settings.Update
 	kind, err := a.server.KindFor(scaled[0])
 	if err == nil {
 		_, _, err = a.establishParent(kind)
@@ -99,10 +99,10 @@ func (a *attempt) sendToSubresource(mapping *meta.RESTMapping, before *oldVersio
 	}
 	switch name {
 	case "exec", "attach", "portforward", "proxy":
-		a.verdict.Operation = settings.Connect
+		a.response.Operation = settings.Connect
 		return a.sendRaw(&apiserver.Request{Method: http.MethodPost, Resource: mapping.Resource, Subresource: name, Query: query}, nil)
 	case "scale":
-		a.verdict.Operation = settings.Update
+		a.response.Operation = settings.Update
 		replicas, found, err := unstructured.NestedInt64(a.object.Object, "spec", "replicas")
 		if err != nil || !found {
 			return undecidablef("%s %s has no spec.replicas", a.object.GetKind(), a.object.GetName())

@@ -125,10 +125,10 @@ func replaceStrings(value any, path policyset.Path, replace func(policyset.Path,
 }
 
 // resend sends an object again without some of its values.
-type resend func(omitted []unknownValue) (*Verdict, error)
+type resend func(omitted []unknownValue) (*Response, error)
 
-// checkUnknownValues makes a verdict undecided if it depends on unknown values of its object.
-func (c *Cluster) checkUnknownValues(v *Verdict, unknown []unknownValue, retry resend) error {
+// checkUnknownValues makes a response undecided if it depends on unknown values of its object.
+func (c *Cluster) checkUnknownValues(v *Response, unknown []unknownValue, retry resend) error {
 	if slices.ContainsFunc(unknown, func(u unknownValue) bool { return u.field() == "data.tls.crt" || u.field() == "data.tls.key" }) {
 		v.Warnings = slices.DeleteFunc(v.Warnings, func(warning string) bool { return strings.HasPrefix(warning, "tls: ") }) // about a placeholder
 	}
@@ -174,7 +174,7 @@ var listIndex = regexp.MustCompile(`\[\d+\]`)
 const maxRetries = 16
 
 // rejectedValues returns the unknown values for which the server itself may have rejected an object.
-func rejectedValues(v *Verdict, unknown []unknownValue, retry resend) (rejected []unknownValue, err error) {
+func rejectedValues(v *Response, unknown []unknownValue, retry resend) (rejected []unknownValue, err error) {
 	for _, u := range unknown {
 		if u.isNamedBy(v) {
 			rejected = append(rejected, u)
@@ -203,14 +203,14 @@ func rejectedValues(v *Verdict, unknown []unknownValue, retry resend) (rejected 
 	return rejected, nil
 }
 
-func isUndecodable(v *Verdict) bool {
+func isUndecodable(v *Response) bool {
 	return v.Status != nil && (v.Status.Code == http.StatusBadRequest || v.Status.Code == http.StatusInternalServerError)
 }
 
 var readByPodSecurity = regexp.MustCompile(`\.(securityContext|host[A-Z])|^spec\.(volumes|containers|initContainers)$`)
 
 // isNamedBy reports whether a denial is about the value's field, or quotes the value. A Status has rejected values only in its text.
-func (u *unknownValue) isNamedBy(v *Verdict) bool {
+func (u *unknownValue) isNamedBy(v *Response) bool {
 	isAboutField := func(detail metav1.StatusCause) bool {
 		field := listIndex.ReplaceAllString(detail.Field, "")
 		isImmutable := detail.Type == metav1.CauseTypeForbidden && v.Operation == settings.Update // it names a whole map or struct
@@ -218,7 +218,7 @@ func (u *unknownValue) isNamedBy(v *Verdict) bool {
 		isEntry := strings.NewReplacer("[", ".", "]", "").Replace(field) == u.field()
 		return isEntry || isInside || isImmutable && strings.HasPrefix(u.field(), field+".")
 	}
-	if !u.literal && v.Status != nil && v.Status.Details != nil && slices.ContainsFunc(v.Status.Details.Causes, isAboutField) {
+	if !u.literal && slices.ContainsFunc(v.Causes(), isAboutField) {
 		return true
 	}
 	if u.text == "" {
@@ -229,8 +229,8 @@ func (u *unknownValue) isNamedBy(v *Verdict) bool {
 	return strings.Contains(v.Message, u.text) || slices.ContainsFunc(u.variables, func(name string) bool { return slices.Contains(quoted, name) })
 }
 
-// setUnknownValues makes a verdict undecided. reader completes "which …".
-func (v *Verdict) setUnknownValues(values []unknownValue, reader string) {
+// setUnknownValues makes a response undecided. reader completes "which …".
+func (v *Response) setUnknownValues(values []unknownValue, reader string) {
 	var fields []string
 	for _, u := range values {
 		fields = append(fields, u.field())

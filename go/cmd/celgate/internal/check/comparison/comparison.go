@@ -17,6 +17,7 @@ import (
 	"slices"
 	"sync"
 
+	"github.com/celgate/celgate/go/cmd/celgate/internal/check/assessment"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster/apiserver"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/deploy/deployer"
@@ -26,6 +27,8 @@ import (
 	"github.com/celgate/celgate/go/cmd/celgate/internal/support/parallel"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/support/secrets"
 )
+
+type verdict = assessment.Verdict
 
 // Side is one version of a repository.
 type Side struct {
@@ -53,7 +56,7 @@ type Comparison struct {
 	// WasExcluded reports whether the base excludes its version of a canonical path.
 	WasExcluded func(path string) bool
 	// Report gets the verdicts, and EndDeployment follows those of each deployment.
-	Report        func(*deployment.Deployment, *cluster.Verdict, *apiserver.Server) error
+	Report        func(*deployment.Deployment, *assessment.Verdict, *apiserver.Server) error
 	EndDeployment func(name string, policies *policyset.Set, warnings []string)
 	// NeedsServer is true if Report needs the server. It then gets the verdicts of the update as they come, without effects.
 	NeedsServer bool
@@ -64,12 +67,12 @@ type Comparison struct {
 	base  *settings.Base
 	pairs []*pair
 	// orphans are the objects that kubectl or Helm leave in the cluster. Another deployment may adopt one.
-	orphans map[identity][]*cluster.Verdict
+	orphans map[identity][]*verdict
 	adopted sync.Map
 	// mended and broken are the failures outside clusters that only the base, or only the checked version, has.
-	mended, broken []*cluster.Verdict
+	mended, broken []*verdict
 	// unpairedFailures are those of mended whose deployment has no successor.
-	unpairedFailures []*cluster.Verdict
+	unpairedFailures []*verdict
 	// changedSecrets has the values that a Secret has in only one version.
 	changedSecrets secrets.Values
 	// allSecrets also has the unchanged values.
@@ -130,7 +133,7 @@ func (c *Comparison) report(p *pair) error {
 	}
 	d := p.deployment()
 	for _, v := range p.results {
-		if p.offersOrphans() && v.Effect.Type == cluster.Orphaned {
+		if p.offersOrphans() && v.Effect.Type == deployment.Orphaned {
 			p.orphaned = append(p.orphaned, v)
 		} else if err := c.Report(d, v, nil); err != nil {
 			return err

@@ -12,7 +12,6 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	utiljson "k8s.io/apimachinery/pkg/util/json"
 
-	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster/apiserver"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/deployment"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/support/secrets"
@@ -27,7 +26,7 @@ func (o versions) objects() field {
 		base = manifestContent(o.base)
 		update = manifestContent(o.update)
 	}
-	content := func(v *cluster.Verdict) map[string]any {
+	content := func(v *verdict) map[string]any {
 		if areStored {
 			if stored := storedContent(v); stored != nil {
 				return stored
@@ -40,7 +39,7 @@ func (o versions) objects() field {
 }
 
 // storedContent returns the stored object without bookkeeping, or nil.
-func storedContent(v *cluster.Verdict) map[string]any {
+func storedContent(v *verdict) map[string]any {
 	if v == nil || v.Entry.Document == nil {
 		return nil
 	}
@@ -60,13 +59,13 @@ func storedContent(v *cluster.Verdict) map[string]any {
 }
 
 // manifestContent returns the manifest without bookkeeping, or nil.
-func manifestContent(v *cluster.Verdict) map[string]any {
+func manifestContent(v *verdict) map[string]any {
 	if v == nil || v.Entry.Document == nil {
 		return nil
 	}
 	object := v.Entry.Document.Object.DeepCopy().Object
 	if v.Kind == deployment.DefinitionKind {
-		if object["spec"] == nil { // see Verdict.Compact
+		if object["spec"] == nil { // see cluster.Response.Compact
 			object["spec"] = storedContent(v)["spec"]
 		}
 		removeDefinitionDefaults(object)

@@ -1,6 +1,7 @@
 package comparison
 
 import (
+	"cmp"
 	"fmt"
 	"regexp"
 	"slices"
@@ -12,22 +13,23 @@ import (
 	"github.com/celgate/celgate/go/cmd/celgate/internal/support/lists"
 )
 
-// findingsOf returns an identity for each finding on an object, without its Pod. These are the same for a creation and an update.
-func (c *Comparison) findingsOf(v *cluster.Verdict) (found []string) {
-	for violation := range v.Evaluated.Trace.Violations() {
-		found = append(found, diagnosis.OfViolation(violation).ID)
+// findingsOf returns all findings on an object, without its Pod. Their IDs are the same for a creation and an update.
+func (c *Comparison) findingsOf(v *cluster.Response) []diagnosis.Finding {
+	found := slices.Clone(v.Violations)
+	for _, warning := range v.ServerWarnings() {
+		found = append(found, diagnosis.OfWarning(warning, v.Entry.Document.Object.Object))
 	}
-	found = append(found, v.ServerWarnings()...)
+	diagnosis.Number(found)
+	// A failed build, and a refusal by the tool, have only a text.
 	switch _, byPolicy := v.Denial(); {
 	case v.Decision == cluster.Admitted || byPolicy:
 	case v.Decision != cluster.Denied:
-		found = append(found, fmt.Sprintln(v.Decision, v.Cause, lineNumber.ReplaceAllString(c.base.Rename(v.Message), "")))
-	case len(v.Findings) == 0: // the tool has refused it
-		found = append(found, c.base.Rename(v.Message))
+		text := lineNumber.ReplaceAllString(c.base.Rename(v.Message), "")
+		found = append(found, diagnosis.Finding{ID: fmt.Sprintln(v.Decision, v.Cause, text)})
+	case len(v.Findings) == 0:
+		found = append(found, diagnosis.Finding{ID: c.base.Rename(v.Message)})
 	default:
-		for _, f := range v.Findings {
-			found = append(found, f.ID)
-		}
+		found = append(found, v.Findings...)
 	}
 	if v.Remaining != nil {
 		found = append(found, c.findingsOf(v.Remaining)...)
@@ -38,37 +40,39 @@ func (c *Comparison) findingsOf(v *cluster.Verdict) (found []string) {
 var lineNumber = regexp.MustCompile(`line \d+|\.ya?ml(:\d+)+`)
 
 // markExisting sets Existing on a verdict and its Pod. The old verdicts may be nil.
-func (c *Comparison) markExisting(v *cluster.Verdict, old ...*cluster.Verdict) {
-	old = lists.Filter(old, func(before *cluster.Verdict) bool {
+func (c *Comparison) markExisting(v *verdict, old ...*verdict) {
+	old = lists.Filter(old, func(before *verdict) bool {
 		return before != nil && !(isFailure(before) && len(before.Chain) == 0 && c.isInOtherFile(before, v))
 	})
 	known := sets.New[string]()
-	var pods []*cluster.Verdict
+	var pods []*verdict
 	for _, before := range old {
 		pods = append(pods, before.Pod)
-		if len(before.Applied) <= len(v.Applied) { // otherwise the change ends an exception
-			known.Insert(c.findingsOf(before)...)
+		if len(before.Applied) > len(v.Applied) { // the change ends an exception
+			continue
+		}
+		for _, f := range c.findingsOf(before.Response) {
+			known.Insert(f.ID, cmp.Or(f.Alias, f.ID))
 		}
 	}
-	own := c.findingsOf(v)
-	v.Existing = len(own) > 0 && known.HasAll(own...) && !c.HasNewServer
-	confirmNew(v, known)
+	isNew := func(f diagnosis.Finding) bool { return !known.HasAny(f.ID, cmp.Or(f.Alias, f.ID)) }
+	own := c.findingsOf(v.Response)
+	v.Existing = len(own) > 0 && !slices.ContainsFunc(own, isNew) && !c.HasNewServer
+	confirmNew(v, lists.Filter(v.Findings, isNew))
 	if v.Pod != nil {
 		c.markExisting(v.Pod, pods...)
 	}
 }
 
 // confirmNew shows the doubtful findings that only the change can have caused, as all others are those of the base.
-func confirmNew(v *cluster.Verdict, known sets.Set[string]) {
-	if slices.ContainsFunc(v.Findings, func(f diagnosis.Finding) bool { return !f.IsDoubtful && !known.Has(f.ID) }) {
+func confirmNew(v *verdict, added []diagnosis.Finding) {
+	if slices.ContainsFunc(added, func(f diagnosis.Finding) bool { return !f.IsDoubtful }) {
 		return
 	}
-	for i, f := range v.Findings {
-		v.Findings[i].IsDoubtful = f.IsDoubtful && known.Has(f.ID)
+	for _, f := range added {
+		v.Confirmed = append(v.Confirmed, f.ID)
 	}
 }
 
 // isNewlyRejected reports whether an object is denied or undecided, and was not in the base.
-func isNewlyRejected(v *cluster.Verdict) bool {
-	return (v.Decision == cluster.Denied || v.Decision == cluster.Undecided) && !v.Existing && !v.Excepted
-}
+func isNewlyRejected(v *verdict) bool { return v.IsRejected() && !v.IsWaived() }

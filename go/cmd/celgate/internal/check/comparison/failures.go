@@ -8,7 +8,7 @@ import (
 
 	"k8s.io/apimachinery/pkg/util/sets"
 
-	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/check/assessment"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/cause"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/deployment"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/manifests"
@@ -19,14 +19,14 @@ import (
 // This file is for what one version cannot build. Its objects are then neither new nor gone.
 
 // ownFailures returns the failures of a pass that another lacks.
-func (c *Comparison) ownFailures(own, others []*cluster.Verdict) []*cluster.Verdict {
-	describe := func(v *cluster.Verdict) string { return cmp.Or(unitOf(v), c.origin(v)) + v.Digest }
+func (c *Comparison) ownFailures(own, others []*verdict) []*verdict {
+	describe := func(v *verdict) string { return cmp.Or(unitOf(v), c.origin(v)) + v.Fingerprint }
 	shared := groupBy(lists.Filter(others, isFailure), describe)
-	return lists.Filter(own, func(v *cluster.Verdict) bool { return isFailure(v) && shared[describe(v)] == nil })
+	return lists.Filter(own, func(v *verdict) bool { return isFailure(v) && shared[describe(v)] == nil })
 }
 
 // hiddenBy returns a failure of the other version because of which that may lack an object, or nil.
-func (c *Comparison) hiddenBy(p *pair, v *cluster.Verdict, failures []*cluster.Verdict) *cluster.Verdict {
+func (c *Comparison) hiddenBy(p *pair, v *verdict, failures []*verdict) *verdict {
 	if len(v.Chain) > 0 { // an entry point that cannot be read hides its units
 		for _, failure := range slices.Concat(c.mended, c.broken) {
 			lacksCluster := p.old.Deployment == nil || p.current.Deployment == nil
@@ -51,18 +51,18 @@ func (c *Comparison) hiddenBy(p *pair, v *cluster.Verdict, failures []*cluster.V
 }
 
 // matchUnknown finds the objects that cannot be compared, as only one version knows a value. They are neither updated nor gone.
-func (c *Comparison) matchUnknown(p *pair, taken sets.Set[*cluster.Verdict]) {
+func (c *Comparison) matchUnknown(p *pair, taken sets.Set[*verdict]) {
 	p.unknownParts = map[string]string{}
 	for _, v := range slices.Concat(c.ownFailures(p.base, p.fresh), c.ownFailures(p.fresh, p.base)) {
-		isItsObject := func(other *cluster.Verdict) bool { return other.Part == v.Part && !isFailure(other) }
+		isItsObject := func(other *verdict) bool { return other.Part == v.Part && !isFailure(other) }
 		isUnknown := v.Entry.Failure.Cause == cause.UnknownVariable || v.Entry.Failure.Cause == cause.NeedsDownload
 		if isUnknown && p.isRelease(v.Part) && slices.ContainsFunc(p.base, isItsObject) && slices.ContainsFunc(p.fresh, isItsObject) {
 			p.unknownParts[v.Part] = "a version of its release is not fully known: " + c.firstLine(v)
 		}
 	}
 	p.unknownNames = sets.New[identity]()
-	added := lists.Filter(p.fresh, func(v *cluster.Verdict) bool { return p.predecessors[v] == nil && !isFailure(v) })
-	for _, old := range lists.Filter(p.base, func(old *cluster.Verdict) bool { return !taken.Has(old) && !isFailure(old) }) {
+	added := lists.Filter(p.fresh, func(v *verdict) bool { return p.predecessors[v] == nil && !isFailure(v) })
+	for _, old := range lists.Filter(p.base, func(old *verdict) bool { return !taken.Has(old) && !isFailure(old) }) {
 		for _, v := range added {
 			if v.Kind == old.Kind && (mayHaveNameOf(old, v) || mayHaveNameOf(v, old)) && identityOf(v) != identityOf(old) {
 				p.unknownNames.Insert(identityOf(old), identityOf(v))
@@ -72,25 +72,25 @@ func (c *Comparison) matchUnknown(p *pair, taken sets.Set[*cluster.Verdict]) {
 }
 
 // mayHaveNameOf reports whether some values of its unknown variables give an object the name of another.
-func mayHaveNameOf(v, other *cluster.Verdict) bool {
+func mayHaveNameOf(v, other *verdict) bool {
 	nameOf := func(d *manifests.Document) string { return d.Object.GetNamespace() + "/" + d.Object.GetName() }
 	return len(v.Entry.Document.Unresolved) > 0 && manifests.MayExpandTo(nameOf(v.Entry.Document), nameOf(other.Entry.Document))
 }
 
-func (c *Comparison) firstLine(failure *cluster.Verdict) string {
+func (c *Comparison) firstLine(failure *verdict) string {
 	line, _, _ := strings.Cut(c.base.Rename(failure.Secrets.Hide(failure.Message)), "\n")
 	return line
 }
 
 // describeFailure lets a failure count if it keeps a change from being checked, and is no mistake of the base.
-func (s *settlement) describeFailure(v *cluster.Verdict) {
-	v.Effect = &cluster.Effect{Type: cluster.NoEffect}
+func (s *settlement) describeFailure(v *verdict) {
+	v.Effect = &assessment.Effect{Type: deployment.NoEffect}
 	switch failure := v.Entry.Failure; {
 	case !s.changed.Has(v.Part):
 	case failure.Needs != "" || failure.IsUnchecked:
 		v.Existing = false
 	case v.Existing && (!s.deployment().IsShared() || s.Comparison.base.Differs(s.locate(v.File))):
-		v.Effect = &cluster.Effect{Type: cluster.UnknownEffect, Reason: "the change is not checked, as the base fails in the same way"}
+		v.Effect = &assessment.Effect{Type: deployment.UnknownEffect, Reason: "the change is not checked, as the base fails in the same way"}
 	}
 }
 
@@ -99,9 +99,9 @@ func (s *settlement) reportUnbuiltBase() {
 	for _, v := range s.failures {
 		if failure := v.Entry.Failure; failure.Cause == cause.NeedsDownload && !failure.IsUnchecked {
 			v = new(*v) // other pairs read the original
-			v.Hint = "This is in the base. Run `celgate pull` with the same --old or --base"
-			v.Effect = &cluster.Effect{Type: cluster.NoEffect}
+			v.Effect = &assessment.Effect{Type: deployment.NoEffect}
 			s.rename(v)
+			v.Advise("This is in the base. Run `celgate pull` with the same --old or --base")
 			s.results = append(s.results, v)
 			continue
 		}

@@ -9,17 +9,19 @@ import (
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
+	"github.com/celgate/celgate/go/cmd/celgate/internal/check/assessment"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/input/deployment"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/kube/objectdiff"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/support/secrets"
 )
 
 // versions has the verdicts on one object in the four passes. repeat and fresh may be nil.
-type versions struct{ base, repeat, fresh, update *cluster.Verdict }
+type versions struct{ base, repeat, fresh, update *verdict }
 
 // describe returns what the update does to the object of the base.
-func (o versions) describe() *cluster.Effect {
-	effect := &cluster.Effect{Type: cluster.NoEffect}
+func (o versions) describe() *assessment.Effect {
+	effect := &assessment.Effect{Type: deployment.NoEffect}
 	if o.update.Unchanged && o.update.Decision == cluster.Admitted {
 		return effect
 	}
@@ -28,12 +30,12 @@ func (o versions) describe() *cluster.Effect {
 	if len(differing) == 0 {
 		return effect
 	}
-	effect.Type = cluster.Updated
+	effect.Type = deployment.Updated
 	hidden := o.newHider()
-	var others []cluster.FieldChange
+	var others []assessment.FieldChange
 	for _, f := range differing {
 		change := hidden.change(f)
-		change.Refused = f.isRefused(o.update.Status)
+		change.Refused = slices.ContainsFunc(o.update.Causes(), f.isRefusedBy)
 		if change.Refused {
 			effect.Fields = append(effect.Fields, change)
 		} else {
@@ -167,10 +169,7 @@ func (f field) isWithin(path string) bool {
 
 var subscript = regexp.MustCompile(`\[[^\]]*\]`)
 
-// isRefused reports whether the server's error, which may be nil, is about the field.
-func (f field) isRefused(status *metav1.Status) bool {
-	if status == nil || status.Details == nil {
-		return false
-	}
-	return slices.ContainsFunc(status.Details.Causes, func(c metav1.StatusCause) bool { return f.isWithin(subscript.ReplaceAllString(c.Field, "")) })
+// isRefusedBy reports whether a cause of the server's error is about the field.
+func (f field) isRefusedBy(c metav1.StatusCause) bool {
+	return f.isWithin(subscript.ReplaceAllString(c.Field, ""))
 }

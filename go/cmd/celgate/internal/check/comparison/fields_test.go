@@ -8,13 +8,15 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"sigs.k8s.io/yaml"
 
+	"github.com/celgate/celgate/go/cmd/celgate/internal/check/assessment"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/input/deployment"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/manifests"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/kube/objectdiff"
 )
 
 // admittedWith returns the verdict on an object that is stored as it is written, or nil if there are no fields.
-func admittedWith(t *testing.T, kind, fields string) *cluster.Verdict {
+func admittedWith(t *testing.T, kind, fields string) *verdict {
 	if fields == "" {
 		return nil
 	}
@@ -27,7 +29,7 @@ func admittedWith(t *testing.T, kind, fields string) *cluster.Verdict {
 	v := cluster.Unchanged(&manifests.Document{Object: object})
 	v.Unchanged = false
 	v.Stored = stored
-	return v
+	return assessment.OfResponse(v)
 }
 
 func expectFields(t *testing.T, o versions, want string) {
@@ -37,7 +39,7 @@ func expectFields(t *testing.T, o versions, want string) {
 	for _, f := range effect.Fields {
 		lines = append(lines, objectdiff.FieldLines(f.Path, f.Old, f.New, 80)...)
 	}
-	if got := strings.Join(lines, "; "); got != want || (effect.Type == cluster.NoEffect) != (want == "") {
+	if got := strings.Join(lines, "; "); got != want || (effect.Type == deployment.NoEffect) != (want == "") {
 		t.Errorf("%s with\n%s\nwant\n%s", effect.Type, got, want)
 	}
 }
@@ -78,7 +80,7 @@ func TestRandomValues(t *testing.T) {
 		"only on install": {"aa", "null", "aa", "null", ""},
 	} {
 		t.Run(name, func(t *testing.T) {
-			with := func(value string) *cluster.Verdict { return admittedWith(t, "v1 A", "a: "+value) }
+			with := func(value string) *verdict { return admittedWith(t, "v1 A", "a: "+value) }
 			expectFields(t, versions{with(c.base), with(c.repeat), with(c.fresh), with(c.update)}, c.want)
 		})
 	}
@@ -111,7 +113,7 @@ func TestRestarts(t *testing.T) {
 		{"apps/v1 StatefulSet", "replicas: 2, updateStrategy: {rollingUpdate: {partition: 2}}", "partition"},
 		{"apps/v1 ReplicaSet", "", "new Pods"},
 	} {
-		with := func(digit string) *cluster.Verdict {
+		with := func(digit string) *verdict {
 			return admittedWith(t, c.kind, "spec: {template: {metadata: {annotations: {sum: "+strings.Repeat(digit, 64)+"}}}, "+c.spec+"}")
 		}
 		effect := versions{with("a"), with("b"), with("c"), with("d")}.describe()

@@ -25,7 +25,7 @@ type identity struct {
 	namespace, name string
 }
 
-func identityOf(v *cluster.Verdict) identity {
+func identityOf(v *verdict) identity {
 	if v.Entry.Document == nil {
 		return identity{}
 	}
@@ -46,41 +46,41 @@ type partIdentity struct {
 	identity
 }
 
-func partIdentityOf(v *cluster.Verdict) partIdentity { return partIdentity{v.Part, identityOf(v)} }
+func partIdentityOf(v *verdict) partIdentity { return partIdentity{v.Part, identityOf(v)} }
 
 // matches relates the verdicts of the pass fresh to those of the pass base.
 type matches struct {
-	predecessors  map[*cluster.Verdict]*cluster.Verdict
-	oldByIdentity map[identity][]*cluster.Verdict
+	predecessors  map[*verdict]*verdict
+	oldByIdentity map[identity][]*verdict
 	// moved are the predecessors from other parts or deployments. gone are the objects that have no successor.
-	moved, gone []*cluster.Verdict
+	moved, gone []*verdict
 	// unseen have no successor either, but the part of the checked version that is not known may have them.
-	unseen []*cluster.Verdict
+	unseen []*verdict
 	// unknownParts says why some releases are not compared. unknownNames are objects that may only seem to be renamed.
 	unknownParts map[string]string
 	unknownNames sets.Set[identity]
 }
 
 // origin tells apart several versions of one object in a deployment.
-func (c *Comparison) origin(v *cluster.Verdict) string {
+func (c *Comparison) origin(v *verdict) string {
 	return fmt.Sprint(v.Chain, c.locate(v.File), isHook(v))
 }
 
 // counterparts returns for verdicts those of another pass that have the same key, preferring the same origin. Each is used once.
-func counterparts[Key comparable](c *Comparison, own, others []*cluster.Verdict, keyOf func(*cluster.Verdict) Key) map[*cluster.Verdict]*cluster.Verdict {
-	found := map[*cluster.Verdict]*cluster.Verdict{}
+func counterparts[Key comparable](c *Comparison, own, others []*verdict, keyOf func(*verdict) Key) map[*verdict]*verdict {
+	found := map[*verdict]*verdict{}
 	free := groupBy(others, keyOf)
-	for _, fits := range []func(a, b *cluster.Verdict) bool{
-		func(a, b *cluster.Verdict) bool {
-			return a.Digest == b.Digest && c.locate(a.File) == c.locate(b.File) && c.origin(a) == c.origin(b)
+	for _, fits := range []func(a, b *verdict) bool{
+		func(a, b *verdict) bool {
+			return a.Fingerprint == b.Fingerprint && c.locate(a.File) == c.locate(b.File) && c.origin(a) == c.origin(b)
 		},
-		func(a, b *cluster.Verdict) bool { return c.origin(a) == c.origin(b) },
-		func(a, b *cluster.Verdict) bool { return a.Digest == b.Digest },
-		func(_, _ *cluster.Verdict) bool { return true },
+		func(a, b *verdict) bool { return c.origin(a) == c.origin(b) },
+		func(a, b *verdict) bool { return a.Fingerprint == b.Fingerprint },
+		func(_, _ *verdict) bool { return true },
 	} {
-		for _, v := range lists.Filter(own, func(v *cluster.Verdict) bool { return found[v] == nil }) {
+		for _, v := range lists.Filter(own, func(v *verdict) bool { return found[v] == nil }) {
 			key := keyOf(v)
-			if at := slices.IndexFunc(free[key], func(other *cluster.Verdict) bool { return fits(v, other) }); at >= 0 {
+			if at := slices.IndexFunc(free[key], func(other *verdict) bool { return fits(v, other) }); at >= 0 {
 				found[v] = free[key][at]
 				free[key] = slices.Delete(free[key], at, at+1)
 			}
@@ -92,14 +92,14 @@ func counterparts[Key comparable](c *Comparison, own, others []*cluster.Verdict,
 // match sets the matches of a pair.
 func (c *Comparison) match(p *pair) {
 	// An applied object may move anywhere. One that leaves a release is Helm's to delete.
-	applied := lists.Filter(p.base, func(v *cluster.Verdict) bool { return v.Entry.Document != nil && !p.isRelease(v.Part) })
+	applied := lists.Filter(p.base, func(v *verdict) bool { return v.Entry.Document != nil && !p.isRelease(v.Part) })
 	existing := groupBy(applied, identityOf)
 	p.matches = matches{predecessors: counterparts(c, p.fresh, p.base, partIdentityOf), oldByIdentity: groupBy(p.base, identityOf)}
 	c.matchUnknownScopes(p)
 	taken := sets.New(slices.Collect(maps.Values(p.predecessors))...)
 	isPlain := p.deployment().IsShared()
 	present := groupBy(lists.Filter(p.fresh, isManaged), identityOf)
-	for _, v := range lists.Filter(p.fresh, func(v *cluster.Verdict) bool { return p.predecessors[v] == nil }) {
+	for _, v := range lists.Filter(p.fresh, func(v *verdict) bool { return p.predecessors[v] == nil }) {
 		candidates := inClusterOf(v, existing)
 		isAlternative := isPlain && (len(candidates) > 1 || !c.base.IsDirectory) // with --old, several files may update one object
 		if len(candidates) == 0 || isAlternative {
@@ -136,14 +136,14 @@ func (c *Comparison) match(p *pair) {
 }
 
 // inClusterOf returns the verdicts on the same object. Several units with one name are for different clusters.
-func inClusterOf(v *cluster.Verdict, all map[identity][]*cluster.Verdict) []*cluster.Verdict {
-	return lists.Filter(all[identityOf(v)], func(other *cluster.Verdict) bool {
+func inClusterOf(v *verdict, all map[identity][]*verdict) []*verdict {
+	return lists.Filter(all[identityOf(v)], func(other *verdict) bool {
 		return other.Part == v.Part || unitOf(v) == "" || unitOf(other) != unitOf(v)
 	})
 }
 
 // unitOf returns "" unless Flux or Argo CD deploy the object.
-func unitOf(v *cluster.Verdict) string {
+func unitOf(v *verdict) string {
 	if len(v.Chain) == 0 {
 		return ""
 	}
@@ -154,13 +154,13 @@ func unitOf(v *cluster.Verdict) string {
 // namespaces are then as written, and neither defaulted nor removed.
 func (c *Comparison) matchUnknownScopes(p *pair) {
 	taken := sets.New(slices.Collect(maps.Values(p.predecessors))...)
-	withoutNamespace := func(v *cluster.Verdict) partIdentity {
+	withoutNamespace := func(v *verdict) partIdentity {
 		id := partIdentityOf(v)
 		id.namespace = ""
 		return id
 	}
-	own := lists.Filter(p.fresh, func(v *cluster.Verdict) bool { return p.predecessors[v] == nil })
-	for v, old := range counterparts(c, own, lists.Filter(p.base, func(v *cluster.Verdict) bool { return !taken.Has(v) }), withoutNamespace) {
+	own := lists.Filter(p.fresh, func(v *verdict) bool { return p.predecessors[v] == nil })
+	for v, old := range counterparts(c, own, lists.Filter(p.base, func(v *verdict) bool { return !taken.Has(v) }), withoutNamespace) {
 		if v.Namespace == "" || old.Namespace == "" {
 			p.predecessors[v] = old
 		}
@@ -168,23 +168,23 @@ func (c *Comparison) matchUnknownScopes(p *pair) {
 }
 
 // isLeftBehind reports whether an object of the base is in the cluster, and is the user's concern.
-func (c *Comparison) isLeftBehind(p *pair, old *cluster.Verdict) bool {
+func (c *Comparison) isLeftBehind(p *pair, old *verdict) bool {
 	switch {
 	case old.Entry.Document == nil, old.Entry.Excluded, old.Role == deployment.Record:
 		return false
-	case isHook(old) && (!old.Stays || !p.journals[old.Part].Has(old)):
+	case isHook(old) && (!old.Stays || !p.journals[old.Part].Has(old.Response)):
 		return false
-	case old.Cause == cause.UnknownKind, old.Decision == cluster.Denied && !p.journals[old.Part].Has(old):
+	case old.Cause == cause.UnknownKind, old.Decision == cluster.Denied && !p.journals[old.Part].Has(old.Response):
 		return false
 	}
 	return !c.New.Workspace.Settings.Exclude.Match(c.locate(old.File))
 }
 
-func isHook(v *cluster.Verdict) bool { return v.Role == deployment.Hook }
+func isHook(v *verdict) bool { return v.Role == deployment.Hook }
 
 // collectOrphans follows the passes base and fresh over the changed deployments of kubectl and Helm.
 func (c *Comparison) collectOrphans() {
-	var all []*cluster.Verdict
+	var all []*verdict
 	for _, p := range c.pairs {
 		if p.offersOrphans() {
 			c.match(p)
@@ -208,33 +208,33 @@ func (p *pair) offersOrphans() bool {
 }
 
 // adopt returns the orphans that an object replaces. Of several, those from the same file count.
-func (c *Comparison) adopt(p *pair, v *cluster.Verdict) []*cluster.Verdict {
+func (c *Comparison) adopt(p *pair, v *verdict) []*verdict {
 	candidates := c.orphans[identityOf(v)]
 	if p.scope() == deployer.Release { // a release that is not paired may be for another cluster
-		candidates = lists.Filter(candidates, func(old *cluster.Verdict) bool { return old.Release == "" })
+		candidates = lists.Filter(candidates, func(old *verdict) bool { return old.Release == "" })
 	}
 	if len(candidates) == 0 {
 		return nil
 	}
 	c.adopted.Store(identityOf(v), true)
-	for _, fits := range []func(*cluster.Verdict) bool{
-		func(old *cluster.Verdict) bool { return old.Digest == v.Digest },
-		func(old *cluster.Verdict) bool { return c.locate(old.File) == c.locate(v.File) },
+	for _, fits := range []func(*verdict) bool{
+		func(old *verdict) bool { return old.Fingerprint == v.Fingerprint },
+		func(old *verdict) bool { return c.locate(old.File) == c.locate(v.File) },
 	} {
 		if found := lists.Filter(candidates, fits); len(found) > 0 {
 			candidates = found
 		}
 	}
-	if old := candidates[len(candidates)-1]; old.Digest != v.Digest {
+	if old := candidates[len(candidates)-1]; old.Fingerprint != v.Fingerprint {
 		from := c.base.Rename(cmp.Or(old.BuiltFrom, "plain files"))
 		p.warnings = append(p.warnings, fmt.Sprintf("objects that move from %s to %s are taken to stay in one cluster", from, cmp.Or(p.current.Name, "plain files")))
 	}
 	return candidates
 }
 
-func isFailure(v *cluster.Verdict) bool { return v.Entry.Failure != nil }
+func isFailure(v *verdict) bool { return v.Entry.Failure != nil }
 
 // isInOtherFile reports whether a failure is in another file than a verdict, and that file is not renamed.
-func (c *Comparison) isInOtherFile(failure, v *cluster.Verdict) bool {
+func (c *Comparison) isInOtherFile(failure, v *verdict) bool {
 	return c.locate(failure.File) != c.locate(v.File) && files.Exists(c.locate(failure.File))
 }

@@ -14,12 +14,12 @@ import (
 
 // isPrunedFirst reports whether an applied object is deleted although it has successors, as all are in HelmReleases. Its unit
 // prunes at once, while helm-controller has yet to get the chart. Helm would not remove that unit's labels anyway.
-func (p *pair) isPrunedFirst(old *cluster.Verdict, successors []*cluster.Verdict) bool {
-	isApplied := func(v *cluster.Verdict) bool { return !p.isRelease(v.Part) }
+func (p *pair) isPrunedFirst(old *verdict, successors []*verdict) bool {
+	isApplied := func(v *verdict) bool { return !p.isRelease(v.Part) }
 	if len(old.Chain) == 0 || len(successors) == 0 || slices.ContainsFunc(successors, isApplied) {
 		return false
 	}
-	return p.transition != nil && p.transition.Deletes(old)
+	return p.transition != nil && p.transition.Deletes(old.Delivery)
 }
 
 // matchReleased matches the objects that leave or join a HelmRelease. One that the old unit keeps is updated. One that it
@@ -28,16 +28,16 @@ func (p *pair) matchReleased() {
 	if p.transition == nil {
 		return
 	}
-	unmatched := groupBy(lists.Filter(p.fresh, func(v *cluster.Verdict) bool { return p.predecessors[v] == nil }), identityOf)
-	kept := sets.New[*cluster.Verdict]()
+	unmatched := groupBy(lists.Filter(p.fresh, func(v *verdict) bool { return p.predecessors[v] == nil }), identityOf)
+	kept := sets.New[*verdict]()
 	for _, old := range p.gone {
 		for _, v := range unmatched[identityOf(old)] {
-			isKept := p.transition.Keeps(old)
+			isKept := p.transition.Keeps(old.Delivery)
 			if isKept {
 				p.moved = append(p.moved, old)
 				kept.Insert(old)
 			}
-			if isKept || p.transition.Deletes(old) {
+			if isKept || p.transition.Deletes(old.Delivery) {
 				p.predecessors[v] = old
 			}
 		}
@@ -49,7 +49,7 @@ func (p *pair) matchReleased() {
 func (p *pair) keptParts() (ids []string) {
 	for _, old := range p.gone {
 		hasOneOwner := len(p.oldByIdentity[identityOf(old)]) == 1
-		if p.transition != nil && hasOneOwner && !p.isRelease(old.Part) && p.transition.Keeps(old) {
+		if p.transition != nil && hasOneOwner && !p.isRelease(old.Part) && p.transition.Keeps(old.Delivery) {
 			ids = append(ids, old.Part)
 		}
 	}
@@ -61,15 +61,15 @@ func (p *pair) settleMoves() {
 	if p.transition == nil {
 		return
 	}
-	deletions := groupBy(lists.Filter(p.results, func(v *cluster.Verdict) bool { return v.Effect.Type == cluster.Deleted }), identityOf)
-	joined := sets.New[*cluster.Verdict]()
-	for _, v := range lists.Filter(p.results, func(v *cluster.Verdict) bool { return !isRemoval(v) }) {
+	deletions := groupBy(lists.Filter(p.results, func(v *verdict) bool { return v.Effect.Type == deployment.Deleted }), identityOf)
+	joined := sets.New[*verdict]()
+	for _, v := range lists.Filter(p.results, func(v *verdict) bool { return !isRemoval(v) }) {
 		own := deletions[identityOf(v)]
 		if len(own) == 0 {
 			p.warnAboutRace(v)
-		} else if deletion := own[0]; v.Effect.Type == cluster.Recreated && deletion.Decision == cluster.Admitted {
+		} else if deletion := own[0]; v.Effect.Type == deployment.Recreated && deletion.Decision == cluster.Admitted {
 			v.Effect.Reason = deletion.Effect.Reason
-			v.AddDeletion(deletion)
+			v.AddDeletion(deletion.Response)
 			v.Existing = v.Existing && !deletion.IsWarned()
 			joined.Insert(deletion)
 		}
@@ -78,16 +78,16 @@ func (p *pair) settleMoves() {
 }
 
 // warnAboutRace leaves out the objects that several units had, as it is not known which of them is the owner.
-func (p *pair) warnAboutRace(v *cluster.Verdict) {
+func (p *pair) warnAboutRace(v *verdict) {
 	old := lists.Filter(p.oldByIdentity[identityOf(v)], isManaged)
 	if len(old) != 1 || !isManaged(v) {
 		return
 	}
-	if risk := p.transition.RiskOf(old[0], v); risk != "" {
-		v.Warnings = append(v.Warnings, risk)
+	if risk := p.transition.RiskOf(old[0].Delivery, v.Delivery); risk != "" {
+		v.Risks = append(v.Risks, risk)
 		v.Existing = false
 	}
 }
 
 // isManaged is false for the namespace that Helm creates for a release. That does not keep another unit from pruning it.
-func isManaged(v *cluster.Verdict) bool { return v.Role != deployment.Prerequisite }
+func isManaged(v *verdict) bool { return v.Role != deployment.Prerequisite }

@@ -10,7 +10,6 @@ import (
 
 	"k8s.io/apimachinery/pkg/util/sets"
 
-	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/deploy/deployer"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/deployment"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/kube/policyset"
@@ -34,12 +33,12 @@ type pair struct {
 	// transition is nil unless the old version consists of units.
 	transition deployer.Transition
 	// absent are the deleted objects that the passes must not assume to exist.
-	absent []*cluster.Verdict
+	absent []*verdict
 	verdicts
 
 	policies *policyset.Set
 	warnings []string
-	orphaned []*cluster.Verdict
+	orphaned []*verdict
 	err      error
 }
 

@@ -10,6 +10,7 @@ import (
 
 	"k8s.io/apimachinery/pkg/util/sets"
 
+	"github.com/celgate/celgate/go/cmd/celgate/internal/check/assessment"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/deploy/deployer"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/cause"
@@ -20,14 +21,14 @@ import (
 
 // verdicts has the results of the passes over a pair.
 type verdicts struct {
-	base, fresh, update, repeat []*cluster.Verdict
+	base, fresh, update, repeat []*verdict
 	// journals has the state that the pass base leaves, by part.
 	journals map[string]*cluster.Journal
 	// differing has the parts whose manifests differ between base and fresh. updated has those of the pass update.
 	differing, updated sets.Set[string]
 	matches
 	// results are to be reported.
-	results []*cluster.Verdict
+	results []*verdict
 }
 
 // try runs the passes base and fresh, unless they have sent all that is selected.
@@ -57,8 +58,8 @@ func (c *Comparison) try(ctx context.Context, p *pair) error {
 		if current.Err != nil {
 			return current.Err
 		}
-		p.base = old.Verdicts
-		p.fresh = current.Verdicts
+		p.base = c.assessAll(old)
+		p.fresh = c.assessAll(current)
 		p.policies = current.Policies
 		p.warnings = append(p.warnings, current.Warnings...)
 		requested := slices.Concat(p.requestedBy(base), p.requestedBy(fresh))
@@ -74,13 +75,32 @@ func (c *Comparison) run(ctx context.Context, side *Side, pass *deployer.Pass, d
 		target.MayCopy = !c.isSequential()
 		return do(target)
 	})
-	for _, v := range lists.Filter(outcome.Verdicts, isFailure) {
-		v.Digest = deployment.Digest(c.findingsOf(v))
-	}
 	if outcome.Err != nil && !c.base.IsDirectory {
 		outcome.Err = errors.New(c.base.Rename(outcome.Err.Error()))
 	}
 	return outcome
+}
+
+// assess returns a verdict with the effect that the tool has stated, if any.
+func (c *Comparison) assess(d *deployer.Delivery) *verdict {
+	v := assessment.Of(d)
+	v.Fingerprint = d.Digest
+	switch {
+	case isFailure(v):
+		v.Fingerprint = c.findingsOf(d.Response)[0].ID
+	case d.Removal.Effect != "":
+		v.Effect = &assessment.Effect{Type: d.Removal.Effect, Reason: d.Removal.Reason}
+	case d.Recreation != "":
+		v.Effect = &assessment.Effect{Type: deployment.Recreated, Reason: d.Recreation}
+	}
+	return v
+}
+
+func (c *Comparison) assessAll(outcome *deployer.Outcome) (all []*verdict) {
+	for _, d := range outcome.Deliveries {
+		all = append(all, c.assess(d))
+	}
+	return all
 }
 
 func (c *Comparison) deploy(ctx context.Context, v version, target *deployer.Target) error {
@@ -92,14 +112,14 @@ func (c *Comparison) deploy(ctx context.Context, v version, target *deployer.Tar
 
 func (c *Comparison) deployCurrent(ctx context.Context, p *pair, target *deployer.Target) error {
 	for _, v := range p.absent {
-		target.Cluster.MarkAbsent(v)
+		target.Cluster.MarkAbsent(v.Response)
 	}
 	return c.deploy(ctx, p.current, target)
 }
 
 // deletedPrerequisites returns the objects that the pass update deletes, although the pass fresh has assumed that they exist, or
 // has found no verdict without them.
-func (p *pair) deletedPrerequisites() []*cluster.Verdict {
+func (p *pair) deletedPrerequisites() []*verdict {
 	assumed := sets.New[string]()
 	lacksObject := false
 	for _, v := range p.fresh {
@@ -112,7 +132,7 @@ func (p *pair) deletedPrerequisites() []*cluster.Verdict {
 		}
 	}
 	present := groupBy(p.fresh, identityOf)
-	return lists.Filter(p.update, func(v *cluster.Verdict) bool {
+	return lists.Filter(p.update, func(v *verdict) bool {
 		isDeleted := isRemoval(v) && v.Operation == settings.Delete && v.Decision == cluster.Admitted && present[identityOf(v)] == nil
 		return isDeleted && (lacksObject || assumed.Has(v.Object()))
 	})
@@ -126,10 +146,14 @@ func (c *Comparison) update(ctx context.Context, p *pair) error {
 		return nil
 	}
 	recreated := sets.New(slices.Collect(maps.Values(p.predecessors))...)
-	gone := lists.Filter(p.gone, func(old *cluster.Verdict) bool { return !recreated.Has(old) })
-	pass := &deployer.Pass{Selected: p.updated, Journals: p.journals, Gone: gone, Old: p.oldPlainObjects(p.predecessors)}
+	pass := &deployer.Pass{Selected: p.updated, Journals: p.journals, Old: p.oldPlainObjects(p.predecessors)}
+	for _, old := range p.gone {
+		if !recreated.Has(old) {
+			pass.Gone = append(pass.Gone, old.Delivery)
+		}
+	}
 	outcome := c.run(ctx, c.New, pass, func(target *deployer.Target) error { return c.deployAndRemove(ctx, p, target) })
-	p.update = outcome.Verdicts
+	p.update = c.assessAll(outcome)
 	p.warnings = append(p.warnings, outcome.Warnings...)
 	repeated := lists.Filter(sets.List(p.updated), func(id string) bool {
 		old := p.old.parts[id]
@@ -139,13 +163,13 @@ func (c *Comparison) update(ctx context.Context, p *pair) error {
 		return outcome.Err
 	}
 
-	themselves := map[*cluster.Verdict]*cluster.Verdict{}
+	themselves := map[*verdict]*verdict{}
 	for _, v := range p.base {
 		themselves[v] = v
 	}
 	pass = &deployer.Pass{Selected: sets.New(repeated...), Journals: p.journals, Old: p.oldPlainObjects(themselves)}
 	outcome = c.run(ctx, c.Old, pass, func(target *deployer.Target) error { return c.deploy(ctx, p.old, target) })
-	p.repeat = outcome.Verdicts
+	p.repeat = c.assessAll(outcome)
 	return outcome.Err
 }
 
@@ -192,7 +216,8 @@ func (c *Comparison) deployAndRemove(ctx context.Context, p *pair, target *deplo
 	failed := sets.New[string]()
 	installed := sets.New[string]()
 	keep := target.Report
-	target.Report = func(v *cluster.Verdict) error {
+	target.Report = func(d *deployer.Delivery) error {
+		v := c.assess(d)
 		sent.Insert(partIdentityOf(v))
 		if v.Entry.Failure != nil && !v.Entry.Failure.IsUnchecked {
 			failed.Insert(v.Part)
@@ -201,13 +226,13 @@ func (c *Comparison) deployAndRemove(ctx context.Context, p *pair, target *deplo
 			installed.Insert(v.Part)
 		}
 		if !c.NeedsServer {
-			return keep(v)
+			return keep(d)
 		}
 		c.addOldSecrets(p, v)
-		if v.Effect != nil && v.Effect.Type == cluster.Orphaned {
+		if v.HasEffect(deployment.Orphaned) {
 			return nil // there is no request to explain
 		}
-		if v.Effect != nil && v.Effect.Type == cluster.Deleted {
+		if v.HasEffect(deployment.Deleted) {
 			c.rename(v)
 		}
 		return c.Report(p.deployment(), v, target.Cluster.Server())
@@ -216,21 +241,21 @@ func (c *Comparison) deployAndRemove(ctx context.Context, p *pair, target *deplo
 		return err
 	}
 	for _, old := range p.moved {
-		target.Cluster.InheritObject(old)
+		target.Cluster.InheritObject(old.Response)
 	}
 	if err := c.deployCurrent(ctx, p, target); err != nil {
 		return err
 	}
-	var gone []*cluster.Verdict
+	var gone []*deployer.Delivery
 	for _, old := range p.gone {
 		switch {
 		case p.isRelease(old.Part) && (sent.Has(partIdentityOf(old)) || failed.Has(old.Part)):
 		case p.isMissedByUpgrade(old) && !installed.Has(old.Part):
-			if err := target.Delete(ctx, old, target.Request, leftRelease); err != nil {
+			if err := target.Delete(ctx, old.Delivery, target.Request, leftRelease); err != nil {
 				return err
 			}
 		default:
-			gone = append(gone, old)
+			gone = append(gone, old.Delivery)
 		}
 	}
 	if len(gone) == 0 {
@@ -242,27 +267,27 @@ func (c *Comparison) deployAndRemove(ctx context.Context, p *pair, target *deplo
 const leftRelease = "the release no longer has it"
 
 // isMissedByUpgrade reports whether Helm would delete an object of the base that is not stored here, as its CRD or a value is unknown.
-func (p *pair) isMissedByUpgrade(old *cluster.Verdict) bool {
-	return old.IsFirstInstall && p.current.parts[old.Part] != nil && !p.journals[old.Part].Has(old) && !old.Stays
+func (p *pair) isMissedByUpgrade(old *verdict) bool {
+	return old.IsFirstInstall && p.current.parts[old.Part] != nil && !p.journals[old.Part].Has(old.Response) && !old.Stays
 }
 
 // oldPlainObjects returns the value for Pass.Old.
-func (p *pair) oldPlainObjects(predecessors map[*cluster.Verdict]*cluster.Verdict) map[deployer.Position]*cluster.Verdict {
+func (p *pair) oldPlainObjects(predecessors map[*verdict]*verdict) map[deployer.Position]*cluster.Response {
 	if !p.deployment().IsShared() {
 		return nil
 	}
-	byPosition := map[deployer.Position]*cluster.Verdict{}
+	byPosition := map[deployer.Position]*cluster.Response{}
 	for v, old := range predecessors {
 		if !isFailure(v) {
-			byPosition[deployer.PositionOf(v.Part, v.Entry.Document)] = old
+			byPosition[deployer.PositionOf(v.Part, v.Entry.Document)] = old.Response
 		}
 	}
 	return byPosition
 }
 
 // differingParts returns the parts for which two passes have sent different manifests.
-func differingParts(a, b []*cluster.Verdict) sets.Set[string] {
-	partOf := func(v *cluster.Verdict) string { return v.Part }
+func differingParts(a, b []*verdict) sets.Set[string] {
+	partOf := func(v *verdict) string { return v.Part }
 	first := groupBy(a, partOf)
 	second := groupBy(b, partOf)
 	ids := sets.KeySet(first).Union(sets.KeySet(second))
@@ -271,12 +296,12 @@ func differingParts(a, b []*cluster.Verdict) sets.Set[string] {
 }
 
 // haveSameManifests ignores Helm's record, which has the time.
-func haveSameManifests(a, b []*cluster.Verdict) bool {
-	digests := func(all []*cluster.Verdict) sets.Set[string] {
+func haveSameManifests(a, b []*verdict) bool {
+	digests := func(all []*verdict) sets.Set[string] {
 		found := sets.New[string]()
 		for _, v := range all {
 			if v.Role != deployment.Record {
-				found.Insert(fmt.Sprint(v.Digest, v.Phase, isRemoval(v)))
+				found.Insert(fmt.Sprint(v.Fingerprint, v.Phase, isRemoval(v)))
 			}
 		}
 		return found
@@ -284,8 +309,8 @@ func haveSameManifests(a, b []*cluster.Verdict) bool {
 	return digests(a).Equal(digests(b))
 }
 
-func groupBy[Key comparable](all []*cluster.Verdict, keyOf func(*cluster.Verdict) Key) map[Key][]*cluster.Verdict {
-	groups := map[Key][]*cluster.Verdict{}
+func groupBy[Key comparable](all []*verdict, keyOf func(*verdict) Key) map[Key][]*verdict {
+	groups := map[Key][]*verdict{}
 	for _, v := range all {
 		groups[keyOf(v)] = append(groups[keyOf(v)], v)
 	}

@@ -39,7 +39,7 @@ func (c *Comparison) tryChanged(ctx context.Context) error {
 		if p.err != nil {
 			return p.err
 		}
-		isDefinition := func(v *cluster.Verdict) bool { return v.Kind == deployment.DefinitionKind }
+		isDefinition := func(v *verdict) bool { return v.Kind == deployment.DefinitionKind }
 		c.HasNewContext = c.HasNewContext || !haveSameManifests(lists.Filter(p.base, isDefinition), lists.Filter(p.fresh, isDefinition))
 	}
 	return nil

@@ -8,6 +8,7 @@ import (
 
 	"k8s.io/apimachinery/pkg/util/sets"
 
+	"github.com/celgate/celgate/go/cmd/celgate/internal/check/assessment"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/cause"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/deployment"
@@ -20,7 +21,7 @@ type settlement struct {
 	*Comparison
 	*pair
 	// failures are those that only the base has.
-	failures []*cluster.Verdict
+	failures []*verdict
 }
 
 // settle sets the results of a pair, in the order of the parts.
@@ -37,10 +38,10 @@ func (c *Comparison) settle(p *pair) {
 		return p.isRelease(id) && !upgraded.Has(id) && !c.upgradesAlways(p) && !c.changesMethod(p)
 	})
 
-	updates := lists.Filter(p.update, func(v *cluster.Verdict) bool { return p.updated.Has(v.Part) && !isRemoval(v) })
+	updates := lists.Filter(p.update, func(v *verdict) bool { return p.updated.Has(v.Part) && !isRemoval(v) })
 	fresh := counterparts(c, updates, p.fresh, partIdentityOf)
 	repeat := counterparts(c, updates, p.repeat, partIdentityOf)
-	waiting := groupBy(updates, func(v *cluster.Verdict) string { return v.Part })
+	waiting := groupBy(updates, func(v *verdict) string { return v.Part })
 	for _, v := range slices.Concat(p.fresh, updates) {
 		if !p.updated.Has(v.Part) {
 			p.results = append(p.results, s.withoutUpdate(v))
@@ -77,21 +78,21 @@ func (p *pair) dropBlocked() {
 		}
 	}
 	isBlocked := func(u deployment.Unit) bool { return units.Has(u.String()) }
-	p.results = slices.DeleteFunc(p.results, func(v *cluster.Verdict) bool {
+	p.results = slices.DeleteFunc(p.results, func(v *verdict) bool {
 		return !deletions.Has(v.Part) && slices.ContainsFunc(v.Chain, isBlocked)
 	})
 }
 
 // isRemoval is false for the deletion with which a tool begins to recreate an object.
-func isRemoval(v *cluster.Verdict) bool {
+func isRemoval(v *verdict) bool {
 	if v.Effect != nil {
-		return v.Effect.Type == cluster.Deleted || v.Effect.Type == cluster.Orphaned
+		return v.HasEffect(deployment.Deleted, deployment.Orphaned)
 	}
 	return v.Operation == settings.Delete && v.Release != "" && !isHook(v)
 }
 
 // withoutUpdate completes a verdict of the pass fresh, for a part that is unchanged or in a new deployment.
-func (s *settlement) withoutUpdate(v *cluster.Verdict) *cluster.Verdict {
+func (s *settlement) withoutUpdate(v *verdict) *verdict {
 	old := s.predecessors[v]
 	s.markExisting(v, old)
 	switch {
@@ -106,22 +107,19 @@ func (s *settlement) withoutUpdate(v *cluster.Verdict) *cluster.Verdict {
 }
 
 // asUnchanged lets a verdict of the pass fresh stand for an object that stays as it is.
-func asUnchanged(v *cluster.Verdict) {
-	v.Effect = &cluster.Effect{Type: cluster.NoEffect}
+func asUnchanged(v *verdict) {
+	v.Effect = &assessment.Effect{Type: deployment.NoEffect}
 	switch {
 	case v.Decision == cluster.Denied && isNewlyRejected(v):
 		v.Effect.Reason = "it could not be created again after this change"
 	case v.Pod != nil && v.Pod.Decision == cluster.Denied && isNewlyRejected(v.Pod):
 		v.Effect.Reason = "its Pods could not be replaced after this change"
 	}
-	if v.Decision == cluster.Admitted {
-		v.Operation = settings.Update
-		v.Unchanged = true
-	}
+	v.MarkUnchanged()
 }
 
 // afterUpdate returns the verdict on an object that the pass update has sent.
-func (s *settlement) afterUpdate(o versions) *cluster.Verdict {
+func (s *settlement) afterUpdate(o versions) *verdict {
 	v := o.update
 	s.markExisting(v, s.precedents(o)...)
 	if v.Entry.Failure != nil {
@@ -130,20 +128,21 @@ func (s *settlement) afterUpdate(o versions) *cluster.Verdict {
 	}
 	v.Effect = s.effectOf(o)
 	o.countFailedRecreation()
-	if v.Existing && v.Decision == cluster.Denied && !v.Excepted && v.Release != "" && v.Effect.Type == cluster.NoEffect {
+	if v.Existing && v.Decision == cluster.Denied && !v.Excepted && v.Release != "" && v.Effect.Type == deployment.NoEffect {
 		s.warnings = append(s.warnings, fmt.Sprintf("the upgrade of %s fails for an existing finding on %s, which --verbose shows", v.BuiltFrom, v.Object()))
 	}
 	if v.Decision == cluster.Denied && o.fresh != nil && o.fresh.Decision == cluster.Admitted && s.deployment().IsShared() && s.IsLoose(v.File) {
-		v.ReduceToWarning("no cluster in celgate.yaml deploys this file, so this fails only if someone applies it again. To make it count, name it or use --strict")
+		v.ReduceToWarning("no cluster in celgate.yaml deploys this file, so this fails only if someone applies it again. " +
+			"To make it count, name it or use --strict")
 	}
 	if o.fresh == nil || v.Decision != cluster.Admitted || v.Operation == settings.Create {
 		return v
 	}
 	// An update can pass where a creation fails: no request may be sent, and validation tolerates old values.
 	s.markExisting(o.fresh, o.base)
-	switch isSame := v.Effect.Type == cluster.NoEffect || o.base != nil && o.base.Digest == o.fresh.Digest; {
-	case isSame && isNewlyRejected(o.fresh), v.Effect.Type == cluster.NoEffect && len(s.findingsOf(v)) == 0 && (v.Unchanged || o.fresh.Existing):
-		if len(s.findingsOf(o.fresh)) == 0 {
+	switch isSame := v.Effect.Type == deployment.NoEffect || o.base != nil && o.base.Fingerprint == o.fresh.Fingerprint; {
+	case isSame && isNewlyRejected(o.fresh), v.Effect.Type == deployment.NoEffect && len(s.findingsOf(v.Response)) == 0 && (v.Unchanged || o.fresh.Existing):
+		if len(s.findingsOf(o.fresh.Response)) == 0 {
 			v.Pod = cmp.Or(v.Pod, o.fresh.Pod)
 			break
 		}
@@ -151,7 +150,7 @@ func (s *settlement) afterUpdate(o versions) *cluster.Verdict {
 		return o.fresh
 	case o.fresh.Decision == cluster.Denied && isNewlyRejected(o.fresh):
 		v.Secrets.AddAll(o.fresh.Secrets)
-		v.Warnings = append(v.Warnings, "the update passes, but the object could not be created again: "+o.fresh.Message)
+		v.Risks = append(v.Risks, "the update passes, but the object could not be created again: "+o.fresh.Stable(o.fresh.Message))
 		v.Existing = false
 	}
 	return v
@@ -160,9 +159,7 @@ func (s *settlement) afterUpdate(o versions) *cluster.Verdict {
 // countFailedRecreation makes a denial new if the change deletes a running object, which then does not come back. That is
 // not so for an object that the tool recreates whenever it deploys.
 func (o versions) countFailedRecreation() {
-	isRecreated := func(v *cluster.Verdict) bool {
-		return v != nil && v.Effect != nil && v.Effect.Type == cluster.Recreated
-	}
+	isRecreated := func(v *verdict) bool { return v != nil && v.HasEffect(deployment.Recreated) }
 	if !isRecreated(o.update) || isHook(o.update) || isRecreated(o.repeat) {
 		return
 	}
@@ -172,20 +169,20 @@ func (o versions) countFailedRecreation() {
 }
 
 // precedents returns the verdicts whose findings are not new in an update.
-func (s *settlement) precedents(o versions) []*cluster.Verdict {
+func (s *settlement) precedents(o versions) []*verdict {
 	switch v := o.update; {
 	case o.fresh == nil && o.repeat != nil: // its name is random, or has the revision
 		return fromSameTemplate(v, s.pair.base)
 	case o.base != nil && len(o.base.Chain) == 0 && len(v.Chain) > 0 && s.old.Deployment != nil:
 		return nil // a cluster begins to deploy files, which may have been unused
 	case s.differing.Has(v.Part) || s.isRelease(v.Part):
-		return []*cluster.Verdict{o.base}
+		return []*verdict{o.base}
 	}
-	return []*cluster.Verdict{o.base, o.repeat}
+	return []*verdict{o.base, o.repeat}
 }
 
-func fromSameTemplate(v *cluster.Verdict, all []*cluster.Verdict) []*cluster.Verdict {
-	return lists.Filter(all, func(old *cluster.Verdict) bool {
+func fromSameTemplate(v *verdict, all []*verdict) []*verdict {
+	return lists.Filter(all, func(old *verdict) bool {
 		return old.Part == v.Part && old.Template == v.Template && old.Kind == v.Kind
 	})
 }
@@ -193,33 +190,33 @@ func fromSameTemplate(v *cluster.Verdict, all []*cluster.Verdict) []*cluster.Ver
 // isOnlyInUpgrades reports whether any upgrade has an object that an install lacks, unless it replaces one with another name.
 func (s *settlement) isOnlyInUpgrades(o versions) bool {
 	v := o.update
-	return o.repeat != nil && o.repeat.Digest == v.Digest && !isHook(v) && !slices.ContainsFunc(fromSameTemplate(v, s.pair.update), isRemoval)
+	return o.repeat != nil && o.repeat.Fingerprint == v.Fingerprint && !isHook(v) && !slices.ContainsFunc(fromSameTemplate(v, s.pair.update), isRemoval)
 }
 
-func (s *settlement) effectOf(o versions) *cluster.Effect {
+func (s *settlement) effectOf(o versions) *assessment.Effect {
 	v := o.update
 	isCreation := v.Operation == settings.Create || v.Operation == settings.Delete
-	exists := o.base != nil && (s.journals[o.base.Part].Has(o.base) || slices.Contains(s.moved, o.base))
+	exists := o.base != nil && (s.journals[o.base.Part].Has(o.base.Response) || slices.Contains(s.moved, o.base))
 	isUnknown := o.base != nil && !exists && o.base.Cause != "" && o.base.Cause != cause.UnknownKind
 	switch {
-	case v.IsDormant && v.Role == deployment.InstalledOnce && (o.base == nil || o.base.Digest != v.Digest):
-		return &cluster.Effect{Type: cluster.NoEffect, Reason: "Helm does not apply changes in crds/ when it upgrades"}
+	case v.IsDormant && v.Role == deployment.InstalledOnce && (o.base == nil || o.base.Fingerprint != v.Fingerprint):
+		return &assessment.Effect{Type: deployment.NoEffect, Reason: "Helm does not apply changes in crds/ when it upgrades"}
 	case v.IsDormant, v.Entry.Excluded, v.Role == deployment.Record:
-		return &cluster.Effect{Type: cluster.NoEffect}
+		return &assessment.Effect{Type: deployment.NoEffect}
 	case o.base == nil && (v.Unchanged || s.isOnlyInUpgrades(o)):
-		return &cluster.Effect{Type: cluster.NoEffect}
+		return &assessment.Effect{Type: deployment.NoEffect}
 	case o.base == nil:
 		return s.creation(v)
-	case isCreation && isUnknown && o.base.Digest == v.Digest:
-		return &cluster.Effect{Type: cluster.NoEffect}
+	case isCreation && isUnknown && o.base.Fingerprint == v.Fingerprint:
+		return &assessment.Effect{Type: deployment.NoEffect}
 	case isCreation && isUnknown && v.Cause == "":
-		return &cluster.Effect{Type: cluster.UnknownEffect, Reason: "its old version has no verdict"}
+		return &assessment.Effect{Type: deployment.UnknownEffect, Reason: "its old version has no verdict"}
 	case isCreation && !exists && v.Decision == cluster.Admitted:
-		return &cluster.Effect{Type: cluster.Created, Reason: hookReason(v)}
+		return &assessment.Effect{Type: deployment.Created, Reason: hookReason(v)}
 	}
 	effect := o.describe()
 	if isCreation && exists {
-		effect.Type = cluster.Recreated
+		effect.Type = deployment.Recreated
 		effect.Reason = hookReason(v)
 	}
 	if v.Effect != nil {
@@ -228,7 +225,7 @@ func (s *settlement) effectOf(o versions) *cluster.Effect {
 	return effect
 }
 
-func hookReason(v *cluster.Verdict) string {
+func hookReason(v *verdict) string {
 	if !isHook(v) {
 		return ""
 	}
@@ -236,28 +233,28 @@ func hookReason(v *cluster.Verdict) string {
 }
 
 // creation returns the effect on an object that the base is not known to have.
-func (s *settlement) creation(v *cluster.Verdict) *cluster.Effect {
+func (s *settlement) creation(v *verdict) *assessment.Effect {
 	failure := s.hiddenBy(s.pair, v, s.failures)
 	switch {
 	case v.IsDormant || v.Entry.Excluded || v.Role == deployment.Record:
-		return &cluster.Effect{Type: cluster.NoEffect}
+		return &assessment.Effect{Type: deployment.NoEffect}
 	case s.unknownParts[v.Part] != "":
-		return &cluster.Effect{Type: cluster.UnknownEffect, Reason: s.unknownParts[v.Part]}
+		return &assessment.Effect{Type: deployment.UnknownEffect, Reason: s.unknownParts[v.Part]}
 	case s.unknownNames.Has(identityOf(v)):
-		return &cluster.Effect{Type: cluster.UnknownEffect, Reason: "the base may have it, as a name depends on an unknown variable"}
+		return &assessment.Effect{Type: deployment.UnknownEffect, Reason: "the base may have it, as a name depends on an unknown variable"}
 	case failure != nil:
-		return &cluster.Effect{Type: cluster.UnknownEffect, Reason: "the base cannot be built: " + s.firstLine(failure)}
+		return &assessment.Effect{Type: deployment.UnknownEffect, Reason: "the base cannot be built: " + s.firstLine(failure)}
 	case s.WasExcluded(s.locate(v.File)):
-		return &cluster.Effect{Type: cluster.UnknownEffect, Reason: "the settings of the base exclude its file"}
+		return &assessment.Effect{Type: deployment.UnknownEffect, Reason: "the settings of the base exclude its file"}
 	case v.Operation == settings.Update:
-		return &cluster.Effect{Type: cluster.Updated, Reason: "it exists, although this deployment of the base lacks it"}
+		return &assessment.Effect{Type: deployment.Updated, Reason: "it exists, although this deployment of the base lacks it"}
 	}
-	return &cluster.Effect{Type: cluster.Created, Reason: hookReason(v)}
+	return &assessment.Effect{Type: deployment.Created, Reason: hookReason(v)}
 }
 
 // removal completes the verdict on an object that only the base has.
-func (s *settlement) removal(v *cluster.Verdict) *cluster.Verdict {
-	v.Effect = cmp.Or(v.Effect, &cluster.Effect{Type: cluster.Deleted, Reason: leftRelease})
+func (s *settlement) removal(v *verdict) *verdict {
+	v.Effect = cmp.Or(v.Effect, &assessment.Effect{Type: deployment.Deleted, Reason: leftRelease})
 	if v.Decision == cluster.Undecided { // a denied deletion is always new
 		s.markExisting(v, s.oldByIdentity[identityOf(v)]...)
 	}
@@ -266,16 +263,9 @@ func (s *settlement) removal(v *cluster.Verdict) *cluster.Verdict {
 }
 
 // rename replaces the names of the base's files, which may be temporary.
-func (c *Comparison) rename(v *cluster.Verdict) {
-	v.Chain = slices.Clone(v.Chain)
-	v.Builds = nil // nobody can edit the base
-	texts := []*string{&v.File, &v.BuiltFrom, &v.Cluster, &v.Message, &v.Hint, &v.Effect.Reason}
-	for i := range v.Chain {
-		texts = append(texts, &v.Chain[i].File)
-	}
-	for _, text := range texts {
-		*text = c.base.Rename(*text)
-	}
+func (c *Comparison) rename(v *verdict) {
+	v.Delivery = v.Renamed(c.base.Rename)
+	v.Effect.Reason = c.base.Rename(v.Effect.Reason)
 }
 
 // losses says what goes with the objects of some kinds.
@@ -285,11 +275,11 @@ var losses = map[string]string{
 	"CustomResourceDefinition.apiextensions.k8s.io": "all objects of its kind are lost",
 }
 
-func warnAboutLoss(v *cluster.Verdict) {
+func warnAboutLoss(v *verdict) {
 	loss := losses[v.GroupVersionKind().GroupKind().String()]
-	isDeleted := v.Effect.Type == cluster.Deleted && v.Decision != cluster.Denied || v.Effect.Type == cluster.Recreated && v.Operation != settings.Delete
+	isDeleted := v.Effect.Type == deployment.Deleted && v.Decision != cluster.Denied || v.Effect.Type == deployment.Recreated && v.Operation != settings.Delete
 	if loss != "" && isDeleted {
-		v.Warnings = append(v.Warnings, fmt.Sprintf("the %s is deleted, so %s", v.Kind, loss))
+		v.Risks = append(v.Risks, fmt.Sprintf("the %s is deleted, so %s", v.Kind, loss))
 		v.Existing = false
 	}
 }

@@ -10,6 +10,7 @@ import (
 
 	v1 "k8s.io/api/admissionregistration/v1"
 
+	"github.com/celgate/celgate/go/cmd/celgate/internal/check/assessment"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/cause"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/support/display"
@@ -31,7 +32,7 @@ var undecidedTexts = map[cause.Cause]string{
 }
 
 // causeText returns the cause of a verdict that is not an admission.
-func causeText(v *cluster.Verdict) string {
+func causeText(v *cluster.Response) string {
 	v = cmp.Or(v.Remaining, v)
 	denial, byPolicy := v.Denial()
 	switch {
@@ -48,14 +49,15 @@ func causeText(v *cluster.Verdict) string {
 }
 
 // groupOf returns a text that is the same for verdicts with one cause, so that one correction is likely to apply to all.
-func groupOf(v *cluster.Verdict, all bool) string {
-	if v == nil {
-		return ""
+func groupOf(v *assessment.Verdict, all bool) string {
+	parts := []any{v.Decision, v.Excepted, v.Existing, v.Cause, v.Phase, v.Exceptions, v.Risks}
+	parts = append(parts, reasonOf(v.Response), v.ServerWarnings())
+	if v.Remaining != nil {
+		parts = append(parts, groupOf(assessment.OfResponse(v.Remaining), all))
 	}
-	parts := []any{v.Decision, v.Excepted, v.Existing, v.Cause, v.Phase, v.Exceptions, reasonOf(v), v.ServerWarnings(), groupOf(v.Remaining, all)}
 	for violation := range v.Evaluated.Trace.Violations() {
 		if all || !violation.Causes(v1.Deny) {
-			parts = append(parts, violation.Policy, violation.Index, withoutObject(v, violation.Message))
+			parts = append(parts, violation.Policy, violation.Index, withoutObject(v.Response, violation.Message))
 		}
 	}
 	if showsPod(v) {
@@ -65,7 +67,7 @@ func groupOf(v *cluster.Verdict, all bool) string {
 }
 
 // reasonOf returns why a verdict is no admission, without the object's name.
-func reasonOf(v *cluster.Verdict) any {
+func reasonOf(v *cluster.Response) any {
 	denial, byPolicy := v.Denial()
 	switch {
 	case v.Cause == cause.NoCRD:
@@ -92,7 +94,7 @@ var word = regexp.MustCompile(`[\pL\pN]([\pL\pN_.-]*[\pL\pN])?`)
 
 // withoutObject removes numbers, and the object's own values such as its name and images, from a message. One expression can
 // report several causes, and only the rest of its message tells them apart.
-func withoutObject(v *cluster.Verdict, message string) string {
+func withoutObject(v *cluster.Response, message string) string {
 	own := map[string]bool{v.Name: true, v.Namespace: true}
 	if v.Entry.Document != nil {
 		addWords(own, v.Entry.Document.Object.Object)

@@ -5,7 +5,9 @@ import (
 	"fmt"
 	"strings"
 
+	"github.com/celgate/celgate/go/cmd/celgate/internal/check/assessment"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/input/deployment"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/output/report"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/support/display"
 )
@@ -14,8 +16,8 @@ import (
 type Comparison struct {
 	Base string `json:"base"`
 	// Effects counts the changed objects, including those whose request is denied.
-	Effects  map[cluster.EffectType]int `json:"effects"`
-	Restarts int                        `json:"restarts"`
+	Effects  map[deployment.EffectType]int `json:"effects"`
+	Restarts int                           `json:"restarts"`
 	// ExistingFindings counts the objects and Pods whose findings the base has, too.
 	ExistingFindings int `json:"existingFindings"`
 	// Unaffected counts the objects and releases that are not checked again.
@@ -40,14 +42,14 @@ func (s *Summary) CompareWith(name string, unaffected int, skippedInBase map[str
 	s.Comparison.skippedInBase = skippedInBase
 }
 
-func (c *Comparison) add(v *cluster.Verdict) {
+func (c *Comparison) add(v *assessment.Verdict) {
 	if isChanged(v) {
 		c.Effects[v.Effect.Type]++
 		count(&c.Restarts, v.Effect.Restarts)
 		count(&c.blocked, v.Decision == cluster.Denied && v.Existing && !v.Excepted)
 	}
-	c.hasUnknown = c.hasUnknown || hasEffect(v, cluster.UnknownEffect) || v.Entry.Failure != nil && !isUntouched(v, v)
-	count(&c.ExistingFindings, hasFinding(v) && v.Existing && !v.Excepted)
+	c.hasUnknown = c.hasUnknown || v.HasEffect(deployment.UnknownEffect) || v.Entry.Failure != nil && !isUntouched(v, v)
+	count(&c.ExistingFindings, v.HasFinding() && v.Existing && !v.Excepted)
 	count(&c.ExistingFindings, showsPod(v) && v.Pod.Existing && !v.Pod.Excepted)
 }
 

@@ -8,6 +8,7 @@ import (
 	"k8s.io/apimachinery/pkg/api/meta"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
+	"github.com/celgate/celgate/go/cmd/celgate/internal/check/assessment"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/kube/policyset"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/support/display"
@@ -37,7 +38,7 @@ type policyUse struct {
 	idle []string
 }
 
-func (p *policyUse) addVerdict(v *cluster.Verdict) {
+func (p *policyUse) addVerdict(v *assessment.Verdict) {
 	p.isCluster = v.Cluster != ""
 	if !p.isCluster && v.Decision == cluster.Admitted {
 		resource, _ := meta.UnsafeGuessKindToResource(v.GroupVersionKind())

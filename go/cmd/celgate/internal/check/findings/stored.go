@@ -8,18 +8,18 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"sigs.k8s.io/yaml"
 
-	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/check/assessment"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/support/display"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/support/secrets"
 )
 
 // WriteStored prints an admitted object as the server would store it, as a YAML document without the values of Secrets.
-func WriteStored(out io.Writer, v *cluster.Verdict) error {
+func WriteStored(out io.Writer, v *assessment.Verdict) error {
 	object, err := v.StoredObject()
 	if object == nil {
 		return err
 	}
-	if secrets.IsSecret(object) || len(v.Changes) > 0 || hasInherited(v) {
+	if secrets.IsSecret(object) || len(v.Evaluated.Changes) > 0 || hasInherited(v) {
 		object = withoutSecrets(object, v)
 	}
 	text, err := yaml.Marshal(object)
@@ -39,12 +39,12 @@ func WriteStored(out io.Writer, v *cluster.Verdict) error {
 }
 
 // hasInherited reports whether a chart may have copied secret values into any field.
-func hasInherited(v *cluster.Verdict) bool {
+func hasInherited(v *assessment.Verdict) bool {
 	return v.Evaluated.Inherited != nil && !v.Evaluated.Inherited.IsEmpty()
 }
 
 // withoutSecrets keeps what identifies the object, even if a value such as a user name equals it.
-func withoutSecrets(object map[string]any, v *cluster.Verdict) map[string]any {
+func withoutSecrets(object map[string]any, v *assessment.Verdict) map[string]any {
 	original := unstructured.Unstructured{Object: object}
 	shown := unstructured.Unstructured{Object: v.Secrets.HideTree(object).(map[string]any)}
 	if hasInherited(v) {
@@ -55,11 +55,11 @@ func withoutSecrets(object map[string]any, v *cluster.Verdict) map[string]any {
 	shown.SetGroupVersionKind(original.GroupVersionKind())
 	shown.SetNamespace(original.GetNamespace())
 	shown.SetName(original.GetName())
-	if strings.Contains(v.Object(), secrets.Hidden) { // see Verdict.HideInNames
+	if strings.Contains(v.Object(), secrets.Hidden) { // see cluster.Response.HideInNames
 		shown.SetNamespace(v.Namespace)
 		shown.SetName(v.Name)
 	}
-	if len(v.Changes) == 0 && !hasInherited(v) {
+	if len(v.Evaluated.Changes) == 0 && !hasInherited(v) {
 		shown.SetLabels(original.GetLabels())
 	}
 	if data, ok := shown.Object["data"].(map[string]any); ok && secrets.IsSecret(object) {

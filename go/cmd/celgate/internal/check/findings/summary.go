@@ -12,6 +12,7 @@ import (
 	v1 "k8s.io/api/admissionregistration/v1"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
+	"github.com/celgate/celgate/go/cmd/celgate/internal/check/assessment"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster/apiserver"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/deployment"
@@ -100,7 +101,7 @@ type FileCounts struct {
 func NewSummary(s *settings.Settings) *Summary {
 	return &Summary{
 		settings: s, used: map[*settings.Exception]bool{}, subjects: map[string]map[string]bool{}, places: map[string]occurrence{},
-		Comparison: Comparison{Effects: map[cluster.EffectType]int{}},
+		Comparison: Comparison{Effects: map[deployment.EffectType]int{}},
 		policies:   policyUse{inForce: map[policyName]bool{}, matched: map[policyName]bool{}, outside: map[schema.GroupResource]string{}},
 	}
 }
@@ -112,9 +113,9 @@ func count(counter *int, holds bool) {
 }
 
 // Add counts a verdict.
-func (s *Summary) Add(v *cluster.Verdict) {
+func (s *Summary) Add(v *assessment.Verdict) {
 	s.Comparison.add(v)
-	if hasEffect(v, cluster.Orphaned) && !hasFinding(v) { // there is no request
+	if v.HasEffect(deployment.Orphaned) && !v.HasFinding() { // there is no request
 		return
 	}
 	s.addUnchecked(v)
@@ -127,14 +128,14 @@ func (s *Summary) Add(v *cluster.Verdict) {
 	}
 	admitted := v.Decision == cluster.Admitted
 	count(&s.Admitted, admitted)
-	count(&s.Warned, admitted && v.IsWarned() && !isWaived(v))
-	count(&s.Audited, admitted && v.IsAudited() && !isWaived(v))
-	count(&s.Changed, admitted && len(v.Changes) > 0)
+	count(&s.Warned, admitted && v.IsWarned() && !v.IsWaived())
+	count(&s.Audited, admitted && v.IsAudited() && !v.IsWaived())
+	count(&s.Changed, admitted && len(v.Evaluated.Changes) > 0)
 	count(&s.Unchanged, v.Unchanged)
 	count(&s.Excepted, !admitted && v.Excepted)
 	count(&s.Existing, !admitted && !v.Excepted && v.Existing)
-	count(&s.Denied, v.Decision == cluster.Denied && !isWaived(v))
-	count(&s.Undecided, v.Decision == cluster.Undecided && !isWaived(v))
+	count(&s.Denied, v.Decision == cluster.Denied && !v.IsWaived())
+	count(&s.Undecided, v.Decision == cluster.Undecided && !v.IsWaived())
 	count(&s.stillWarned, v.StillWarned && !v.Existing)
 	s.addDetails(v, "")
 	s.addPlace(v)
@@ -143,15 +144,15 @@ func (s *Summary) Add(v *cluster.Verdict) {
 		count(&s.awaitedPods, failsByPod(v) && !pod.Existing)
 		count(&s.stillWarned, v.AwaitsPod && pod.StillWarned && !pod.Existing)
 		count(&s.Pods.Warned, len(pod.Causing(v1.Warn)) > 0 && !pod.Existing && (pod.Decision == cluster.Admitted && !pod.Excepted || pod.StillWarned))
-		count(&s.Pods.Denied, pod.Decision == cluster.Denied && !isWaived(pod))
-		count(&s.Pods.Undecided, pod.Decision == cluster.Undecided && !isWaived(pod))
+		count(&s.Pods.Denied, pod.Decision == cluster.Denied && !pod.IsWaived())
+		count(&s.Pods.Undecided, pod.Decision == cluster.Undecided && !pod.IsWaived())
 		s.addDetails(pod, "Pods of workloads ")
 	}
 }
 
-func (s *Summary) addDetails(v *cluster.Verdict, prefix string) {
-	if v.Decision != cluster.Admitted && !isWaived(v) {
-		s.Causes.add(prefix + causeText(v))
+func (s *Summary) addDetails(v *assessment.Verdict, prefix string) {
+	if v.Decision != cluster.Admitted && !v.IsWaived() {
+		s.Causes.add(prefix + causeText(v.Response))
 	}
 	s.markUsed(v.Applied)
 	s.Webhooks = lists.AppendNew(s.Webhooks, v.Webhooks...)
@@ -182,8 +183,8 @@ type occurrence struct {
 }
 
 // addPlace records the position of a named object, to warn about objects that are deployed twice.
-func (s *Summary) addPlace(v *cluster.Verdict) {
-	if v.Entry.Document == nil || v.Entry.Document.Object.GetName() == "" || hasEffect(v, cluster.Deleted) {
+func (s *Summary) addPlace(v *assessment.Verdict) {
+	if v.Entry.Document == nil || v.Entry.Document.Object.GetName() == "" || v.HasEffect(deployment.Deleted) {
 		return
 	}
 	if v.Role == deployment.InstalledOnce && len(v.Chain) > 0 { // several releases may have the same file in crds/
@@ -193,7 +194,7 @@ func (s *Summary) addPlace(v *cluster.Verdict) {
 	if v.BuiltFrom == "" && s.isEntryPoint(filepath.Dir(v.File)) { // each is for another cluster
 		key += filepath.Dir(v.File)
 	}
-	own := occurrence{v.Place, !hasEffect(v, cluster.NoEffect)}
+	own := occurrence{v.Place, !v.HasEffect(deployment.NoEffect)}
 	if first, ok := s.places[key]; !ok {
 		s.places[key] = own
 	} else if (first.Place != v.Place || v.BuiltFrom == "") && (first.isNew || own.isNew) {

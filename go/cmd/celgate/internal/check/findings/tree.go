@@ -7,6 +7,7 @@ import (
 	"path/filepath"
 	"strings"
 
+	"github.com/celgate/celgate/go/cmd/celgate/internal/check/assessment"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/cause"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/deployment"
@@ -47,7 +48,7 @@ func (t *Tree) child(unit deployment.Unit) *Tree {
 }
 
 // Add counts a verdict of a deployer.
-func (t *Tree) Add(v *cluster.Verdict, deployer string) {
+func (t *Tree) Add(v *assessment.Verdict, deployer string) {
 	top := deployment.Unit{Kind: deployer + ":", Name: cmp.Or(v.BuiltFrom, "files")}
 	switch failure := v.Entry.Failure; {
 	case v.Cluster != "":
@@ -80,7 +81,7 @@ func (t *Tree) follow(route deployment.Route) *Tree {
 	return t
 }
 
-func (t *Tree) count(v *cluster.Verdict) {
+func (t *Tree) count(v *assessment.Verdict) {
 	if v.Pod != nil && (v.Decision == cluster.Admitted || v.Excepted) {
 		v = v.Pod
 	}

@@ -9,12 +9,14 @@ import (
 
 	"k8s.io/client-go/tools/cache"
 
+	"github.com/celgate/celgate/go/cmd/celgate/internal/check/assessment"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/cause"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/deployment"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/manifests"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/repository"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/settings"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/output/redact"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/output/report"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/support/display"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/support/lists"
@@ -46,12 +48,12 @@ type Unchecked struct {
 func (u *Unchecked) isWaived() bool { return u.Excepted || u.Existing }
 
 // isUntouched reports whether an object is as in the base, and so are the findings on part, which is the object or its Pod.
-func isUntouched(v, part *cluster.Verdict) bool {
-	return part.Existing && hasEffect(v, cluster.NoEffect)
+func isUntouched(v, part *assessment.Verdict) bool {
+	return part.Existing && v.HasEffect(deployment.NoEffect)
 }
 
 // addUnchecked records what a verdict leaves open.
-func (s *Summary) addUnchecked(v *cluster.Verdict) {
+func (s *Summary) addUnchecked(v *assessment.Verdict) {
 	about := func(what string, why cause.Cause) *Unchecked {
 		return &Unchecked{
 			Place: v.Place, Cause: why, What: what, BuiltFrom: v.BuiltFrom, APIVersion: v.APIVersion, Kind: v.Kind, Namespace: v.Namespace, Name: v.Name,
@@ -66,7 +68,7 @@ func (s *Summary) addUnchecked(v *cluster.Verdict) {
 			u.Message = v.Secrets.Hide(v.Entry.Failure.Text)
 			exceptions = v.Applied
 		}
-		u.failsAnyway = v.Decision == cluster.Undecided && !isWaived(v)
+		u.failsAnyway = v.Decision == cluster.Undecided && !v.IsWaived()
 		s.record(u, exceptions)
 	}
 	if v.Pod != nil && v.Pod.Cause != "" {
@@ -75,22 +77,22 @@ func (s *Summary) addUnchecked(v *cluster.Verdict) {
 		u.Existing = isUntouched(v, v.Pod)
 		s.record(u, v.Pod.Applied.OfCause(u.Cause))
 	}
-	if hasEffect(v, cluster.UnknownEffect) && v.Entry.Failure == nil && !v.Entry.Excluded {
+	if v.HasEffect(deployment.UnknownEffect) && v.Entry.Failure == nil && !v.Entry.Excluded {
 		u := about("change", cause.UnknownBase)
 		u.Message = v.Secrets.Hide(v.Effect.Reason)
 		s.record(u, s.settings.Exceptions.About(v.Subject()).OfCause(u.Cause))
 	}
 	if isUnfollowed(v) {
 		u := about(deployment.Contents, cause.NotRendered)
-		u.Existing = hasEffect(v, cluster.NoEffect)
+		u.Existing = v.HasEffect(deployment.NoEffect)
 		s.record(u, s.settings.Exceptions.About(v.Subject()).OfCause(cause.NotRendered))
 	}
 }
 
 // isUnfollowed reports whether an object deploys others that no deployer has looked at.
-func isUnfollowed(v *cluster.Verdict) bool {
+func isUnfollowed(v *assessment.Verdict) bool {
 	isRemoved := v.Release != "" && v.Operation == settings.Delete
-	return v.Entry.Failure == nil && !v.Entry.Followed && !v.Entry.Excluded && !isRemoved && deployment.IsUnit(v.GroupVersionKind().GroupKind())
+	return v.Entry.Failure == nil && !v.IsFollowed && !v.Entry.Excluded && !isRemoved && deployment.IsUnit(v.GroupVersionKind().GroupKind())
 }
 
 // addSkipped records a skipped file if it may have objects.
@@ -130,17 +132,18 @@ func (u *Unchecked) title() string {
 }
 
 // StrictResults returns a result for each thing that fails only because of --strict. JSON output has them in its summary.
-func (s *Summary) StrictResults() (results []report.Result) {
+func (s *Summary) StrictResults() (results []redact.Safe[report.Result]) {
 	for _, u := range s.failingStrictly() {
 		d := describe(u.Cause)
 		result := report.Result{
-			Place: u.Place, Level: report.Error, Title: u.title(), Outcome: "not checked", Rule: string(u.Cause), RuleDescription: "Not checked: " + d.Text,
-			Text: fmt.Sprintf("%s. %s, or add an exception with `cause: %s`", cmp.Or(u.Message, d.Text), d.Advice, u.Cause),
+			Place: u.Place, Level: report.Error, Title: u.title(), Outcome: "not checked",
+			Rule: string(u.Cause), RuleDescription: notChecked + d.Text,
+			Text: report.Say(fmt.Sprintf("%s. %s, or add an exception with `cause: %s`", cmp.Or(u.Message, d.Text), d.Advice, u.Cause)),
 		}
 		if !s.settings.Verbose {
 			result.Group = string(u.Cause)
 		}
-		results = append(results, result)
+		results = append(results, redact.Hide(result, nil))
 	}
 	return results
 }

@@ -7,6 +7,7 @@ import (
 	"path/filepath"
 	"slices"
 
+	"github.com/celgate/celgate/go/cmd/celgate/internal/check/assessment"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/check/comparison"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster/apiserver"
@@ -22,7 +23,7 @@ import (
 // compare deploys the checked version over the base. It reports false if --old has objects, but no version of the repository.
 func (r *run) compare(ctx context.Context) (isDone bool, err error) {
 	base := r.Settings.Base
-	old := &Pipeline{Settings: base.Settings, Progress: r.Progress, workers: r.workers, memo: map[string]any{}, successor: r.content.Workspace}
+	old := &Pipeline{Settings: base.Settings, Progress: r.Progress, workers: r.workers, deployers: r.deployers, successor: r.content.Workspace}
 	own := *r.Settings
 	own.Old = slices.DeleteFunc(slices.Clone(own.Old), files.IsDir)
 	existing, err := r.readExisting(ctx, &own)
@@ -79,14 +80,14 @@ func (r *run) newComparison(old, current *comparison.Side) *comparison.Compariso
 	if len(old.Workspace.Managed) > 0 {
 		withoutLeftovers(current, old.Workspace)
 	}
-	report := func(d *deployment.Deployment, v *cluster.Verdict, server *apiserver.Server) error {
+	report := func(d *deployment.Deployment, v *assessment.Verdict, server *apiserver.Server) error {
 		if wasNeverDeployed(v, old.Workspace, current.Workspace) {
 			return nil
 		}
 		return r.report(d, v, server)
 	}
 	c := &comparison.Comparison{
-		Old: old, New: current, DeployerOf: deployerOf, Report: report, EndDeployment: r.summary.EndDeployment, NeedsServer: r.NeedsServer,
+		Old: old, New: current, DeployerOf: r.deployers.of, Report: report, EndDeployment: r.summary.EndDeployment, NeedsServer: r.NeedsServer,
 		IsFull: s.Full || s.Output == "yaml" || s.Base.IsDirectory,
 	}
 	c.HasNewServer = s.Base.Kubernetes != 0 && s.Base.Kubernetes != kubeversion.Current()
@@ -102,12 +103,14 @@ func (r *run) newComparison(old, current *comparison.Side) *comparison.Compariso
 }
 
 func (r *run) side(ctx context.Context, p *Pipeline, content *Content, c *cluster.Cluster) *comparison.Side {
-	own := &run{Pipeline: p, Observer: r.Observer}
+	own := &run{Pipeline: p, Observer: r.Observer, content: content}
 	if content.HasBuilds() {
 		own.definitions = p.ownDefinitions(ctx, c)
 	}
 	build := func() iter.Seq[*deployment.Deployment] { return content.Build(ctx, c) }
-	return &comparison.Side{Workspace: content.Workspace, Target: *own.target(c, nil), Plain: content.Plain, Build: build}
+	target := *own.target(c, nil)
+	target.Request.IsCompared = true
+	return &comparison.Side{Workspace: content.Workspace, Target: target, Plain: content.Plain, Build: build}
 }
 
 // openBaseCluster returns a cluster with the existing objects of the base. If these are broken, the change may be the mend.

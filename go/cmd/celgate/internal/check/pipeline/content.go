@@ -52,7 +52,6 @@ func (p *Pipeline) find(ctx context.Context, goal deployer.Goal) (*Content, erro
 func (p *Pipeline) equip(w *deployer.Workspace) {
 	w.Workers = p.workers
 	w.Progress = p.Progress
-	w.Memo = p.memo
 	w.OpenCluster = p.openCluster
 	w.Followed = deployment.Followed{}
 }
@@ -61,7 +60,7 @@ func (p *Pipeline) equip(w *deployer.Workspace) {
 func (p *Pipeline) plan(ctx context.Context, w *deployer.Workspace) *Content {
 	p.equip(w)
 	content := &Content{Workspace: w}
-	for _, d := range deployers {
+	for _, d := range p.deployers {
 		content.plans = append(d.Find(ctx, w), content.plans...) // overlays come first in the output
 	}
 	sources := w.Repository.Sources(w.Settings.Variables)

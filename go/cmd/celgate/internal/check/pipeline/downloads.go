@@ -98,7 +98,7 @@ func (d *discovery) addPaths(ctx context.Context, s *settings.Settings, paths []
 	for _, release := range helm.Releases(w) {
 		d.addChart(s, release)
 	}
-	for _, other := range deployers {
+	for _, other := range d.deployers {
 		if other.Name() != helm.Name {
 			d.plans = append(d.plans, other.Find(ctx, w)...)
 		}

@@ -4,8 +4,8 @@ import (
 	"iter"
 	"slices"
 
+	"github.com/celgate/celgate/go/cmd/celgate/internal/check/assessment"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/check/comparison"
-	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/deploy/deployer"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/deployment"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/files"
@@ -52,8 +52,8 @@ func isReadable(file manifests.Source) bool {
 }
 
 // wasNeverDeployed reports whether an orphan is from files that only the controllers of the checked version deploy.
-func wasNeverDeployed(v *cluster.Verdict, old, current *deployer.Workspace) bool {
-	if v.Effect == nil || v.Effect.Type != cluster.Orphaned {
+func wasNeverDeployed(v *assessment.Verdict, old, current *deployer.Workspace) bool {
+	if v.Effect == nil || v.Effect.Type != deployment.Orphaned {
 		return false
 	}
 	path := files.Canonical(v.File)

@@ -1,6 +1,6 @@
 // Package pipeline connects the stages of the command. Data goes one way:
 //
-//	settings → repository → deployment → deployer → cluster → findings → report
+//	settings → repository → deployment → deployer → cluster → assessment → findings → redact → report
 //
 // Each stage is a package. The settings are listed in settings/settings.go, and the exit status is computed in findings/status.go.
 package pipeline
@@ -9,6 +9,7 @@ import (
 	"context"
 	"slices"
 
+	"github.com/celgate/celgate/go/cmd/celgate/internal/check/assessment"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/check/findings"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/check/provenance"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster"
@@ -28,8 +29,17 @@ import (
 	"github.com/celgate/celgate/go/cmd/celgate/internal/support/worker"
 )
 
-// deployers claim the files of a repository in this order. kubectl takes what is left. Add a new deployer here.
-var deployers = []deployer.Deployer{gitops.Deployer{Controllers: controllers}, helm.Deployer{}, kubectl.Deployer{}}
+// deployers are those of one run.
+type deployers []deployer.Deployer
+
+// newDeployers lists them in the order in which they claim files. kubectl takes what is left. Add a new deployer here.
+func newDeployers() deployers {
+	return deployers{&gitops.Deployer{Controllers: controllers}, &helm.Deployer{}, &kubectl.Deployer{}}
+}
+
+func (all deployers) of(d *deployment.Deployment) deployer.Deployer {
+	return all[slices.IndexFunc(all, func(candidate deployer.Deployer) bool { return candidate.Name() == d.Deployer })]
+}
 
 // controllers follow the objects that deploy others.
 var controllers = []gitops.Controller{argocd.Applications, appset.Controller, flux.Kustomizations, flux.HelmReleases, flux.Instances}
@@ -39,11 +49,11 @@ var markers = append([]string{helm.ChartFile}, kustomize.FileNames...)
 
 // Pipeline has what all stages of a run share. It must be closed.
 type Pipeline struct {
-	Settings *settings.Settings
-	Progress *display.Progress
-	workers  *worker.Pool
-	memo     map[string]any
-	inputs   *provenance.Inputs
+	Settings  *settings.Settings
+	Progress  *display.Progress
+	workers   *worker.Pool
+	deployers deployers
+	inputs    *provenance.Inputs
 
 	// These are for the pipeline of a base. openExisting, which may be nil, replaces openCluster.
 	successor    *deployer.Workspace
@@ -52,7 +62,8 @@ type Pipeline struct {
 
 // New returns the pipeline for resolved settings.
 func New(s *settings.Settings, progress *display.Progress) *Pipeline {
-	return &Pipeline{Settings: s, Progress: progress, workers: worker.NewPool(parallel.Width(), s.Workers), memo: map[string]any{}, inputs: provenance.New(s)}
+	workers := worker.NewPool(parallel.Width(), s.Workers)
+	return &Pipeline{Settings: s, Progress: progress, workers: workers, deployers: newDeployers(), inputs: provenance.New(s)}
 }
 
 // Close ends the workers, and clears the line of progress.
@@ -63,8 +74,8 @@ func (p *Pipeline) Close() {
 
 // Observer gets the verdicts of a run, one at a time and in the same order in each run.
 type Observer struct {
-	// Verdict gets the name of the deployer, and the server that has decided.
-	Verdict func(v *cluster.Verdict, deployer string, server *apiserver.Server) error
+	// Verdict gets the deployment, and the server that has decided.
+	Verdict func(v *assessment.Verdict, d *deployment.Deployment, server *apiserver.Server) error
 	// NeedsServer is true if Verdict uses the server, which then still has the deployment's objects. Otherwise deployments are
 	// checked concurrently, and the server may be nil.
 	NeedsServer bool
@@ -94,11 +105,12 @@ func (p *Pipeline) Check(ctx context.Context, observer Observer) (*findings.Summ
 	return r.summary, r.check(ctx)
 }
 
-// Deploy sends a deployment with its deployer.
-func Deploy(ctx context.Context, d *deployment.Deployment, target *deployer.Target) error {
-	return deployerOf(d).Deploy(ctx, d, target)
+// Trace returns the lines to edit for a verdict on an object of a deployment.
+func (p *Pipeline) Trace(v *assessment.Verdict, d *deployment.Deployment) provenance.Leads {
+	return p.inputs.Trace(v, d)
 }
 
-func deployerOf(d *deployment.Deployment) deployer.Deployer {
-	return deployers[slices.IndexFunc(deployers, func(candidate deployer.Deployer) bool { return candidate.Name() == d.Deployer })]
+// Deploy sends a deployment whose entries have all its objects.
+func Deploy(ctx context.Context, d *deployment.Deployment, target *deployer.Target) error {
+	return newDeployers().of(d).Deploy(ctx, d, target)
 }

@@ -9,10 +9,10 @@ import (
 
 	"github.com/rogpeppe/go-internal/txtar"
 	"github.com/spf13/pflag"
-	"k8s.io/klog/v2"
 
-	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/check/assessment"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster/apiserver"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/input/deployment"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/settings"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/support/display"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/support/worker"
@@ -57,7 +57,7 @@ func TestDeploymentsAreIndependentAndInOrder(t *testing.T) {
 	defer p.Close()
 	for _, oneAtATime := range []bool{true, false} {
 		var got []string
-		_, err := p.Check(t.Context(), Observer{NeedsServer: oneAtATime, Verdict: func(v *cluster.Verdict, _ string, _ *apiserver.Server) error {
+		_, err := p.Check(t.Context(), Observer{NeedsServer: oneAtATime, Verdict: func(v *assessment.Verdict, _ *deployment.Deployment, _ *apiserver.Server) error {
 			got = append(got, fmt.Sprintf("%s %s %s", v.BuiltFrom, v.Kind, v.Decision))
 			return nil
 		}})

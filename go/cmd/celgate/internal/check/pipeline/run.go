@@ -5,6 +5,7 @@ import (
 	"context"
 	"iter"
 
+	"github.com/celgate/celgate/go/cmd/celgate/internal/check/assessment"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/check/findings"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster/apiserver"
@@ -56,16 +57,14 @@ func (r *run) finish(account repository.Account, existing *Existing) {
 	r.summary.Finish(account, existing.Skipped)
 }
 
-func (r *run) target(c *cluster.Cluster, report func(*cluster.Verdict) error) *deployer.Target {
+func (r *run) target(c *cluster.Cluster, report func(*deployer.Delivery) error) *deployer.Target {
 	request := cluster.Request{Request: r.Settings.Request, Pods: !r.SkipPods, Exceptions: r.Settings.Exceptions}
-	return &deployer.Target{Cluster: c, Request: request, Definitions: r.definitions, Report: report}
+	return &deployer.Target{Cluster: c, Request: request, Definitions: r.definitions, Followed: r.content.Followed, Report: report}
 }
 
-func (r *run) report(d *deployment.Deployment, v *cluster.Verdict, server *apiserver.Server) error {
-	v.Entry.Followed = v.Entry.Followed || r.content.Followed.Has(v.Cluster, v.Entry.Document)
-	r.inputs.Trace(v, d)
+func (r *run) report(d *deployment.Deployment, v *assessment.Verdict, server *apiserver.Server) error {
 	r.summary.Add(v)
-	if err := r.Verdict(v, d.Deployer, server); err != nil {
+	if err := r.Verdict(v, d, server); err != nil {
 		return err
 	}
 	r.Progress.Objects("checking "+cmp.Or(d.Name, "files"), int64(r.summary.Total()), 0)
@@ -74,8 +73,8 @@ func (r *run) report(d *deployment.Deployment, v *cluster.Verdict, server *apise
 
 // deploy reports the verdicts on a deployment as they come. Its objects stay in the cluster.
 func (r *run) deploy(ctx context.Context, c *cluster.Cluster, d *deployment.Deployment) error {
-	report := func(v *cluster.Verdict) error { return r.report(d, v, c.Server()) }
-	if err := Deploy(ctx, d, r.target(c, report)); err != nil {
+	report := func(sent *deployer.Delivery) error { return r.report(d, assessment.Of(sent), c.Server()) }
+	if err := r.deployers.of(d).Deploy(ctx, d, r.target(c, report)); err != nil {
 		return err
 	}
 	r.summary.EndDeployment(d.Name, c.Server().Policies(), c.Warnings())
@@ -106,10 +105,12 @@ func (r *run) deployConcurrently(ctx context.Context, original *cluster.Cluster,
 		*deployer.Outcome
 	}
 	deploy := func(ctx context.Context, d *deployment.Deployment) result {
-		return result{d, r.target(nil, nil).OnCopy(ctx, pool, func(target *deployer.Target) error { return Deploy(ctx, d, target) })}
+		send := func(target *deployer.Target) error { return r.deployers.of(d).Deploy(ctx, d, target) }
+		return result{d, r.target(nil, nil).OnCopy(ctx, pool, send)}
 	}
 	for done := range parallel.Map(ctx, deployments, parallel.Width(), deploy) {
-		if err := done.Replay(func(v *cluster.Verdict) error { return r.report(done.Deployment, v, nil) }); err != nil {
+		report := func(sent *deployer.Delivery) error { return r.report(done.Deployment, assessment.Of(sent), nil) }
+		if err := done.Replay(report); err != nil {
 			return err
 		}
 		r.summary.EndDeployment(done.Name, done.Policies, done.Warnings)

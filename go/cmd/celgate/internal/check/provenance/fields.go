@@ -1,54 +1,49 @@
 package provenance
 
 import (
-	"cmp"
 	"fmt"
-	"iter"
+	"regexp"
 	"slices"
-
-	yamlv3 "go.yaml.in/yaml/v3"
+	"strings"
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster/diagnosis"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/manifests"
-	"github.com/celgate/celgate/go/cmd/celgate/internal/kube/objectdiff"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/support/display"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/support/lists"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/support/secrets"
 )
 
-// This file finds a field by its path, in the object's own document or in a patch with the same structure.
+// This file finds a field by its path, in the object's own document or in a patch with the same structure, and marks it.
 
-// sourceOfField returns the line that writes the field of a finding, or nil. paths begins with the object's own file.
-func (in *Inputs) sourceOfField(v *cluster.Verdict, f *diagnosis.Finding, paths []string) *diagnosis.Source {
-	document := v.Entry.Document
-	if len(f.Path) == 0 {
-		return nil
-	}
-	// A plain file is the only place to edit, even if a variable stands for the value.
-	w := walk{Finding: f, acceptsAnyValue: document.BuiltFrom == "" && len(v.Chain) == 0}
-	own := paths[0]
-	patches := paths[1:]
+// sourceOfField returns the line that writes the field of a finding, or nil.
+func (t *tracer) sourceOfField(f diagnosis.Finding) *diagnosis.Source {
+	document := t.Entry.Document
+	own := t.paths[0]
+	paths := t.paths
 	switch {
+	case len(f.Path) == 0:
+		return nil
 	case f.IsMissing:
 		paths = paths[:1]
 	case f.Value == nil: // nothing tells which file is to blame, and a patch has the last word
-		paths = append(slices.Clone(patches), own)
+		paths = append(slices.Clone(paths[1:]), own)
 	}
+	// A plain file is the only place to edit, even if a variable stands for the value.
+	acceptsAnyValue := f.Value == nil || document.BuiltFrom == "" && len(t.Chain) == 0
 	for _, path := range paths {
-		if path == own && document.Rendered {
-			continue
-		}
-		text := in.read(path)
-		for _, root := range text.objectsFor(v, path == own) {
-			line := w.lineOf(root.Node, f.Path, document.Object.Object)
-			if line == 0 || root.offset+line > len(text.lines()) {
+		text := t.read(path)
+		for _, fields := range t.objectsIn(text, path == own) {
+			line, written := fields.Find(f.Path, document.Object.Object)
+			if line == 0 || line > len(text.lines()) || !acceptsAnyValue && written != fmt.Sprint(f.Value) {
 				continue
 			}
-			source := &diagnosis.Source{Place: manifests.Place{File: in.settings.NameOf(path), Line: root.offset + line}}
+			source := &diagnosis.Source{Place: manifests.Place{File: t.settings.NameOf(path), Line: line}}
 			if path == own {
-				source.File = v.File
+				source.File = t.File
 			}
 			if !secrets.IsSecret(document.Object.Object) {
-				markField(source, text.lines()[source.Line-1], f, v.Secrets)
+				markField(source, text.lines()[line-1], f, t.hidden)
 			}
 			return source
 		}
@@ -56,7 +51,20 @@ func (in *Inputs) sourceOfField(v *cluster.Verdict, f *diagnosis.Finding, paths 
 	return nil
 }
 
-func markField(source *diagnosis.Source, line string, f *diagnosis.Finding, hidden *secrets.Values) {
+// objectsIn returns the object in its own file, and otherwise the objects that may patch it.
+func (t *tracer) objectsIn(f *file, isOwn bool) []manifests.Fields {
+	switch {
+	case !isOwn:
+		return lists.Filter(f.locator().All(), func(o manifests.Fields) bool {
+			return o.Kind == t.Kind && manifests.MayBecome(o.Name, t.Name)
+		})
+	case t.Entry.Document.Rendered:
+		return nil
+	}
+	return []manifests.Fields{f.locator().Locate(t.Entry.Document)}
+}
+
+func markField(source *diagnosis.Source, line string, f diagnosis.Finding, hidden *secrets.Values) {
 	if f.Value != nil {
 		mark(source, line, fmt.Sprint(f.Value), hidden)
 	}
@@ -65,73 +73,61 @@ func markField(source *diagnosis.Source, line string, f *diagnosis.Finding, hidd
 	}
 }
 
-// walk follows the path of a finding through YAML nodes.
-type walk struct {
-	*diagnosis.Finding
-	acceptsAnyValue bool
+// inWorkload returns a finding on a Pod with the path that its field has in the workload's template.
+func (t *tracer) inWorkload(f diagnosis.Finding, pod *cluster.Response) diagnosis.Finding {
+	template := diagnosis.Path{"spec", "template"}
+	if t.Kind == "CronJob" {
+		template = append(diagnosis.Path{"spec", "jobTemplate"}, template...)
+	}
+	if len(f.Path) == 0 || pod.Kind != "Pod" {
+		f.Path = nil
+		return f
+	}
+	inTemplate := template.In(t.Entry.Document.Object.Object)
+	path, isMissing := f.Path.Translate(pod.Entry.Document.Object.Object, inTemplate)
+	f.Path = append(template, path...)
+	f.IsMissing = f.IsMissing || isMissing
+	return f
 }
 
-// lineOf returns the line of a path below a node, or 0. value is what the object has in the place of the node.
-func (w walk) lineOf(node *yamlv3.Node, path diagnosis.Path, value any) int {
-	value = path[:1].In(value)
-	for start, inner := range children(node, path[0], value) {
-		if len(path) > 1 {
-			if line := w.lineOf(inner, path[1:], value); line > 0 {
-				return line
-			}
-		} else if w.Value == nil || w.acceptsAnyValue || inner.Value == fmt.Sprint(w.Value) {
-			return start.Line
-		}
-	}
-	return 0
-}
+// maxExcerpt is the number of bytes above which a line is not shown.
+const maxExcerpt = 80
 
-// children yields the nodes that may stand for a step, each after the node at which it begins. A patch or a mutation can
-// move the elements of a list, so one with a name is found by that name.
-func children(node *yamlv3.Node, step, value any) iter.Seq2[*yamlv3.Node, *yamlv3.Node] {
-	return func(yield func(start, inner *yamlv3.Node) bool) {
-		if key, isKey := step.(string); isKey {
-			if start, inner := entry(node, key); start != nil {
-				yield(start, inner)
-			}
-			return
-		}
-		if node.Kind != yamlv3.SequenceNode {
-			return
-		}
-		name := objectdiff.Name(value)
-		index := step.(int)
-		if index < len(node.Content) && (name == "" || scalarAt(node.Content[index], "name") == name) {
-			yield(node.Content[index], resolved(node.Content[index]))
-			return
-		}
-		for _, element := range node.Content {
-			if name != "" && scalarAt(element, "name") == name && !yield(element, resolved(element)) {
-				return
-			}
-		}
-	}
-}
+var (
+	// wordStart matches what an excerpt has before its word: the dashes of lists, and a key. Anything else could be another value.
+	wordStart = regexp.MustCompile(`(?:^|[{\[,] *)((?:- +)*(?:["']?[\w./-]+["']?: +)?["']?)$`)
+	// wordEnd matches what follows a whole word. An excerpt keeps the first group.
+	wordEnd = regexp.MustCompile(`^(?:(["']?:)|(["']?)(?:[\s,}\]]|$))`)
+)
 
-func resolved(node *yamlv3.Node) *yamlv3.Node { return cmp.Or(node.Alias, node) }
-
-// entry returns the last entry with a key, which is the one that counts, or nil. The mapping may be nil.
-func entry(mapping *yamlv3.Node, name string) (key, value *yamlv3.Node) {
-	if mapping == nil || resolved(mapping).Kind != yamlv3.MappingNode {
-		return nil, nil
-	}
-	for pair := range slices.Chunk(resolved(mapping).Content, 2) {
-		if pair[0].Value == name {
-			key = pair[0]
-			value = resolved(pair[1])
+// mark sets the excerpt of a source to a word of its line, with the word's key. It does nothing if a line has the word twice.
+func mark(source *diagnosis.Source, line, word string, hidden *secrets.Values) {
+	line = strings.TrimSpace(line)
+	var excerpts []string
+	for end := 0; word != "" && len(excerpts) < 2; {
+		found := strings.Index(line[end:], word)
+		if found < 0 {
+			break
 		}
+		start := end + found
+		end = start + len(word)
+		window := max(start-maxExcerpt, 0)
+		before := wordStart.FindStringSubmatch(line[window:start])
+		after := wordEnd.FindStringSubmatch(line[end:])
+		if before == nil || after == nil {
+			continue
+		}
+		excerpt := before[1] + word + after[1] + after[2]
+		if len(before[1]) < start {
+			excerpt = "… " + excerpt
+		}
+		excerpts = append(excerpts, excerpt)
 	}
-	return key, value
-}
-
-func scalarAt(mapping *yamlv3.Node, name string) string {
-	if _, value := entry(mapping, name); value != nil {
-		return value.Value
+	if len(excerpts) != 1 || len(excerpts[0]) > maxExcerpt {
+		return
 	}
-	return ""
+	if excerpt := excerpts[0]; hidden.IsPublic(excerpt) && display.Printable(excerpt) == excerpt {
+		source.Excerpt = excerpt
+		source.Marked = word
+	}
 }

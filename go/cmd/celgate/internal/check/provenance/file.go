@@ -22,7 +22,7 @@ type file struct {
 	documents      func() []types.Kustomization
 	mayHaveSecrets func() bool
 	lines          func() []string
-	parts          func() []document
+	locator        func() *manifests.Locator
 }
 
 // secretKind matches a Secret or its generator, but not the usual references to one.
@@ -38,24 +38,15 @@ func (in *Inputs) read(path string) *file {
 		f.text = string(text)
 	}
 	f.lines = sync.OnceValue(func() []string { return strings.Split(f.text, "\n") })
-	f.parts = sync.OnceValue(func() []document { return documentsOf(f.text) })
+	f.locator = sync.OnceValue(func() *manifests.Locator { return manifests.LocatorOf([]byte(f.text)) })
 	f.documents = sync.OnceValue(func() []types.Kustomization { return parse(f.text) })
 	f.mayHaveSecrets = sync.OnceValue(func() bool { return secretKind.MatchString(f.text) })
 	in.byPath[path] = f
 	return f
 }
 
-func split(text string) (chunks []manifests.Chunk) {
-	for chunk, err := range manifests.Split([]byte(text)) {
-		if err == nil {
-			chunks = append(chunks, chunk)
-		}
-	}
-	return chunks
-}
-
 func parse(text string) (documents []types.Kustomization) {
-	for _, chunk := range split(text) {
+	for chunk := range manifests.Split([]byte(text)) {
 		var document types.Kustomization
 		_ = yaml.Unmarshal(chunk.Text, &document) // it has the fields that are valid
 		documents = append(documents, document)

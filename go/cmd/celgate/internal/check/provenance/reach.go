@@ -9,10 +9,11 @@ import (
 
 	"sigs.k8s.io/kustomize/api/types"
 
-	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/check/assessment"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/deploy/kustomize"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/deployment"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/files"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/input/manifests"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/support/lists"
 )
 
@@ -30,7 +31,7 @@ type reach struct {
 type subject = deployment.Unit
 
 // reach follows an object through its builds, as long as each unit passes something on.
-func (in *Inputs) reach(v *cluster.Verdict, builds []deployment.Build) *reach {
+func (in *Inputs) reach(v *assessment.Verdict, builds []deployment.Build) *reach {
 	r := &reach{Inputs: in, paths: []string{files.Canonical(v.File)}}
 	if v.Entry.Failure != nil {
 		r.unset = slices.Clone(v.Entry.Failure.Unset)
@@ -136,7 +137,7 @@ func (r *reach) isPatchFor(path string, s subject) bool {
 // sourcesOf returns the files of the generators of an object. isOwn is true if the kustomization is the object's file.
 func sourcesOf(k *types.Kustomization, s subject, isOwn bool) (names []string) {
 	for _, g := range k.ConfigMapGenerator {
-		if s.Kind != "ConfigMap" || !isNamed(s, g.Name) {
+		if s.Kind != "ConfigMap" || !manifests.MayBecome(g.Name, s.Name) {
 			continue
 		}
 		for _, source := range slices.Concat(g.FileSources, g.EnvSources) {
@@ -155,7 +156,7 @@ func selects(p types.Patch, s subject) bool {
 	if p.Target == nil {
 		return hasObject(parse(p.Patch), s)
 	}
-	return matches(p.Target.Kind, s.Kind) && (matches(p.Target.Name, s.Name) || isNamed(s, p.Target.Name))
+	return matches(p.Target.Kind, s.Kind) && (matches(p.Target.Name, s.Name) || manifests.MayBecome(p.Target.Name, s.Name))
 }
 
 func matches(pattern, text string) bool {
@@ -165,11 +166,6 @@ func matches(pattern, text string) bool {
 
 func hasObject(documents []types.Kustomization, s subject) bool {
 	return slices.ContainsFunc(documents, func(d types.Kustomization) bool {
-		return d.Kind == s.Kind && d.MetaData != nil && isNamed(s, d.MetaData.Name)
+		return d.Kind == s.Kind && d.MetaData != nil && manifests.MayBecome(d.MetaData.Name, s.Name)
 	})
-}
-
-// isNamed allows for the prefixes, suffixes and variables that a written name gets later.
-func isNamed(s subject, written string) bool {
-	return strings.Contains("-"+s.Name+"-", "-"+written+"-") || strings.Contains(written, "${")
 }

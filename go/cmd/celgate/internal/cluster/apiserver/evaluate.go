@@ -2,6 +2,7 @@ package apiserver
 
 import (
 	"context"
+	"fmt"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
@@ -10,6 +11,8 @@ import (
 	"k8s.io/apiserver/pkg/admission"
 	"k8s.io/apiserver/pkg/authentication/user"
 	"k8s.io/kubernetes/pkg/api/legacyscheme"
+
+	"github.com/celgate/celgate/go/internal/trace"
 )
 
 // Admission is a request as it reaches admission.
@@ -99,4 +102,39 @@ func interfacesOf(r *Admission) admission.ObjectInterfaces {
 		o.ObjectConvertor = customConvertor{}
 	}
 	return o
+}
+
+// withObject is a request with another object.
+type withObject struct {
+	withoutAnnotations
+	object runtime.Object
+}
+
+// GetObject implements admission.Attributes.
+func (w withObject) GetObject() runtime.Object { return w.object }
+
+// Object returns the object that the validating policies have seen, or nil.
+func (e *Evaluated) Object() (map[string]any, error) {
+	if !e.Validated || e.Request.GetObject() == nil {
+		return nil, nil
+	}
+	versioned, err := admission.ConvertToGVK(e.Request.GetObject(), e.Request.GetKind(), e.Interfaces)
+	if err != nil {
+		return nil, fmt.Errorf("converting the admitted object: %w", err)
+	}
+	return runtime.DefaultUnstructuredConverter.ToUnstructured(versioned)
+}
+
+// Revalidate evaluates the validating policies for a request of the current session, as if it had another object. It
+// returns nil if that object cannot be decoded.
+func (s *Server) Revalidate(ctx context.Context, e *Evaluated, object map[string]any) *trace.Trace {
+	versioned := &unstructured.Unstructured{Object: object}
+	versioned.SetGroupVersionKind(e.Request.GetKind())
+	decoded, err := Decode(versioned)
+	if err != nil {
+		return nil
+	}
+	trial := &Evaluated{}
+	_ = s.validate(ctx, trial, withObject{withoutAnnotations{e.Request}, decoded}, e.Interfaces) // the trace has the denial
+	return &trial.Trace
 }

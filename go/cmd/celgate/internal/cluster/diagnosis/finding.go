@@ -1,4 +1,4 @@
-// Package diagnosis describes why a server rejects an object, as data: a rule, a field and a value. The server's own
+// Package diagnosis describes why a server or a policy rejects an object, as data: a rule, a field and a value. The server's own
 // message may name no field, stop at the first mistake, or list its mistakes in random order.
 package diagnosis
 
@@ -7,27 +7,30 @@ import (
 	"strings"
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/manifests"
-	"github.com/celgate/celgate/go/internal/trace"
 )
 
 // Finding is one mistake in an object.
 type Finding struct {
 	// Rule is a policy's name, the type of a cause in the server's status, that status' reason, or one of the rules below.
-	Rule string `json:"rule"`
+	Rule string `json:"rule" redact:"public"`
 	// Field is empty if the finding is about the whole object.
 	Field string `json:"field,omitempty"`
 	// Value is nil unless the field has a scalar that is the mistake.
 	Value any `json:"value,omitempty"`
 	// Message is one sentence, which names the field.
 	Message string `json:"message"`
-	// Source is nil unless the line to edit is known.
-	Source *Source `json:"source,omitempty"`
+	// Source is the line to edit. It is set only for output, and only if it is known.
+	Source *Source `json:"source,omitempty" redact:"public"`
 
 	// Path leads to the field in the manifest. If IsMissing, it leads to the closest ancestor that the manifest has.
 	Path      Path `json:"-"`
 	IsMissing bool `json:"-"`
 	// ID is equal for the same mistake in two versions of an object, even if the element of a list has moved. It may have secrets.
 	ID string `json:"-"`
+	// Alias, unless it is empty, is a second such ID.
+	Alias string `json:"-"`
+	// Suspects has the fields that a policy's validation reads, if there are several.
+	Suspects []Finding `json:"-"`
 	// IsDoubtful is true if it was found without other invalid fields, whose absence may be its cause. It is then not shown.
 	IsDoubtful bool `json:"-"`
 }
@@ -38,6 +41,9 @@ const (
 	WrongType    = "WrongType"
 	Malformed    = "Malformed"
 )
+
+// Unsearched is the rule of a finding that says that an object may have more.
+const Unsearched = "Unsearched"
 
 // IsUndecodable reports whether the finding ends a request before validation and admission.
 func (f *Finding) IsUndecodable() bool {
@@ -74,16 +80,8 @@ func Number(all []Finding) {
 	for i, f := range all {
 		if seen[f.ID] > 0 {
 			all[i].ID += fmt.Sprint(" #", seen[f.ID])
+			all[i].Alias = ""
 		}
 		seen[f.ID]++
-	}
-}
-
-// OfViolation returns the finding for a policy's failure. Its message is all that tells what the policy objects to.
-func OfViolation(violation trace.Violation) Finding {
-	return Finding{
-		Rule:    violation.Policy,
-		Message: "policy " + violation.Policy + ": " + violation.Message,
-		ID:      fmt.Sprintln(violation.Policy, violation.Actions, violation.Message),
 	}
 }

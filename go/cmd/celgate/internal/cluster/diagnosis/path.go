@@ -61,6 +61,24 @@ func (p Path) Overlaps(other Path) bool {
 	return slices.Equal(p[:common], other[:common])
 }
 
+// Translate returns the path that a field has in another version of its object, in which elements with names may have
+// moved. If that version lacks the field, the path leads to its closest ancestor.
+func (p Path) Translate(from, to any) (path Path, isMissing bool) {
+	for _, step := range p {
+		from = child(from, step)
+		list, isList := to.([]any)
+		if name := objectdiff.Name(from); isList && name != "" && objectdiff.Name(child(to, step)) != name {
+			step = slices.IndexFunc(list, func(element any) bool { return objectdiff.Name(element) == name })
+		}
+		if step == -1 || child(to, step) == nil {
+			return path, true
+		}
+		to = child(to, step)
+		path = append(path, step)
+	}
+	return path, false
+}
+
 // Clear removes a field. It sets the element of a list to null, so that the other elements keep their indexes.
 func (p Path) Clear(object map[string]any) {
 	if len(p) == 0 {

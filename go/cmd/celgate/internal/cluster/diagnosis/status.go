@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/util/sets"
 )
 
 // rejected is the rule of a finding for which the server gives neither a cause's type nor a reason.
@@ -126,3 +127,58 @@ func ofApplyError(line string, object map[string]any) Finding {
 }
 
 var schemaTypes = map[string]string{"numeric (int or float)": "a number", "any scalar": "a number or a string"}
+
+// OfWarning returns the finding for a warning of the server, which may begin with a field.
+func OfWarning(warning string, object map[string]any) Finding {
+	field, problem, _ := strings.Cut(warning, ": ")
+	path, missing := Resolve(object, field)
+	if len(path) == 0 {
+		return Finding{Message: warning, ID: warning}
+	}
+	return at(object, path, missing, "Warning", fmt.Sprint(scalar(path.In(object)), " ", problem))
+}
+
+// InOrder returns the message of a server's error, with the causes sorted that the server finds in random order: those
+// in the entries of one map, and all in a custom resource.
+func InOrder(status *metav1.Status, isCustom bool) string {
+	if start, lines, ok := strings.Cut(status.Message, ": errors:\n"); ok && applyErrors.MatchString(status.Message) {
+		return start + ": errors:\n" + strings.Join(slices.Sorted(strings.SplitSeq(lines, "\n")), "\n")
+	}
+	if status.Details == nil {
+		return status.Message
+	}
+	causes := slices.Clone(status.Details.Causes)
+	start, hasList := strings.CutSuffix(status.Message, listOf(causes))
+	if !hasList {
+		return status.Message
+	}
+	mapOf := func(c metav1.StatusCause) string { return mapKey.ReplaceAllString(c.Field, "") }
+	for rest := causes; len(rest) > 0; {
+		n := slices.IndexFunc(rest, func(c metav1.StatusCause) bool { return !isCustom && mapOf(c) != mapOf(rest[0]) })
+		if n < 0 {
+			n = len(rest)
+		}
+		slices.SortStableFunc(rest[:n], func(a, b metav1.StatusCause) int {
+			isLast := func(c metav1.StatusCause) string { return fmt.Sprint(c.Field == "<nil>") } // it is about the others
+			return cmp.Or(cmp.Compare(isLast(a), isLast(b)), cmp.Compare(a.Field, b.Field),
+				cmp.Compare(quotedValue.FindString(a.Message), quotedValue.FindString(b.Message)))
+		})
+		rest = rest[n:]
+	}
+	return start + listOf(causes)
+}
+
+var mapKey = regexp.MustCompile(`\[[^\]]*[^\]\d][^\]]*\]$`)
+
+// listOf mirrors the text of an aggregate of errors.
+func listOf(causes []metav1.StatusCause) string {
+	var parts []string
+	seen := sets.New[string]()
+	for _, cause := range causes {
+		if part := cause.Field + ": " + cause.Message; !seen.Has(part) {
+			seen.Insert(part)
+			parts = append(parts, part)
+		}
+	}
+	return "[" + strings.Join(parts, ", ") + "]"
+}

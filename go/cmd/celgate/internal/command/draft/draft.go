@@ -8,6 +8,8 @@ import (
 	"slices"
 	"strings"
 
+
+	"github.com/celgate/celgate/go/cmd/celgate/internal/check/assessment"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/deploy/helm"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/deploy/kubectl"
@@ -67,7 +69,7 @@ func (d *Draft) isExcluded(path string) bool {
 }
 
 // Add takes note of a verdict.
-func (d *Draft) Add(fsys *files.FS, v *cluster.Verdict, deployer string) {
+func (d *Draft) Add(fsys *files.FS, v *assessment.Verdict, deployer string) {
 	if v.Entry.Excluded { // a build that is not test data deploys it
 		delete(d.excluded, testDirOf(v.File))
 		delete(d.excluded, v.File)
@@ -136,7 +138,7 @@ func (d *Draft) Exclusions() (files.Patterns, error) {
 
 // isTemplate reports whether a file fails because a program has yet to fill it in. A manifest may also have a template in a
 // string, such as the text of an alert, and fail for another reason.
-func isTemplate(fsys *files.FS, v *cluster.Verdict) bool {
+func isTemplate(fsys *files.FS, v *assessment.Verdict) bool {
 	text, err := manifests.ReadText(fsys, v.File)
 	if err != nil || !template.Match(text) || v.Evaluated.Validated {
 		return false

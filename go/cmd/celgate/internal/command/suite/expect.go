@@ -13,10 +13,10 @@ import (
 	"github.com/celgate/celgate/go/internal/trace"
 )
 
-// objectResult is the verdict on one object of a test, and the policies that match its request.
+// objectResult is the response for one object of a test, and the policies that match its request.
 type objectResult struct {
-	*cluster.Verdict
-	Matched []string `json:"matched,omitempty"`
+	*cluster.Response
+	Matched []string
 	// reached is true if the request reached the policies under test.
 	reached bool
 }

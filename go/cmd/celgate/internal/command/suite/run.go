@@ -10,15 +10,19 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/celgate/celgate/go/cmd/celgate/internal/check/assessment"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/check/findings"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/check/pipeline"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/check/provenance"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster/apiserver"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/manifests"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/repository"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/kube/policyset"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/output/redact"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/output/report"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/support/display"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/support/lists"
 )
 
 // Outcomes of tests.
@@ -37,7 +41,7 @@ type Run struct {
 	Only     *regexp.Regexp
 	Coverage *Coverage
 	// Report gets each test's result.
-	Report func(report.Result) error
+	Report func(redact.Safe[report.Result]) error
 	// Update writes the actual results into the suite files as expectations.
 	Update bool
 	// Notes gets the warnings and assumptions of each suite.
@@ -48,10 +52,10 @@ type Run struct {
 func (r *Run) Suite(ctx context.Context, path string) error {
 	broken := func(err error) error {
 		place := manifests.Place{File: path, Line: 1}
-		return r.Report(report.Result{
-			Place: place, Level: report.Error, Title: "suite", Outcome: Broken, Text: err.Error(),
+		return r.Report(redact.Hide(report.Result{
+			Place: place, Level: report.Error, Title: "suite", Outcome: Broken, Text: report.Say(err.Error()),
 			Details: Details{Place: place, Name: "suite", Outcome: Broken, Text: err.Error()},
-		})
+		}, nil))
 	}
 	s, err := Load(r.Pipeline.Settings.Files, path)
 	if err != nil {
@@ -80,8 +84,7 @@ func (r *Run) Suite(ctx context.Context, path string) error {
 		}
 		for _, o := range test.objectResults {
 			// A test without a user means the default one.
-			o.Assumptions = slices.DeleteFunc(o.Assumptions, func(a apiserver.Assumption) bool { return a.Fact == apiserver.DefaultUser })
-			summary.Assume(o.Assumptions)
+			summary.Assume(lists.Filter(o.Assumptions, func(a apiserver.Assumption) bool { return a.Fact != apiserver.DefaultUser }))
 		}
 		if r.Update && test.problem == nil && test.Stored != "" {
 			test.problem = s.writeStored(test, r.Notes)
@@ -119,15 +122,21 @@ func (t *Test) checkPolicyExists(policies []string) error {
 
 // Details is the result of a test in JSON output.
 type Details struct {
-	manifests.Place
-	Name    string          `json:"name"`
-	Outcome string          `json:"outcome"`
-	Text    string          `json:"text,omitempty"`
-	Results []*objectResult `json:"results"`
+	manifests.Place `redact:"public"`
+	Name            string          `json:"name" redact:"public"`
+	Outcome         string          `json:"outcome" redact:"public"`
+	Text            string          `json:"text,omitempty"`
+	Results         []ObjectDetails `json:"results"`
+}
+
+// ObjectDetails has the verdict on one object of a test, and the policies that match its request.
+type ObjectDetails struct {
+	*findings.Details
+	Matched []string `json:"matched,omitempty" redact:"public"`
 }
 
 // result compares a test's results with its expectation.
-func (s *Suite) result(test *Test) report.Result {
+func (s *Suite) result(test *Test) redact.Safe[report.Result] {
 	result := report.Result{
 		Place: manifests.Place{File: s.path, Line: test.line}, Title: test.Name, Outcome: Passed, Rule: test.Policy,
 		RuleDescription: "A policy test failed",
@@ -144,19 +153,19 @@ func (s *Suite) result(test *Test) report.Result {
 	if test.problem != nil {
 		result.Level = report.Error
 		result.Outcome = Broken
-		result.Text = test.problem.Error()
+		result.Text = report.Say(test.problem.Error())
 	} else if len(failures) > 0 {
 		result.Level = report.Error
 		result.Outcome = Failed
-		result.Text = strings.Join(failures, "\n")
+		result.Text = report.Say(failures...)
 	}
-	result.Text = test.secrets.Hide(result.Text)
-	var shown []*objectResult
+	var shown []ObjectDetails
 	for _, o := range test.objectResults {
-		shown = append(shown, &objectResult{Verdict: o.Redacted(), Matched: o.Matched})
+		details := findings.DetailsOf(assessment.OfResponse(o.Response), provenance.Leads{}, false)
+		shown = append(shown, ObjectDetails{details, o.Matched})
 	}
-	result.Details = Details{result.Place, test.Name, result.Outcome, result.Text, shown}
-	return result
+	result.Details = Details{result.Place, test.Name, result.Outcome, result.Text.String(), shown}
+	return redact.Hide(result, &test.secrets)
 }
 
 // fields replaces the flags in messages with the corresponding suite fields.
@@ -170,7 +179,7 @@ func (s *Suite) run(ctx context.Context, c *environment, coverage *Coverage, tes
 	if err != nil {
 		return nil, err
 	}
-	var verdicts []*cluster.Verdict
+	var verdicts []*cluster.Response
 	defer func() { test.secrets = *test.secretsOf(r, verdicts) }() // errors may quote values, too
 	for _, document := range r.Old {
 		restore, err := c.Replace(document.Object)
@@ -203,6 +212,6 @@ func (s *Suite) run(ctx context.Context, c *environment, coverage *Coverage, tes
 }
 
 // isAboutWorkload reports whether the test's policy matches a workload, but not its Pod.
-func (t *Test) isAboutWorkload(v *cluster.Verdict) bool {
+func (t *Test) isAboutWorkload(v *cluster.Response) bool {
 	return slices.Contains(v.Evaluated.Trace.Matched(), t.Policy) && !slices.Contains(v.Pod.Evaluated.Trace.Matched(), t.Policy)
 }

@@ -12,7 +12,7 @@ import (
 )
 
 // secretsOf returns the values of the Secrets that a test sends or expects, and of those that policies could read.
-func (t *Test) secretsOf(r Requests, verdicts []*cluster.Verdict) *secrets.Values {
+func (t *Test) secretsOf(r Requests, verdicts []*cluster.Response) *secrets.Values {
 	values := &secrets.Values{}
 	for _, v := range verdicts {
 		values.AddAll(v.Secrets)

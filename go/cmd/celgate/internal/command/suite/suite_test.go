@@ -37,7 +37,7 @@ func TestAMistakeBreaksOnlyItsTest(t *testing.T) {
 func TestExpectationsOfAWarning(t *testing.T) {
 	evaluation := &trace.Evaluation{Policy: "replicas"}
 	evaluation.Fail("too many", []v1.ValidationAction{v1.Warn})
-	o := &objectResult{Verdict: &cluster.Verdict{Decision: cluster.Admitted}, Matched: []string{"replicas", "labels"}, reached: true}
+	o := &objectResult{Response: &cluster.Response{Decision: cluster.Admitted}, Matched: []string{"replicas", "labels"}, reached: true}
 	o.Evaluated.Trace.Evaluations = []*trace.Evaluation{evaluation}
 	for _, c := range []struct {
 		test Test

@@ -8,6 +8,7 @@ import (
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/manifests"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/kube/kubeversion"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/output/redact"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/output/report"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/support/display"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/support/lists"
@@ -143,8 +144,8 @@ func sortChanges(changes []*Change) {
 // maxOutcome is the length at which the text output truncates an outcome. Errors quote whole expressions.
 const maxOutcome = 300
 
-// Result returns the change's entry in a report.
-func (c *Change) Result(from, to kubeversion.Minor) report.Result {
+// Result returns the change's entry in a report. Package sides has hidden the values of Secrets.
+func (c *Change) Result(from, to kubeversion.Minor) redact.Safe[report.Result] {
 	var lines []string
 	add := func(label, text string) {
 		if text != "" {
@@ -183,8 +184,8 @@ func (c *Change) Result(from, to kubeversion.Minor) report.Result {
 	add("Cause: ", c.Reason)
 	add("Fix: ", c.Fix)
 	kind := kinds[c.rank()]
-	return report.Result{
+	return redact.Hide(report.Result{
 		Place: c.Place, Level: kind.level, Title: c.Object, Outcome: kind.outcome, Rule: cmp.Or(c.Cause, string(c.Change)), RuleDescription: c.Reason,
-		Text: strings.Join(lines, "\n"), Details: c,
-	}
+		Text: report.Say(lines...), Details: c,
+	}, nil)
 }

@@ -35,7 +35,7 @@ func (a *application) addNamespace() {
 }
 
 // isWorthReporting is for the verdict on an implied Namespace, which many Applications may share.
-func isWorthReporting(t *task, v *cluster.Verdict) bool {
+func isWorthReporting(t *task, v *cluster.Response) bool {
 	isNew := v.Operation != settings.Update
 	hasFinding := v.Decision == cluster.Denied || v.Decision == cluster.Undecided || v.IsWarned() || v.IsAudited()
 	if t.IsImplied {

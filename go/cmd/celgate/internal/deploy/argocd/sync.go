@@ -51,15 +51,14 @@ func (a *application) runTask(ctx context.Context, target *deployer.Target, t *t
 	if err != nil || t.isDestination && !isWorthReporting(t, v) {
 		return err
 	}
-	if t.IsHook {
-		v.Phase = phases[t.Phase].name
-		v.Role = deployment.Hook
-		v.IsDormant = t.Phase >= syncFail
+	if !t.IsHook {
+		return target.Deliver(v, deployer.Origin{})
 	}
-	return target.Report(v)
+	lifecycle := deployment.Lifecycle{Role: deployment.Hook, IsDormant: t.Phase >= syncFail}
+	return target.Deliver(v, deployer.Origin{Phase: phases[t.Phase].name, Lifecycle: lifecycle})
 }
 
-func (a *application) send(ctx context.Context, target *deployer.Target, t *task) (*cluster.Verdict, error) {
+func (a *application) send(ctx context.Context, target *deployer.Target, t *task) (*cluster.Response, error) {
 	entry := deployment.Entry{Document: t.Document(), Excluded: a.settings.Exclude.Match(t.Origin.File)}
 	object := entry.Document.Object
 	request := a.requestFor(target.Request, t, object)
@@ -101,12 +100,9 @@ func (a *application) send(ctx context.Context, target *deployer.Target, t *task
 		if v, err = target.Cluster.SendEntry(ctx, entry, request); err != nil {
 			return nil, err
 		}
-		v.SetRecreated("Argo CD", refused)
+		v.MarkReplaced("Argo CD", refused)
 	} else if request.Recreate && !t.IsHook {
-		v.Effect = &cluster.Effect{Type: cluster.Recreated, Reason: "it has the sync options Replace=true and Force=true, in the manifest or in the cluster"}
-	}
-	if target.Pass == nil {
-		v.Effect = nil // there is no base
+		v.MarkRecreated("it has the sync options Replace=true and Force=true, in the manifest or in the cluster")
 	}
 	a.explain(v)
 	return v, nil
@@ -189,38 +185,37 @@ func (a *application) validationOf(t *task) string {
 	return metav1.FieldValidationStrict
 }
 
-func hasUnknownField(v *cluster.Verdict) bool {
+func hasUnknownField(v *cluster.Response) bool {
 	return strings.Contains(v.Message, "strict decoding error")
 }
 
 // recreatesAfter reports whether client-side apply deletes and creates an object that it cannot update. `kubectl apply --force`
 // does, and so does `kubectl auth reconcile` for a binding with another role.
-func recreatesAfter(v *cluster.Verdict, r cluster.Request, options replacement) bool {
+func recreatesAfter(v *cluster.Response, r cluster.Request, options replacement) bool {
 	if v.Status == nil || v.Operation != settings.Update || r.ServerSide || r.Replace {
 		return false
 	}
-	if v.GroupVersionKind().Group == rbacv1.GroupName && v.Status.Details != nil &&
-		slices.ContainsFunc(v.Status.Details.Causes, func(c metav1.StatusCause) bool { return c.Field == "roleRef" }) {
+	if v.GroupVersionKind().Group == rbacv1.GroupName &&
+		slices.ContainsFunc(v.Causes(), func(c metav1.StatusCause) bool { return c.Field == "roleRef" }) {
 		return true
 	}
 	return options.force && (v.Status.Reason == metav1.StatusReasonInvalid || v.Status.Reason == metav1.StatusReasonConflict)
 }
 
 // explain replaces the advice about kubectl's flags.
-func (a *application) explain(v *cluster.Verdict) {
+func (a *application) explain(v *cluster.Response) {
 	if v.Operation == settings.Update && len(a.IgnoreDifferences) > 0 && a.hasOption("RespectIgnoreDifferences=true") {
-		v.Assumptions = append(v.Assumptions, apiserver.Assumption{
+		v.Assume(apiserver.Assumption{
 			Fact: "these Applications also update the fields in ignoreDifferences", Subject: a.key.Name, Advice: "celgate does not implement RespectIgnoreDifferences",
 		})
 	}
 	switch object := v.Entry.Document.Object; {
 	case v.Decision != cluster.Denied:
 	case v.TooLarge:
-		v.TooLarge = false // no setting of celgate helps
-		v.Hint = "Argo CD keeps a copy of the object in an annotation. Add the sync option ServerSideApply=true"
+		v.Advise("Argo CD keeps a copy of the object in an annotation. Add the sync option ServerSideApply=true")
 	case v.Status == nil && object.GetName() == "":
-		v.Hint = "Argo CD supports generateName only for hooks"
+		v.Advise("Argo CD supports generateName only for hooks")
 	case hasUnknownField(v):
-		v.Hint = strings.TrimSuffix("Argo CD would drop the field. `argoCD: {unknownFields: warn}` in celgate.yaml allows that. "+v.Hint, ". ")
+		v.Advise(strings.TrimSuffix("Argo CD would drop the field. `argoCD: {unknownFields: warn}` in celgate.yaml allows that. "+v.Hint, ". "))
 	}
 }

@@ -1,12 +1,14 @@
 // Package deployer says what a deployer is. The packages kubectl, helm and gitops beside it implement one each.
 //
-// To add a deployer, implement Deployer in a new package of deploy, and list it in `deployers` in check/pipeline/pipeline.go.
+// To add a deployer, implement Deployer in a new package of deploy, and list it in `newDeployers` in check/pipeline/pipeline.go.
 // If a file marks the tool's directories, as Chart.yaml does, add its name to `markers` there.
 package deployer
 
 import (
 	"cmp"
 	"context"
+	"slices"
+	"sync"
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster/apiserver"
@@ -18,18 +20,18 @@ import (
 	"github.com/celgate/celgate/go/cmd/celgate/internal/support/worker"
 )
 
-// Deployer deploys as one tool does.
+// Deployer deploys as one tool does. One value serves one run, and may keep state for it.
 type Deployer interface {
 	// Name is the value of Deployment.Deployer.
 	Name() string
 	// Find claims the tool's files in the repository, and returns plans to build them.
 	Find(context.Context, *Workspace) []deployment.Plan
-	// Deploy sends the objects of a deployment. It must report a verdict for each entry.
+	// Deploy sends the objects of a deployment. It must deliver a response for each entry.
 	Deploy(context.Context, *deployment.Deployment, *Target) error
 	// Parts lists what Deploy would send through Target.DeployPart. It sends nothing.
 	Parts(context.Context, *Workspace, *deployment.Deployment, *Target) []deployment.Part
 	// Remove reports what becomes of the objects that only the old version has. current may be nil.
-	Remove(ctx context.Context, old, current *deployment.Deployment, gone []*cluster.Verdict, target *Target) error
+	Remove(ctx context.Context, old, current *deployment.Deployment, gone []*Delivery, target *Target) error
 	// Traits describes one of the deployer's deployments to a comparison.
 	Traits(*deployment.Deployment) Traits
 	// Transition returns nil unless the old deployment consists of units. current may be nil.
@@ -77,8 +79,6 @@ type Workspace struct {
 	Progress *display.Progress
 	// OpenCluster returns a cluster with the existing objects, which the caller must close.
 	OpenCluster func(context.Context) (*cluster.Cluster, error)
-	// Memo has what each deployer keeps, by its name, for the later workspaces of a run.
-	Memo map[string]any
 
 	kustomizations *kustomize.Set
 }
@@ -98,13 +98,18 @@ type Target struct {
 	Request cluster.Request
 	// Definitions may be nil.
 	Definitions *Definitions
-	// Report gets each verdict while the cluster has the deployment's objects.
-	Report func(*cluster.Verdict) error
+	// Route is the zero value unless a unit deploys the objects. Followed may be nil.
+	Route    deployment.Route
+	Followed deployment.Followed
+	// Report gets each delivery while the cluster has the deployment's objects. Deployers call Deliver.
+	Report func(*Delivery) error
 	// MayCopy is true if Report does not need the cluster, so that a deployer may use OnCopy.
 	MayCopy bool
 	// Pass is nil unless two versions are compared. PartPrefix begins the results of PartOf.
 	Pass       *Pass
 	PartPrefix string
+	// part is set within DeployPart.
+	part string
 }
 
 // Deploys reports whether the objects are created or updated. Deletions and requests to subresources are only tried, each on its own object.
@@ -112,7 +117,7 @@ func (t *Target) Deploys() bool {
 	return t.Request.Subresource == "" && t.Request.Operation != settings.Delete
 }
 
-// Send sends an entry and reports its verdict.
+// Send sends an entry and reports the response.
 func (t *Target) Send(ctx context.Context, entry deployment.Entry, request cluster.Request) error {
 	if entry.Document != nil && !t.Cluster.Skips(entry) {
 		t.Borrow(entry.Document.Object.GroupVersionKind(), entry.Document.File)
@@ -121,7 +126,7 @@ func (t *Target) Send(ctx context.Context, entry deployment.Entry, request clust
 	if err != nil {
 		return err
 	}
-	return t.Report(v)
+	return t.Deliver(v, Origin{})
 }
 
 // ForHook adapts a request to a hook of Helm or Argo CD. Both tools delete a named hook and create it again. One with a
@@ -141,4 +146,46 @@ func ForHook(entry deployment.Entry, request cluster.Request) cluster.Request {
 		request.ForceConflicts = false
 	}
 	return request
+}
+
+// AllowForDownloads treats the cluster as incomplete while a deployment lacks downloads. They may have the namespaces and
+// the ServiceAccounts that its other objects need.
+func (t *Target) AllowForDownloads(d *deployment.Deployment) (restore func()) {
+	isMissing := func(entry deployment.Entry) bool { return entry.Failure != nil && len(entry.Failure.Downloads) > 0 }
+	if !slices.ContainsFunc(d.Entries, isMissing) {
+		return func() {}
+	}
+	return t.AllowForUnknown()
+}
+
+// AllowForUnknown treats the cluster as incomplete.
+func (t *Target) AllowForUnknown() (restore func()) {
+	server := t.Cluster.Server()
+	before := server.Complete
+	server.Complete = false
+	return func() { server.Complete = before }
+}
+
+// States has what a deployer keeps for the deployments whose objects it makes only while it deploys them. It is safe for
+// concurrent use, and the zero value is empty.
+type States[T any] struct {
+	lock sync.Mutex
+	all  map[*deployment.Deployment]*T
+}
+
+// Set keeps the state of a deployment.
+func (s *States[T]) Set(d *deployment.Deployment, state *T) {
+	s.lock.Lock()
+	defer s.lock.Unlock()
+	if s.all == nil {
+		s.all = map[*deployment.Deployment]*T{}
+	}
+	s.all[d] = state
+}
+
+// Of returns nil for nil, and for a deployment that was built for another goal than Deploying.
+func (s *States[T]) Of(d *deployment.Deployment) *T {
+	s.lock.Lock()
+	defer s.lock.Unlock()
+	return s.all[d]
 }

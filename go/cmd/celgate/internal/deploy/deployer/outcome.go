@@ -9,19 +9,19 @@ import (
 
 // Outcome is what has happened in a copy of a cluster.
 type Outcome struct {
-	Policies *policyset.Set
-	Warnings []string
-	Verdicts []*cluster.Verdict
-	Err      error
+	Policies   *policyset.Set
+	Warnings   []string
+	Deliveries []*Delivery
+	Err        error
 }
 
-// OnCopy calls deploy with a copy of the target, and keeps the verdicts for later.
+// OnCopy calls deploy with a copy of the target, and keeps the deliveries for later.
 func (t Target) OnCopy(ctx context.Context, pool *cluster.Pool, deploy func(*Target) error) *Outcome {
 	o := &Outcome{}
 	t.MayCopy = true
-	t.Report = func(v *cluster.Verdict) error {
+	t.Report = func(v *Delivery) error {
 		v.Compact()
-		o.Verdicts = append(o.Verdicts, v)
+		o.Deliveries = append(o.Deliveries, v)
 		return ctx.Err()
 	}
 	o.Err = pool.Use(func(c *cluster.Cluster) error {
@@ -34,9 +34,9 @@ func (t Target) OnCopy(ctx context.Context, pool *cluster.Pool, deploy func(*Tar
 	return o
 }
 
-// Replay reports the verdicts, and then returns the error of deploying.
-func (o *Outcome) Replay(report func(*cluster.Verdict) error) error {
-	for _, v := range o.Verdicts {
+// Replay reports the deliveries, and then returns the error of deploying.
+func (o *Outcome) Replay(report func(*Delivery) error) error {
+	for _, v := range o.Deliveries {
 		if err := report(v); err != nil {
 			return err
 		}

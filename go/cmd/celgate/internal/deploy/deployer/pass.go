@@ -26,9 +26,9 @@ type Pass struct {
 	Records  bool
 	Journals map[string]*cluster.Journal
 	// Old has the old versions of objects in plain files, of which several may have one name.
-	Old map[Position]*cluster.Verdict
+	Old map[Position]*cluster.Response
 	// Gone are the objects of the base that this version lacks.
-	Gone []*cluster.Verdict
+	Gone []*Delivery
 	// Requested collects a cluster.ObjectID for each object that Helm asks for. A list has no name.
 	Requested sync.Map
 
@@ -97,13 +97,7 @@ func (t *Target) DeployPart(id string, deploy func(*Target) error) error {
 		defer t.Cluster.RecordBase(t.Pass.Journals[id])()
 	}
 	own := *t
-	own.Report = func(v *cluster.Verdict) error {
-		v.Part = id
-		if d := v.Entry.Document; d != nil {
-			v.Digest = deployment.Digest(d.Object.Object, v.Release)
-		}
-		return t.Report(v)
-	}
+	own.part = id
 	return deploy(&own)
 }
 
@@ -125,27 +119,27 @@ func (t *Target) NoteRequest(uri string) {
 }
 
 // Delete sends and reports the deletion of an object of the base.
-func (t *Target) Delete(ctx context.Context, old *cluster.Verdict, request cluster.Request, reason string) error {
+func (t *Target) Delete(ctx context.Context, old *Delivery, request cluster.Request, reason string) error {
 	request.Operation = settings.Delete
 	request.Options = kubeclient.Options{}
 	request.Exists = true
 	request.Inherited = old.Secrets
 	t.Borrow(old.GroupVersionKind(), old.File)
-	if restore := t.Cluster.InheritObject(old); !request.Store {
+	if restore := t.Cluster.InheritObject(old.Response); !request.Store {
 		defer restore()
 	}
 	v, err := t.Cluster.SendEntry(ctx, old.Entry, request)
 	if err != nil {
 		return err
 	}
-	v.SetRemoved(old, cluster.Deleted, reason)
-	return t.Report(v)
+	return t.DeliverRemoval(v, old, Removal{deployment.Deleted, reason})
 }
 
 // Orphan reports that objects of the base stay in the cluster.
-func (t *Target) Orphan(gone []*cluster.Verdict, reason func(*cluster.Verdict) string) error {
+func (t *Target) Orphan(gone []*Delivery, reason func(*Delivery) string) error {
 	for _, old := range gone {
-		if err := t.Report(cluster.Orphan(old, reason(old))); err != nil {
+		removal := Removal{deployment.Orphaned, reason(old)}
+		if err := t.DeliverRemoval(cluster.Unchanged(old.Entry.Document), old, removal); err != nil {
 			return err
 		}
 	}

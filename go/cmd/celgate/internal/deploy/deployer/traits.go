@@ -1,7 +1,5 @@
 package deployer
 
-import "github.com/celgate/celgate/go/cmd/celgate/internal/cluster"
-
 // Traits are what a comparison must know about a deployment, whichever tool deploys it.
 type Traits struct {
 	Scope Scope
@@ -27,8 +25,8 @@ const (
 // Transition tells what becomes of the objects of units between two versions of a deployment.
 type Transition interface {
 	// Deletes and Keeps report what happens to an object that leaves its unit. Both are false if that is not known.
-	Deletes(old *cluster.Verdict) bool
-	Keeps(old *cluster.Verdict) bool
+	Deletes(old *Delivery) bool
+	Keeps(old *Delivery) bool
 	// RiskOf returns a warning about an object that moves between units, or "".
-	RiskOf(before, after *cluster.Verdict) string
+	RiskOf(before, after *Delivery) string
 }

@@ -51,16 +51,13 @@ func (a *applier) applyAndReport(ctx context.Context, target *deployer.Target, o
 	if err != nil {
 		return err
 	}
-	if target.Pass == nil {
-		v.Effect = nil // there is no base
-	}
 	if v.Decision == cluster.Admitted {
-		v.Warnings = append(v.Warnings, object.Warnings...)
+		v.Warn(object.Warnings...)
 	}
-	return target.Report(v)
+	return target.Deliver(v, deployer.Origin{})
 }
 
-func (a *applier) apply(ctx context.Context, target *deployer.Target, object *preparedObject, request cluster.Request) (*cluster.Verdict, error) {
+func (a *applier) apply(ctx context.Context, target *deployer.Target, object *preparedObject, request cluster.Request) (*cluster.Response, error) {
 	d := object.Document()
 	entry := deployment.Entry{Document: d, Excluded: object.IsIgnored || a.exclude.Match(d.File)}
 	if target.Cluster.Skips(entry) {

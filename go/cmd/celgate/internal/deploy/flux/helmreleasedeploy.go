@@ -39,7 +39,7 @@ func (h *helmRelease) managed(rendered *renderedRelease) *helm.Managed {
 // deployer returns the function for gitops.Result.Deploy.
 func (h *helmRelease) deployer(rendered *renderedRelease) func(context.Context, *deployer.Target) error {
 	release := h.managed(rendered)
-	release.Review = func(v *cluster.Verdict) {
+	release.Review = func(v *cluster.Response) {
 		for ; v != nil; v = v.Pod {
 			rendered.Values.allowForLacking(v)
 		}

@@ -33,15 +33,15 @@ type updateClient struct {
 	request  cluster.Request
 
 	// refused is the verdict on the update for which Flux has deleted the object, and deletion that on the deletion.
-	refused, deletion *cluster.Verdict
+	refused, deletion *cluster.Response
 	// verdict is that on the last write. err is a failure of celgate, which Flux must not handle.
-	verdict *cluster.Verdict
+	verdict *cluster.Response
 	err     error
 }
 
 var errNotAdmitted = errors.New("the request is not admitted")
 
-func (c *updateClient) update(ctx context.Context, options ssa.ApplyOptions) (*cluster.Verdict, error) {
+func (c *updateClient) update(ctx context.Context, options ssa.ApplyOptions) (*cluster.Response, error) {
 	_, err := ssa.NewResourceManager(c, nil, owner).Apply(ctx, c.document.Object, options)
 	switch {
 	case c.err != nil:
@@ -60,15 +60,15 @@ func (c *updateClient) update(ctx context.Context, options ssa.ApplyOptions) (*c
 // the default reason of a policy's denial.
 func (c *updateClient) explainForce() {
 	v := c.verdict
-	v.SetRecreated("Flux's force", c.refused)
+	v.MarkReplaced("Flux's force", c.refused)
 	if v == c.deletion {
 		return
 	}
 	v.AddDeletion(c.deletion)
 	if denial, byPolicy := c.refused.Denial(); v.Decision == cluster.Denied {
-		v.Hint = strings.TrimSuffix("With force, Flux deletes the existing object first, and then cannot create it. "+v.Hint, ". ")
+		v.Advise(strings.TrimSuffix("With force, Flux deletes the existing object first, and then cannot create it. "+v.Hint, ". "))
 	} else if byPolicy {
-		v.Warnings = append(v.Warnings, "with force, Flux deletes and recreates the object because its update is denied: "+denial.DenialText())
+		v.Warn("with force, Flux deletes and recreates the object because its update is denied: " + denial.DenialText())
 	}
 }
 
@@ -107,7 +107,7 @@ func (c *updateClient) Patch(ctx context.Context, object client.Object, patch cl
 }
 
 // forward returns nil after a failure of celgate.
-func (c *updateClient) forward(ctx context.Context, method, contentType string, body []byte) *cluster.Verdict {
+func (c *updateClient) forward(ctx context.Context, method, contentType string, body []byte) *cluster.Response {
 	raw := kubeclient.RawRequest{Method: method, URI: c.uri(), Header: http.Header{"Content-Type": {contentType}}, Body: body}
 	v, _, err := c.cluster.Forward(ctx, c.document, cluster.Forwarded{RawRequest: raw, Mark: func(*manifests.Document) {}}, c.request)
 	c.err = cmp.Or(c.err, err)
@@ -128,7 +128,7 @@ func (c *updateClient) uri() string {
 }
 
 // answerOf gives Flux the server's object or error. Both arguments may be nil.
-func answerOf(v *cluster.Verdict, into client.Object) error {
+func answerOf(v *cluster.Response, into client.Object) error {
 	switch {
 	case v != nil && v.Decision == cluster.Denied && v.Status != nil:
 		return &apierrors.StatusError{ErrStatus: *v.Status}

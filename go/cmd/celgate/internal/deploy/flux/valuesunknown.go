@@ -135,22 +135,20 @@ func (v *releaseValues) describeUnknown() string {
 }
 
 // allowForLacking makes a denial undecided if it is only for empty fields, which a lacking document may fill.
-func (v *releaseValues) allowForLacking(verdict *cluster.Verdict) {
+func (v *releaseValues) allowForLacking(verdict *cluster.Response) {
 	if len(v.Lacking) == 0 || verdict.Decision != cluster.Denied {
 		return
 	}
-	verdict.Hint = strings.TrimPrefix(verdict.Hint+". The chart is rendered without "+strings.Join(v.Lacking, ", "), ". ")
-	if verdict.Status == nil || verdict.Status.Details == nil || len(verdict.Status.Details.Causes) == 0 {
+	verdict.Advise(strings.TrimPrefix(verdict.Hint+". The chart is rendered without "+strings.Join(v.Lacking, ", "), ". "))
+	if len(verdict.Causes()) == 0 {
 		return
 	}
-	for _, detail := range verdict.Status.Details.Causes {
+	for _, detail := range verdict.Causes() {
 		if detail.Type != metav1.CauseTypeFieldValueRequired && !emptyValue.MatchString(detail.Message) {
 			return
 		}
 	}
-	verdict.Decision = cluster.Undecided
-	verdict.Cause = cause.UnknownVariable
-	verdict.Reason = ""
+	verdict.Doubt(cause.UnknownVariable)
 }
 
 var emptyValue = regexp.MustCompile(`^(Invalid|Unsupported) value: (""|"?null"?|0):`)

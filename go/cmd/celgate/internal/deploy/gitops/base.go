@@ -25,10 +25,7 @@ type successor struct {
 }
 
 func (f *finder) readSuccessor() {
-	current, _ := f.Successor.Memo[Name].(*memo)
-	if current == nil {
-		return
-	}
+	current := &f.ofCurrent
 	f.next = successor{current.deployed, current.rollouts, map[input][]*build{}}
 	if f.Successor.Settings.Full || !f.Base.HasSameSettings() {
 		return
@@ -100,7 +97,7 @@ func (f *finder) keys(e *entry, destination string) []string {
 
 // emptied returns the checked version of a rollout in case that it has no units there, or nil if its entry is gone.
 func (f *finder) emptied(old *rollout) *deployment.Deployment {
-	current := &finder{Workspace: f.Successor}
+	current := &finder{Deployer: f.Deployer, Workspace: f.Successor}
 	keys := f.keys(old.entry, "")
 	for level := range keys {
 		for _, e := range f.next.entries {
@@ -136,8 +133,8 @@ func (f *finder) withPredecessors(o *order, selected []*unit) []*unit {
 }
 
 // relateTo sets hasOldChart and the prefixes for the units of a rollout of the base.
-func (r *rollout) relateTo(current *deployment.Deployment) {
-	t := &Transition{old: r, current: rolloutOf(current)}
+func (r *rollout) relateTo(current *rollout) {
+	t := &Transition{old: r, current: current}
 	r.prefixes = map[*unit]string{}
 	for _, u := range r.selected {
 		next := t.successor(u)
@@ -152,7 +149,7 @@ func (r *rollout) relateTo(current *deployment.Deployment) {
 
 // warnAboutCachedCharts names the releases whose chart changes without the controller noticing.
 func (f *finder) warnAboutCachedCharts(old *rollout) {
-	t := &Transition{old: old, current: rolloutOf(f.emptied(old))}
+	t := &Transition{old: old, current: f.byDeployment.Of(f.emptied(old))}
 	for _, u := range lists.Filter(old.selected, func(u *unit) bool { return u.ChartCacheKey != "" }) {
 		if next := t.successor(u); next != nil && next.ChartCacheKey == u.ChartCacheKey && next.ChartContent != u.ChartContent {
 			f.Successor.Repository.Warn("the chart of " + next.title() + " changes without a new version, so Flux keeps the old chart. " +

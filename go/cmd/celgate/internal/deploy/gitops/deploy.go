@@ -3,12 +3,14 @@ package gitops
 import (
 	"context"
 	"fmt"
+	"regexp"
 	"slices"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster/apiserver"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/deploy/deployer"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/deployment"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/support/startup"
@@ -18,14 +20,14 @@ import (
 const memoryBudget = 320 << 20
 
 // Deploy implements deployer.Deployer.
-func (Deployer) Deploy(ctx context.Context, d *deployment.Deployment, outer *deployer.Target) error {
+func (g *Deployer) Deploy(ctx context.Context, d *deployment.Deployment, outer *deployer.Target) error {
 	target := *outer
 	if slices.ContainsFunc(d.Entries, func(entry deployment.Entry) bool { return entry.Failure != nil }) {
 		restore := target.AllowForUnknown() // what is not built may have the namespaces of other objects
 		defer restore()
 	}
-	r, ok := d.Spec.(*rollout)
-	if !ok {
+	r := g.byDeployment.Of(d)
+	if r == nil {
 		return sendEntries(ctx, d, &target)
 	}
 	startup.Economize(memoryBudget)
@@ -106,13 +108,12 @@ func (r *rollout) deploy(ctx context.Context, u *unit, target deployer.Target) e
 		return fmt.Errorf("the old version of %s: %w", u.Key, err)
 	}
 	target.PartPrefix = r.prefixOf(u)
-	route := r.routeOf(u)
+	target.Route = r.routeOf(u)
 	report := target.Report
-	target.Report = func(v *cluster.Verdict) error {
-		v.Route = route
+	target.Report = func(v *deployer.Delivery) error {
 		r.warnIfShared(u, v)
 		v.Secrets.AddAll(target.Request.Inherited)
-		v.HideInNames(u.secretValues())
+		v.HideInNames(u.secretValues(), v.Chain)
 		return report(v)
 	}
 	target.Request.Pending = r.pendingOf(u, target.Cluster)
@@ -133,4 +134,23 @@ func (r *rollout) deployParts(ctx context.Context, u *unit, target *deployer.Tar
 		return u.Deploy(ctx, target)
 	}
 	return target.DeployPart(r.partOf(u), func(target *deployer.Target) error { return u.Deploy(ctx, target) })
+}
+
+// namedAPI captures the API group in a chart's own error message. Helm does not tell why a template calls fail.
+var namedAPI = regexp.MustCompile(`execution error at \(.*?\): .*?\b((?:[a-z0-9-]+\.)+[a-z]+)/v\d`)
+
+// explainMissingAPIs adds a hint to the failures of charts that ask for an API whose CRDs are not known.
+func explainMissingAPIs(target *deployer.Target) {
+	report := target.Report
+	target.Report = func(v *deployer.Delivery) error {
+		if match := namedAPI.FindStringSubmatch(v.Message); match != nil && v.Entry.Failure != nil && !serves(target, match[1]) {
+			v.Advise(fmt.Sprintf("No CRD of %s is known. Download the chart that has these CRDs, or list them under `crds` in celgate.yaml", match[1]))
+		}
+		return report(v)
+	}
+}
+
+func serves(target *deployer.Target, group string) bool {
+	isInGroup := func(kind schema.GroupVersionKind) bool { return kind.Group == group }
+	return apiserver.IsBuiltIn(group) || len(target.Cluster.Server().CustomKinds(group)) > 0 || slices.ContainsFunc(target.Definitions.Kinds(), isInGroup)
 }

@@ -1,8 +1,10 @@
 package gitops
 
 import (
+	"cmp"
 	"maps"
 	"path/filepath"
+	"reflect"
 	"slices"
 	"sync"
 
@@ -11,6 +13,7 @@ import (
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/deploy/deployer"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/deploy/sourcetree"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/input/deployment"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/files"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/manifests"
 )
@@ -110,4 +113,54 @@ func (e *Environment) IsCheckout(url, branch, path string) bool {
 		e.found = append(e.found, location{repositoryID(url), relative})
 	}
 	return ask(e, func(s *state) bool { return s.isCheckout(url, branch) })
+}
+
+// answers are what a build has learned from its Environment.
+type answers struct {
+	// checks tell whether another state gives the same answers. baseChecks do so for a state whose files are elsewhere.
+	checks, baseChecks []func(*state) bool
+	// contents has the objects and variables among the answers.
+	contents []any
+	// found are the directories of other repositories that the checkout has, too.
+	found []location
+	// configMaps are as in deployment.Build. refusals are the errors of a real cluster.
+	configMaps []deployment.Unit
+	refusals   []string
+	// required has the arguments of Environment.Require.
+	required []Key
+	// root is that of the checkout.
+	root          string
+	readsCheckout bool
+}
+
+// ask answers a question, and records it.
+func ask[T any](e *Environment, question func(*state) T) T {
+	answer := question(e.state)
+	e.checks = append(e.checks, func(other *state) bool { return reflect.DeepEqual(question(other), answer) })
+	content := withoutPlaces(answer)
+	e.baseChecks = append(e.baseChecks, func(other *state) bool { return reflect.DeepEqual(withoutPlaces(question(other)), content) })
+	switch content.(type) {
+	case []string, manifests.Variables:
+		e.contents = append(e.contents, content)
+	}
+	return answer
+}
+
+// withoutPlaces replaces objects by their texts.
+func withoutPlaces(answer any) any {
+	objects, isList := answer.([]*Object)
+	if object, isObject := answer.(*Object); isObject {
+		objects = []*Object{cmp.Or(object, &Object{})}
+	} else if !isList {
+		return answer
+	}
+	var texts []string
+	for _, o := range objects {
+		texts = append(append(texts, o.JSON), o.Origin.Unresolved...)
+	}
+	return texts
+}
+
+func (a *answers) holdsInBase(s *state) bool {
+	return !slices.ContainsFunc(a.baseChecks, func(check func(*state) bool) bool { return !check(s) })
 }

@@ -7,7 +7,6 @@ import (
 
 	"helm.sh/helm/v4/pkg/kube"
 
-	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/deploy/deployer"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/deployment"
 )
@@ -26,26 +25,26 @@ type Transition struct {
 }
 
 // Transition implements deployer.Deployer.
-func (Deployer) Transition(old, current *deployment.Deployment) deployer.Transition {
-	if t := newTransition(old, current); t != nil {
+func (d *Deployer) Transition(old, current *deployment.Deployment) deployer.Transition {
+	if t := d.newTransition(old, current); t != nil {
 		return t
 	}
 	return nil
 }
 
 // Deletes implements deployer.Transition.
-func (t *Transition) Deletes(old *cluster.Verdict) bool { return t.FateOf(old).IsDeleted }
+func (t *Transition) Deletes(old *deployer.Delivery) bool { return t.FateOf(old).IsDeleted }
 
 // Keeps implements deployer.Transition.
-func (t *Transition) Keeps(old *cluster.Verdict) bool { return t.FateOf(old).IsKept() }
+func (t *Transition) Keeps(old *deployer.Delivery) bool { return t.FateOf(old).IsKept() }
 
 // newTransition returns nil unless the old deployment is one of this deployer. Both may be nil.
-func newTransition(before, after *deployment.Deployment) *Transition {
-	old := rolloutOf(before)
+func (d *Deployer) newTransition(before, after *deployment.Deployment) *Transition {
+	old := d.byDeployment.Of(before)
 	if old == nil {
 		return nil
 	}
-	t := &Transition{old: old, current: rolloutOf(after), byChain: map[string]*unit{}, fates: map[*unit]Fate{}}
+	t := &Transition{old: old, current: d.byDeployment.Of(after), byChain: map[string]*unit{}, fates: map[*unit]Fate{}}
 	for _, u := range old.units {
 		if u.destination() == old.destination {
 			t.byChain[fmt.Sprint(u.chain())] = u
@@ -54,16 +53,8 @@ func newTransition(before, after *deployment.Deployment) *Transition {
 	return t
 }
 
-func rolloutOf(d *deployment.Deployment) *rollout {
-	if d == nil {
-		return nil
-	}
-	r, _ := d.Spec.(*rollout)
-	return r
-}
-
 // unitOf returns the unit of a verdict of the old version, or nil.
-func (t *Transition) unitOf(v *cluster.Verdict) *unit { return t.byChain[fmt.Sprint(v.Chain)] }
+func (t *Transition) unitOf(v *deployer.Delivery) *unit { return t.byChain[fmt.Sprint(v.Chain)] }
 
 // successor returns the new version of a unit, or nil. Several units with one name are for different clusters.
 func (t *Transition) successor(u *unit) *unit {
@@ -97,7 +88,7 @@ func (t *Transition) successor(u *unit) *unit {
 }
 
 // FateOf returns what happens to an object of the base if its unit no longer deploys it.
-func (t *Transition) FateOf(old *cluster.Verdict) (fate Fate) {
+func (t *Transition) FateOf(old *deployer.Delivery) (fate Fate) {
 	if u := t.unitOf(old); u != nil {
 		fate, _ = t.fateOf(leftoverOf(old), u)
 	}
@@ -204,4 +195,38 @@ func (t *Transition) ownerOf(key Key, destination string, except *unit) *unit {
 		}
 	}
 	return nil
+}
+
+// RiskOf returns a warning if an object moves to another unit, but the old unit deletes it first, or loses data if it does. Otherwise it returns "".
+func (t *Transition) RiskOf(before, after *deployer.Delivery) string {
+	u := t.unitOf(before)
+	if u == nil || before.Entry.Document == nil || len(after.Chain) == 0 {
+		return ""
+	}
+	from := before.Chain[len(before.Chain)-1].String()
+	to := after.Chain[len(after.Chain)-1].String()
+	key := KeyOf(before.Entry.Document.Object)
+	if next := t.successor(u); from == to || next != nil && next.has(key) || !t.FateOf(before).IsDeleted {
+		return ""
+	}
+	if u.controller.IsOwner {
+		return fmt.Sprintf("%s cannot take it over from %s. So it is deleted first, and its finalizer may delete its objects", to, from)
+	}
+	if !t.holdsData(key, u) {
+		return ""
+	}
+	return fmt.Sprintf("it moves from %s, which may delete it and its data before %s takes it over. Turn that deletion off in an earlier change", from, to)
+}
+
+// holdsData reports whether deleting an object of a unit can lose data. The objects of a release are not all known here.
+func (t *Transition) holdsData(key Key, owner *unit) bool {
+	if slices.Contains([]string{"PersistentVolumeClaim", "Namespace", deployment.DefinitionKind}, key.Kind) {
+		return true
+	}
+	return slices.ContainsFunc(t.old.children[owner], func(child *unit) bool {
+		isLost := func(o Object) bool {
+			return t.holdsData(o.Key, child) && child.Remover.Finalize(Leftover{Unstructured: o.Document().Object}).IsDeleted
+		}
+		return child.Key == key && (child.controller.IsLate || child.Remover != nil && slices.ContainsFunc(child.Objects, isLost))
+	})
 }

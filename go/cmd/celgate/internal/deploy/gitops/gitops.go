@@ -21,17 +21,23 @@ import (
 )
 
 // Deployer makes a deployment of each cluster. It must come before the others, which get what no unit deploys.
-type Deployer struct{ Controllers []Controller }
+type Deployer struct {
+	Controllers []Controller
 
-var _ deployer.Deployer = Deployer{}
+	// ofCurrent and ofBase are the memos of the two versions. byDeployment has the rollouts of both.
+	ofCurrent, ofBase memo
+	byDeployment      deployer.States[rollout]
+}
+
+var _ deployer.Deployer = &Deployer{}
 
 // Name is the deployer's name.
 const Name = "gitops"
 
 // Name implements deployer.Deployer.
-func (Deployer) Name() string { return Name }
+func (*Deployer) Name() string { return Name }
 
-func (d Deployer) controllerOf(kind schema.GroupKind) *Controller {
+func (d *Deployer) controllerOf(kind schema.GroupKind) *Controller {
 	for i := range d.Controllers {
 		if d.Controllers[i].Kind == kind {
 			return &d.Controllers[i]
@@ -78,7 +84,7 @@ func (m *memo) forgetDownloaded(store pulled.Store) {
 
 // finder is the state of Deployer.Find.
 type finder struct {
-	Deployer
+	*Deployer
 	*deployer.Workspace
 	*memo
 	base      *existing
@@ -93,7 +99,7 @@ type finder struct {
 }
 
 // Find implements deployer.Deployer. It builds all units, as only that tells which files they deploy.
-func (d Deployer) Find(ctx context.Context, w *deployer.Workspace) (plans []deployment.Plan) {
+func (d *Deployer) Find(ctx context.Context, w *deployer.Workspace) (plans []deployment.Plan) {
 	if w.Existing {
 		return nil
 	}
@@ -121,11 +127,14 @@ func (d Deployer) Find(ctx context.Context, w *deployer.Workspace) (plans []depl
 	return f.plans(entries)
 }
 
-func (d Deployer) newFinder(w *deployer.Workspace, base *existing) *finder {
-	if w.Memo[Name] == nil {
-		w.Memo[Name] = &memo{builds: map[input][]*build{}, texts: map[string]string{}}
+func (d *Deployer) newFinder(w *deployer.Workspace, base *existing) *finder {
+	f := &finder{Deployer: d, Workspace: w, memo: &d.ofCurrent, base: base, checkouts: map[string]*checkout{}}
+	if w.IsBase() {
+		f.memo = &d.ofBase
 	}
-	f := &finder{Deployer: d, Workspace: w, memo: w.Memo[Name].(*memo), base: base, checkouts: map[string]*checkout{}}
+	if f.builds == nil {
+		*f.memo = memo{builds: map[input][]*build{}, texts: map[string]string{}}
+	}
 	f.forgetDownloaded(w.Settings.Downloads)
 	if w.IsBase() && w.Goal == deployer.Deploying {
 		f.readSuccessor()

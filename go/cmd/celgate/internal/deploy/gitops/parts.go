@@ -15,8 +15,8 @@ import (
 )
 
 // Parts implements deployer.Deployer. Each unit is a part, which has its failures. So is each object that a unit applies.
-func (Deployer) Parts(_ context.Context, w *deployer.Workspace, d *deployment.Deployment, target *deployer.Target) (parts []deployment.Part) {
-	r := d.Spec.(*rollout)
+func (g *Deployer) Parts(_ context.Context, w *deployer.Workspace, d *deployment.Deployment, target *deployer.Target) (parts []deployment.Part) {
+	r := g.byDeployment.Of(d)
 	selected := sets.New(r.selected...)
 	for _, u := range r.selected {
 		var after []string
@@ -131,6 +131,6 @@ func (r *rollout) inherit(target *deployer.Target) error {
 }
 
 // Traits implements deployer.Deployer.
-func (Deployer) Traits(*deployment.Deployment) deployer.Traits {
+func (*Deployer) Traits(*deployment.Deployment) deployer.Traits {
 	return deployer.Traits{Scope: deployer.Cluster}
 }

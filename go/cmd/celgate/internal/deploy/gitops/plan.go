@@ -90,10 +90,10 @@ func (f *finder) deploymentOf(r *rollout) *deployment.Deployment {
 	}
 	switch f.Goal {
 	case deployer.Deploying:
-		d.Spec = r
+		f.byDeployment.Set(d, r)
 		d.Keys = f.keys(r.entry, r.destination)
 		d.Remainder = f.emptied(r)
-		r.relateTo(d.Remainder)
+		r.relateTo(f.byDeployment.Of(d.Remainder))
 		for _, u := range r.selected {
 			d.Entries = append(d.Entries, r.failuresOf(u)...)
 		}

@@ -58,7 +58,7 @@ func (p point) rank() int {
 }
 
 // candidates returns the points of a workspace that may have units, without parsing their files.
-func (d Deployer) candidates(w *deployer.Workspace) (found []point) {
+func (d *Deployer) candidates(w *deployer.Workspace) (found []point) {
 	mentioned := map[string][]*Controller{}
 	add := func(p point, paths ...string) {
 		for _, path := range paths {
@@ -99,7 +99,7 @@ func chartPoint(release settings.Chart) point {
 // unitCharts are the public charts that make units from their values. A chart that depends on one has no such template itself.
 var unitCharts = map[string]string{"Application": "argocd-apps", "Kustomization": "flux2-sync"}
 
-func (d Deployer) mentionedIn(fsys *files.FS, path string) (controllers []*Controller) {
+func (d *Deployer) mentionedIn(fsys *files.FS, path string) (controllers []*Controller) {
 	text, _ := manifests.ReadText(fsys, path) // the file reports the error when it is checked
 	for i, c := range d.Controllers {
 		hasKind := bytes.Contains(text, []byte(c.Kind.Group+"/v")) && bytes.Contains(text, []byte(c.Kind.Kind))

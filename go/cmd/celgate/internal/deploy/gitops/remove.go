@@ -3,14 +3,19 @@ package gitops
 import (
 	"cmp"
 	"context"
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
 
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/util/sets"
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster/apiserver"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/deploy/deployer"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/input/cause"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/deployment"
-	"github.com/celgate/celgate/go/cmd/celgate/internal/input/settings"
 )
 
 // removal is the state of Deployer.Remove.
@@ -18,7 +23,7 @@ type removal struct {
 	*Transition
 	ctx    context.Context
 	target deployer.Target
-	gone   map[Key]*cluster.Verdict
+	gone   map[Key]*deployer.Delivery
 	// remaining has the objects of the new version, also under their keys without a namespace. Implied ones are false.
 	remaining map[Key]bool
 	// applied has those that are not implied, and not in a release.
@@ -32,10 +37,10 @@ type removal struct {
 
 // Remove deletes the objects that have left the repository as their tools do, or reports them as orphans. current is nil if
 // the entry point is gone.
-func (Deployer) Remove(ctx context.Context, old, current *deployment.Deployment, gone []*cluster.Verdict, target *deployer.Target) error {
+func (d *Deployer) Remove(ctx context.Context, old, current *deployment.Deployment, gone []*deployer.Delivery, target *deployer.Target) error {
 	r := &removal{
-		Transition: newTransition(old, current), ctx: ctx, target: *target,
-		gone: map[Key]*cluster.Verdict{}, remaining: map[Key]bool{}, applied: sets.New[Key](),
+		Transition: d.newTransition(old, current), ctx: ctx, target: *target,
+		gone: map[Key]*deployer.Delivery{}, remaining: map[Key]bool{}, applied: sets.New[Key](),
 		definitions: map[schema.GroupKind]Key{}, settled: map[Key]*Fate{},
 	}
 	r.outcome = r.settle
@@ -46,12 +51,12 @@ func (Deployer) Remove(ctx context.Context, old, current *deployment.Deployment,
 	return r.err
 }
 
-func leftoverOf(v *cluster.Verdict) Leftover {
+func leftoverOf(v *deployer.Delivery) Leftover {
 	return Leftover{Unstructured: v.Entry.Document.Object, Phase: v.Phase}
 }
 
 // sentKey has no namespace for a cluster-scoped object. The names of the verdict itself may be redacted.
-func sentKey(v *cluster.Verdict) Key {
+func sentKey(v *deployer.Delivery) Key {
 	key := KeyOf(v.Entry.Document.Object)
 	if key.Namespace == "" || v.Namespace == "" {
 		key.Namespace = v.Namespace
@@ -59,7 +64,7 @@ func sentKey(v *cluster.Verdict) Key {
 	return key
 }
 
-func (r *removal) index(gone []*cluster.Verdict) {
+func (r *removal) index(gone []*deployer.Delivery) {
 	for _, v := range gone {
 		if r.gone[sentKey(v)] == nil || r.FateOf(v).IsDeleted { // of several units, one is enough to delete it
 			r.gone[sentKey(v)] = v
@@ -105,7 +110,7 @@ func (r *removal) settle(key Key, fallback Fate) Fate {
 	return *cmp.Or(r.settled[key], &fallback)
 }
 
-func (r *removal) report(old *cluster.Verdict) (Fate, error) {
+func (r *removal) report(old *deployer.Delivery) (Fate, error) {
 	u := r.unitOf(old)
 	fate, actor := r.fateOf(leftoverOf(old), u)
 	fate.Reason = u.parent.secrets().Hide(fate.Reason)
@@ -123,7 +128,7 @@ func (r *removal) report(old *cluster.Verdict) (Fate, error) {
 	}
 	request := actor.Remover.AsUser(r.target.Request)
 	target := r.target
-	target.Report = func(v *cluster.Verdict) error {
+	target.Report = func(v *deployer.Delivery) error {
 		if v.Decision == cluster.Denied && !v.Excepted {
 			fate = Kept("its deletion is denied")
 		}
@@ -134,16 +139,76 @@ func (r *removal) report(old *cluster.Verdict) (Fate, error) {
 }
 
 // reportKept is for an object that its tool leaves alone. Kubernetes still deletes it with its Namespace or CRD.
-func (r *removal) reportKept(old *cluster.Verdict, fate Fate) (Fate, error) {
+func (r *removal) reportKept(old *deployer.Delivery, fate Fate) (Fate, error) {
 	key := sentKey(old)
-	v := cluster.Orphan(old, fate.Reason)
+	response := cluster.Unchanged(old.Entry.Document)
+	effect := deployment.Orphaned
 	for _, container := range []Key{{GroupKind: schema.GroupKind{Kind: "Namespace"}, Name: key.Namespace}, r.definitions[key.GroupKind]} {
 		if r.settle(container, Fate{}).IsDeleted {
 			fate = Deleted("its %s is deleted", container.Kind)
-			v.SetRemoved(old, cluster.Deleted, fate.Reason)
-			v.Operation = settings.Delete
-			v.Unchanged = false
+			response = cluster.Collected(old.Entry.Document)
+			effect = deployment.Deleted
 		}
 	}
-	return fate, r.target.Report(v)
+	return fate, r.target.DeliverRemoval(response, old, deployer.Removal{Effect: effect, Reason: fate.Reason})
+}
+
+// reportUsers reports the units of the new version that require a deleted object.
+func (r *removal) reportUsers(deleted *deployer.Delivery) error {
+	key := sentKey(deleted)
+	if r.current == nil || r.remaining[key] {
+		return nil
+	}
+	isAboutKey := func(e deployment.Entry) bool {
+		return !e.Failure.IsUnchecked && strings.Contains(e.Failure.Text, key.String()+",")
+	}
+	for _, u := range r.current.sorted {
+		if u.home != r.old.destination || !slices.Contains(u.required, key) {
+			continue
+		}
+		if slices.Contains(r.current.selected, u) && slices.ContainsFunc(r.current.failuresOf(u), isAboutKey) {
+			continue
+		}
+		if provider := r.providerOf(key); provider != "" {
+			r.target.Cluster.Warnf("this change deletes %s, so %s fails unless %s creates it again", deleted.Object(), u.title(), provider)
+			continue
+		}
+		failure := &deployment.Failure{
+			Place: u.Origin.Place, What: deployment.Contents, Cause: cause.BuildFailed, IsFromDeletion: true,
+			Text: fmt.Sprintf("it needs %s, which this change deletes. Keep that object, or remove the reference", deleted.Object()),
+		}
+		v, err := r.target.Cluster.SendEntry(r.ctx, deployment.Entry{Failure: failure, Route: r.current.routeOf(u)}, r.target.Request)
+		if err != nil {
+			return err
+		}
+		if err := r.target.Deliver(v, deployer.Origin{Part: deleted.Part}); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// providerOf names something in the new version that may create an object in a way that celgate does not see, or returns "".
+func (r *removal) providerOf(key Key) string {
+	before := r.old.states.byDestination[r.old.destination].objects
+	for o, owner := range r.current.all {
+		isNew := before[o.Key] == nil
+		isChanged := isNew || before[o.Key].JSON != o.JSON
+		// Operators and hooks make Secrets and ConfigMaps, but no sources.
+		isInReach := key.Group == "" && (o.Key.Namespace == key.Namespace || o.Key.Namespace == "" || strings.HasPrefix(o.Key.Kind, "Cluster"))
+		mayProvide := false
+		switch units := r.current.byKey[homeKey{r.old.destination, o.Key}]; {
+		case len(units) > 0:
+			u := units[0]
+			mayProvide = !slices.Contains(u.required, key) && (isChanged && len(u.Unchecked) > 0 || isNew && isInReach && u.controller.IsLate)
+		case deployment.IsUnit(o.Key.GroupKind): // it is not followed
+			mayProvide = isChanged
+		case isInReach && !apiserver.IsBuiltIn(o.Key.Group):
+			mayProvide = (isChanged || strings.Contains(o.Key.Kind, key.Kind)) && strings.Contains(o.JSON, strconv.Quote(key.Name))
+		}
+		if mayProvide {
+			return owner.secrets().Hide(o.Key.String())
+		}
+	}
+	return ""
 }

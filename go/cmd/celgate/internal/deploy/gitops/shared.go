@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/deploy/deployer"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/deployment"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/manifests"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/support/lists"
@@ -31,7 +32,7 @@ func (r *rollout) indexOwners() {
 }
 
 // warnIfShared mirrors the SharedResourceWarning of Argo CD's CompareAppState. The first owner gets no warning.
-func (r *rollout) warnIfShared(u *unit, v *cluster.Verdict) {
+func (r *rollout) warnIfShared(u *unit, v *deployer.Delivery) {
 	if v.Entry.Document == nil || v.Decision != cluster.Admitted {
 		return
 	}
@@ -40,6 +41,6 @@ func (r *rollout) warnIfShared(u *unit, v *cluster.Verdict) {
 		return key.Namespace == "" || o.namespace == key.Namespace
 	})
 	if slices.IndexFunc(owners, func(o ownership) bool { return o.unit == u }) > 0 {
-		v.Warnings = append(v.Warnings, fmt.Sprintf("both %s and %s deploy it, and overwrite each other. Remove it from one of them", owners[0].unit.title(), u.title()))
+		v.Warn(fmt.Sprintf("both %s and %s deploy it, and overwrite each other. Remove it from one of them", owners[0].unit.title(), u.title()))
 	}
 }

@@ -16,27 +16,27 @@ import (
 )
 
 // Deployer makes a deployment of each release.
-type Deployer struct{}
+type Deployer struct{ releases deployer.States[release] }
 
-var _ deployer.Deployer = Deployer{}
+var _ deployer.Deployer = &Deployer{}
 
 // Name is the deployer's name.
 const Name = "helm"
 
 // Name implements deployer.Deployer.
-func (Deployer) Name() string { return Name }
+func (*Deployer) Name() string { return Name }
 
 // Find implements deployer.Deployer.
-func (Deployer) Find(_ context.Context, w *deployer.Workspace) (plans []deployment.Plan) {
+func (h *Deployer) Find(_ context.Context, w *deployer.Workspace) (plans []deployment.Plan) {
 	releases := Releases(w)
 	warnAboutUnlisted(w)
 	for _, configured := range releases {
-		plans = append(plans, Plan(w, configured))
+		plans = append(plans, release{Chart: configured, workspace: w, states: &h.releases}.plan)
 	}
 	return plans
 }
 
-// Plan returns the plan for one release.
+// Plan returns the plan for one release, for another goal than deployer.Deploying.
 func Plan(w *deployer.Workspace, configured settings.Chart) deployment.Plan {
 	return release{Chart: configured, workspace: w}.plan
 }
@@ -105,9 +105,9 @@ func releasesOfOtherCharts(w *deployer.Workspace) []settings.Chart {
 }
 
 // Deploy implements deployer.Deployer.
-func (Deployer) Deploy(ctx context.Context, d *deployment.Deployment, target *deployer.Target) error {
-	r, ok := d.Spec.(*release)
-	if !ok {
+func (h *Deployer) Deploy(ctx context.Context, d *deployment.Deployment, target *deployer.Target) error {
+	r := h.releases.Of(d)
+	if r == nil {
 		return sendRendered(ctx, d, target)
 	}
 	if err := target.Inherit(wholeRelease); err != nil {

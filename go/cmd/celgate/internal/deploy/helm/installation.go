@@ -66,7 +66,7 @@ type object struct {
 	deployment.Entry
 	template string
 	// last, which may be nil, is the verdict on its latest request. code is the status of the response.
-	last *cluster.Verdict
+	last *cluster.Response
 	code int
 }
 

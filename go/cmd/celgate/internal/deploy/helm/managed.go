@@ -32,7 +32,7 @@ type Managed struct {
 	Defines map[schema.GroupKind]bool
 	// Mark records the unknown values of an object. Review may change a verdict before it is reported.
 	Mark   func(*manifests.Document)
-	Review func(*cluster.Verdict)
+	Review func(*cluster.Response)
 	// Explain returns the failure for Helm's message about the whole release.
 	Explain func(message string) *deployment.Failure
 }

@@ -9,6 +9,7 @@ import (
 	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster/apiserver"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster/workload"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/deploy/deployer"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/deploy/helmclient"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/cause"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/deployment"
@@ -16,9 +17,10 @@ import (
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/settings"
 )
 
-// result is a verdict that is not reported yet.
+// result is a response that is not reported yet.
 type result struct {
-	*cluster.Verdict
+	*cluster.Response
+	entry    deployment.Entry
 	template string
 	phase    helmclient.Phase
 }
@@ -26,12 +28,11 @@ type result struct {
 // Done implements helmclient.Cluster.
 func (in *installation) Done(outcome helmclient.Outcome) error {
 	o := in.object(outcome.Subject)
-	v := in.verdictOn(o, outcome)
+	v := in.responseTo(o, outcome)
 	o.last = nil
 	if v == nil {
 		return nil
 	}
-	v.Entry = o.Entry
 	switch {
 	case outcome.IsRemoval, outcome.IsConflict:
 	case cluster.IsPolicyOrBinding(o.Document.Object):
@@ -47,7 +48,7 @@ func (in *installation) Done(outcome helmclient.Outcome) error {
 	}
 	in.noteAdoption(v, outcome.Phase)
 	in.failed[step] = v.Decision != cluster.Admitted && !v.Excepted
-	r := result{v, o.template, outcome.Phase}
+	r := result{v, o.Entry, o.template, outcome.Phase}
 	if len(in.pending) == 0 && workload.User(v.GroupVersionKind()) == "" {
 		return in.report(r)
 	}
@@ -57,7 +58,7 @@ func (in *installation) Done(outcome helmclient.Outcome) error {
 
 // noteAdoption sets isAdopting if an install updates an object that it has not created itself:
 // as its namespace, from crds/, as a hook, or from another template.
-func (in *installation) noteAdoption(v *cluster.Verdict, phase helmclient.Phase) {
+func (in *installation) noteAdoption(v *cluster.Response, phase helmclient.Phase) {
 	id := v.GroupVersionKind().Group + " " + v.Object()
 	switch {
 	case v.Operation == settings.Create:
@@ -68,8 +69,8 @@ func (in *installation) noteAdoption(v *cluster.Verdict, phase helmclient.Phase)
 	}
 }
 
-// verdictOn returns the verdict on a step, or nil if there is nothing to say.
-func (in *installation) verdictOn(o *object, outcome helmclient.Outcome) *cluster.Verdict {
+// responseTo returns the response to a step, or nil if there is nothing to say.
+func (in *installation) responseTo(o *object, outcome helmclient.Outcome) *cluster.Response {
 	v := o.last
 	isRejected := v != nil && o.code >= http.StatusBadRequest
 	switch {
@@ -84,11 +85,11 @@ func (in *installation) verdictOn(o *object, outcome helmclient.Outcome) *cluste
 			refused.Secrets.AddAll(v.Secrets)
 		}
 		if outcome.IsConflict && v != nil && in.managed == nil {
-			refused.Hint = "If the object belongs to this release, set `release` and `namespace` under `charts` in celgate.yaml"
+			refused.Advise("If the object belongs to this release, set `release` and `namespace` under `charts` in celgate.yaml")
 		}
 		return refused
 	case outcome.Error != "" && v.Remaining == nil:
-		v.Message = outcome.Error
+		v.Restate(outcome.Error)
 	case outcome.IsRemoval && v.Operation != settings.Delete: // Helm keeps it
 		return nil
 	}
@@ -97,7 +98,7 @@ func (in *installation) verdictOn(o *object, outcome helmclient.Outcome) *cluste
 		return nil
 	}
 	if isBookkeeping || outcome.IsRemoval {
-		v.Stored = nil
+		v.DropStored()
 	}
 	return v
 }
@@ -175,16 +176,15 @@ func (in *installation) reportRefusal(refusal helmclient.Refusal) error {
 		kind := entry.Document.Object.GroupVersionKind()
 		_, stillUnknown := c.Server().Find(kind)
 		denied := cluster.Refused(entry.Document, refusal.Error, in.request)
-		denied.Entry = entry
 		var err error
 		switch {
 		case refusal.IsPrevious && !apiserver.IsBuiltIn(kind.Group): // the cluster has a CRD that is not known here
 		case refusal.IsPrevious:
-			denied.Hint = "The object is in the installed release, which Helm must be able to read"
-			err = in.report(result{denied, refusal.Template, refusal.Phase})
+			denied.Advise("The object is in the installed release, which Helm must be able to read")
+			err = in.report(result{denied, entry, refusal.Template, refusal.Phase})
 		case stillUnknown == nil || in.lacksOwnDefinition(kind):
-			denied.Hint = "Helm needs a CRD before it reads the templates. It installs those in crds/ first, but not in an upgrade"
-			err = in.report(result{denied, refusal.Template, refusal.Phase})
+			denied.Advise("Helm needs a CRD before it reads the templates. It installs those in crds/ first, but not in an upgrade")
+			err = in.report(result{denied, entry, refusal.Template, refusal.Phase})
 		default:
 			err = in.reportEntry(entry, refusal.Template, refusal.Phase)
 		}
@@ -209,15 +209,15 @@ func (in *installation) reportEntry(entry deployment.Entry, template string, pha
 	if err != nil {
 		return err
 	}
-	return in.report(result{v, template, phase})
+	return in.report(result{v, entry, template, phase})
 }
 
 func (in *installation) report(r result) (err error) {
 	c := in.target.Cluster
-	v := r.Verdict
+	v := r.Response
 	v.Secrets.AddAll(&in.reader.Secrets)
-	if c.Skips(v.Entry) && r.phase.Name != helmclient.PhaseRecord {
-		v, err = c.SendEntry(in.ctx, v.Entry, in.request)
+	if c.Skips(r.entry) && r.phase.Name != helmclient.PhaseRecord {
+		v, err = c.SendEntry(in.ctx, r.entry, in.request)
 	} else {
 		err = c.CheckPod(in.ctx, v, in.request)
 	}
@@ -225,43 +225,66 @@ func (in *installation) report(r result) (err error) {
 		return err
 	}
 	in.describe(v, r)
-	return in.target.Report(v)
+	return in.target.Deliver(v, deployer.Origin{
+		BuiltFrom: in.title(), Release: in.Release, Phase: r.phase.Name, Template: r.template,
+		Lifecycle: in.lifecycleOf(v, r.phase),
+	})
 }
 
-// describe adds what the verdict means for the release.
-func (in *installation) describe(v *cluster.Verdict, r result) {
-	v.BuiltFrom = in.title()
-	v.Release = in.Release
-	v.Phase = r.phase.Name
-	v.Template = r.template
-	v.Lifecycle = in.lifecycleOf(v, r.phase)
-	v.Assumptions = append(v.Assumptions, in.reader.Assumptions...)
+// describe adds what the response means for the release.
+func (in *installation) describe(v *cluster.Response, r result) {
+	v.Assume(in.reader.Assumptions...)
 	in.reader.Assumptions = nil
 	if in.isAdopting {
-		v.Assumptions = append(v.Assumptions, apiserver.Assumption{
+		v.Assume(apiserver.Assumption{
 			Fact: "these releases are installed over their existing objects, and not upgraded", Subject: in.Release,
 			Advice: "To check an upgrade, pass the old chart with --old, or the release's Secret with --with",
 		})
 	}
 	if len(in.workspace.Settings.Old) > 0 && in.target.Pass == nil && !in.start.IsUpgrade {
-		v.Assumptions = append(v.Assumptions, apiserver.Assumption{
+		v.Assume(apiserver.Assumption{
 			Fact: "these charts are installed for the first time", Subject: in.title(), Advice: "--old has no matching release",
 		})
 	}
 	if in.managed == nil && r.phase.Name == helmclient.PhaseRecord && v.Status != nil && v.Status.Code == http.StatusNotFound {
-		v.Hint = "If you pass --create-namespace to Helm, set `createNamespace: true` under `charts` in celgate.yaml"
+		v.Advise("If you pass --create-namespace to Helm, set `createNamespace: true` under `charts` in celgate.yaml")
 	}
 	if len(in.start.Missing) > 0 && v.Decision == cluster.Denied && v.Hint == "" {
-		v.Hint = "The chart is rendered without the values of its missing dependencies"
+		v.Advise("The chart is rendered without the values of its missing dependencies")
 	}
 	if in.managed != nil {
 		in.managed.Review(v)
 	}
 	if r.phase.IsDormant {
-		v.Stored = nil
+		v.DropStored()
 	}
 	wouldRun := in.isAdopting && strings.HasSuffix(r.phase.Name, helmclient.PhaseUpgrade)
 	if r.phase.IsDormant && !wouldRun && !in.workspace.Settings.Strict {
 		v.ReduceToWarning("Helm does not send this object now, but only in the phase " + r.phase.Name)
 	}
+}
+
+// roles has the phases whose objects are not part of a release's manifest.
+var roles = map[string]deployment.Role{
+	helmclient.PhaseCRDs:      deployment.InstalledOnce,
+	helmclient.PhaseNamespace: deployment.Prerequisite,
+	helmclient.PhaseRecord:    deployment.Record,
+}
+
+func (r *release) lifecycleOf(v *cluster.Response, phase helmclient.Phase) deployment.Lifecycle {
+	lifecycle := deployment.Lifecycle{
+		Role:           roles[phase.Name],
+		IsFirstInstall: phase.Name == helmclient.PhaseInstall,
+		IsDormant:      phase.IsDormant,
+		AwaitsPod:      phase.IsHook && v.Kind == "Job",
+	}
+	switch document := v.Entry.Document; {
+	case document == nil:
+	case phase.IsHook:
+		lifecycle.Role = deployment.Hook
+		lifecycle.Stays = r.managed == nil // a controller's deployer does not report its old hooks
+	default:
+		lifecycle.Stays = document.Object.GetAnnotations()["helm.sh/resource-policy"] == "keep"
+	}
+	return lifecycle
 }

@@ -8,7 +8,6 @@ import (
 	"path/filepath"
 	"slices"
 
-	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/deploy/deployer"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/charts"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/deployment"
@@ -50,8 +49,8 @@ func (r *release) keys() []string {
 func (r *release) fullName() string { return r.Namespace + "/" + r.Release }
 
 // Parts implements deployer.Deployer.
-func (Deployer) Parts(ctx context.Context, w *deployer.Workspace, d *deployment.Deployment, _ *deployer.Target) []deployment.Part {
-	r := d.Spec.(*release)
+func (h *Deployer) Parts(ctx context.Context, w *deployer.Workspace, d *deployment.Deployment, _ *deployer.Target) []deployment.Part {
+	r := h.releases.Of(d)
 	options := r.Chart
 	options.Path = ""
 	options.Values = nil
@@ -116,16 +115,29 @@ func Load(ctx context.Context, workers *worker.Pool, source charts.Source) (*Inp
 }
 
 // Remove implements deployer.Deployer. The upgrade has deleted all that Helm deletes.
-func (Deployer) Remove(_ context.Context, before, current *deployment.Deployment, gone []*cluster.Verdict, target *deployer.Target) error {
-	return target.Orphan(gone, func(old *cluster.Verdict) string {
+func (h *Deployer) Remove(_ context.Context, before, current *deployment.Deployment, gone []*deployer.Delivery, target *deployer.Target) error {
+	return target.Orphan(gone, func(old *deployer.Delivery) string {
 		switch {
 		case old.Role == deployment.InstalledOnce:
 			return "Helm never deletes what it has installed from crds/"
 		case old.Role == deployment.Hook:
 			return "Helm does not delete a hook that it no longer runs"
-		case current == nil || current.Spec.(*release).fullName() != before.Spec.(*release).fullName():
+		case current == nil || h.releases.Of(current).fullName() != h.releases.Of(before).fullName():
 			return "the release " + old.Release + " stays until someone runs helm uninstall"
 		}
 		return "Helm keeps it"
 	})
 }
+
+// Traits implements deployer.Deployer.
+func (h *Deployer) Traits(d *deployment.Deployment) deployer.Traits {
+	traits := deployer.Traits{Scope: deployer.Release}
+	if r := h.releases.Of(d); r != nil {
+		traits.IsNamed = r.Release != defaultName
+		traits.IsClientSide = r.ClientSide
+	}
+	return traits
+}
+
+// Transition implements deployer.Deployer.
+func (*Deployer) Transition(_, _ *deployment.Deployment) deployer.Transition { return nil }

@@ -24,6 +24,8 @@ import (
 type release struct {
 	settings.Chart
 	workspace *deployer.Workspace
+	// states gets the release if it is built for the goal deployer.Deploying.
+	states *deployer.States[release]
 	// managed is nil unless a controller installs the release.
 	managed *Managed
 }
@@ -44,7 +46,7 @@ func (r release) plan(ctx context.Context, server deployment.Server) []*deployme
 		d.Keys = r.keys()
 	}
 	if r.workspace.Goal == deployer.Deploying {
-		d.Spec = &r
+		r.states.Set(d, &r)
 	} else {
 		r.render(ctx, server, d)
 	}

@@ -4,6 +4,7 @@ package kubectl
 import (
 	"context"
 	"path/filepath"
+	"sync"
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/deploy/deployer"
@@ -12,30 +13,30 @@ import (
 )
 
 // Deployer takes what no other deployer has claimed.
-type Deployer struct{}
+type Deployer struct {
+	// current and base have the overlays of each version by their canonical paths. A comparison keeps all their objects anyway.
+	current, base sync.Map
+}
 
-var _ deployer.Deployer = Deployer{}
+var _ deployer.Deployer = &Deployer{}
 
 // Name is the deployer's name.
 const Name = "kubectl"
 
 // Name implements deployer.Deployer.
-func (Deployer) Name() string { return Name }
+func (*Deployer) Name() string { return Name }
 
 // Find implements deployer.Deployer. Each overlay is a deployment.
-func (Deployer) Find(ctx context.Context, w *deployer.Workspace) (plans []deployment.Plan) {
+func (k *Deployer) Find(ctx context.Context, w *deployer.Workspace) (plans []deployment.Plan) {
 	set := w.Kustomizations()
-	if w.Memo[Name] == nil {
-		w.Memo[Name] = &builds{}
-	}
 	for _, overlay := range set.TakeOverlays() {
-		build := builder(ctx, w, overlay.Path)
+		build := k.builder(ctx, w, overlay.Path)
 		plans = append(plans, func(ctx context.Context, _ deployment.Server) []*deployment.Deployment {
 			built := build(ctx)
 			read, _ := built.output.Read()
 			return []*deployment.Deployment{{
 				Name: filepath.Dir(overlay.File.Name), FoundAt: overlay.Path, Keys: []string{w.Locate(overlay.Path)}, Deployer: Name,
-				Entries: built.entries, Builds: []deployment.Build{{Files: read}}, Remainder: asBase(ctx, w, overlay.Path),
+				Entries: built.entries, Builds: []deployment.Build{{Files: read}}, Remainder: k.asBase(ctx, w, overlay.Path),
 			}}
 		})
 	}
@@ -51,7 +52,7 @@ func PlainFiles(sources []manifests.Source) *deployment.Deployment {
 }
 
 // Deploy implements deployer.Deployer.
-func (Deployer) Deploy(ctx context.Context, d *deployment.Deployment, target *deployer.Target) error {
+func (*Deployer) Deploy(ctx context.Context, d *deployment.Deployment, target *deployer.Target) error {
 	restore := target.AllowForDownloads(d)
 	defer restore()
 	request := target.Request

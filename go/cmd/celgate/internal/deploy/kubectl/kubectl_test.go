@@ -33,13 +33,13 @@ func TestOnlyOverlaysStoreTheirObjects(t *testing.T) {
 			d.Entries = append(d.Entries, deployment.NewEntry(document, err))
 		}
 		var got []string
-		target := &deployer.Target{Cluster: c, Report: func(v *cluster.Verdict) error {
+		target := &deployer.Target{Cluster: c, Report: func(v *deployer.Delivery) error {
 			got = append(got, fmt.Sprintf("%s %s", &v.Operation, v.Decision))
 			return nil
 		}}
 		target.Request.Request = settings.Request{Operation: settings.Apply, AsDeployed: true}
 		rollback := c.Checkpoint()
-		if err := (Deployer{}).Deploy(t.Context(), d, target); err != nil || !slices.Equal(got, []string{"create admitted", second, "create admitted", " undecided"}) {
+		if err := (&Deployer{}).Deploy(t.Context(), d, target); err != nil || !slices.Equal(got, []string{"create admitted", second, "create admitted", " undecided"}) {
 			t.Errorf("%q: got %q, %v", name, got, err)
 		}
 		rollback()

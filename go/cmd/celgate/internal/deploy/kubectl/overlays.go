@@ -17,14 +17,9 @@ type overlay struct {
 	output  *kustomize.Output
 }
 
-// builds has the overlays of a version by their canonical paths. A comparison keeps all their objects anyway.
-type builds struct{ sync.Map }
-
-func buildsOf(w *deployer.Workspace) *builds { return w.Memo[Name].(*builds) }
-
 // builder returns a function that builds an overlay. If there is a base, an overlay is built once, and for both versions if
 // its files are the same.
-func builder(ctx context.Context, w *deployer.Workspace, dir string) func(context.Context) overlay {
+func (k *Deployer) builder(ctx context.Context, w *deployer.Workspace, dir string) func(context.Context) overlay {
 	build := func(ctx context.Context) overlay {
 		output := w.Kustomizations().Build(ctx, dir, false)
 		return overlay{output.Entries(w.Settings.Variables), output}
@@ -32,8 +27,12 @@ func builder(ctx context.Context, w *deployer.Workspace, dir string) func(contex
 	if w.Base == nil {
 		return build
 	}
-	once, _ := buildsOf(w).LoadOrStore(dir, sync.OnceValue(func() overlay {
-		if current, ok := unaffected(w, dir); ok {
+	builds := &k.current
+	if w.IsBase() {
+		builds = &k.base
+	}
+	once, _ := builds.LoadOrStore(dir, sync.OnceValue(func() overlay {
+		if current, ok := k.unaffected(w, dir); ok {
 			return current
 		}
 		return build(ctx)
@@ -43,11 +42,11 @@ func builder(ctx context.Context, w *deployer.Workspace, dir string) func(contex
 
 // unaffected returns the checked version of an overlay of the base, if that has read no changed file. Programs do not tell
 // what they read.
-func unaffected(w *deployer.Workspace, dir string) (current overlay, ok bool) {
+func (k *Deployer) unaffected(w *deployer.Workspace, dir string) (current overlay, ok bool) {
 	if !w.IsBase() || w.Settings.Full || w.Settings.Kustomize.Plugins || w.Settings.Kustomize.Helm || !w.Base.HasSameSettings() || !w.Base.HasSameLayout() || w.VersionOf(dir) != "" {
 		return current, false
 	}
-	once, ok := buildsOf(w.Successor).Load(w.Locate(dir))
+	once, ok := k.current.Load(w.Locate(dir))
 	if !ok {
 		return current, false
 	}
@@ -57,15 +56,16 @@ func unaffected(w *deployer.Workspace, dir string) (current overlay, ok bool) {
 }
 
 // asBase returns the checked version of an overlay of the base if another kustomization now lists it, and otherwise nil.
-func asBase(ctx context.Context, w *deployer.Workspace, dir string) *deployment.Deployment {
+func (k *Deployer) asBase(ctx context.Context, w *deployer.Workspace, dir string) *deployment.Deployment {
 	if !w.IsBase() || w.Goal != deployer.Deploying {
 		return nil
 	}
 	current := w.Successor
 	dir = w.Locate(dir)
-	k := current.Kustomizations().At(dir)
-	if _, isOverlay := buildsOf(current).Load(dir); isOverlay || k == nil || k.IsComponent || current.Managed[dir] {
+	found := current.Kustomizations().At(dir)
+	if _, isOverlay := k.current.Load(dir); isOverlay || found == nil || found.IsComponent || current.Managed[dir] {
 		return nil
 	}
-	return &deployment.Deployment{Name: filepath.Dir(k.File.Name), Deployer: Name, Entries: builder(ctx, current, dir)(ctx).entries}
+	entries := k.builder(ctx, current, dir)(ctx).entries
+	return &deployment.Deployment{Name: filepath.Dir(found.File.Name), Deployer: Name, Entries: entries}
 }

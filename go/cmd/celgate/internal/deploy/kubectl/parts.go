@@ -7,7 +7,6 @@ import (
 
 	"k8s.io/apimachinery/pkg/util/sets"
 
-	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/deploy/deployer"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/deployment"
 )
@@ -24,7 +23,7 @@ func partOf(entry deployment.Entry, target *deployer.Target) string {
 }
 
 // Parts implements deployer.Deployer.
-func (Deployer) Parts(_ context.Context, w *deployer.Workspace, d *deployment.Deployment, target *deployer.Target) (parts []deployment.Part) {
+func (*Deployer) Parts(_ context.Context, w *deployer.Workspace, d *deployment.Deployment, target *deployer.Target) (parts []deployment.Part) {
 	d.Entries = slices.Collect(d.All) // each pass would parse the files again
 	d.Files = nil
 	for _, entry := range d.Entries {
@@ -52,14 +51,16 @@ func inherit(d *deployment.Deployment, target *deployer.Target) error {
 }
 
 // Remove implements deployer.Deployer.
-func (Deployer) Remove(_ context.Context, _, _ *deployment.Deployment, gone []*cluster.Verdict, target *deployer.Target) error {
-	return target.Orphan(gone, func(*cluster.Verdict) string { return "if it was applied, it stays, as kubectl apply deletes nothing" })
+func (*Deployer) Remove(_ context.Context, _, _ *deployment.Deployment, gone []*deployer.Delivery, target *deployer.Target) error {
+	return target.Orphan(gone, func(*deployer.Delivery) string {
+		return "if it was applied, it stays, as kubectl apply deletes nothing"
+	})
 }
 
 // Traits implements deployer.Deployer.
-func (Deployer) Traits(*deployment.Deployment) deployer.Traits {
+func (*Deployer) Traits(*deployment.Deployment) deployer.Traits {
 	return deployer.Traits{Scope: deployer.Objects}
 }
 
 // Transition implements deployer.Deployer.
-func (Deployer) Transition(_, _ *deployment.Deployment) deployer.Transition { return nil }
+func (*Deployer) Transition(_, _ *deployment.Deployment) deployer.Transition { return nil }

@@ -36,8 +36,6 @@ type Deployment struct {
 	Texts []Text `json:"-"`
 	// Builds stand in for those of a Route.
 	Builds []Build `json:"-"`
-	// Spec belongs to a deployer that makes the objects only while it deploys them.
-	Spec any `json:"-"`
 }
 
 // IsShared reports whether these are the plain files. All other deployments see their objects, but not each other's.
@@ -52,6 +50,14 @@ type Entry struct {
 	Excluded bool
 	// Followed is true if the object makes a controller deploy others, and these are checked, too.
 	Followed bool
+}
+
+// Source returns where the object or failure is written, and the kustomization or chart that has built the object.
+func (e Entry) Source() (place manifests.Place, builtFrom string) {
+	if e.Document == nil {
+		return e.Failure.Place, ""
+	}
+	return e.Document.Place, e.Document.BuiltFrom
 }
 
 // Failure is a document that cannot be read, or a kustomization or chart that gives no objects.

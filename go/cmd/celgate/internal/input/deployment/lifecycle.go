@@ -30,3 +30,19 @@ const (
 	// Record objects hold the tool's own state. Their names and contents differ each time.
 	Record
 )
+
+// EffectType classifies an effect. Scripts may depend on the texts.
+type EffectType string
+
+// The types of effects.
+const (
+	NoEffect  EffectType = "unchanged"
+	Created   EffectType = "created"
+	Updated   EffectType = "updated"
+	Recreated EffectType = "recreated"
+	Deleted   EffectType = "deleted"
+	// Orphaned objects leave the repository, but stay in the cluster.
+	Orphaned EffectType = "orphaned"
+	// UnknownEffect is for an object that cannot be compared with its base, as when that cannot be built. It is checked as a creation.
+	UnknownEffect EffectType = "unknown"
+)

@@ -2,17 +2,104 @@ package manifests
 
 import (
 	"bytes"
+	"cmp"
+	"slices"
+	"sort"
 	"strconv"
 	"strings"
+	"sync"
 
 	yamlv3 "go.yaml.in/yaml/v3"
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/files"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/kube/objectdiff"
 )
+
+// Locator finds the fields of the objects in one file. It parses a document only when that is needed.
+type Locator struct{ parts []part }
+
+type part struct {
+	line    int
+	objects func() []Fields
+}
+
+// NewLocator returns the locator for a file.
+func NewLocator(fsys *files.FS, name string) (*Locator, error) {
+	text, err := ReadText(fsys, name)
+	return LocatorOf(text), err
+}
+
+// LocatorOf returns the locator for the text of a file.
+func LocatorOf(text []byte) *Locator {
+	l := &Locator{}
+	for chunk, err := range Split(text) {
+		if err == nil {
+			l.parts = append(l.parts, part{chunk.Line, sync.OnceValue(func() []Fields { return parseFields(chunk) })})
+		}
+	}
+	return l
+}
+
+func parseFields(chunk Chunk) []Fields {
+	var root yamlv3.Node
+	// The parser would count these characters as the ends of lines.
+	if bytes.ContainsAny(chunk.Text, "\u0085\u2028\u2029") || yamlv3.Unmarshal(chunk.Text, &root) != nil {
+		return nil
+	}
+	return objectsIn(root.Content, chunk.Line-1)
+}
+
+// objectsIn replaces each list by its items.
+func objectsIn(nodes []*yamlv3.Node, before int) (objects []Fields) {
+	for _, node := range nodes {
+		_, items := entry(node, "items")
+		if items = cmp.Or(items, node); items.Kind == yamlv3.SequenceNode && items.Anchor == "" { // an alias could recur
+			objects = append(objects, objectsIn(items.Content, before)...)
+			continue
+		}
+		_, metadata := entry(node, "metadata")
+		objects = append(objects, Fields{scalarAt(node, "kind"), scalarAt(metadata, "name"), node, before})
+	}
+	return objects
+}
+
+// All returns the objects of the file.
+func (l *Locator) All() (objects []Fields) {
+	for _, p := range l.parts {
+		objects = append(objects, p.objects()...)
+	}
+	return objects
+}
+
+// Locate returns the fields of a document that was read from the file, even if a build has renamed it.
+func (l *Locator) Locate(d *Document) Fields {
+	next := sort.Search(len(l.parts), func(i int) bool { return l.parts[i].line > d.Line })
+	if next == 0 {
+		return Fields{}
+	}
+	objects := l.parts[next-1].objects()
+	if len(objects) == 1 && objects[0].Kind == d.Object.GetKind() {
+		return objects[0]
+	}
+	line := func(i int) int { return objects[i].before + objects[i].node.Line }
+	for i := sort.Search(len(objects), func(i int) bool { return line(i) >= d.Line }); i < len(objects) && line(i) == d.Line; i++ {
+		if MayBecome(objects[i].Name, d.Object.GetName()) {
+			return objects[i]
+		}
+	}
+	return Fields{}
+}
+
+// MayBecome allows for the prefixes, suffixes and variables that a written name gets later.
+func MayBecome(written, name string) bool {
+	return strings.Contains("-"+name+"-", "-"+written+"-") || strings.Contains(written, "${")
+}
 
 // Fields has the lines of an object's fields. The zero value knows none.
 type Fields struct {
-	node *yamlv3.Node
+	// Kind and Name are as they are written.
+	Kind, Name string
+	node       *yamlv3.Node
 	// before is the offset of node's line numbers within the file.
 	before int
 }
@@ -25,11 +112,14 @@ func (f Fields) Place(place Place, field string, line int) Place {
 	}
 	node := f.node
 	for _, step := range strings.FieldsFunc(field, func(r rune) bool { return r == '.' || r == '[' || r == ']' }) {
-		key, value := child(node, step)
+		start, value := entry(node, step)
+		if index, err := strconv.Atoi(step); err == nil && value == nil {
+			start, value = element(node, index, "")
+		}
 		if value == nil {
 			return place
 		}
-		place.Line = f.before + key.Line
+		place.Line = f.before + start.Line
 		node = value
 	}
 	if line > 0 && node.Style&(yamlv3.LiteralStyle|yamlv3.FoldedStyle) != 0 {
@@ -40,76 +130,64 @@ func (f Fields) Place(place Place, field string, line int) Place {
 	return place
 }
 
-// child returns the value of a field or the item of a list, and the node at whose line it begins.
-func child(node *yamlv3.Node, step string) (key, value *yamlv3.Node) {
-	if node.Kind == yamlv3.AliasNode {
-		node = node.Alias
-	}
-	if node.Kind == yamlv3.SequenceNode {
-		if i, err := strconv.Atoi(step); err == nil && i < len(node.Content) {
-			return node.Content[i], node.Content[i]
+// Find returns the line and the scalar of the field at a path of keys and indexes. The line is 0 if there is no such field.
+//
+// A patch or a mutation can move the elements of a list. So one that has a name in the object is found by that name.
+func (f Fields) Find(path []any, object any) (line int, text string) {
+	node := f.node
+	for _, step := range path {
+		var start *yamlv3.Node
+		if key, isKey := step.(string); isKey {
+			fields, _ := object.(map[string]any)
+			object = fields[key]
+			start, node = entry(node, key)
+		} else if list, _ := object.([]any); step.(int) < len(list) {
+			object = list[step.(int)]
+			start, node = element(node, step.(int), objectdiff.Name(object))
 		}
+		if start == nil {
+			return 0, ""
+		}
+		line = f.before + start.Line
+		text = node.Value
+	}
+	return line, text
+}
+
+// element returns the element of a sequence that has a name, or else that at an index, and the node at which it begins.
+func element(sequence *yamlv3.Node, index int, name string) (start, value *yamlv3.Node) {
+	if sequence == nil || sequence.Kind != yamlv3.SequenceNode {
 		return nil, nil
 	}
-	for i := 0; node.Kind == yamlv3.MappingNode && i+1 < len(node.Content); i += 2 {
-		if node.Content[i].Value == step {
-			return node.Content[i], node.Content[i+1]
-		}
+	hasName := func(node *yamlv3.Node) bool { return name == "" || scalarAt(node, "name") == name }
+	if name != "" && (index >= len(sequence.Content) || !hasName(sequence.Content[index])) {
+		index = slices.IndexFunc(sequence.Content, hasName)
 	}
-	return nil, nil
+	if index < 0 || index >= len(sequence.Content) {
+		return nil, nil
+	}
+	return sequence.Content[index], resolved(sequence.Content[index])
 }
 
-// Locator finds the fields of the documents of one file.
-type Locator struct {
-	lines [][]byte
-	// roots caches the parsed documents by their first line.
-	roots map[int]*yamlv3.Node
+func resolved(node *yamlv3.Node) *yamlv3.Node { return cmp.Or(node.Alias, node) }
+
+// entry returns the last entry with a key, which is the one that counts, or nil. The mapping may be nil.
+func entry(mapping *yamlv3.Node, name string) (key, value *yamlv3.Node) {
+	if mapping == nil || resolved(mapping).Kind != yamlv3.MappingNode {
+		return nil, nil
+	}
+	for pair := range slices.Chunk(resolved(mapping).Content, 2) {
+		if pair[0].Value == name {
+			key = pair[0]
+			value = resolved(pair[1])
+		}
+	}
+	return key, value
 }
 
-// NewLocator returns the locator for a file.
-func NewLocator(fsys *files.FS, name string) (*Locator, error) {
-	text, err := ReadText(fsys, name)
-	return &Locator{lines: bytes.Split(text, []byte("\n")), roots: map[int]*yamlv3.Node{}}, err
-}
-
-// Locate returns the lines of a document's fields, if its text can be parsed by itself.
-func (l *Locator) Locate(found *Document) Fields {
-	separates := func(i int) bool { return bytes.HasPrefix(l.lines[i], []byte("---")) }
-	first := min(found.Line-1, len(l.lines)-1)
-	for first > 0 && !separates(first-1) {
-		first--
+func scalarAt(mapping *yamlv3.Node, name string) string {
+	if _, value := entry(mapping, name); value != nil {
+		return value.Value
 	}
-	root, parsed := l.roots[first]
-	if !parsed {
-		last := first
-		for last < len(l.lines) && !separates(last) {
-			last++
-		}
-		root = &yamlv3.Node{}
-		if yamlv3.Unmarshal(bytes.Join(l.lines[first:last], []byte("\n")), root) != nil {
-			root = nil
-		}
-		l.roots[first] = root
-	}
-	if root == nil {
-		return Fields{}
-	}
-	return Fields{find(root, found.Line-first, found.Object.GetName()), first}
-}
-
-// find returns the object that begins at a line and has a name.
-func find(node *yamlv3.Node, line int, name string) *yamlv3.Node {
-	if node.Kind == yamlv3.MappingNode && node.Line == line {
-		if _, metadata := child(node, "metadata"); metadata != nil {
-			if _, value := child(metadata, "name"); value != nil && value.Value == name {
-				return node
-			}
-		}
-	}
-	for _, inner := range node.Content {
-		if found := find(inner, line, name); found != nil {
-			return found
-		}
-	}
-	return nil
+	return ""
 }

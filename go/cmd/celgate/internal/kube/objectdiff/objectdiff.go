@@ -19,7 +19,7 @@ const (
 
 // Change is an operation of a JSON patch (RFC 6902).
 type Change struct {
-	Op string
+	Op string `redact:"public"`
 	// Path consists of field names and list indexes.
 	Path []any
 	// Old and New are decoded JSON values. Old is nil for Add, and New for Remove.

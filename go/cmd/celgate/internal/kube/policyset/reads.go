@@ -40,6 +40,25 @@ func (r *Reads) Includes(value Path) bool {
 		slices.ContainsFunc(r.shallow, func(read Path) bool { return len(read) >= len(value) && value.Overlaps(read) })
 }
 
+// Below returns the paths that are read below a variable, without the variable and up to their first computed key.
+// values has those among them whose value matters.
+func (r *Reads) Below(variable string) (all, values []Path) {
+	for i, path := range slices.Concat(r.whole, r.shallow, r.tested) {
+		computed := slices.Index(path, anyKey)
+		if computed >= 0 {
+			path = path[:computed]
+		}
+		if path[0] != variable {
+			continue
+		}
+		all = append(all, path[1:])
+		if computed < 0 && i < len(r.whole)+len(r.shallow) {
+			values = append(values, path[1:])
+		}
+	}
+	return all, values
+}
+
 // Overlaps reports whether one of two paths may be a prefix of the other. Only other may have computed keys.
 func (p Path) Overlaps(other Path) bool {
 	n := min(len(p), len(other))

@@ -54,9 +54,9 @@ func (all *groups) take() (findings []*finding) {
 		}
 		if g.size > examples {
 			f.count = g.size
-			f.Text += fmt.Sprintf("\n%d findings have this cause. --verbose lists all. Among them:", g.size)
+			f.Text = append(f.Text, Cite(fmt.Sprintf("%d findings have this cause. --verbose lists all. Among them:", g.size))...)
 			for _, other := range g.first[1:] {
-				f.Text += "\n  " + display.Printable(other.Place.String()+"  "+other.Title)
+				f.Text = append(f.Text, Cite("  "+display.Printable(other.Place.String()+"  "+other.Title))...)
 			}
 		}
 		findings = append(findings, f)

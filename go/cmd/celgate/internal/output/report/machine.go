@@ -7,11 +7,14 @@ import (
 	"io"
 	"net/url"
 	"path/filepath"
+	"slices"
 	"strings"
 
 	"github.com/jstemmer/go-junit-report/v2/junit"
 	"github.com/owenrumney/go-sarif/v3/pkg/report/v210/sarif"
 
+	"github.com/celgate/celgate/go/cmd/celgate/internal/input/deployment"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/output/redact"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/support/display"
 )
 
@@ -29,7 +32,8 @@ type jsonWriter struct {
 }
 
 // Add implements Writer.
-func (w *jsonWriter) Add(r Result) error {
+func (w *jsonWriter) Add(safe redact.Safe[Result]) error {
+	r := safe.Value()
 	if r.Details == nil {
 		return nil
 	}
@@ -47,12 +51,12 @@ func (w *jsonWriter) Add(r Result) error {
 }
 
 // Close implements Writer.
-func (w *jsonWriter) Close(summary fmt.Stringer) error {
+func (w *jsonWriter) Close(summary redact.Safe[Summary]) error {
 	end := "\n"
 	if !w.started {
 		end = "{\"results\": ["
 	}
-	line, err := display.JSON(summary)
+	line, err := display.JSON(summary.Value().Details)
 	if err != nil {
 		return err
 	}
@@ -68,14 +72,15 @@ type junitWriter struct {
 }
 
 // Add implements Writer.
-func (w *junitWriter) Add(r Result) error {
+func (w *junitWriter) Add(safe redact.Safe[Result]) error {
+	r := safe.Value()
 	r.Details = nil
 	w.results = append(w.results, r)
 	return nil
 }
 
 // Close implements Writer.
-func (w *junitWriter) Close(fmt.Stringer) error {
+func (w *junitWriter) Close(redact.Safe[Summary]) error {
 	var suites junit.Testsuites
 	names := map[string]bool{}
 	for _, results := range byFile(w.results) {
@@ -85,9 +90,9 @@ func (w *junitWriter) Close(fmt.Stringer) error {
 			var output []string
 			switch r.Level {
 			case Error:
-				testcase.Failure = &junit.Result{Message: r.Outcome, Type: display.Printable(r.Rule), Data: display.Lines(r.Text)}
+				testcase.Failure = &junit.Result{Message: r.Outcome, Type: display.Printable(r.Rule), Data: display.Lines(r.Text.String())}
 			case Warning, Notice:
-				output = append(output, display.Lines(r.Text))
+				output = append(output, display.Lines(r.Text.String()))
 			case OK:
 			}
 			if r.Level != OK && r.Baseline == ExistingFinding {
@@ -150,13 +155,23 @@ type sarifWriter struct {
 	unflushed
 	out     io.Writer
 	results []Result
-	changes []Change
+	changes []sarifChange
+}
+
+type sarifChange struct {
+	Type   deployment.EffectType `json:"type"`
+	Object string                `json:"object"`
+	Where  string                `json:"where"`
+	Note   string                `json:"note,omitempty"`
+	Lines  []string              `json:"lines,omitempty"`
 }
 
 // Add implements Writer.
-func (w *sarifWriter) Add(r Result) error {
+func (w *sarifWriter) Add(safe redact.Safe[Result]) error {
+	r := safe.Value()
 	if c := r.Change; c != nil {
-		w.changes = append(w.changes, Change{Type: c.Type, Object: display.Printable(c.Object), Where: display.Printable(c.Where), Note: c.Note, Lines: printable(c.Lines)})
+		change := sarifChange{c.Type, display.Printable(c.Object), display.Printable(c.Where), c.Note, printable(c.lines())}
+		w.changes = append(w.changes, change)
 	}
 	if r.Level != OK {
 		r.Details = nil
@@ -166,7 +181,7 @@ func (w *sarifWriter) Add(r Result) error {
 }
 
 // Close implements Writer.
-func (w *sarifWriter) Close(fmt.Stringer) error {
+func (w *sarifWriter) Close(redact.Safe[Summary]) error {
 	run := sarif.NewRunWithInformationURI("celgate", "https://github.com/celgate/celgate")
 	for _, r := range w.results {
 		r.Place = cmp.Or(r.Edit, r.Place)
@@ -178,7 +193,7 @@ func (w *sarifWriter) Close(fmt.Stringer) error {
 		}
 		result := run.CreateResultForRule(rule).
 			WithLevel(sarifLevels[r.Level]).
-			WithMessage(sarif.NewTextMessage(withoutLinks(display.Printable(r.Title) + " " + r.Outcome + ": " + display.Lines(r.Text)))).
+			WithMessage(sarif.NewTextMessage(withoutLinks(display.Printable(r.Title) + " " + r.Outcome + ": " + display.Lines(r.Text.String())))).
 			AddLocation(sarif.NewLocationWithPhysicalLocation(location))
 		if r.Baseline != "" {
 			result.WithBaselineState(string(r.Baseline))
@@ -190,4 +205,58 @@ func (w *sarifWriter) Close(fmt.Stringer) error {
 	report := sarif.NewReport()
 	report.AddRun(run)
 	return report.PrettyWrite(w.out)
+}
+
+// github writes workflow commands, which GitHub shows beside the lines of a pull request, and then the changes and the summary.
+type github struct{ text }
+
+var commands = map[Level]string{Notice: "notice", Warning: "warning", Error: "error"}
+
+// Add implements Writer.
+func (g *github) Add(safe redact.Safe[Result]) error {
+	r := safe.Value()
+	g.plan.add(r.Change)
+	if r.Level == OK {
+		return nil
+	}
+	r.Place = cmp.Or(r.Edit, r.Place)
+	place := fmt.Sprintf("file=%s,line=%d,", property(r.File), r.Line)
+	if r.File == "-" || r.Line == 0 {
+		place = ""
+	}
+	_, err := fmt.Fprintf(g.out, "::%s %stitle=%s::%s\n", commands[r.Level], place, property(r.Title+" "+r.Outcome), data(display.Lines(r.Text.String())))
+	return err
+}
+
+// Close implements Writer. Nobody reads the log of a job that passes, so warnings about inputs become annotations, too.
+func (g *github) Close(summary redact.Safe[Summary]) error {
+	for _, warning := range summary.Value().Annotations {
+		if _, err := fmt.Fprintf(g.out, "::warning title=celgate::%s\n", data(display.Printable(warning))); err != nil {
+			return err
+		}
+	}
+	return g.text.Close(summary)
+}
+
+// data and property escape what a workflow command would read as its end or as another property.
+func data(text string) string {
+	return strings.NewReplacer("%", "%25", "\r", "%0D", "\n", "%0A").Replace(text)
+}
+
+func property(text string) string {
+	return strings.NewReplacer(":", "%3A", ",", "%2C").Replace(data(display.Printable(text)))
+}
+
+// byFile groups results by their file, in the order of the files.
+func byFile(results []Result) [][]Result {
+	var groups [][]Result
+	for _, r := range results {
+		at := slices.IndexFunc(groups, func(group []Result) bool { return group[0].File == r.File })
+		if at < 0 {
+			groups = append(groups, nil)
+			at = len(groups) - 1
+		}
+		groups[at] = append(groups[at], r)
+	}
+	return groups
 }

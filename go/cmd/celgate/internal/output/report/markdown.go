@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/celgate/celgate/go/cmd/celgate/internal/output/redact"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/support/display"
 )
 
@@ -40,7 +41,7 @@ type markdown struct {
 	plan     plan
 }
 
-// NewMarkdown returns a writer of GitHub's Markdown. Its summary should have a method that returns an Overview.
+// NewMarkdown returns a writer of GitHub's Markdown.
 func NewMarkdown(out io.Writer) Writer { return &markdown{out: out} }
 
 // MarkdownError returns the report of a run that has ended with an error.
@@ -53,7 +54,8 @@ func heading(level Level, verdict string) string {
 }
 
 // Add implements Writer.
-func (m *markdown) Add(r Result) error {
+func (m *markdown) Add(safe redact.Safe[Result]) error {
+	r := safe.Value()
 	m.plan.add(r.Change)
 	if r.Level != OK {
 		m.findings.add(r)
@@ -62,13 +64,10 @@ func (m *markdown) Add(r Result) error {
 }
 
 // Close implements Writer. Findings get the room that changes leave, but at least half of it.
-func (m *markdown) Close(summary fmt.Stringer) error {
+func (m *markdown) Close(summary redact.Safe[Summary]) error {
 	m.plan.combineUpdates()
-	start := ""
-	if s, ok := summary.(interface{ Overview() Overview }); ok {
-		start = s.Overview().markdown()
-	}
-	end := folded("What was checked", fenced("text", wrapped(summary.String(), maxSummary)), false)
+	start := summary.Value().Overview.markdown()
+	end := folded("What was checked", fenced("text", wrapped(summary.Value().Full, maxSummary)), false)
 	room := maxReport - len(start) - len(end)
 	findings := findingsSection(m.findings.take(), room-len(m.plan.markdown(room/2)))
 	_, err := fmt.Fprintln(m.out, start+findings+m.plan.markdown(room-len(findings))+end)
@@ -96,7 +95,7 @@ func findingsSection(findings []*finding, room int) string {
 		if f.count > 1 {
 			title += fmt.Sprintf(" and %d more", f.count-1)
 		}
-		body := fenced("text", wrapped(f.Place.String()+"\n"+f.Text, maxMessage))
+		body := fenced("text", wrapped(f.Place.String()+"\n"+f.Text.String(), maxMessage))
 		block := folded(title+" "+html.EscapeString(f.Outcome), body, i == 0 && f.Level == Error)
 		room -= len(block)
 		switch {

@@ -5,31 +5,36 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/input/deployment"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/support/display"
 )
 
 // Change is what a deployment does to an object of the base.
 type Change struct {
-	Type   cluster.EffectType `json:"type"`
-	Object string             `json:"object"`
-	// Where is a cluster, an overlay, a chart or a file.
-	Where string `json:"where"`
-	// Note says if the workload restarts, or the request is denied. It may be empty.
-	Note string `json:"note,omitempty"`
-	// Lines have the reason and the fields. Each begins with "+", "-", "~" or a space.
-	Lines []string `json:"lines,omitempty"`
+	Type deployment.EffectType
+	// Where is a cluster, an overlay, a chart or a file. Note, which may be empty, says if Pods restart or the request is denied.
+	Object, Where, Note string `redact:"public"`
+	Reason              string
+	// Fields has lines that begin with "+", "-", "~" or a space. The comparison has hidden their secrets.
+	Fields []string `redact:"public"`
 	// Group is the same for equal changes, whatever their objects. A change without one is never combined or left out of text output.
-	Group string `json:"-"`
+	Group string `redact:"public"`
+}
+
+func (c *Change) lines() (lines []string) {
+	for line := range strings.Lines(c.Reason) {
+		lines = append(lines, "  "+strings.TrimSuffix(line, "\n"))
+	}
+	return append(lines, c.Fields...)
 }
 
 // Effects are the types of changes in the order of a report, in which those that can lose data come first.
-var Effects = []cluster.EffectType{cluster.Deleted, cluster.Recreated, cluster.Orphaned, cluster.Updated, cluster.Created}
+var Effects = []deployment.EffectType{deployment.Deleted, deployment.Recreated, deployment.Orphaned, deployment.Updated, deployment.Created}
 
 // String returns the change without its object.
 func (c *Change) String() string {
 	outcome := strings.TrimSuffix(string(c.Type)+", "+c.Note, ", ")
-	return strings.Join(append([]string{outcome}, printable(c.Lines)...), "\n")
+	return strings.Join(append([]string{outcome}, printable(c.lines())...), "\n")
 }
 
 func printable(lines []string) (safe []string) {
@@ -41,7 +46,7 @@ func printable(lines []string) (safe []string) {
 
 // plan collects changes. The zero value is empty.
 type plan struct {
-	byType  map[cluster.EffectType][]*step
+	byType  map[deployment.EffectType][]*step
 	byGroup map[string]*step
 }
 
@@ -59,7 +64,7 @@ func (p *plan) add(c *Change) {
 		return
 	}
 	if p.byType == nil {
-		*p = plan{map[cluster.EffectType][]*step{}, map[string]*step{}}
+		*p = plan{map[deployment.EffectType][]*step{}, map[string]*step{}}
 	}
 	s := p.byGroup[c.Group+c.Object]
 	if s == nil || c.Group == "" {
@@ -74,11 +79,11 @@ func (p *plan) add(c *Change) {
 func (p *plan) combineUpdates() {
 	key := func(s *step) string { return fmt.Sprint(s.Group, s.places) }
 	equal := map[string][]*step{}
-	for _, s := range p.byType[cluster.Updated] {
+	for _, s := range p.byType[deployment.Updated] {
 		equal[key(s)] = append(equal[key(s)], s)
 	}
 	var kept []*step
-	for _, s := range p.byType[cluster.Updated] {
+	for _, s := range p.byType[deployment.Updated] {
 		if all := equal[key(s)]; s.Group == "" || s.Note != "" || len(all) <= examples || s == all[0] {
 			kept = append(kept, s)
 		} else {
@@ -86,7 +91,7 @@ func (p *plan) combineUpdates() {
 		}
 	}
 	if len(kept) > 0 {
-		p.byType[cluster.Updated] = kept
+		p.byType[deployment.Updated] = kept
 	}
 }
 
@@ -94,9 +99,9 @@ func (s *step) count() int { return len(s.places) * (1 + len(s.others)) }
 
 func (s *step) lines() []string {
 	if len(s.others) == 0 {
-		return s.Lines
+		return s.Change.lines()
 	}
-	return append(slices.Clip(s.Lines), "  the same for "+display.FirstNames(s.others, examples))
+	return append(s.Change.lines(), "  the same for "+display.FirstNames(s.others, examples))
 }
 
 // maxHeading keeps an invalid name from filling a report.
@@ -131,7 +136,7 @@ func (p *plan) text(colour bool) string {
 	for _, effect := range Effects {
 		steps := p.byType[effect]
 		for i, s := range steps {
-			if i == maxSteps && s.Group != "" && (effect == cluster.Updated || effect == cluster.Created) {
+			if i == maxSteps && s.Group != "" && (effect == deployment.Updated || effect == deployment.Created) {
 				fmt.Fprintf(&text, "  %-9s  %d more, which --verbose lists\n", effect, countObjects(steps[i:]))
 				break
 			}

@@ -5,6 +5,7 @@ import (
 	"io"
 	"strings"
 
+	"github.com/celgate/celgate/go/cmd/celgate/internal/output/redact"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/support/display"
 )
 
@@ -18,7 +19,8 @@ type text struct {
 }
 
 // Add implements Writer.
-func (t *text) Add(r Result) error {
+func (t *text) Add(safe redact.Safe[Result]) error {
+	r := safe.Value()
 	t.plan.add(r.Change)
 	if r.Level == OK {
 		return nil
@@ -48,12 +50,12 @@ func (t *text) write(r *Result) error {
 	if t.colour {
 		outcome = colours[r.Level] + outcome + "\x1b[0m"
 	}
-	_, err := fmt.Fprintf(t.out, "%s  %s  %s\n%s", display.Printable(r.Place.String()), display.Printable(r.Title), outcome, indented(r.Text))
+	_, err := fmt.Fprintf(t.out, "%s  %s  %s\n%s", display.Printable(r.Place.String()), display.Printable(r.Title), outcome, indented(r.Text.String()))
 	return err
 }
 
 // Close implements Writer.
-func (t *text) Close(summary fmt.Stringer) error {
+func (t *text) Close(summary redact.Safe[Summary]) error {
 	if err := t.Flush(); err != nil {
 		return err
 	}
@@ -62,11 +64,7 @@ func (t *text) Close(summary fmt.Stringer) error {
 	if changes != "" && t.hasFindings {
 		changes = "\n" + changes
 	}
-	end := summary.String
-	if s, ok := summary.(interface{ Brief() string }); ok {
-		end = s.Brief
-	}
-	_, err := fmt.Fprintln(t.out, changes+display.Lines(end()))
+	_, err := fmt.Fprintln(t.out, changes+display.Lines(summary.Value().Brief))
 	return err
 }
 

@@ -6,13 +6,14 @@ import (
 	"testing"
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/manifests"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/output/redact"
 )
 
 func TestOnlyLargeGroupsAreCombined(t *testing.T) {
 	var output strings.Builder
 	out, err := New("text", &output, false)
 	for i, group := range strings.Fields("few many many few many many") {
-		err = errors.Join(err, out.Add(Result{Place: manifests.Place{File: "f", Line: i + 1}, Level: Error, Title: group, Outcome: "denied", Text: "why", Group: group}))
+		err = errors.Join(err, out.Add(redact.Hide(Result{Place: manifests.Place{File: "f", Line: i + 1}, Level: Error, Title: group, Outcome: "denied", Text: Say("why"), Group: group}, nil)))
 	}
 	const want = `f:1  few  denied
   why

@@ -230,6 +230,9 @@ func (v *Values) Hide(text string) string {
 	return hidden.String()
 }
 
+// IsPublic reports whether a text has neither one of the values nor the credentials of a URL.
+func (v *Values) IsPublic(text string) bool { return HideInURLs(v.Hide(text)) == text }
+
 // cover marks the bytes of a text that belong to an occurrence of form.
 func cover(covered []bool, text, form string) {
 	prefix := form[:min(len(form), cutValue)]

@@ -17,8 +17,8 @@ import (
 	"github.com/celgate/celgate/go/internal/trace"
 )
 
-// observe converts a verdict. It hides the values of Secrets.
-func observe(server *apiserver.Server, v *cluster.Verdict) (o *upgrade.Observation, err error) {
+// observe converts a response. It hides the values of Secrets.
+func observe(server *apiserver.Server, v *cluster.Response) (o *upgrade.Observation, err error) {
 	o = &upgrade.Observation{
 		Object: v.Object(), Kind: v.Kind, Decision: upgrade.Response(v.Decision),
 		Message: v.Secrets.Hide(v.Message), Validated: v.Evaluated.Validated,

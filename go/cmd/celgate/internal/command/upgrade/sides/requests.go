@@ -6,8 +6,8 @@ import (
 	"fmt"
 	"sync"
 
-	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/command/upgrade"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/deploy/deployer"
 )
 
 // Send returns what both versions do with the Documents and Admissions of a call. Admissions get no place.
@@ -44,10 +44,10 @@ func (s *Pair) Send(ctx context.Context, call *Call) ([]upgrade.Request, error) 
 	return requests, nil
 }
 
-// Deployed is an entry of a deployment: the old version's verdict, and what both versions do with it.
+// Deployed is an entry of a deployment: the old version's delivery, and what both versions do with it.
 type Deployed struct {
-	Verdict *cluster.Verdict
-	Request upgrade.Request
+	Delivery *deployer.Delivery
+	Request  upgrade.Request
 }
 
 // Deploy returns what both versions do with the Deployment of a call. Deployers send in the same order on both sides.
@@ -59,8 +59,8 @@ func (s *Pair) Deploy(ctx context.Context, call *Call) ([]Deployed, error) {
 	again := sync.OnceValues(func() (*Reply, error) {
 		return s.repeat(ctx, &Call{Deployment: call.Deployment, Request: call.Request})
 	})
-	deployed := make([]Deployed, len(before.verdicts))
-	for i, v := range before.verdicts {
+	deployed := make([]Deployed, len(before.deliveries))
+	for i, v := range before.deliveries {
 		r := upgrade.Request{Place: v.Place, Title: v.Object(), Kind: v.GroupVersionKind(), Name: v.Name, Before: before.Observations[i], After: after.Observations[i]}
 		if !upgrade.SameOutcomes(r.Before, r.After) {
 			reply, err := again()

@@ -10,22 +10,20 @@ import (
 	"slices"
 
 	admissionregistrationv1 "k8s.io/api/admissionregistration/v1"
-	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/api/meta"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/client-go/tools/cache"
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/check/pipeline"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster/apiserver"
-	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster/taint"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/command/lint"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/command/upgrade"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/deploy/deployer"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/deployment"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/manifests"
-	"github.com/celgate/celgate/go/cmd/celgate/internal/support/secrets"
 )
 
 // Call is work that both sides do. Its parts are optional, and are done in this order.
@@ -73,8 +71,8 @@ type Reply struct {
 	// Observations has one for each entry of Deployment, and for each of Documents and Admissions.
 	Observations []*upgrade.Observation
 	Error        string
-	// verdicts are those on the entries of Deployment.
-	verdicts []*cluster.Verdict
+	// deliveries are those of the entries of Deployment.
+	deliveries []*deployer.Delivery
 }
 
 // side answers calls as the version that this process has selected.
@@ -167,13 +165,13 @@ func (s *side) deploy(ctx context.Context, c *Call, r *Reply) error {
 	}
 	s.rollback = s.cluster.Checkpoint()
 	s.isShared = c.Deployment.IsShared()
-	report := func(v *cluster.Verdict) error {
-		o, err := observe(s.cluster.Server(), v)
+	report := func(v *deployer.Delivery) error {
+		o, err := observe(s.cluster.Server(), v.Response)
 		if err != nil {
 			return fmt.Errorf("%s: %w", v.Place, err)
 		}
 		r.Observations = append(r.Observations, o)
-		r.verdicts = append(r.verdicts, v.Outline())
+		r.deliveries = append(r.deliveries, &deployer.Delivery{Response: v.Outline(), Origin: v.Origin})
 		return nil
 	}
 	return pipeline.Deploy(ctx, c.Deployment, &deployer.Target{Cluster: s.cluster, Request: c.Request, Report: report})
@@ -222,26 +220,13 @@ func (s *side) evaluate(ctx context.Context, request *lint.Request, a *apiserver
 	if request.OldObject != nil {
 		a.OldObject, errs[1] = apiserver.Decode(request.OldObject)
 	}
-	v := &cluster.Verdict{Kind: object.GetKind(), Namespace: object.GetNamespace(), Name: object.GetName(), Decision: cluster.Admitted}
-	if err := errors.Join(errs[:]...); err != nil {
-		return nil, fmt.Errorf("%s: %w", v.Object(), err)
+	var v *cluster.Response
+	err := errors.Join(errs[:]...)
+	if err == nil {
+		v, err = s.cluster.Evaluate(ctx, object, a)
 	}
-	evaluated, err := s.cluster.Server().Evaluate(ctx, a)
-	switch {
-	case apierrors.IsNotFound(err):
-		v.Decision = cluster.Undecided
-		v.Message = "its namespace was unknown when the comparison began"
-	case err != nil:
-		return nil, fmt.Errorf("%s: %w", v.Object(), err)
-	default:
-		v.Evaluated = *evaluated
-		if evaluated.DeniedByPolicy {
-			v.Decision = cluster.Denied
-		}
-	}
-	v.Secrets = &secrets.Values{}
-	if err := taint.AddSecrets(v.Secrets, &v.Evaluated, s.cluster.Server().Policies()); err != nil {
-		return nil, fmt.Errorf("%s: %w", v.Object(), err)
+	if err != nil {
+		return nil, fmt.Errorf("%s %s: %w", object.GetKind(), cache.MetaObjectToName(object), err)
 	}
 	return observe(s.cluster.Server(), v)
 }

@@ -123,7 +123,7 @@ func send(ctx context.Context, target *deployer.Target, document *manifests.Docu
 	if err != nil {
 		return err
 	}
-	return target.Report(v)
+	return target.Deliver(v, deployer.Origin{})
 }
 
 // installation has the settings of Argo CD that affect ApplicationSets.
