@@ -34,6 +34,7 @@ Test
   make test-ci                  test-all, but no plugins under AddressSanitizer, and no installation for other versions
   make test-oldest-rust         build the core with Rust $(oldest_rust)
   make test-celgate-without-core  the command's scripts with the build that macOS gets, and its compilation for macOS
+  make test-repeatable          the command's scripts print the same in CELGATE_RUNS=20 runs, with one and four threads
   make check-celgate-races      the command under the race detector
   make test-release             rehearse a release, and use all that it publishes
   make check-vulnerabilities    known vulnerabilities of Go modules and Rust crates

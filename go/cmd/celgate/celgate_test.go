@@ -22,7 +22,7 @@ func TestMain(m *testing.M) {
 
 // TestCommands runs the scripts of testdata. Each has its files, its commands and what they print.
 func TestCommands(t *testing.T) {
-	testscript.Run(t, testscript.Params{
+	runScripts(t, testscript.Params{
 		Dir: "testdata", RequireExplicitExec: true, UpdateScripts: *update, Condition: coreCondition,
 		Cmds: map[string]func(*testscript.TestScript, bool, []string){"status": status, "edit": edit},
 		Setup: func(env *testscript.Env) error {

@@ -15,7 +15,7 @@ import (
 
 // TestComparisons runs the scripts of testdata/comparisons. Each commits a repository, and then tries changes to it.
 func TestComparisons(t *testing.T) {
-	testscript.Run(t, testscript.Params{
+	runScripts(t, testscript.Params{
 		Dir: "testdata/comparisons", RequireExplicitExec: true,
 		Cmds: map[string]func(*testscript.TestScript, bool, []string){"status": status, "edit": edit, "commit": commitAll, "pad": pad, "try": tryChange},
 	})

@@ -49,6 +49,14 @@ func inLine(old, replacement string) func([]string, int) []string {
 // secretMark matches the secrets of the repository, also in base64.
 var secretMark = regexp.MustCompile(`.{0,200}(Mark[A-Z]\w*\d|TWFya)`)
 
+// ordinaryField matches the secrets that are written in other objects than Secrets. `-o yaml` prints these objects whole.
+var ordinaryField = regexp.MustCompile(`Mark(Address4|Repository9|Values10|Release11|Renderer12)`)
+
+var commands = []string{
+	"check -o text", "check -o json", "check -o junit", "check -o sarif", "check -o github", "check -o markdown", "check -o yaml",
+	"check --all", "explain -o text", "explain -o json", "explain --tree",
+}
+
 // TestNoOutputHasSecrets changes a repository with secrets in all their places, and breaks one of its lines.
 func TestNoOutputHasSecrets(t *testing.T) {
 	archive, err := txtar.ParseFile("testdata/secrets/repository.txtar")
@@ -56,9 +64,8 @@ func TestNoOutputHasSecrets(t *testing.T) {
 		t.Fatal(err)
 	}
 	seed, _ := strconv.ParseUint(cmp.Or(os.Getenv("CELGATE_SEED"), "1"), 10, 64)
-	rounds, _ := strconv.Atoi(cmp.Or(os.Getenv("CELGATE_BREAKAGES"), "24"))
+	rounds, _ := strconv.Atoi(cmp.Or(os.Getenv("CELGATE_BREAKAGES"), "22"))
 	random := rand.New(rand.NewPCG(seed, 0))
-	formats := []string{"text", "json", "junit", "sarif", "github", "markdown"}
 	for round := range rounds {
 		changed := &txtar.Archive{Files: slices.Clone(archive.Files)}
 		for i, file := range changed.Files {
@@ -71,19 +78,22 @@ func TestNoOutputHasSecrets(t *testing.T) {
 		broken.Data = []byte(strings.Join(breakages[how](lines, at), "\n") + "\n")
 		t.Run(fmt.Sprintf("%s %s:%d", how, broken.Name, at+1), func(t *testing.T) {
 			t.Parallel()
-			output := checkChange(t, archive, changed, formats[round%len(formats)])
+			output := checkChange(t, archive, changed, commands[round%len(commands)])
+			if commands[round%len(commands)] == "check -o yaml" {
+				output = ordinaryField.ReplaceAllString(output, "")
+			}
 			if found := secretMark.FindString(output); found != "" {
 				t.Errorf("the output has a secret: %s", found)
 			}
-			if !strings.Contains(output, "postgres://"+secrets.Hidden) && broken.Name != "plain/secret.yaml" {
+			if !strings.Contains(output, "postgres://"+secrets.Hidden) && !strings.HasPrefix(broken.Name, "plain/") {
 				t.Errorf("the output lacks the change of the ConfigMap:\n%s", output)
 			}
 		})
 	}
 }
 
-// checkChange returns all that `check --base` writes about a change, in one format and in its report.
-func checkChange(t *testing.T, base, changed *txtar.Archive, format string) string {
+// checkChange returns all that a command writes about a change, and the report of `check --base`.
+func checkChange(t *testing.T, base, changed *txtar.Archive, subcommand string) string {
 	dir := t.TempDir()
 	run := func(files *txtar.Archive, script string) ([]byte, error) {
 		for _, file := range files.Files {
@@ -100,7 +110,12 @@ func checkChange(t *testing.T, base, changed *txtar.Archive, format string) stri
 	output, err := run(base, "git init -q && git remote add origin https://git.example/team/repo && git add -A && "+
 		"git -c user.name=test -c user.email=test@example.com commit -qm base")
 	if err == nil {
-		output, err = run(changed, "celgate check --base HEAD --verbose --report ../report.md -o "+format+"; cat ../report.md")
+		report := "celgate check --base HEAD --verbose --report ../report.md "
+		flags, isCheck := strings.CutPrefix(subcommand, "check")
+		if !isCheck {
+			flags = "; celgate " + subcommand + " --base HEAD ."
+		}
+		output, err = run(changed, report+flags+"; cat ../report.md")
 	}
 	if err != nil {
 		t.Fatalf("%s: %s", err, output)

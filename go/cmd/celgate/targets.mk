@@ -79,6 +79,11 @@ test-celgate-without-core: server celgate-module
 	export CGO_ENABLED=0 && $(celgate_test) -run='^(TestCommands|TestCommandsWithCluster|TestComparisons|TestAction.*|TestPreCommit)$$' .
 	for arch in amd64 arm64; do $(MAKE) --no-print-directory release-celgate GOOS=darwin GOARCH=$$arch || exit; done
 
+# Runs each script CELGATE_RUNS times, and compares all that it prints.
+.PHONY: test-repeatable
+test-repeatable: lib celgate-module
+	export CELGATE_RUNS=$(or $(CELGATE_RUNS),20) && $(celgate_test) -timeout=3h -run='^(TestCommands|TestComparisons)$$' .
+
 # CELGATE_RELEASES generated charts are installed or upgraded by both helm and the command. 52 include each kind of mistake.
 CELGATE_RELEASES ?= 200
 # $(1) is a command that runs go.

@@ -158,10 +158,10 @@ func (v *Response) addFindingsBehind(
 		}
 		cleared = append(cleared, blocking...)
 		next, err := resend(object.DeepCopy())
-		if err != nil || next.Decision == Admitted {
+		if err != nil || next.Decision != Undecided && next.Status == nil {
 			return err
 		}
-		if next.Decision == Undecided || next.Status == nil {
+		if next.Decision == Undecided {
 			v.addUnsearched("the rest of the object cannot be decided")
 			return nil
 		}
@@ -190,6 +190,9 @@ func mayFollowFrom(f *diagnosis.Finding, cleared []diagnosis.Finding) bool {
 	rejectsValue := f.Rule == string(metav1.CauseTypeFieldValueInvalid) || f.Rule == string(metav1.CauseTypeFieldValueNotSupported)
 	standsAlone := f.IsUndecodable() || rejectsValue && f.Value != nil
 	return slices.ContainsFunc(cleared, func(gone diagnosis.Finding) bool {
-		return gone.Rule != diagnosis.UnknownField && (!standsAlone || gone.Path.Overlaps(f.Path))
+		if gone.Rule == diagnosis.UnknownField { // server-side apply turns a map without fields into null
+			return f.Rule == string(metav1.CauseTypeTypeInvalid) && gone.Path.Overlaps(f.Path)
+		}
+		return !standsAlone || gone.Path.Overlaps(f.Path)
 	})
 }

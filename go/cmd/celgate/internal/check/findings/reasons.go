@@ -48,8 +48,8 @@ func denialText(v *assessment.Verdict, d *Details, verbose bool) (text report.Te
 	all := d.Findings
 	denial, byPolicy := v.Denial()
 	// The findings replace the server's message if they say more, or are easier to read.
-	replacesMessage := len(all) > 0 && !byPolicy &&
-		(all[0].IsUndecodable() || len(all) > 1 && v.Reason == string(metav1.StatusReasonInvalid))
+	replacesMessage := len(all) > 0 && !byPolicy && (all[0].IsUndecodable() ||
+		v.Reason == string(metav1.StatusReasonInvalid) && (len(v.Causes()) > 1 || !strings.Contains(d.Message, all[0].Message)))
 	if !replacesMessage {
 		text = report.Say(d.Message)
 	}
@@ -154,7 +154,9 @@ func originText(v *assessment.Verdict, d *Details) (text report.Text) {
 	for _, mention := range d.Mentions {
 		switch {
 		case slices.Contains(d.sources(), mention.Place):
-		case mention.Excerpt == "":
+		case mention.IsEdit:
+			cite(fmt.Sprintf("  --> %s, which the change edits", mention.Place))
+		case mention.Excerpt == "" && mention.Text != "":
 			cite(fmt.Sprintf("  --> %s, which has %q", mention.Place, mention.Text))
 		default:
 			text = append(text, sourceText(&mention.Source)...)

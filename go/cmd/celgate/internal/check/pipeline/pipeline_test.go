@@ -9,6 +9,7 @@ import (
 
 	"github.com/rogpeppe/go-internal/txtar"
 	"github.com/spf13/pflag"
+	"k8s.io/klog/v2"
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/check/assessment"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster/apiserver"

@@ -22,26 +22,22 @@ func (t *tracer) sourceOfField(f diagnosis.Finding) *diagnosis.Source {
 	own := t.paths[0]
 	paths := t.paths
 	switch {
-	case len(f.Path) == 0:
-		return nil
 	case f.IsMissing:
 		paths = paths[:1]
 	case f.Value == nil: // nothing tells which file is to blame, and a patch has the last word
 		paths = append(slices.Clone(paths[1:]), own)
 	}
 	// A plain file is the only place to edit, even if a variable stands for the value.
-	acceptsAnyValue := f.Value == nil || document.BuiltFrom == "" && len(t.Chain) == 0
+	value := t.clueOf(f).value
+	acceptsAnyValue := value == "" || t.isPlain()
 	for _, path := range paths {
 		text := t.read(path)
 		for _, fields := range t.objectsIn(text, path == own) {
 			line, written := fields.Find(f.Path, document.Object.Object)
-			if line == 0 || line > len(text.lines()) || !acceptsAnyValue && written != fmt.Sprint(f.Value) {
+			if line == 0 || line > len(text.lines()) || !acceptsAnyValue && written != value {
 				continue
 			}
-			source := &diagnosis.Source{Place: manifests.Place{File: t.settings.NameOf(path), Line: line}}
-			if path == own {
-				source.File = t.File
-			}
+			source := new(t.sourceAt(path, line))
 			if !secrets.IsSecret(document.Object.Object) {
 				markField(source, text.lines()[line-1], f, t.hidden)
 			}

@@ -1,6 +1,7 @@
 package provenance
 
 import (
+	"math"
 	"path/filepath"
 	"regexp"
 	"slices"
@@ -22,6 +23,7 @@ type file struct {
 	documents      func() []types.Kustomization
 	mayHaveSecrets func() bool
 	lines          func() []string
+	edits          func() []int
 	locator        func() *manifests.Locator
 }
 
@@ -33,16 +35,49 @@ func (in *Inputs) read(path string) *file {
 		return in.byPath[path]
 	}
 	f := &file{}
-	if manifests.HasExtension(path) || isKustomization(path) {
+	if manifests.HasExtension(path) || isKustomization(path) || isTemplate(path) {
 		text, _ := manifests.ReadText(in.settings.Files, path) // its build reports the error
 		f.text = string(text)
 	}
 	f.lines = sync.OnceValue(func() []string { return strings.Split(f.text, "\n") })
 	f.locator = sync.OnceValue(func() *manifests.Locator { return manifests.LocatorOf([]byte(f.text)) })
+	f.edits = sync.OnceValue(func() []int { return in.editedLines(path, f.text) })
 	f.documents = sync.OnceValue(func() []types.Kustomization { return parse(f.text) })
 	f.mayHaveSecrets = sync.OnceValue(func() bool { return secretKind.MatchString(f.text) })
 	in.byPath[path] = f
 	return f
+}
+
+// entryStart captures the indentation of a line, with the dashes of lists, and then its key and its value.
+var entryStart = regexp.MustCompile(`^( *(?:- +)*)(?:["']?([\w./-]+)["']?:(?: +["']?([^\s"']*)|\s*$)|[^\s#{])`)
+
+// maxNesting is the number of lines above a line that keysAt looks at.
+const maxNesting = 2000
+
+// keysAt returns the keys that lead to a line, as far as indentation tells. In a JSON patch they begin with its path.
+func (f *file) keysAt(line int) (keys []string) {
+	depth := math.MaxInt
+	for _, text := range slices.Backward(f.lines()[max(line-maxNesting, 0):line]) {
+		match := entryStart.FindStringSubmatch(text)
+		if match == nil {
+			continue
+		}
+		isPointer := match[2] == "path" && strings.HasPrefix(match[3], "/")
+		if isFirst := depth == math.MaxInt; isPointer && (isFirst || len(match[1]) == depth && slices.Index(keys, "value") == 0) {
+			steps := slices.DeleteFunc(strings.Split(match[3], "/"), func(step string) bool { return strings.Trim(step, "-0123456789") == "" })
+			if !isFirst || strings.HasPrefix(match[3], "/spec/") {
+				return append(steps, keys[min(len(keys), 1):]...)
+			}
+		}
+		if len(match[1]) < depth {
+			depth = len(match[1])
+			keys = append(strings.Fields(match[2]), keys...)
+		}
+		if depth == 0 {
+			break
+		}
+	}
+	return keys
 }
 
 func parse(text string) (documents []types.Kustomization) {

@@ -1,12 +1,11 @@
-// Package provenance leads from a finding to the values and patches that may have caused it. Neither Helm nor kustomize tells
-// where a value comes from, so it selects the files that reach the object, and searches them for what was rejected.
+// Package provenance leads from a finding to the line to edit. Neither Helm nor kustomize tells where a value comes from.
+// So it selects the files that reach the object (reach.go), follows the field's path in them (fields.go), searches them for
+// what was rejected (search.go), and looks at the lines that the change edits (edits.go).
 package provenance
 
 import (
 	"cmp"
-	"regexp"
 	"slices"
-	"strings"
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/check/assessment"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster"
@@ -16,6 +15,7 @@ import (
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/files"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/manifests"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/settings"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/kube/objectdiff"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/support/secrets"
 )
 
@@ -31,9 +31,6 @@ func New(s *settings.Settings) *Inputs { return &Inputs{settings: s, byPath: map
 // maxMentions is the number of lines above which a search says nothing.
 const maxMentions = 3
 
-// maxSources is the number of findings on one object whose lines are looked up.
-const maxSources = 100
-
 // Leads say where to edit.
 type Leads struct {
 	// Sources has the lines of findings by their IDs.
@@ -45,159 +42,156 @@ type Leads struct {
 	Unset []string
 }
 
-// Mention is a line with a rejected value or field.
+// Mention is a line with a rejected value or field, or one that the change edits.
 type Mention struct {
 	diagnosis.Source
-	Text string `json:"text"`
+	// Text is what is rejected. It is empty if the line is only known to be edited, or if Helm names it.
+	Text   string `json:"text"`
+	IsEdit bool   `json:"edited,omitempty"`
 }
+
+// maxSources is the number of findings on one object whose lines are looked up.
+const maxSources = 100
 
 // tracer finds the leads for one verdict.
 type tracer struct {
 	*assessment.Verdict
 	*reach
-	hidden  *secrets.Values
-	sources map[string]*diagnosis.Source
-	// mentions also has the lines of the object's own file.
-	mentions []Mention
+	hidden *secrets.Values
+	// edits are nil unless there is a base, and the findings are new.
+	edits []manifests.Place
+	leads Leads
+	// isFound is true once a line has what is rejected. isEdited is true if the change edits such a line.
+	isFound, isEdited bool
 }
 
 // Trace returns the leads for a verdict on an object of a deployment.
-func (in *Inputs) Trace(v *assessment.Verdict, d *deployment.Deployment) (leads Leads) {
+func (in *Inputs) Trace(v *assessment.Verdict, d *deployment.Deployment) Leads {
 	rejected := rejectedPart(v)
 	if rejected == nil {
-		return leads
+		return Leads{}
 	}
 	builds := v.Builds
 	if builds == nil {
 		builds = d.Builds
 	}
-	t := &tracer{Verdict: v, reach: in.reach(v, builds), hidden: v.AllSecrets(), sources: map[string]*diagnosis.Source{}}
+	t := &tracer{Verdict: v, reach: in.reach(v, builds), hidden: v.AllSecrets()}
+	t.leads.Sources = map[string]*diagnosis.Source{}
+	if v.Effect != nil && !rejected.Existing {
+		t.edits = t.findEdits()
+	}
 	t.followFindings(rejected)
-	leads.Sources = t.sources
-	if builds == nil {
-		return leads
+	t.followText(cmp.Or(rejected.Remaining, rejected.Response))
+	t.mentionEdits()
+	if builds == nil || rejected.Decision == cluster.Admitted {
+		return t.leads
 	}
-	clues := cluesInText(cmp.Or(rejected.Remaining, rejected.Response))
-	for _, c := range clues[:min(len(clues), maxClues)] {
-		t.mention(c, t.locate(c)...)
-	}
-	leads.Mentions = t.mentionsElsewhere()
-	if rejected.Decision == cluster.Admitted {
-		return leads
-	}
-	leads.Unset = slices.Compact(slices.Sorted(slices.Values(t.unset)))
+	t.leads.Unset = slices.Compact(slices.Sorted(slices.Values(t.unset)))
 	isNamedByTitle := v.Builds == nil && !deployment.IsUnit(v.GroupVersionKind().GroupKind()) // as in "chart with values.yaml"
-	if isNamedByTitle || len(t.mentions) > 0 && len(leads.Unset) == 0 {
-		return leads
+	if !isNamedByTitle && (!t.isFound || len(t.leads.Unset) > 0) {
+		for _, path := range t.paths[1:] {
+			t.leads.Inputs = append(t.leads.Inputs, in.settings.NameOf(path))
+		}
 	}
-	for _, path := range t.paths[1:] {
-		leads.Inputs = append(leads.Inputs, in.settings.NameOf(path))
-	}
-	return leads
+	return t.leads
 }
 
 // rejectedPart returns the verdict on the object or on its Pod that has a finding, or nil.
 func rejectedPart(v *assessment.Verdict) *assessment.Verdict {
 	switch {
-	case v == nil || v.Operation == settings.Delete:
+	case v == nil || v.Operation == settings.Delete || v.Removal.Effect != "":
 		return nil
 	case v.Excepted:
-	case v.Decision == cluster.Denied, v.Decision == cluster.Undecided && v.Cause == cause.BuildFailed:
+	case v.Decision == cluster.Denied:
 		return v
-	case v.Decision == cluster.Admitted && slices.ContainsFunc(v.Warnings, unknownField.MatchString):
+	case v.Decision == cluster.Undecided && (v.Cause == cause.BuildFailed || v.Cause == cause.Unreadable):
+		return v
+	case v.Decision == cluster.Admitted && len(warningsWithFields(v)) > 0:
 		return cmp.Or(rejectedPart(v.Pod), v)
 	}
 	return rejectedPart(v.Pod)
 }
 
-// followFindings sets the sources. A search for the text of a finding counts if that has only one result.
-func (t *tracer) followFindings(rejected *assessment.Verdict) {
-	findings := rejected.ShownFindings()
-	follow := func(f diagnosis.Finding) *diagnosis.Source {
-		if rejected != t.Verdict {
-			f = t.inWorkload(f, rejected.Response)
-		}
-		source := t.sourceOfField(f)
-		for _, c := range cluesOf(f) {
-			if source != nil {
-				t.mention(c, *source)
-			} else if found := t.mention(c, t.locate(c)...); len(found) == 1 {
-				source = &found[0]
-			}
-		}
-		return source
-	}
-	for _, f := range findings[:min(len(findings), maxSources)] {
-		t.sources[f.ID] = follow(f)
-		for _, suspect := range f.Suspects[:min(len(f.Suspects), maxClues)] {
-			follow(suspect)
-		}
-	}
-}
-
-// mention adds the lines that have a clue, unless that may be a secret, and returns them.
-func (t *tracer) mention(c clue, sources ...diagnosis.Source) []diagnosis.Source {
-	for _, source := range sources {
-		if t.isPublic(c) {
-			t.mentions = append(t.mentions, Mention{source, c.word()})
-		}
-	}
-	return sources
-}
-
-func (t *tracer) isPublic(c clue) bool {
-	text := c.field + " " + c.value
-	return len(text) <= maxClueBytes && t.hidden.IsPublic(text)
-}
-
-// mentionsElsewhere returns the first mentions outside the object's own file.
-func (t *tracer) mentionsElsewhere() (shown []Mention) {
-	for _, mention := range t.mentions {
-		isListed := slices.ContainsFunc(shown, func(m Mention) bool { return m.Place == mention.Place })
-		// The file of a failed unit can have its values, far from the line of the finding.
-		isElsewhere := !files.Same(mention.File, t.File) || t.Entry.Failure != nil && mention.Line > t.Line
-		if !isListed && isElsewhere && len(shown) < maxMentions {
-			shown = append(shown, mention)
-		}
-	}
-	return shown
-}
-
-// locate returns the lines that have a clue, or nil if there are too many to tell.
-func (t *tracer) locate(c clue) []diagnosis.Source {
-	if !t.isPublic(c) {
-		return nil
-	}
-	for _, pattern := range c.patterns() {
-		own := t.search(t.paths[:1], pattern, c.word())
-		others := t.search(t.paths[1:], pattern, c.word())
-		if len(own)+len(others) == 0 && c.isDistinctive() {
-			others = t.search(t.above, pattern, c.word())
-		}
-		if len(others) > maxMentions {
-			return nil
-		}
-		if len(own)+len(others) > 0 {
-			return append(own, others...)
-		}
-	}
-	return nil
-}
-
-// search returns the matching lines that have a word. It stops soon after maxMentions.
-func (t *tracer) search(paths []string, pattern *regexp.Regexp, word string) (found []diagnosis.Source) {
-	for _, path := range paths {
-		f := t.read(path)
-		if !strings.Contains(f.text, word) || f.mayHaveSecrets() { // a mention would confirm a guess
-			continue
-		}
-		for i, line := range f.lines() {
-			if len(found) <= maxMentions && strings.Contains(line, word) && pattern.MatchString(line) {
-				source := diagnosis.Source{Place: manifests.Place{File: t.settings.NameOf(path), Line: i + 1}}
-				mark(&source, line, word, t.hidden)
-				found = append(found, source)
-			}
+func warningsWithFields(v *assessment.Verdict) (found []diagnosis.Finding) {
+	for _, warning := range v.ServerWarnings() {
+		if f := diagnosis.OfWarning(warning, v.Entry.Document.Object.Object); len(f.Path) > 0 && !f.IsMissing {
+			found = append(found, f)
 		}
 	}
 	return found
+}
+
+// followFindings sets the sources of findings. The lines for warnings and for suspects become mentions.
+func (t *tracer) followFindings(rejected *assessment.Verdict) {
+	follow := func(f diagnosis.Finding) *Mention {
+		if rejected != t.Verdict {
+			f = t.inWorkload(f, rejected.Response)
+		}
+		return t.follow(f)
+	}
+	findings := rejected.ShownFindings()
+	var others []diagnosis.Finding
+	if rejected.Decision == cluster.Admitted {
+		others = warningsWithFields(rejected)
+	} else if rejected.Remaining != nil {
+		others = rejected.Remaining.Findings
+	}
+	for _, f := range findings[:min(len(findings), maxSources)] {
+		others = slices.Concat(others, f.Suspects)
+		if line := follow(f); line != nil {
+			t.leads.Sources[f.ID] = &line.Source
+			if !files.Same(line.File, t.File) && (f.Value != nil || f.IsUndecodable()) {
+				t.mention(*line)
+			}
+		}
+	}
+	for _, f := range others[:min(len(others), maxSources)] {
+		if line := follow(f); line != nil {
+			t.mention(*line)
+		}
+	}
+}
+
+// follow returns the line of a finding, or nil. If several lines may be it, it mentions them.
+func (t *tracer) follow(f diagnosis.Finding) *Mention {
+	if len(f.Path) == 0 {
+		return nil
+	}
+	c := t.clueOf(f)
+	if name := objectdiff.Name(f.Path.In(t.Entry.Document.Object.Object)); name != "" && f.Path.EndsWithIndex() {
+		c = t.clueOf(diagnosis.Finding{Path: append(slices.Clip(f.Path), "name"), Value: name})
+	}
+	var lines []Mention
+	exact := t.sourceOfField(f)
+	if exact == nil || len(t.edits) > 0 && !t.isEdit(exact.Place) && !t.isPlain() {
+		lines = t.locate(c)
+	}
+	if exact != nil && (len(lines) != 1 || !t.isEdit(lines[0].Place)) {
+		lines = []Mention{{Source: *exact, Text: c.shown}}
+	}
+	if len(lines) != 1 {
+		t.mention(lines...)
+		return nil
+	}
+	t.note(lines[0].Place)
+	return &lines[0]
+}
+
+// isPlain reports whether no build has changed the object.
+func (t *tracer) isPlain() bool { return t.BuiltFrom == "" && len(t.Chain) == 0 }
+
+func (t *tracer) note(line manifests.Place) {
+	isTemplate := line.File == t.File && t.Entry.Document != nil && t.Entry.Document.Rendered // values may fill it in
+	t.isFound = t.isFound || !isTemplate
+	t.isEdited = t.isEdited || t.isEdit(line)
+}
+
+func (t *tracer) mention(lines ...Mention) {
+	for _, line := range lines {
+		t.note(line.Place)
+		isListed := slices.ContainsFunc(t.leads.Mentions, func(m Mention) bool { return m.Place == line.Place })
+		if !isListed && line.Place != t.Place && len(t.leads.Mentions) < maxMentions {
+			t.leads.Mentions = append(t.leads.Mentions, line)
+		}
+	}
 }

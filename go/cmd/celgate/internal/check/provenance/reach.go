@@ -24,6 +24,8 @@ type reach struct {
 	paths []string
 	// above are the kustomizations and units on that way, which can set names, labels and images for many objects.
 	above []string
+	// all has each file that the innermost build has read.
+	all   []string
 	unset []string
 }
 
@@ -40,8 +42,11 @@ func (in *Inputs) reach(v *assessment.Verdict, builds []deployment.Build) *reach
 	}
 	subjects := []subject{{Place: v.Place, Kind: v.Kind, Name: v.Name}}
 	for i, b := range builds {
+		if i == 0 {
+			r.all = b.Files
+		}
 		for _, s := range subjects {
-			r.addFiles(b.Files, s)
+			r.addFiles(lists.Filter(b.Files, func(path string) bool { return !isOtherValues(path, b) }), s)
 		}
 		if b.Unit.Kind == "" {
 			break
@@ -58,6 +63,26 @@ func (in *Inputs) reach(v *assessment.Verdict, builds []deployment.Build) *reach
 		}
 	}
 	return r
+}
+
+// isOtherValues reports whether a file beside a chart has values that the unit does not name. Helm loads it anyway.
+func isOtherValues(path string, b deployment.Build) bool {
+	name := filepath.Base(path)
+	return b.JSON != "" && strings.Contains(name, "values") && name != "values.yaml" && !strings.Contains(b.JSON, name) &&
+		slices.Contains(b.Files, filepath.Join(strings.TrimSuffix(filepath.Dir(path), "/ci"), "Chart.yaml"))
+}
+
+// chart returns the directory of the chart that has the object or the failure, or "".
+func (r *reach) chart() string {
+	if at := strings.LastIndex(r.paths[0], "/templates/"); at >= 0 {
+		return r.paths[0][:at]
+	}
+	for _, path := range append(r.paths[:1:1], r.all...) {
+		if filepath.Base(path) == "Chart.yaml" {
+			return filepath.Dir(path)
+		}
+	}
+	return ""
 }
 
 // add leaves out the objects of a real cluster.

@@ -29,7 +29,7 @@ type Finding struct {
 	ID string `json:"-"`
 	// Alias, unless it is empty, is a second such ID.
 	Alias string `json:"-"`
-	// Suspects has the fields that a policy's validation reads, if there are several.
+	// Suspects are fields below the path, or beside it, of which one is to blame.
 	Suspects []Finding `json:"-"`
 	// IsDoubtful is true if it was found without other invalid fields, whose absence may be its cause. It is then not shown.
 	IsDoubtful bool `json:"-"`

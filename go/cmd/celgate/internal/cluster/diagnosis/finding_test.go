@@ -137,3 +137,29 @@ func TestErrorsOfApplyHaveOneOrder(t *testing.T) {
 		slices.Reverse(lines)
 	}
 }
+
+func TestOnlyRandomOrdersAreSorted(t *testing.T) {
+	for name, c := range map[string]struct {
+		isCustom     bool
+		causes, want string
+	}{
+		"fields of a struct": {false, `spec.selector: a; metadata.name: b`, `spec.selector: a; metadata.name: b`},
+		"elements of a list": {false, `ports[9]: a; ports[10]: b`, `ports[9]: a; ports[10]: b`},
+		"keys of a map":      {false, `x: a; limits[memory]: b; limits[cpu]: c`, `x: a; limits[cpu]: c; limits[memory]: b`},
+		"labels": {
+			false, `labels: Invalid value: "b": long; labels: Invalid value: "b": bad; labels: Invalid value: "a": bad`,
+			`labels: Invalid value: "a": bad; labels: Invalid value: "b": long; labels: Invalid value: "b": bad`,
+		},
+		"a custom resource": {true, `spec.b: a; spec.a: b; <nil>: c`, `spec.a: b; spec.b: a; <nil>: c`},
+	} {
+		message := func(causes string) string { return "it is invalid: [" + strings.ReplaceAll(causes, "; ", ", ") + "]" }
+		status := &metav1.Status{Message: message(c.causes), Details: &metav1.StatusDetails{}}
+		for cause := range strings.SplitSeq(c.causes, "; ") {
+			field, text, _ := strings.Cut(cause, ": ")
+			status.Details.Causes = append(status.Details.Causes, metav1.StatusCause{Field: field, Message: text})
+		}
+		if got := InOrder(status, c.isCustom); got != message(c.want) {
+			t.Errorf("%s: got %s", name, got)
+		}
+	}
+}

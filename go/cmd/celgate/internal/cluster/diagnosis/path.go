@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/kube/objectdiff"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/kube/policyset"
 )
 
 // Path leads to a value in decoded JSON. Each step is a key, which is a string, or an index, which is an int.
@@ -45,6 +46,16 @@ func (p Path) In(value any) any {
 	return value
 }
 
+// Keys returns the path without its indexes.
+func (p Path) Keys() (keys policyset.Path) {
+	for _, step := range p {
+		if key, isKey := step.(string); isKey {
+			keys = append(keys, key)
+		}
+	}
+	return keys
+}
+
 // LastKey returns the name of the field, or of the list that has the element. It is "" for an empty path.
 func (p Path) LastKey() string {
 	for _, step := range slices.Backward(p) {
@@ -53,6 +64,11 @@ func (p Path) LastKey() string {
 		}
 	}
 	return ""
+}
+
+// EndsWithIndex reports whether the path leads to an element of a list.
+func (p Path) EndsWithIndex() bool {
+	return len(p) > 0 && len(p[len(p)-1:].Keys()) == 0
 }
 
 // Overlaps reports whether one path begins with the other.

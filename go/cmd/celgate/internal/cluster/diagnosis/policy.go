@@ -56,11 +56,10 @@ type blame struct {
 func (b *blame) narrow(scope Path, failure *trace.Failure) (found []Finding) {
 	var elements []Path
 	b.visit(scope, func(path Path, _ any) bool {
-		_, isElement := path[len(path)-1].(int)
-		if isElement {
+		if path.EndsWithIndex() {
 			elements = append(elements, path)
 		}
-		return !isElement
+		return !path.EndsWithIndex()
 	})
 	if len(elements) == 0 {
 		return []Finding{b.finding(scope, failure, false)}
@@ -104,17 +103,8 @@ func (b *blame) visit(path Path, do func(Path, any) bool) {
 }
 
 func (b *blame) isRead(path Path) bool {
-	keys := path.keys()
+	keys := path.Keys()
 	return slices.ContainsFunc(b.reads, func(read policyset.Path) bool { return len(read) >= len(keys) && keys.Overlaps(read) })
-}
-
-func (p Path) keys() (keys policyset.Path) {
-	for _, step := range p {
-		if key, isKey := step.(string); isKey {
-			keys = append(keys, key)
-		}
-	}
-	return keys
 }
 
 // try returns the failure, or nil, for an object whose read lists have only the elements that lead to a path. Those
@@ -157,22 +147,26 @@ func (b *blame) reduce(path Path, value any, kept Path, keepsInner bool) any {
 // selectors are the fields that policies mostly read to choose what they check. The last ones can also be the mistake.
 var selectors = []string{"apiVersion", "kind", "namespace", "name", "image"}
 
-// offending returns the scalars at or below a path whose values the validation reads.
+// offending returns the scalars at or below a path whose values the validation reads, or else the fields that it tests for.
 func (b *blame) offending(scope Path, withLists bool) []Path {
-	var scalars []Path
+	var scalars, tested []Path
 	present := sets.New[string]()
 	add := func(path Path, value any) bool {
-		present.Insert(fmt.Sprint(path.keys()))
-		if scalar(value) != nil && slices.ContainsFunc(b.values, func(read policyset.Path) bool { return slices.Equal(read, path.keys()) }) {
+		present.Insert(fmt.Sprint(path.Keys()))
+		if scalar(value) != nil && slices.ContainsFunc(b.values, func(read policyset.Path) bool { return slices.Equal(read, path.Keys()) }) {
 			scalars = append(scalars, path)
 		}
 		_, isList := value.([]any)
+		isBelow := func(read policyset.Path) bool { return len(read) > len(path.Keys()) && path.Keys().Overlaps(read) }
+		if _, isMap := value.(map[string]any); isMap && len(path) > len(scope) && !slices.ContainsFunc(b.reads, isBelow) {
+			tested = append(tested, path)
+		}
 		return withLists || !isList
 	}
 	add(scope, scope.In(b.Object))
 	b.visit(scope, add)
 	lacksField := slices.ContainsFunc(b.reads, func(read policyset.Path) bool {
-		return len(read) > len(scope.keys()) && scope.keys().Overlaps(read) && !present.Has(fmt.Sprint(read))
+		return len(read) > len(scope.Keys()) && scope.Keys().Overlaps(read) && !present.Has(fmt.Sprint(read))
 	})
 	for allowed := range 3 {
 		ignored := selectors[:len(selectors)-allowed]
@@ -181,16 +175,22 @@ func (b *blame) offending(scope Path, withLists bool) []Path {
 			return found
 		}
 	}
-	return nil
+	return tested
 }
+
+// namePath leads to the name, which is no part of a finding's ID. It is the same in both versions, unless it is generated.
+var namePath = Path{"metadata", "name"}
 
 // finding describes a failure that a part of the object causes.
 func (b *blame) finding(scope Path, failure *trace.Failure, withLists bool) Finding {
 	var suspects []Finding
 	identity := []any{b.violation.Policy, b.violation.Actions, scope.named(b.Object)}
 	for _, path := range b.offending(scope, withLists) {
-		suspects = append(suspects, b.inManifest(withValue(b.Object, path, b.violation.Policy)))
-		identity = append(identity, suspects[len(suspects)-1].ID)
+		suspect := b.inManifest(withValue(b.Object, path, b.violation.Policy))
+		suspects = append(suspects, suspect)
+		if !slices.Equal(path, namePath) {
+			identity = append(identity, suspect.ID)
+		}
 	}
 	f := b.inManifest(at(b.Object, scope, "", b.violation.Policy, nil))
 	if len(suspects) == 1 {
@@ -201,7 +201,7 @@ func (b *blame) finding(scope Path, failure *trace.Failure, withLists bool) Find
 	f.Message = messageOf(b.violation)
 	// A validation has no name. It stays the same if only its expression or only its message is rewritten.
 	message := failure.Message
-	if name, _ := (Path{"metadata", "name"}).In(b.Object).(string); name != "" { // it may be generated
+	if name, _ := namePath.In(b.Object).(string); name != "" {
 		message = strings.ReplaceAll(message, name, "")
 	}
 	f.Alias = fmt.Sprintf("%v %q", identity, message)

@@ -2,6 +2,7 @@ package diagnosis
 
 import (
 	"cmp"
+	"encoding/json"
 	"fmt"
 	"maps"
 	"regexp"
@@ -20,11 +21,18 @@ const rejected = "Rejected"
 func OfStatus(status *metav1.Status, object map[string]any) (found []Finding) {
 	if status.Details != nil {
 		for _, cause := range status.Details.Causes {
-			found = append(found, ofCause(cause, object))
+			if !strings.Contains(cause.Message, "some validation rules were not checked") { // it only refers to the others
+				found = append(found, ofCause(cause, object))
+			}
 		}
 	}
 	if len(found) == 0 {
 		found = ofApplyErrors(status.Message, object)
+	}
+	if d := status.Details; len(found) == 0 && status.Reason == metav1.StatusReasonNotFound && d != nil && d.Kind == "namespaces" {
+		f := withValue(object, Path{"metadata", "namespace"}, string(status.Reason))
+		f.Message = status.Message
+		return []Finding{f}
 	}
 	if len(found) == 0 {
 		_, reason, _ := strings.Cut(status.Message, ": ") // the start may have a generated name
@@ -59,11 +67,48 @@ func ofCause(cause metav1.StatusCause, object map[string]any) Finding {
 	// The messages about custom resources repeat the field, with the indexes of its lists.
 	f := at(object, path, missing, rule, fmt.Sprint(value, " ", strings.ReplaceAll(cause.Message, cause.Field, "")))
 	f.Field = strings.TrimPrefix(cause.Field, ".")
-	f.Message = f.Field + ": " + cause.Message
+	f.Message = f.Field + ": " + withoutLargeValue(cause.Message)
 	if !mayBeSecret(path) || cause.Type != metav1.CauseTypeTypeInvalid {
 		f.Value = value
 	}
+	if _, isMap := path.In(object).(map[string]any); isMap && missing == "" {
+		f.Suspects = suspectsIn(object, path, cause.Message)
+	}
 	return f
+}
+
+// suspectsIn returns the scalars to blame in a map that is rejected as a whole: the labels that differ from the selector,
+// the fields that the reason names, or the only one.
+func suspectsIn(object map[string]any, path Path, message string) (suspects []Finding) {
+	entries := path.In(object).(map[string]any)
+	selector := Path{"spec", "selector", "matchLabels"}
+	isAboutSelector := strings.Contains(message, "`selector` does not match")
+	if isAboutSelector {
+		entries, _ = selector.In(object).(map[string]any)
+	}
+	for _, key := range slices.Sorted(maps.Keys(entries)) {
+		own := append(slices.Clip(path), key)
+		switch {
+		case isAboutSelector && scalar(own.In(object)) != scalar(entries[key]):
+			suspects = append(suspects, withValue(object, own, rejected), withValue(object, append(selector, key), rejected))
+		case !isAboutSelector && scalar(entries[key]) != nil && (len(entries) == 1 || strings.Contains(message, "`"+key+"`")):
+			suspects = append(suspects, withValue(object, own, rejected))
+		}
+	}
+	return suspects
+}
+
+// maxQuoted is the size in bytes of the largest map or list that a finding quotes.
+const maxQuoted = 80
+
+// withoutLargeValue shortens a cause that quotes a whole struct before its reason.
+func withoutLargeValue(message string) string {
+	problem, rest, _ := strings.Cut(message, " value: ")
+	var value json.RawMessage
+	if json.NewDecoder(strings.NewReader(rest)).Decode(&value) != nil || len(value) <= maxQuoted || value[0] == '"' {
+		return message
+	}
+	return problem + " value" + rest[len(value):]
 }
 
 // maxNarrowed is the size of the largest map whose values are searched for each of its causes.
@@ -123,6 +168,15 @@ func ofApplyError(line string, object map[string]any) Finding {
 	}
 	f := at(object, path, missing, Malformed, problem)
 	f.Message = f.Field + ": " + problem
+	list, _ := path.In(object).([]any)
+	if key, isDuplicate := strings.CutPrefix(problem, "duplicate entries for key ["); isDuplicate {
+		name, _, _ := strings.Cut(key, "=")
+		for i, element := range list {
+			if isSelected(element, strings.TrimSuffix(key, "]")) {
+				f.Suspects = append(f.Suspects, withValue(object, append(slices.Clip(path), i, name), Malformed))
+			}
+		}
+	}
 	return f
 }
 
@@ -131,7 +185,14 @@ var schemaTypes = map[string]string{"numeric (int or float)": "a number", "any s
 // OfWarning returns the finding for a warning of the server, which may begin with a field.
 func OfWarning(warning string, object map[string]any) Finding {
 	field, problem, _ := strings.Cut(warning, ": ")
+	quoted, isUnknown := strings.CutPrefix(warning, "unknown field ")
+	if isUnknown {
+		field = strings.Trim(quoted, `"`)
+	}
 	path, missing := Resolve(object, field)
+	if isUnknown && missing == "" {
+		return Unknown(object, path)
+	}
 	if len(path) == 0 {
 		return Finding{Message: warning, ID: warning}
 	}

@@ -3,6 +3,7 @@ package manifests
 import (
 	"bytes"
 	"cmp"
+	"math"
 	"slices"
 	"sort"
 	"strconv"
@@ -53,7 +54,8 @@ func parseFields(chunk Chunk) []Fields {
 func objectsIn(nodes []*yamlv3.Node, before int) (objects []Fields) {
 	for _, node := range nodes {
 		_, items := entry(node, "items")
-		if items = cmp.Or(items, node); items.Kind == yamlv3.SequenceNode && items.Anchor == "" { // an alias could recur
+		items = cmp.Or(items, node)
+		if items.Kind == yamlv3.SequenceNode && items.Anchor == "" { // an alias could recur
 			objects = append(objects, objectsIn(items.Content, before)...)
 			continue
 		}
@@ -71,9 +73,26 @@ func (l *Locator) All() (objects []Fields) {
 	return objects
 }
 
+func (l *Locator) after(line int) int {
+	return sort.Search(len(l.parts), func(i int) bool { return l.parts[i].line > line })
+}
+
+// DocumentAt returns the first and the last line of the document with a line. The last document has no end.
+func (l *Locator) DocumentAt(line int) (first, last int) {
+	first = 1
+	next := l.after(line)
+	if next > 0 {
+		first = l.parts[next-1].line
+	}
+	if next == len(l.parts) {
+		return first, math.MaxInt
+	}
+	return first, l.parts[next].line - 1
+}
+
 // Locate returns the fields of a document that was read from the file, even if a build has renamed it.
 func (l *Locator) Locate(d *Document) Fields {
-	next := sort.Search(len(l.parts), func(i int) bool { return l.parts[i].line > d.Line })
+	next := l.after(d.Line)
 	if next == 0 {
 		return Fields{}
 	}

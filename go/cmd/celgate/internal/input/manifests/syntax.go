@@ -2,6 +2,7 @@ package manifests
 
 import (
 	"bytes"
+	"cmp"
 	"errors"
 	"regexp"
 	"strconv"
@@ -45,6 +46,9 @@ var lineOfError = regexp.MustCompile(`^(?:error converting YAML to JSON: )?yaml:
 func syntaxError(place Place, chunk []byte, err error) *Error {
 	text := err.Error()
 	near := chunk
+	if strings.HasSuffix(text, "found unexpected end of stream") { // only the newer parser tells where the quote opens
+		text = cmp.Or(yamlv3.Unmarshal(chunk, &yamlv3.Node{}), err).Error()
+	}
 	if found := lineOfError.FindStringSubmatch(text); found != nil {
 		text = text[len(found[0]):]
 		if line, err := strconv.Atoi(found[1]); err == nil {

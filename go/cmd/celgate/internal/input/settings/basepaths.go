@@ -61,6 +61,14 @@ func (b *Base) counterpart(name string) string {
 	return found
 }
 
+// ReadOld returns the text that a canonical path has in the base, or nil if that is known to be the same.
+func (b *Base) ReadOld(path string) ([]byte, error) {
+	if !b.Differs(path) || b.counterpart(path) == "" {
+		return nil, nil
+	}
+	return manifests.ReadText(b.Files, b.counterpart(path))
+}
+
 func absolute(name string) string {
 	if filepath.IsAbs(name) {
 		return filepath.Clean(name)

@@ -1,6 +1,7 @@
 package objectdiff
 
 import (
+	"fmt"
 	"strings"
 
 	"github.com/rogpeppe/go-internal/diff"
@@ -9,23 +10,27 @@ import (
 // block is a run of changed lines, after the unchanged lines that precede it in its hunk.
 type block struct {
 	// beginsHunk is true if lines are left out before it.
-	beginsHunk              bool
+	beginsHunk bool
+	// start is the number that its first line has in the new text.
+	start                   int
 	context, removed, added []string
 }
 
 // blocksOf uses the diff of Go's tools, whose time is not quadratic in the number of changes. Its only result is a text.
 func blocksOf(before, after string) (blocks []*block) {
 	var last *[]string
+	number := 0
 	for line := range strings.Lines(string(diff.Diff("old", []byte(before), "new", []byte(after)))) {
 		if line[0] == '@' {
-			blocks = append(blocks, &block{beginsHunk: true})
+			_, _ = fmt.Sscanf(line[strings.Index(line, "+"):], "+%d", &number) // as in @@ -1,3 +1,4 @@
+			blocks = append(blocks, &block{beginsHunk: true, start: number})
 		}
 		if len(blocks) == 0 {
 			continue
 		}
 		current := blocks[len(blocks)-1]
 		if line[0] == ' ' && len(current.removed)+len(current.added) > 0 {
-			current = &block{}
+			current = &block{start: number}
 			blocks = append(blocks, current)
 		}
 		switch line[0] {
@@ -42,8 +47,25 @@ func blocksOf(before, after string) (blocks []*block) {
 			last = &current.added
 		}
 		*last = append(*last, line[1:])
+		if line[0] != '-' {
+			number++
+		}
 	}
 	return blocks
+}
+
+// EditedLines returns the numbers of the lines that are new in a text. For removed lines, it has the line above them.
+func EditedLines(before, after string) (numbers []int) {
+	for _, b := range blocksOf(before, after) {
+		first := b.start + len(b.context)
+		if len(b.added) == 0 && len(b.removed) > 0 {
+			numbers = append(numbers, max(first-1, 1))
+		}
+		for i := range b.added {
+			numbers = append(numbers, first+i)
+		}
+	}
+	return numbers
 }
 
 // lineDiff returns the lines that differ, with one line of context.
