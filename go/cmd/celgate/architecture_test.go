@@ -134,7 +134,8 @@ var writers = map[string]string{
 	"check/assessment.Assessment": "check/comparison", "check/assessment.Effect": "check/comparison",
 }
 
-// program has the types of the command's packages. It leaves other packages out, except for those with generic functions.
+// program has the types of the command's packages. It leaves other packages out, except for those with generic
+// functions.
 type program struct {
 	positions *token.FileSet
 	files     map[string][]*ast.File

@@ -13,7 +13,8 @@ import (
 	"github.com/rogpeppe/go-internal/testscript"
 )
 
-// runScripts runs scripts once, or CELGATE_RUNS times. They then get one and four threads in turn, and must print the same each time.
+// runScripts runs scripts once, or CELGATE_RUNS times. They then get one and four threads in turn, and must print the
+// same each time.
 func runScripts(t *testing.T, params testscript.Params) {
 	runs, _ := strconv.Atoi(os.Getenv("CELGATE_RUNS"))
 	if runs < 2 {

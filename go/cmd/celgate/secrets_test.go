@@ -49,7 +49,8 @@ func inLine(old, replacement string) func([]string, int) []string {
 // secretMark matches the secrets of the repository, also in base64.
 var secretMark = regexp.MustCompile(`.{0,200}(Mark[A-Z]\w*\d|TWFya)`)
 
-// ordinaryField matches the secrets that are written in other objects than Secrets. `-o yaml` prints these objects whole.
+// ordinaryField matches the secrets that are written in other objects than Secrets. `-o yaml` prints these objects
+// whole.
 var ordinaryField = regexp.MustCompile(`Mark(Address4|Repository9|Values10|Release11|Renderer12)`)
 
 var commands = []string{

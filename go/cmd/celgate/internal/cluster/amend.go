@@ -67,7 +67,8 @@ func (v *Response) MarkReplaced(tool string, refused *Response) {
 	v.MarkRecreated(tool + " replaces it, as " + why)
 }
 
-// AddDeletion adds the warnings and assumptions of a deletion, which may be nil, to the response for the creation that follows it.
+// AddDeletion adds the warnings and assumptions of a deletion, which may be nil, to the response for the creation that
+// follows it.
 func (v *Response) AddDeletion(deletion *Response) {
 	if deletion == nil {
 		return

@@ -24,8 +24,8 @@ func (c *Cluster) RecordBase(j *Journal) (end func()) {
 	return func() { c.base = nil }
 }
 
-// keepForBase returns the response that takes effect. An object of a base may predate the policies that deny it, so it is
-// sent again without them.
+// keepForBase returns the response that takes effect. An object of a base may predate the policies that deny it, so it
+// is sent again without them.
 func (c *Cluster) keepForBase(ctx context.Context, v, effective *Response, r Request, send func(*attempt) error) (_ *Response, err error) {
 	if c.base == nil {
 		return effective, nil

@@ -21,7 +21,8 @@ func (c *Cluster) NeedsDefinition(kind schema.GroupVersionKind) bool {
 	return c.borrowed[kind.GroupKind()] != nil || mayBeCustom(kind) && !c.server.Defines(kind.GroupKind()) && !misspellsBuiltIn(kind)
 }
 
-// Borrow adds the CRD of a kind that another deployment installs. If it has BuiltFrom, responses state that as an assumption.
+// Borrow adds the CRD of a kind that another deployment installs. If it has BuiltFrom, responses state that as an
+// assumption.
 func (c *Cluster) Borrow(kind schema.GroupKind, definition *manifests.Document) {
 	key := objectKey{definitions.String(), definition.Object.GetName()}
 	if c.borrowed[kind] == definition || c.borrowed[kind] == nil && c.server.Has(definitions, key.name) {

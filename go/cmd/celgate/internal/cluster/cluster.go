@@ -49,6 +49,8 @@ type state struct {
 	params live.Params
 	// journal and base are nil unless Record and RecordBase were called.
 	journal, base *Journal
+	// diagnosesAll is set by DiagnoseAll.
+	diagnosesAll bool
 	// hasServices is true once the real cluster's Services are loaded.
 	hasServices bool
 	warnings    []string

@@ -42,6 +42,9 @@ func (a *attempt) decide() (err error) {
 		v.Webhooks = decisive.Webhooks
 		v.TruncatedWarnings = decisive.TruncatedWarnings
 	}
+	if v.Evaluated.Validated && a.object.GetName() == "" {
+		v.generatedName = v.Evaluated.Request.GetName()
+	}
 	switch {
 	case len(unknown) > 0:
 		v.setUndecided(missing(unknown...))
@@ -52,7 +55,10 @@ func (a *attempt) decide() (err error) {
 		if refusal != nil {
 			v.Reason = string(refusal.Status.Reason)
 			v.Status = refusal.Status
-			v.Message = diagnosis.InOrder(v.Status, !apiserver.IsBuiltIn(v.GroupVersionKind().Group))
+			if details := v.Status.Details; details != nil && a.object.GetName() == "" {
+				v.generatedName = details.Name
+			}
+			v.Message = v.withoutRandomName(diagnosis.InOrder(v.Status, !apiserver.IsBuiltIn(v.GroupVersionKind().Group)))
 		}
 		v.Hint = a.hint(refusal)
 	default:

@@ -70,7 +70,8 @@ func (c *Cluster) Declare(ctx context.Context, d *deployment.Deployment, request
 	return c.addLiveParams(ctx)
 }
 
-// declare installs an object. Its own response reports its errors. Of several with one name the first counts, and is added to own.
+// declare installs an object. Its own response reports its errors. Of several with one name the first counts, and is
+// added to own.
 func (c *Cluster) declare(ctx context.Context, document *manifests.Document, request Request, own map[objectKey]bool) {
 	object, encrypted := c.asStored(document)
 	mapping, err := c.server.FindStored(object)

@@ -1,10 +1,12 @@
 package cluster
 
 import (
+	"cmp"
 	"fmt"
 	"regexp"
 	"slices"
 	"strings"
+	"sync"
 
 	v1 "k8s.io/api/admissionregistration/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -18,22 +20,19 @@ import (
 )
 
 // maxTrials is the number of parts of one object for which the policies are evaluated again.
-const maxTrials = 64
+const maxTrials = 128
+
+// DiagnoseAll makes responses have the fields of all violations until end is called, and not only those of the denial.
+// That can take several times as long as the request.
+func (c *Cluster) DiagnoseAll() (end func()) {
+	c.diagnosesAll = true
+	return func() { c.diagnosesAll = false }
+}
 
 // diagnoseViolations sets Violations. It needs the session.
-func (a *attempt) diagnoseViolations() error {
+func (a *attempt) diagnoseViolations() {
 	v := a.response
-	violations := v.Causing(v1.Deny)
-	if a.IsCompared {
-		violations = slices.Collect(v.Evaluated.Trace.Violations())
-	}
-	if len(violations) == 0 {
-		return nil
-	}
-	object, err := v.Evaluated.Object()
-	if err != nil {
-		return err
-	}
+	object := sync.OnceValue(v.Evaluated.Object)
 	trials := map[string]*trace.Trace{}
 	evaluate := func(part map[string]any) *trace.Trace {
 		key := deployment.Digest(part)
@@ -42,16 +41,19 @@ func (a *attempt) diagnoseViolations() error {
 		}
 		return trials[key]
 	}
-	admitted := diagnosis.Admitted{Object: object, Manifest: v.Entry.Document.Object.Object, Evaluate: evaluate}
-	exceptions := a.Exceptions.About(v.subject())
-	for _, violation := range violations {
+	denial, _ := v.Denial()
+	for violation := range v.Evaluated.Trace.Violations() {
+		admitted := diagnosis.Admitted{Manifest: v.Entry.Document.Object.Object, Name: cmp.Or(v.generatedName, v.Name)}
+		if a.diagnosesAll || violation.Failure == denial.Failure {
+			admitted.Object = object()
+			admitted.Evaluate = evaluate
+		}
 		found := admitted.OfViolation(violation, a.server.Policies().Of(violation.Evaluation))
 		v.Violations = append(v.Violations, found...)
-		if violation.Causes(v1.Deny) && len(exceptions.OfPolicy(violation.Policy)) == 0 {
+		if violation.Causes(v1.Deny) && len(a.Exceptions.About(v.subject()).OfPolicy(violation.Policy)) == 0 {
 			v.denials = append(v.denials, found...)
 		}
 	}
-	return nil
 }
 
 // resendObject sends another object in place of a document's. The tool does not get the answer.
@@ -78,7 +80,7 @@ func (c *Cluster) diagnose(v *Response, r *Request, resend resendObject) error {
 		return fmt.Errorf("%s: finding the invalid fields: %w", document.Place, err)
 	}
 	isCut := len(fields) >= diagnosis.MaxUndecodable
-	isLenient := !r.ServerSide && (r.FieldValidation == metav1.FieldValidationWarn || r.FieldValidation == metav1.FieldValidationIgnore)
+	isLenient := !r.ServerSide && r.FieldValidation != "" && r.FieldValidation != metav1.FieldValidationStrict
 	mistakes := lists.Filter(fields, func(f diagnosis.Finding) bool {
 		return !(isLenient && f.Rule == diagnosis.UnknownField) && !isAboutUnknown(f, object, unknown)
 	})
@@ -95,7 +97,8 @@ func (c *Cluster) diagnose(v *Response, r *Request, resend resendObject) error {
 	return v.addFindingsBehind(object, slices.Concat(fields, v.Findings), unknown, resend)
 }
 
-// isAboutUnknown reports whether a finding is about a variable or a ciphertext, which stands for a value that may be valid.
+// isAboutUnknown reports whether a finding is about a variable or a ciphertext, which stands for a value that may be
+// valid.
 func isAboutUnknown(f diagnosis.Finding, object *unstructured.Unstructured, unknown []unknownValue) bool {
 	return slices.ContainsFunc(unknown, func(u unknownValue) bool {
 		isQuoted := u.text != "" && strings.Contains(f.Message, u.text)
@@ -113,8 +116,8 @@ func (v *Response) addUnsearched(reason string) {
 
 var undeclaredField = regexp.MustCompile(`(?s)^(.*?\): )(?:.*\n)? *(\.[^\n]*: field not declared in schema)`)
 
-// quoteFirstUnknownField makes the message of server-side apply the same in each run. The server visits fields in random
-// order, and stops at an unknown one. The message becomes its answer about the first.
+// quoteFirstUnknownField makes the message of server-side apply the same in each run. The server visits fields in
+// random order, and stops at an unknown one. The message becomes its answer about the first.
 func (v *Response) quoteFirstUnknownField(object *unstructured.Unstructured, resend resendObject) (err error) {
 	if !undeclaredField.MatchString(v.Message) {
 		return nil
@@ -145,7 +148,9 @@ func (v *Response) addFindingsBehind(
 ) error {
 	var cleared []diagnosis.Finding
 	for probes := 0; ; probes++ {
-		blocking := lists.Filter(latest, func(f diagnosis.Finding) bool { return f.IsUndecodable() && !f.IsMissing && len(f.Path) > 0 })
+		blocking := lists.Filter(latest, func(f diagnosis.Finding) bool {
+			return f.IsUndecodable() && !f.IsMissing && len(f.Path) > 0
+		})
 		if len(blocking) == 0 {
 			return nil
 		}

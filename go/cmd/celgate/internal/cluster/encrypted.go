@@ -75,7 +75,8 @@ func (u *unknownValue) isIn(field string) bool {
 	return len(u.path) == 4 && u.path[1] == "metadata" && u.path[2] == field
 }
 
-// checkEncryptedInputs makes a response undecided if it depends on an encrypted value of a param, the namespace or the old object.
+// checkEncryptedInputs makes a response undecided if it depends on an encrypted value of a param, the namespace or the
+// old object.
 func (c *Cluster) checkEncryptedInputs(v *Response) {
 	if v.Operation == settings.Update && v.Decision == Denied && !v.Evaluated.DeniedByPolicy {
 		for _, u := range c.encrypted[encryptedKey{v.Kind, v.Namespace, v.Name}] {

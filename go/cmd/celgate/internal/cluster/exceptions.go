@@ -19,7 +19,8 @@ type Waiver struct {
 	// Exceptions are the reasons for which findings do not count. Excepted is true if none counts.
 	Exceptions []string
 	Excepted   bool
-	// Applied are the exceptions of the settings among these. Remaining, which may be nil, is the denial that they leave.
+	// Applied are the exceptions of the settings among these. Remaining, which may be nil, is the denial that they
+	// leave.
 	Applied   settings.Exceptions
 	Remaining *Response
 	// StillWarned is true if a denial is excepted, but a warning is not.
@@ -121,7 +122,7 @@ func (v *Response) conclude(effective *Response, exceptions settings.Exceptions,
 		if denial, byPolicy := effective.Denial(); byPolicy {
 			message = denial.DenialText()
 		}
-		v.Hint = "Also, without an exception: " + message
+		v.Hint = "Also, without an exception: " + effective.withoutRandomName(message)
 	}
 	return v
 }

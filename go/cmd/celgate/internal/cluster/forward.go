@@ -30,8 +30,8 @@ type Forwarded struct {
 	Mark func(*manifests.Document)
 }
 
-// Forward returns the response for a tool's request, and the response for the tool. If the operation is Create, the request
-// sees no old version. The caller checks the Pod, with CheckPod.
+// Forward returns the response for a tool's request, and the response for the tool. If the operation is Create, the
+// request sees no old version. The caller checks the Pod, with CheckPod.
 func (c *Cluster) Forward(ctx context.Context, document *manifests.Document, f Forwarded, r Request) (*Response, kubeclient.RawResponse, error) {
 	var response kubeclient.RawResponse
 	var key objectKey

@@ -49,8 +49,8 @@ func (c *Cluster) IsNewPrerequisite(id ObjectID) bool {
 	return c.isNew(key) && !c.oldVersions[key].deployed
 }
 
-// checkPending returns the response for an admitted object if it needs a pending one. An earlier commit may have deployed
-// that, so only a complete cluster is known to lack it.
+// checkPending returns the response for an admitted object if it needs a pending one. An earlier commit may have
+// deployed that, so only a complete cluster is known to lack it.
 func (c *Cluster) checkPending(ctx context.Context, v *Response, document *manifests.Document, r *Request, send func(*attempt) error) (*Response, error) {
 	at := slices.IndexFunc(r.Pending, func(p Pending) bool { return c.refersTo(document.Object, p, r) })
 	if at < 0 {

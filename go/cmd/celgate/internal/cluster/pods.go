@@ -6,11 +6,8 @@ import (
 	"fmt"
 	"net/http"
 	"slices"
-	"strings"
 
-	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime"
-	"k8s.io/apiserver/pkg/storage/names"
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster/apiserver"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster/workload"
@@ -19,7 +16,8 @@ import (
 )
 
 // checkPod follows the controllers from parent, which is the workload root or an object below it, to the Pod. It returns
-// the response for the Pod, or on an object before it that is not admitted. It returns nil unless parent is an admitted workload.
+// the response for the Pod, or on an object before it that is not admitted. It returns nil unless parent is an admitted
+// workload.
 func (c *Cluster) checkPod(ctx context.Context, document *manifests.Document, r *Request, root, parent *Response) (*Response, error) {
 	user := workload.User(parent.GroupVersionKind())
 	if user == "" || parent.Decision != Admitted {
@@ -31,7 +29,7 @@ func (c *Cluster) checkPod(ctx context.Context, document *manifests.Document, r 
 	}
 	request := &Request{
 		Request:    settings.Request{Operation: settings.Create, User: user},
-		Exceptions: r.Exceptions, Inherited: parent.Secrets, Pending: r.Pending, IsCompared: r.IsCompared,
+		Exceptions: r.Exceptions, Inherited: parent.Secrets, Pending: r.Pending,
 	}
 	var v, effective, excepted *Response
 	child := *document
@@ -39,7 +37,6 @@ func (c *Cluster) checkPod(ctx context.Context, document *manifests.Document, r 
 		if v, effective, err = c.sendWithExceptions(ctx, &child, request, root, (*attempt).sendAsController); err != nil {
 			return nil, err
 		}
-		v.replaceRandomName(child.Object)
 		if effective.Decision != Admitted {
 			return v, nil
 		}
@@ -59,24 +56,6 @@ func (c *Cluster) checkPod(ctx context.Context, document *manifests.Document, r 
 	}
 	return pod, nil
 }
-
-// replaceRandomName makes the messages about an object with a generated name the same in each run.
-func (v *Response) replaceRandomName(object *unstructured.Unstructured) {
-	prefix := object.GetGenerateName()
-	prefix = prefix[:min(len(prefix), names.MaxGeneratedNameLength)]
-	for _, denied := range []*Response{v, v.Remaining} {
-		if object.GetName() != "" || denied == nil || denied.Status == nil || denied.Status.Details == nil {
-			continue
-		}
-		if name := denied.Status.Details.Name; len(name) == len(prefix+randomSuffix) {
-			v.Message = strings.ReplaceAll(v.Message, name, prefix+randomSuffix)
-			v.Hint = strings.ReplaceAll(v.Hint, name, prefix+randomSuffix)
-		}
-	}
-}
-
-// randomSuffix replaces the end of a generated name.
-const randomSuffix = "xxxxx"
 
 // sendAsController creates an object that no file has, even if the cluster has one of its name.
 func (a *attempt) sendAsController() error {

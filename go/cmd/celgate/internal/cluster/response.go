@@ -47,7 +47,7 @@ type Response struct {
 	Status *metav1.Status
 	// Findings are the mistakes for which the object is denied. Message may have only the first.
 	Findings []diagnosis.Finding
-	// Violations has the findings of all policies, whatever their actions. It is complete only with Request.IsCompared.
+	// Violations has the findings of all policies, whatever their actions.
 	Violations []diagnosis.Finding
 	// Hint says how to avoid a denial. TooLarge is true if it recommends --server-side for the object's size.
 	Hint     string
@@ -65,7 +65,8 @@ type Response struct {
 	Unchanged bool
 	// Recreation says why the tool deletes the object and creates it again, or is "".
 	Recreation string
-	// Stored is the admitted object as the server would store it. It is protobuf for a workload that a controller creates.
+	// Stored is the admitted object as the server would store it. It is protobuf for a workload that a controller
+	// creates.
 	Stored json.RawMessage
 	// Warnings are those that the client would print. TruncatedWarnings counts those that the server cuts or drops.
 	Warnings          []string
@@ -76,12 +77,15 @@ type Response struct {
 	Webhooks    []string
 	Assumptions []apiserver.Assumption
 	Evaluated   apiserver.Evaluated
-	// Pod is the response for a workload's Pod, or for an object that its controller needs first and that is not admitted.
+	// Pod is the response for a workload's Pod, or for an object that its controller needs first and that is not
+	// admitted.
 	Pod *Response
 	Waiver
 	// Secrets are the values that the texts may quote. Anyone may add to them.
 	Secrets *secrets.Values
 
+	// generatedName is "" unless the server has chosen the name.
+	generatedName string
 	// denials are those among Violations that deny the object, and have no exception.
 	denials []diagnosis.Finding
 	// session has the writes of the request.

@@ -41,9 +41,7 @@ type Request struct {
 	Exists bool
 	// InFileOrder is true if the tool does not send namespaces and CRDs first.
 	InFileOrder bool
-	// IsCompared is true if there is a base, whose findings must be told from new ones.
-	IsCompared bool
-	Exceptions settings.Exceptions `json:"-"`
+	Exceptions  settings.Exceptions `json:"-"`
 	// Inherited has secret values that may have been copied into the object, by a chart or by a mutation of its workload.
 	Inherited *secrets.Values `json:"-"`
 	// Pending are the objects that come too late for this one and for its Pod.
@@ -185,8 +183,8 @@ func (c *Cluster) Send(ctx context.Context, document *manifests.Document, r Requ
 	return v, err
 }
 
-// deleteFirst returns the response for the deletion that Request.Recreate begins with, or nil if there is none. The deletion
-// is not stored, as the creation replaces the object.
+// deleteFirst returns the response for the deletion that Request.Recreate begins with, or nil if there is none. The
+// deletion is not stored, as the creation replaces the object.
 func (c *Cluster) deleteFirst(ctx context.Context, document *manifests.Document, r Request) (*Response, error) {
 	if !r.Recreate || r.Operation == settings.Delete || r.Subresource != "" || c.OldVersion(ctx, document) == nil {
 		return nil, nil
@@ -297,9 +295,7 @@ func (c *Cluster) attempt(
 	if err == nil {
 		err = a.decide()
 	}
-	if err == nil {
-		err = a.diagnoseViolations()
-	}
+	a.diagnoseViolations()
 	c.noteBorrowed(v)
 	v.Secrets.AddAll(r.Inherited)
 	if v.Evaluated.Request != nil {

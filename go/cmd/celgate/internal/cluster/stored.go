@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"io"
 	"regexp"
+	"slices"
 	"strings"
 
 	corev1 "k8s.io/api/core/v1"
@@ -13,6 +14,7 @@ import (
 	"k8s.io/apiserver/pkg/storage/names"
 	"sigs.k8s.io/yaml"
 
+	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster/diagnosis"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/support/secrets"
 )
 
@@ -23,13 +25,36 @@ var tokenVolume = regexp.MustCompile(`"kube-api-access-[a-z0-9]{5}"`)
 // bookkeeping matches the values that the server chooses, in JSON that may be quoted.
 var bookkeeping = regexp.MustCompile(`(\b(?:uid|resourceVersion|creationTimestamp|time)\\*":\\*")(?:[0-9a-f-]{36}|[\dT:-]{19}Z|\d+)(\\*")`)
 
-// Stable returns a text about the object without the values that the server chooses, so that it is the same in each run.
-// The server quotes a Job's immutable template, and the result of an invalid patch.
+// Stable returns a text about the object as it is in each run: without the values that the server chooses, and with the
+// errors of server-side apply in order. The server quotes a Job's immutable template, and the result of an invalid
+// patch.
 func (v *Response) Stable(text string) string {
-	if !bookkeeping.MatchString(text) {
+	text = v.withoutRandomName(text)
+	if !bookkeeping.MatchString(text) && !strings.Contains(text, "errors:"+diagnosis.ApplySeparator) {
 		return text
 	}
-	return bookkeeping.ReplaceAllString(v.Secrets.Hide(text), "${1}…$2") // the rest of a secret would not be recognized
+	parts := strings.Split(v.Secrets.Hide(text), diagnosis.ApplySeparator) // a secret would not be recognized afterwards
+	slices.Sort(parts[1:])
+	return bookkeeping.ReplaceAllString(strings.Join(parts, diagnosis.ApplySeparator), "${1}…$2")
+}
+
+// randomSuffix replaces the end of a generated name.
+const randomSuffix = "xxxxx"
+
+func (v *Response) withoutRandomName(text string) string {
+	if v.generatedName == "" {
+		return text
+	}
+	return withoutRandomName(text, v.Entry.Document.Object.GetGenerateName(), v.generatedName)
+}
+
+// withoutRandomName replaces a name if the server has generated it from a prefix.
+func withoutRandomName(text, prefix, name string) string {
+	prefix = prefix[:min(len(prefix), names.MaxGeneratedNameLength)]
+	if prefix == "" || len(name) != len(prefix+randomSuffix) {
+		return text
+	}
+	return strings.ReplaceAll(text, name, prefix+randomSuffix)
 }
 
 // StoredObject returns the object as it would be stored, or nil. It is the same in each run: the server's bookkeeping is
@@ -44,11 +69,7 @@ func (v *Response) StoredObject() (map[string]any, error) {
 		if m.GetUID() != "" {
 			text = strings.ReplaceAll(text, string(m.GetUID()), zeroUID)
 		}
-		prefix := m.GetGenerateName()
-		prefix = prefix[:min(len(prefix), names.MaxGeneratedNameLength)]
-		if prefix != "" && len(m.GetName()) == len(prefix+randomSuffix) {
-			text = strings.ReplaceAll(text, m.GetName(), prefix+randomSuffix)
-		}
+		text = withoutRandomName(text, m.GetGenerateName(), m.GetName())
 	}
 	var object map[string]any
 	if err := utiljson.Unmarshal([]byte(text), &object); err != nil {

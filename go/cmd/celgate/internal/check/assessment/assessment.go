@@ -32,8 +32,8 @@ type Assessment struct {
 	Existing bool
 	// Risks are warnings about the change, such as a loss of data.
 	Risks []string
-	// Confirmed has the IDs of the doubtful findings that only the change can have caused.
-	Confirmed []string
+	// Added has the IDs of the new findings if others are existing ones. A doubtful finding among them is confirmed.
+	Added []string
 	// Fingerprint is equal for equal manifests, and for equal failures of two versions.
 	Fingerprint string
 }
@@ -41,7 +41,8 @@ type Assessment struct {
 // Effect is what deploying the checked version over its base does to an object. If the request is denied, it is what the tool tries.
 type Effect struct {
 	Type deployment.EffectType `json:"type"`
-	// Fields are those that differ. Their secrets are hidden already, as only the comparison knows those of all versions.
+	// Fields are those that differ. Their secrets are hidden already, as only the comparison knows those of all
+	// versions.
 	Fields []FieldChange `json:"fields,omitempty" redact:"public"`
 	// Restarts is true if a controller replaces the Pods of the workload.
 	Restarts bool `json:"restarts,omitempty"`
@@ -93,7 +94,7 @@ func (v *Verdict) HasFinding() bool { return v.IsRejected() || v.IsWarned() || v
 
 // ShownFindings returns a copy of the findings without the doubtful ones.
 func (v *Verdict) ShownFindings() []diagnosis.Finding {
-	return lists.Filter(v.Findings, func(f diagnosis.Finding) bool { return !f.IsDoubtful || slices.Contains(v.Confirmed, f.ID) })
+	return lists.Filter(v.Findings, func(f diagnosis.Finding) bool { return !f.IsDoubtful || slices.Contains(v.Added, f.ID) })
 }
 
 // AllSecrets returns the values that the texts about the object or its Pod may quote.

@@ -1,12 +1,9 @@
 package comparison
 
 import (
-	"cmp"
 	"fmt"
 	"regexp"
 	"slices"
-
-	"k8s.io/apimachinery/pkg/util/sets"
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster/diagnosis"
@@ -44,34 +41,35 @@ func (c *Comparison) markExisting(v *verdict, old ...*verdict) {
 	old = lists.Filter(old, func(before *verdict) bool {
 		return before != nil && !(isFailure(before) && len(before.Chain) == 0 && c.isInOtherFile(before, v))
 	})
-	known := sets.New[string]()
+	var known []diagnosis.Finding
 	var pods []*verdict
 	for _, before := range old {
 		pods = append(pods, before.Pod)
-		if len(before.Applied) > len(v.Applied) { // the change ends an exception
-			continue
-		}
-		for _, f := range c.findingsOf(before.Response) {
-			known.Insert(f.ID, cmp.Or(f.Alias, f.ID))
+		if len(before.Applied) <= len(v.Applied) { // otherwise the change ends an exception
+			known = append(known, c.findingsOf(before.Response)...)
 		}
 	}
-	isNew := func(f diagnosis.Finding) bool { return !known.HasAny(f.ID, cmp.Or(f.Alias, f.ID)) }
 	own := c.findingsOf(v.Response)
-	v.Existing = len(own) > 0 && !slices.ContainsFunc(own, isNew) && !c.HasNewServer
-	confirmNew(v, lists.Filter(v.Findings, isNew))
+	added := diagnosis.Added(known, own)
+	v.Existing = len(own) > 0 && len(added) == 0 && !c.HasNewServer
+	if len(added) < len(own) {
+		v.Added = confirmed(added)
+	}
 	if v.Pod != nil {
 		c.markExisting(v.Pod, pods...)
 	}
 }
 
-// confirmNew shows the doubtful findings that only the change can have caused, as all others are those of the base.
-func confirmNew(v *verdict, added []diagnosis.Finding) {
-	if slices.ContainsFunc(added, func(f diagnosis.Finding) bool { return !f.IsDoubtful }) {
-		return
+// confirmed returns the IDs of new findings. Doubtful ones count if only the change can have caused them.
+func confirmed(added []diagnosis.Finding) (ids []string) {
+	isCertain := func(f diagnosis.Finding) bool { return !f.IsDoubtful }
+	if slices.ContainsFunc(added, isCertain) {
+		added = lists.Filter(added, isCertain)
 	}
 	for _, f := range added {
-		v.Confirmed = append(v.Confirmed, f.ID)
+		ids = append(ids, f.ID)
 	}
+	return ids
 }
 
 // isNewlyRejected reports whether an object is denied or undecided, and was not in the base.

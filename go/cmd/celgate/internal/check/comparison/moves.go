@@ -16,7 +16,7 @@ import (
 // prunes at once, while helm-controller has yet to get the chart. Helm would not remove that unit's labels anyway.
 func (p *pair) isPrunedFirst(old *verdict, successors []*verdict) bool {
 	isApplied := func(v *verdict) bool { return !p.isRelease(v.Part) }
-	if len(old.Chain) == 0 || len(successors) == 0 || slices.ContainsFunc(successors, isApplied) {
+	if isFailure(old) || len(old.Chain) == 0 || len(successors) == 0 || slices.ContainsFunc(successors, isApplied) {
 		return false
 	}
 	return p.transition != nil && p.transition.Deletes(old.Delivery)

@@ -39,7 +39,7 @@ func (c *Comparison) try(ctx context.Context, p *pair) error {
 		for id := range p.selected {
 			p.journals[id] = &cluster.Journal{}
 		}
-		base := &deployer.Pass{Selected: p.selected, Records: true, Journals: p.journals}
+		base := &deployer.Pass{Selected: p.selected, Changed: p.changed, Records: true, Journals: p.journals}
 		fresh := &deployer.Pass{Selected: p.selected}
 
 		var old *deployer.Outcome
@@ -146,7 +146,7 @@ func (c *Comparison) update(ctx context.Context, p *pair) error {
 		return nil
 	}
 	recreated := sets.New(slices.Collect(maps.Values(p.predecessors))...)
-	pass := &deployer.Pass{Selected: p.updated, Journals: p.journals, Old: p.oldPlainObjects(p.predecessors)}
+	pass := &deployer.Pass{Selected: p.updated, Changed: p.changed, Journals: p.journals, Old: p.oldPlainObjects(p.predecessors)}
 	for _, old := range p.gone {
 		if !recreated.Has(old) {
 			pass.Gone = append(pass.Gone, old.Delivery)

@@ -34,10 +34,6 @@ func denied(ids ...string) option {
 	}
 }
 
-func violating(id, alias string) option {
-	return func(v *verdict) { v.Violations = append(v.Violations, diagnosis.Finding{ID: id, Alias: alias}) }
-}
-
 func warned(warning string) option { return func(v *verdict) { v.Warn(warning) } }
 
 func undecided(message string) option {
@@ -65,20 +61,16 @@ func TestExistingFindings(t *testing.T) {
 	for name, c := range map[string]struct {
 		old, current *verdict
 		want         bool
-		confirmed    string
+		added        string
 	}{
 		"no finding":                         {with(), with(), false, ""},
 		"a new object":                       {nil, with(denied("a")), false, ""},
 		"the same findings in another order": {with(denied("a", "b")), with(denied("b", "a")), true, ""},
 		"one of two is repaired":             {with(denied("a", "b")), with(denied("b")), true, ""},
-		"one more":                           {with(denied("a")), with(denied("a", "b")), false, ""},
+		"one more":                           {with(denied("a")), with(denied("a", "b")), false, "b"},
 		"only a doubtful one is new":         {with(denied("a")), with(denied("a", "b?")), false, "b?"},
 		"a new one may cause a doubtful one": {with(denied("a")), with(denied("c", "b?")), false, ""},
 		"the change ends an exception":       {with(denied("a"), excepted), with(denied("a")), false, ""},
-		"a policy has another message":       {with(violating("a", "x")), with(violating("a", "y")), true, ""},
-		"a policy has another expression":    {with(violating("a", "x")), with(violating("b", "x")), true, ""},
-		"a policy has another of both":       {with(violating("a", "x")), with(violating("b", "y")), false, ""},
-		"the same violation twice":           {with(violating("a", "x")), with(violating("a", "x"), violating("a", "x")), false, ""},
 		"an error moves to another line":     {with(undecided("line 3: no")), with(undecided("line 4: no")), true, ""},
 		"a warning's element moves": {
 			withPorts("{name: a}", "ports[0]: old"), withPorts("{name: b}, {name: a}", "ports[1]: old"), true, "",
@@ -88,8 +80,8 @@ func TestExistingFindings(t *testing.T) {
 		},
 	} {
 		newSettlement().markExisting(c.current, c.old)
-		if got := strings.Join(c.current.Confirmed, " "); c.current.Existing != c.want || got != c.confirmed {
-			t.Errorf("%s: existing is %t, and %q is confirmed", name, c.current.Existing, got)
+		if got := strings.Join(c.current.Added, " "); c.current.Existing != c.want || got != c.added {
+			t.Errorf("%s: existing is %t, and %q is added", name, c.current.Existing, got)
 		}
 	}
 }

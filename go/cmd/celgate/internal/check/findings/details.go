@@ -45,7 +45,8 @@ type Details struct {
 	Existing          bool                `json:"existing,omitempty"`
 }
 
-// Identity names a request. A name that a chart has made from a Secret is hidden already: see cluster.Response.HideInNames.
+// Identity names a request. A name that a chart has made from a Secret is hidden already: see
+// cluster.Response.HideInNames.
 type Identity struct {
 	manifests.Place
 	BuiltFrom  string             `json:"builtFrom,omitempty"`
@@ -85,6 +86,9 @@ func DetailsOf(v *assessment.Verdict, leads provenance.Leads, all bool) *Details
 		Annotations: v.Annotations, Changes: v.Evaluated.Changes, Webhooks: v.Webhooks,
 		Exceptions: v.Exceptions, Excepted: v.Excepted, Effect: v.Effect, Existing: v.Existing,
 	}
+	for i, warning := range d.Warnings {
+		d.Warnings[i] = v.Stable(warning)
+	}
 	for i, f := range d.Findings {
 		d.Findings[i].Message = v.Stable(f.Message)
 		d.Findings[i].Source = leads.Sources[f.ID]
@@ -101,7 +105,8 @@ func DetailsOf(v *assessment.Verdict, leads provenance.Leads, all bool) *Details
 func violationsOf(v *assessment.Verdict) (all []Violation) {
 	for found := range v.Evaluated.Trace.Violations() {
 		violation := Violation{
-			Policy: found.Policy, Binding: found.Binding, Param: found.ParamName(), Message: found.Message, Actions: found.Actions,
+			Policy: found.Policy, Binding: found.Binding, Param: found.ParamName(),
+			Message: v.Stable(found.Message), Actions: found.Actions,
 		}
 		if found.Index >= 0 && found.Mutating {
 			violation.Field = fmt.Sprintf("spec.mutations[%d]", found.Index)

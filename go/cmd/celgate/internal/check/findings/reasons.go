@@ -3,6 +3,7 @@ package findings
 import (
 	"cmp"
 	"fmt"
+	"reflect"
 	"slices"
 	"strings"
 	"unicode/utf8"
@@ -53,16 +54,23 @@ func denialText(v *assessment.Verdict, d *Details, verbose bool) (text report.Te
 	if !replacesMessage {
 		text = report.Say(d.Message)
 	}
-	if byPolicy {
-		all = lists.Filter(all, func(f diagnosis.Finding) bool { return f.Source != nil && f.IsAbout(denial) })
+	if byPolicy { // the server's message may be about an existing finding
+		isOwn := func(f diagnosis.Finding) bool { return f.Failure == denial.Failure && f.Source != nil }
+		isNew := func(f diagnosis.Finding) bool { return f.Failure != denial.Failure && slices.Contains(v.Added, f.ID) }
+		all = slices.Concat(lists.Filter(all, isOwn), lists.Filter(all, isNew))
 	}
+	all = slices.CompactFunc(slices.Clone(all), func(a, b diagnosis.Finding) bool {
+		return a.Message == b.Message && reflect.DeepEqual(a.Source, b.Source)
+	})
 	for i, f := range all {
-		if i == maxFindings && !verbose {
+		switch {
+		case i == maxFindings && !verbose:
 			more := display.Count(len(all)-i, "more finding", "more findings")
 			return append(text, report.Cite("and "+more+", which --verbose lists")...)
-		}
-		if replacesMessage {
+		case replacesMessage:
 			text = append(text, report.Say(f.Message)...)
+		case byPolicy && f.Failure != denial.Failure:
+			text = append(text, report.Say("New: "+f.Message)...)
 		}
 		text = append(text, sourceText(f.Source)...)
 	}

@@ -70,7 +70,7 @@ func TestResults(t *testing.T) {
 			level: report.Error, want: "denied: " + wrong + "\nServer: no",
 		},
 		"a doubtful finding is shown once it is confirmed": {
-			response: undecodable, assessment: assessment.Assessment{Confirmed: []string{"doubtful"}},
+			response: undecodable, assessment: assessment.Assessment{Added: []string{"doubtful"}},
 			level: report.Error, want: "denied: " + wrong + "\nbehind",
 		},
 		"an existing finding on a changed object is a notice": {

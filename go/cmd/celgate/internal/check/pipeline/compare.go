@@ -108,9 +108,7 @@ func (r *run) side(ctx context.Context, p *Pipeline, content *Content, c *cluste
 		own.definitions = p.ownDefinitions(ctx, c)
 	}
 	build := func() iter.Seq[*deployment.Deployment] { return content.Build(ctx, c) }
-	target := *own.target(c, nil)
-	target.Request.IsCompared = true
-	return &comparison.Side{Workspace: content.Workspace, Target: target, Plain: content.Plain, Build: build}
+	return &comparison.Side{Workspace: content.Workspace, Target: *own.target(c, nil), Plain: content.Plain, Build: build}
 }
 
 // openBaseCluster returns a cluster with the existing objects of the base. If these are broken, the change may be the mend.

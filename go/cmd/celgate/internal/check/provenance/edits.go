@@ -1,6 +1,8 @@
 package provenance
 
 import (
+	"cmp"
+	"maps"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -15,7 +17,8 @@ import (
 // This file uses the base. The cause of a new finding is mostly among the few lines that the change edits.
 
 // findEdits returns the edited lines of the files that shape the object.
-func (t *tracer) findEdits() (edits []manifests.Place) {
+func (t *tracer) findEdits() map[manifests.Place]bool {
+	edits := map[manifests.Place]bool{}
 	paths := lists.AppendNew(slices.Clone(t.paths), t.above...)
 	if t.Entry.Failure != nil && t.Cause != cause.Unreadable {
 		paths = lists.AppendNew(paths, t.all...)
@@ -31,8 +34,10 @@ func (t *tracer) findEdits() (edits []manifests.Place) {
 	for _, path := range paths {
 		first, last := t.linesOf(path)
 		all := t.read(path).edits()
+		source := t.sourceAt(path, 0)
 		for at, _ := slices.BinarySearch(all, first); at < len(all) && all[at] <= last && len(edits) < maxEdits; at++ {
-			edits = append(edits, t.sourceAt(path, all[at]).Place)
+			source.Line = all[at]
+			edits[source.Place] = true
 		}
 	}
 	return edits
@@ -60,7 +65,7 @@ func (t *tracer) linesOf(path string) (first, last int) {
 	return first, min(last, len(f.lines()))
 }
 
-func (t *tracer) isEdit(line manifests.Place) bool { return slices.Contains(t.edits, line) }
+func (t *tracer) isEdit(line manifests.Place) bool { return t.edits[line] }
 
 func (t *tracer) hasFewEdits() bool { return len(t.edits) > 0 && len(t.edits) <= maxMentions }
 
@@ -69,7 +74,8 @@ func (t *tracer) mentionEdits() {
 	if t.isEdited || !t.hasFewEdits() || t.isEdit(t.Place) {
 		return
 	}
-	for _, edit := range t.edits {
+	inOrder := func(a, b manifests.Place) int { return cmp.Or(cmp.Compare(a.File, b.File), a.Line-b.Line) }
+	for _, edit := range slices.SortedFunc(maps.Keys(t.edits), inOrder) {
 		t.mention(Mention{Source: diagnosis.Source{Place: edit}, IsEdit: true})
 	}
 }

@@ -14,7 +14,8 @@ import (
 	"github.com/celgate/celgate/go/cmd/celgate/internal/support/secrets"
 )
 
-// This file finds a field by its path, in the object's own document or in a patch with the same structure, and marks it.
+// This file finds a field by its path, in the object's own document or in a patch with the same structure, and marks
+// it.
 
 // sourceOfField returns the line that writes the field of a finding, or nil.
 func (t *tracer) sourceOfField(f diagnosis.Finding) *diagnosis.Source {

@@ -24,7 +24,9 @@ type file struct {
 	mayHaveSecrets func() bool
 	lines          func() []string
 	edits          func() []int
-	locator        func() *manifests.Locator
+	// keys caches keysAt.
+	keys    map[int][]string
+	locator func() *manifests.Locator
 }
 
 // secretKind matches a Secret or its generator, but not the usual references to one.
@@ -34,7 +36,7 @@ func (in *Inputs) read(path string) *file {
 	if in.byPath[path] != nil {
 		return in.byPath[path]
 	}
-	f := &file{}
+	f := &file{keys: map[int][]string{}}
 	if manifests.HasExtension(path) || isKustomization(path) || isTemplate(path) {
 		text, _ := manifests.ReadText(in.settings.Files, path) // its build reports the error
 		f.text = string(text)
@@ -52,22 +54,32 @@ func (in *Inputs) read(path string) *file {
 var entryStart = regexp.MustCompile(`^( *(?:- +)*)(?:["']?([\w./-]+)["']?:(?: +["']?([^\s"']*)|\s*$)|[^\s#{])`)
 
 // maxNesting is the number of lines above a line that keysAt looks at.
-const maxNesting = 2000
+const maxNesting = 1000
 
 // keysAt returns the keys that lead to a line, as far as indentation tells. In a JSON patch they begin with its path.
-func (f *file) keysAt(line int) (keys []string) {
+func (f *file) keysAt(line int) []string {
+	if f.keys[line] == nil {
+		f.keys[line] = f.findKeys(line)
+	}
+	return f.keys[line]
+}
+
+func (f *file) findKeys(line int) []string {
+	keys := []string{}
 	depth := math.MaxInt
 	for _, text := range slices.Backward(f.lines()[max(line-maxNesting, 0):line]) {
+		if len(text)-len(strings.TrimLeft(text, " ")) > depth { // most lines are, and the pattern is slow
+			continue
+		}
 		match := entryStart.FindStringSubmatch(text)
 		if match == nil {
 			continue
 		}
-		isPointer := match[2] == "path" && strings.HasPrefix(match[3], "/")
-		if isFirst := depth == math.MaxInt; isPointer && (isFirst || len(match[1]) == depth && slices.Index(keys, "value") == 0) {
-			steps := slices.DeleteFunc(strings.Split(match[3], "/"), func(step string) bool { return strings.Trim(step, "-0123456789") == "" })
-			if !isFirst || strings.HasPrefix(match[3], "/spec/") {
-				return append(steps, keys[min(len(keys), 1):]...)
-			}
+		isOwnLine := depth == math.MaxInt && strings.HasPrefix(match[3], "/spec/") // and not the path of a probe
+		isAboveValue := len(match[1]) == depth && slices.Index(keys, "value") == 0
+		if match[2] == "path" && strings.HasPrefix(match[3], "/") && (isOwnLine || isAboveValue) {
+			isIndex := func(step string) bool { return strings.Trim(step, "-0123456789") == "" }
+			return append(slices.DeleteFunc(strings.Split(match[3], "/"), isIndex), keys[min(len(keys), 1):]...)
 		}
 		if len(match[1]) < depth {
 			depth = len(match[1])

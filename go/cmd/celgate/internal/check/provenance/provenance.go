@@ -1,6 +1,6 @@
-// Package provenance leads from a finding to the line to edit. Neither Helm nor kustomize tells where a value comes from.
-// So it selects the files that reach the object (reach.go), follows the field's path in them (fields.go), searches them for
-// what was rejected (search.go), and looks at the lines that the change edits (edits.go).
+// Package provenance leads from a finding to the line to edit. Neither Helm nor kustomize tells where a value comes
+// from. So it selects the files that reach the object (reach.go), follows the field's path in them (fields.go),
+// searches them for what was rejected (search.go), and looks at the lines that the change edits (edits.go).
 package provenance
 
 import (
@@ -59,7 +59,7 @@ type tracer struct {
 	*reach
 	hidden *secrets.Values
 	// edits are nil unless there is a base, and the findings are new.
-	edits []manifests.Place
+	edits map[manifests.Place]bool
 	leads Leads
 	// isFound is true once a line has what is rejected. isEdited is true if the change edits such a line.
 	isFound, isEdited bool

@@ -115,6 +115,7 @@ func (t *tracer) followTemplates(message string) {
 		line, _ := strconv.Atoi(match[3]) // it has only digits
 		if chart := t.chart(); chart != "" && filepath.IsLocal(name) && files.Exists(filepath.Join(chart, name)) {
 			t.mention(Mention{Source: t.sourceAt(filepath.Join(chart, name), line)})
+			t.isFound = false // the template may only report what the values lack
 			return
 		}
 	}
@@ -133,7 +134,8 @@ type query struct {
 	minKeys       int
 }
 
-// queries returns the most specific first. A chart may have another name for the field, and a template has only its key.
+// queries returns the most specific first. A chart may have another name for the field, and a template has only its
+// key.
 func (c clue) queries() (all []query) {
 	quote := func(text string) string { return regexp.QuoteMeta(strings.ToValidUTF8(text, "")) }
 	key := `^(?:[^#]*[\s\[{,])?["']?` + quote(c.key()) + `["']?:`
@@ -159,8 +161,8 @@ func (c clue) queries() (all []query) {
 	return all
 }
 
-// locate returns the lines that fit a clue best, or nil if there are too many to tell. If the change edits any that fit,
-// only those count. If it edits a few other lines, these are the better guess.
+// locate returns the lines that fit a clue best, or nil if there are too many to tell. If the change edits any that
+// fit, only those count. If it edits a few other lines, these are the better guess.
 func (t *tracer) locate(c clue) (first []Mention) {
 	for _, q := range c.queries() {
 		found := t.search(c, q)
@@ -178,10 +180,10 @@ func (t *tracer) locate(c clue) (first []Mention) {
 	return first
 }
 
-// maxMatches bounds the work for one query in one file.
-const maxMatches = 200
+// maxCandidates bounds the lines of one file that a query looks at, beside the edited ones.
+const maxCandidates = 100
 
-// search returns the matching lines with the highest rank.
+// search returns the matching lines with the highest rank. Of too many, it returns one more than maxMentions.
 func (t *tracer) search(c clue, q query) (best []Mention) {
 	pattern := sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(q.pattern) })
 	bestRank := 0
@@ -190,40 +192,45 @@ func (t *tracer) search(c clue, q query) (best []Mention) {
 		if !strings.Contains(f.text, q.word) || f.mayHaveSecrets() { // a mention would confirm a guess
 			continue
 		}
+		source := t.sourceAt(path, 0)
 		first, last := t.linesOf(path)
-		matches := 0
-		for line := first; line <= last && matches < maxMatches; line++ {
-			text := f.lines()[line-1]
-			if !strings.Contains(text, q.word) || !pattern().MatchString(text) {
+		candidates := 0
+		for source.Line = first; source.Line <= last; source.Line++ {
+			text := f.lines()[source.Line-1]
+			if !strings.Contains(text, q.word) {
 				continue
 			}
-			matches++
-			found := Mention{Source: t.sourceAt(path, line), Text: c.shown}
-			keys := commonEnd(f.keysAt(line), c.keys)
+			candidates++
+			if candidates > maxCandidates && !t.isEdit(source.Place) || !pattern().MatchString(text) {
+				continue
+			}
+			keys := commonEnd(f.keysAt(source.Line), c.keys)
 			rank := rankOf(
-				t.isEdit(found.Place),
+				t.isEdit(source.Place),
 				keys > 3, keys > 2, keys > 1, keys > 0,
 				!c.isNumber || !strings.Contains(text, `"`+c.value+`"`),
 				slices.Contains(t.paths, path),       // and not what a kustomization sets for all objects
 				filepath.Base(path) != "values.yaml", // and not a chart's default
 			)
-			if keys < q.minKeys || rank < bestRank {
-				continue
-			}
-			if rank > bestRank {
+			if keys >= q.minKeys && rank > bestRank {
 				best = nil
+				bestRank = rank
 			}
-			bestRank = rank
-			if strings.Contains(text, c.shown) {
-				mark(&found.Source, text, c.shown, t.hidden)
-			} else {
-				found.Text = c.key()
-				mark(&found.Source, text, c.key(), t.hidden)
+			if keys >= q.minKeys && rank == bestRank && len(best) <= maxMentions {
+				best = append(best, t.marked(source, text, c))
 			}
-			best = append(best, found)
 		}
 	}
 	return best
+}
+
+func (t *tracer) marked(source diagnosis.Source, text string, c clue) Mention {
+	m := Mention{Source: source, Text: c.shown}
+	if !strings.Contains(text, c.shown) {
+		m.Text = c.key()
+	}
+	mark(&m.Source, text, m.Text, t.hidden)
+	return m
 }
 
 // rankOf orders lines by their merits, of which the first counts most.

@@ -2,7 +2,6 @@ package apiserver
 
 import (
 	"context"
-	"fmt"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
@@ -114,15 +113,16 @@ type withObject struct {
 func (w withObject) GetObject() runtime.Object { return w.object }
 
 // Object returns the object that the validating policies have seen, or nil.
-func (e *Evaluated) Object() (map[string]any, error) {
+func (e *Evaluated) Object() map[string]any {
 	if !e.Validated || e.Request.GetObject() == nil {
-		return nil, nil
+		return nil
 	}
 	versioned, err := admission.ConvertToGVK(e.Request.GetObject(), e.Request.GetKind(), e.Interfaces)
-	if err != nil {
-		return nil, fmt.Errorf("converting the admitted object: %w", err)
+	if err != nil { // the policies have failed with it, too
+		return nil
 	}
-	return runtime.DefaultUnstructuredConverter.ToUnstructured(versioned)
+	object, _ := runtime.DefaultUnstructuredConverter.ToUnstructured(versioned) // nil for an error
+	return object
 }
 
 // Revalidate evaluates the validating policies for a request of the current session, as if it had another object. It

@@ -1,12 +1,17 @@
-// Package diagnosis describes why a server or a policy rejects an object, as data: a rule, a field and a value. The server's own
-// message may name no field, stop at the first mistake, or list its mistakes in random order.
+// Package diagnosis describes why a server or a policy rejects an object, as data: a rule, a field and a value. The
+// server's own message may name no field, stop at the first mistake, or list its mistakes in random order.
 package diagnosis
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
+	"k8s.io/apimachinery/pkg/util/sets"
+
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/manifests"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/support/lists"
+	"github.com/celgate/celgate/go/internal/trace"
 )
 
 // Finding is one mistake in an object.
@@ -27,8 +32,9 @@ type Finding struct {
 	IsMissing bool `json:"-"`
 	// ID is equal for the same mistake in two versions of an object, even if the element of a list has moved. It may have secrets.
 	ID string `json:"-"`
-	// Alias, unless it is empty, is a second such ID.
-	Alias string `json:"-"`
+	// Failure is nil unless the finding is for a policy's violation.
+	Failure *trace.Failure `json:"-"`
+	breach  *breach
 	// Suspects are fields below the path, or beside it, of which one is to blame.
 	Suspects []Finding `json:"-"`
 	// IsDoubtful is true if it was found without other invalid fields, whose absence may be its cause. It is then not shown.
@@ -80,8 +86,59 @@ func Number(all []Finding) {
 	for i, f := range all {
 		if seen[f.ID] > 0 {
 			all[i].ID += fmt.Sprint(" #", seen[f.ID])
-			all[i].Alias = ""
 		}
 		seen[f.ID]++
 	}
+}
+
+// breach has what the ID of a policy's finding consists of.
+type breach struct {
+	// policy also has the actions. message is that for the whole object.
+	policy, expression, message string
+	// isComputed is true if the message tells something about the object.
+	isComputed bool
+	// place leads to an element of a list, or is "". detail has its value and its own message, as far as they count.
+	place, detail string
+	extent        extent
+}
+
+// extent says how much is known about the elements below the place of a breach.
+type extent int
+
+const (
+	exact extent = iota
+	// vague means that they may have mistakes of their own.
+	vague
+	unsearched
+)
+
+// Added returns the findings on an object that its old version lacks.
+func Added(old, current []Finding) []Finding {
+	idsOf := func(all []Finding) sets.Set[string] {
+		ids := sets.New[string]()
+		for _, f := range all {
+			ids.Insert(f.ID)
+		}
+		return ids
+	}
+	oldIDs := idsOf(old)
+	currentIDs := idsOf(current)
+	return lists.Filter(current, func(f Finding) bool {
+		continues := func(before Finding) bool { return before.breach.covers(f.breach, !currentIDs.Has(before.ID)) }
+		return !oldIDs.Has(f.ID) && (f.breach == nil || !slices.ContainsFunc(old, continues))
+	})
+}
+
+// covers reports whether an old breach, which may be nil, stands for one with another ID. A validation has no name. It
+// stays the same if its expression does, or if that is gone and its message stays.
+func (old *breach) covers(b *breach, isGone bool) bool {
+	hasSameMessage := old != nil && old.message == b.message
+	switch {
+	case old == nil || old.policy != b.policy, old.expression != b.expression && !(isGone && hasSameMessage):
+		return false
+	case old.extent == unsearched, b.extent == unsearched,
+		old.extent == vague && strings.HasPrefix(b.place, old.place) && b.place != old.place:
+		return hasSameMessage || !b.isComputed
+	}
+	return isGone && old.place == b.place && old.detail == b.detail
 }

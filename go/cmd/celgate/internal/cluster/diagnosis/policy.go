@@ -3,11 +3,11 @@ package diagnosis
 import (
 	"fmt"
 	"maps"
+	"regexp"
 	"slices"
 	"strings"
 
 	v1 "k8s.io/api/admissionregistration/v1"
-	"k8s.io/apimachinery/pkg/util/sets"
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/kube/policyset"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/support/lists"
@@ -19,36 +19,37 @@ import (
 
 // Admitted is an object as the validating policies have seen it, with defaults and mutations.
 type Admitted struct {
-	// Object is nil if the request has none. Manifest is what was sent.
+	// Object is nil if the fields are not looked for. Manifest is what was sent.
 	Object, Manifest map[string]any
+	Name             string
 	// Evaluate returns the trace for another object, or nil if that is unknown.
 	Evaluate func(object map[string]any) *trace.Trace
 }
 
 // OfViolation returns the findings for a policy's failure: one for each element of a list that is enough to cause it,
 // or else one for the object. The policy may be nil.
-func (a Admitted) OfViolation(violation trace.Violation, policy *policyset.Policy) (found []Finding) {
+func (a Admitted) OfViolation(violation trace.Violation, policy *policyset.Policy) []Finding {
 	b := &blame{Admitted: a, violation: violation}
 	if policy != nil && !violation.Mutating && violation.Index >= 0 {
 		b.validation = policy.Spec.Validations[violation.Index]
-		b.reads, b.values = policy.ReadsOf(b.validation.Expression).Below("object")
 	}
+	if a.Object == nil || b.validation.Expression == "" || byPosition.MatchString(b.validation.Expression) {
+		return b.finding(nil, violation.Failure, unsearched)
+	}
+	b.reads, b.values = policy.ReadsOfValidation(violation.Index).Below("object")
 	return b.narrow(nil, violation.Failure)
 }
 
-// IsAbout reports whether a finding is one for a violation.
-func (f *Finding) IsAbout(violation trace.Violation) bool { return f.Message == messageOf(violation) }
-
-func messageOf(violation trace.Violation) string {
-	return "policy " + violation.Policy + ": " + violation.Message
-}
+// byPosition matches an expression for which an element means something else once it is the only one.
+var byPosition = regexp.MustCompile(`[\w)]\[\??\d+\]`)
 
 // blame is the search for the causes of one violation.
 type blame struct {
 	Admitted
 	violation trace.Violation
-	// validation is the zero value for other failures. reads are the paths that it reads, and values those whose values matter.
-	validation    v1.Validation
+	// validation is the zero value for other failures.
+	validation v1.Validation
+	// reads are the paths that it reads, and values those whose values matter.
 	reads, values []policyset.Path
 }
 
@@ -62,22 +63,29 @@ func (b *blame) narrow(scope Path, failure *trace.Failure) (found []Finding) {
 		return !path.EndsWithIndex()
 	})
 	if len(elements) == 0 {
-		return []Finding{b.finding(scope, failure, false)}
+		return b.finding(scope, failure, exact)
 	}
-	if bare, isKnown := b.try(scope, false); bare != nil || !isKnown {
-		return []Finding{b.finding(scope, failure, !isKnown || bare.IsError != failure.IsError)}
-	}
+	allFail := true
 	for _, element := range elements {
 		own, isKnown := b.try(element, true)
 		if !isKnown {
-			return []Finding{b.finding(scope, failure, true)}
+			return b.finding(scope, failure, unsearched)
 		}
-		if own != nil && own.IsError == failure.IsError {
+		if own != nil {
 			found = append(found, b.narrow(element, own)...)
 		}
+		allFail = allFail && own != nil
 	}
 	if len(found) == 0 { // only several together cause it
-		return []Finding{b.finding(scope, failure, true)}
+		return b.finding(scope, failure, vague)
+	}
+	if !allFail {
+		return found
+	}
+	if bare, isKnown := b.try(scope, false); !isKnown {
+		return b.finding(scope, failure, unsearched)
+	} else if bare != nil { // something else causes it, and may hide what the elements do
+		return b.finding(scope, failure, vague)
 	}
 	return found
 }
@@ -114,9 +122,9 @@ func (b *blame) try(kept Path, keepsInner bool) (failure *trace.Failure, isKnown
 	if result == nil {
 		return nil, false
 	}
+	keyOf := func(v trace.Violation) [4]any { return [4]any{v.Policy, v.Binding, v.ParamName(), v.Index} }
 	for other := range result.Violations() {
-		own := b.violation
-		if other.Policy == own.Policy && other.Binding == own.Binding && other.ParamName() == own.ParamName() && other.Index == own.Index {
+		if keyOf(other) == keyOf(b.violation) {
 			return other.Failure, true
 		}
 	}
@@ -147,72 +155,86 @@ func (b *blame) reduce(path Path, value any, kept Path, keepsInner bool) any {
 // selectors are the fields that policies mostly read to choose what they check. The last ones can also be the mistake.
 var selectors = []string{"apiVersion", "kind", "namespace", "name", "image"}
 
-// offending returns the scalars at or below a path whose values the validation reads, or else the fields that it tests for.
-func (b *blame) offending(scope Path, withLists bool) []Path {
+// suspects returns the scalars at or below a path whose values the validation reads, or else the maps that it tests
+// for. isSole is true if it reads nothing but one of them.
+func (b *blame) suspects(scope Path) (found []Path, isSole bool) {
 	var scalars, tested []Path
-	present := sets.New[string]()
 	add := func(path Path, value any) bool {
-		present.Insert(fmt.Sprint(path.Keys()))
-		if scalar(value) != nil && slices.ContainsFunc(b.values, func(read policyset.Path) bool { return slices.Equal(read, path.Keys()) }) {
+		_, isMap := value.(map[string]any)
+		isEqual := func(read policyset.Path) bool { return slices.Equal(read, path.Keys()) }
+		if scalar(value) != nil && slices.ContainsFunc(b.values, isEqual) {
 			scalars = append(scalars, path)
-		}
-		_, isList := value.([]any)
-		isBelow := func(read policyset.Path) bool { return len(read) > len(path.Keys()) && path.Keys().Overlaps(read) }
-		if _, isMap := value.(map[string]any); isMap && len(path) > len(scope) && !slices.ContainsFunc(b.reads, isBelow) {
+		} else if isMap && len(path) > len(scope) && len(b.readsBelow(path)) == 0 {
 			tested = append(tested, path)
 		}
-		return withLists || !isList
+		_, isList := value.([]any)
+		return !isList
 	}
 	add(scope, scope.In(b.Object))
 	b.visit(scope, add)
-	lacksField := slices.ContainsFunc(b.reads, func(read policyset.Path) bool {
-		return len(read) > len(scope.Keys()) && scope.Keys().Overlaps(read) && !present.Has(fmt.Sprint(read))
-	})
 	for allowed := range 3 {
 		ignored := selectors[:len(selectors)-allowed]
-		found := lists.Filter(scalars, func(path Path) bool { return !slices.Contains(ignored, path.LastKey()) })
-		if len(found) > 0 || lacksField {
-			return found
+		found = lists.Filter(scalars, func(path Path) bool { return !slices.Contains(ignored, path.LastKey()) })
+		others := lists.Filter(b.readsBelow(scope), func(read policyset.Path) bool {
+			return !slices.Contains(ignored, read[len(read)-1])
+		})
+		if len(found) > 0 || len(others) > 0 && allowed == 0 {
+			isElsewhere := func(read policyset.Path) bool { return !found[0].Keys().Overlaps(read) }
+			isSole = len(found) == 1 && !slices.ContainsFunc(others, isElsewhere)
+			break
 		}
 	}
-	return tested
+	if len(found) == 0 {
+		return tested, false
+	}
+	return found, isSole
 }
 
-// namePath leads to the name, which is no part of a finding's ID. It is the same in both versions, unless it is generated.
-var namePath = Path{"metadata", "name"}
+func (b *blame) readsBelow(path Path) []policyset.Path {
+	keys := path.Keys()
+	return lists.Filter(b.reads, func(read policyset.Path) bool { return len(read) > len(keys) && keys.Overlaps(read) })
+}
 
-// finding describes a failure that a part of the object causes.
-func (b *blame) finding(scope Path, failure *trace.Failure, withLists bool) Finding {
-	var suspects []Finding
-	identity := []any{b.violation.Policy, b.violation.Actions, scope.named(b.Object)}
-	for _, path := range b.offending(scope, withLists) {
-		suspect := b.inManifest(withValue(b.Object, path, b.violation.Policy))
-		suspects = append(suspects, suspect)
-		if !slices.Equal(path, namePath) {
-			identity = append(identity, suspect.ID)
-		}
+// finding describes a failure that a part of the object causes. Its names and values are those of the manifest, as the
+// server and mutations may add random or secret ones.
+func (b *blame) finding(scope Path, failure *trace.Failure, extent extent) []Finding {
+	inManifest := func(path Path) Finding {
+		own, isMissing := path.Translate(b.Object, b.Manifest)
+		f := withValue(b.Manifest, own, b.violation.Policy)
+		f.Field = path.String()
+		f.IsMissing = isMissing
+		return f
 	}
-	f := b.inManifest(at(b.Object, scope, "", b.violation.Policy, nil))
+	f := inManifest(scope)
+	breach := &breach{
+		policy: fmt.Sprint(b.violation.Policy, b.violation.Actions), expression: b.validation.Expression,
+		message: b.withoutName(b.violation.Message), place: f.Path.named(b.Manifest), extent: extent,
+		isComputed: b.validation.Expression == "" || b.validation.MessageExpression != "" || failure.IsError,
+	}
+	if breach.isComputed {
+		breach.detail = b.withoutName(failure.Message)
+	}
+	suspects, isSole := b.suspects(scope)
+	for _, path := range suspects {
+		f.Suspects = append(f.Suspects, inManifest(path))
+	}
 	if len(suspects) == 1 {
-		f = suspects[0]
-	} else {
-		f.Suspects = suspects
+		f = f.Suspects[0]
 	}
-	f.Message = messageOf(b.violation)
-	// A validation has no name. It stays the same if only its expression or only its message is rewritten.
-	message := failure.Message
-	if name, _ := namePath.In(b.Object).(string); name != "" {
-		message = strings.ReplaceAll(message, name, "")
+	if isSole && f.Path.LastKey() != "name" { // a name may have a hash or a revision
+		breach.detail += f.ID
 	}
-	f.Alias = fmt.Sprintf("%v %q", identity, message)
-	f.ID = fmt.Sprintf("%v %q", identity, b.validation.Expression)
-	if b.validation.Expression == "" || b.validation.MessageExpression != "" || failure.IsError { // the message is data
-		f.ID = f.Alias
-	}
-	return f
+	f.Message = "policy " + b.violation.Policy + ": " + b.violation.Message
+	f.Failure = b.violation.Failure
+	f.ID = fmt.Sprintf("%q", []string{breach.policy, breach.expression, breach.place, breach.detail})
+	f.breach = breach
+	return []Finding{f}
 }
 
-func (b *blame) inManifest(f Finding) Finding {
-	f.Path, f.IsMissing = f.Path.Translate(b.Object, b.Manifest)
-	return f
+// withoutName removes the object's name, which may be generated.
+func (b *blame) withoutName(message string) string {
+	if b.Name == "" {
+		return message
+	}
+	return strings.ReplaceAll(message, b.Name, "")
 }

@@ -29,7 +29,7 @@ func OfStatus(status *metav1.Status, object map[string]any) (found []Finding) {
 	if len(found) == 0 {
 		found = ofApplyErrors(status.Message, object)
 	}
-	if d := status.Details; len(found) == 0 && status.Reason == metav1.StatusReasonNotFound && d != nil && d.Kind == "namespaces" {
+	if status.Reason == metav1.StatusReasonNotFound && status.Details != nil && status.Details.Kind == "namespaces" {
 		f := withValue(object, Path{"metadata", "namespace"}, string(status.Reason))
 		f.Message = status.Message
 		return []Finding{f}
@@ -77,8 +77,8 @@ func ofCause(cause metav1.StatusCause, object map[string]any) Finding {
 	return f
 }
 
-// suspectsIn returns the scalars to blame in a map that is rejected as a whole: the labels that differ from the selector,
-// the fields that the reason names, or the only one.
+// suspectsIn returns the scalars to blame in a map that is rejected as a whole: the labels that differ from the
+// selector, the fields that the reason names, or the only one.
 func suspectsIn(object map[string]any, path Path, message string) (suspects []Finding) {
 	entries := path.In(object).(map[string]any)
 	selector := Path{"spec", "selector", "matchLabels"}
@@ -137,16 +137,23 @@ func narrow(object map[string]any, path Path, text string) (Path, any) {
 // The status has the errors of server-side apply's schema only as text, with a line for each.
 var (
 	applyErrors = regexp.MustCompile(`(?s)failed to create typed patch object \([^)]*\): (?:errors:\n)?(.*)`)
-	applyError  = regexp.MustCompile(`^(\..*?): ((?:expected|duplicate entries|element \d+:|field not declared) .*)$`)
+	applyError  = regexp.MustCompile(`(?s)^(\..*?): ((?:expected|duplicate entries|element \d+:|field not declared) .*)$`)
 )
+
+// ApplySeparator precedes each of several such errors, and has the first character of its field.
+const ApplySeparator = "\n  ."
 
 func ofApplyErrors(message string, object map[string]any) (found []Finding) {
 	all := applyErrors.FindStringSubmatch(message)
 	if all == nil {
 		return nil
 	}
-	for line := range strings.Lines(all[1]) {
-		found = append(found, ofApplyError(strings.TrimSpace(line), object))
+	for i, part := range strings.Split(strings.TrimSpace(all[1]), ApplySeparator) {
+		if i == 0 {
+			found = append(found, ofApplyError(part, object))
+		} else if applyError.MatchString("." + part) { // otherwise it continues a value, which may be secret
+			found = append(found, ofApplyError("."+part, object))
+		}
 	}
 	return found
 }
@@ -202,9 +209,6 @@ func OfWarning(warning string, object map[string]any) Finding {
 // InOrder returns the message of a server's error, with the causes sorted that the server finds in random order: those
 // in the entries of one map, and all in a custom resource.
 func InOrder(status *metav1.Status, isCustom bool) string {
-	if start, lines, ok := strings.Cut(status.Message, ": errors:\n"); ok && applyErrors.MatchString(status.Message) {
-		return start + ": errors:\n" + strings.Join(slices.Sorted(strings.SplitSeq(lines, "\n")), "\n")
-	}
 	if status.Details == nil {
 		return status.Message
 	}
@@ -213,23 +217,28 @@ func InOrder(status *metav1.Status, isCustom bool) string {
 	if !hasList {
 		return status.Message
 	}
-	mapOf := func(c metav1.StatusCause) string { return mapKey.ReplaceAllString(c.Field, "") }
+	mapOf := func(c metav1.StatusCause) string { return inMap.ReplaceAllString(c.Field, "$1") }
+	// The causes for one label have a fixed order. One without a field is about the others.
+	keyOf := func(c metav1.StatusCause) []string {
+		detail := quotedValue.FindString(c.Message)
+		if isCustom || strings.Contains(c.Field, ".resources") {
+			detail = c.Message
+		}
+		return []string{fmt.Sprint(c.Field == "<nil>"), c.Field, detail}
+	}
 	for rest := causes; len(rest) > 0; {
 		n := slices.IndexFunc(rest, func(c metav1.StatusCause) bool { return !isCustom && mapOf(c) != mapOf(rest[0]) })
 		if n < 0 {
 			n = len(rest)
 		}
-		slices.SortStableFunc(rest[:n], func(a, b metav1.StatusCause) int {
-			isLast := func(c metav1.StatusCause) string { return fmt.Sprint(c.Field == "<nil>") } // it is about the others
-			return cmp.Or(cmp.Compare(isLast(a), isLast(b)), cmp.Compare(a.Field, b.Field),
-				cmp.Compare(quotedValue.FindString(a.Message), quotedValue.FindString(b.Message)))
-		})
+		slices.SortStableFunc(rest[:n], func(a, b metav1.StatusCause) int { return slices.Compare(keyOf(a), keyOf(b)) })
 		rest = rest[n:]
 	}
 	return start + listOf(causes)
 }
 
-var mapKey = regexp.MustCompile(`\[[^\]]*[^\]\d][^\]]*\]$`)
+// inMap matches the end of a field that depends on the key of a map.
+var inMap = regexp.MustCompile(`(\.resources)\..*|\[[^\]]*[^\]\d][^\]]*\]$`)
 
 // listOf mirrors the text of an aggregate of errors.
 func listOf(causes []metav1.StatusCause) string {

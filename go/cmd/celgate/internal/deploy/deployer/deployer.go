@@ -1,7 +1,8 @@
 // Package deployer says what a deployer is. The packages kubectl, helm and gitops beside it implement one each.
 //
-// To add a deployer, implement Deployer in a new package of deploy, and list it in `newDeployers` in check/pipeline/pipeline.go.
-// If a file marks the tool's directories, as Chart.yaml does, add its name to `markers` there.
+// To add a deployer, implement Deployer in a new package of deploy, and list it in `newDeployers` in
+// check/pipeline/pipeline.go. If a file marks the tool's directories, as Chart.yaml does, add its name to `markers`
+// there.
 package deployer
 
 import (
@@ -166,8 +167,8 @@ func (t *Target) AllowForUnknown() (restore func()) {
 	return func() { server.Complete = before }
 }
 
-// States has what a deployer keeps for the deployments whose objects it makes only while it deploys them. It is safe for
-// concurrent use, and the zero value is empty.
+// States has what a deployer keeps for the deployments whose objects it makes only while it deploys them. It is safe
+// for concurrent use, and the zero value is empty.
 type States[T any] struct {
 	lock sync.Mutex
 	all  map[*deployment.Deployment]*T

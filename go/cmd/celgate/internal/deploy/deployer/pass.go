@@ -20,8 +20,8 @@ import (
 
 // Pass says which parts of a deployment are sent, and over what, when two versions are compared. See package comparison.
 type Pass struct {
-	// Selected has the IDs of the parts to send.
-	Selected sets.Set[string]
+	// Selected has the IDs of the parts to send. Changed has those whose findings are compared field by field.
+	Selected, Changed sets.Set[string]
 	// Records is true if the parts are added to Journals. Otherwise they are deployed over these, if there are any.
 	Records  bool
 	Journals map[string]*cluster.Journal
@@ -95,6 +95,9 @@ func (t *Target) DeployPart(id string, deploy func(*Target) error) error {
 	}
 	if t.Pass.Records {
 		defer t.Cluster.RecordBase(t.Pass.Journals[id])()
+	}
+	if t.Pass.Changed.Has(id) {
+		defer t.Cluster.DiagnoseAll()()
 	}
 	own := *t
 	own.part = id

@@ -62,8 +62,9 @@ func (f *controllerFlags) read(installed *appsv1.Deployment) {
 	if isStrict, err := strconv.ParseBool((*gates)["StrictPostBuildSubstitutions"]); err == nil {
 		f.strictSubstitution = isStrict
 	}
-	f.helm3Defaults = f.helm3Defaults || (*gates)["UseHelm3Defaults"] == "true"
-	f.noDigestTracking = (*gates)["DisableChartDigestTracking"] == "true"
+	helm3Defaults, _ := strconv.ParseBool((*gates)["UseHelm3Defaults"]) // both are off by default
+	f.helm3Defaults = f.helm3Defaults || helm3Defaults
+	f.noDigestTracking, _ = strconv.ParseBool((*gates)["DisableChartDigestTracking"])
 }
 
 func (f controllerFlags) isInCustomStage(kind schema.GroupKind) bool {

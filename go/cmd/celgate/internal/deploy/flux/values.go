@@ -254,7 +254,7 @@ var generatorSuffix = regexp.MustCompile(`-[2456789bcdfghkmt]{10}$`)
 func (h *helmRelease) hashedName(key gitops.Key) string {
 	const owner = "kustomize.toolkit.fluxcd.io/name"
 	siblings := labels.Set{}
-	if name := h.Labels[owner]; name != "" {
+	if name := h.document.Object.GetLabels()[owner]; name != "" {
 		siblings[owner] = name
 	}
 	for _, d := range h.env.List(key.GroupKind, siblings) {

@@ -14,7 +14,8 @@ import (
 
 // Deployer takes what no other deployer has claimed.
 type Deployer struct {
-	// current and base have the overlays of each version by their canonical paths. A comparison keeps all their objects anyway.
+	// current and base have the overlays of each version by their canonical paths. A comparison keeps all their objects
+	// anyway.
 	current, base sync.Map
 }
 

@@ -101,7 +101,8 @@ func (l *Locator) Locate(d *Document) Fields {
 		return objects[0]
 	}
 	line := func(i int) int { return objects[i].before + objects[i].node.Line }
-	for i := sort.Search(len(objects), func(i int) bool { return line(i) >= d.Line }); i < len(objects) && line(i) == d.Line; i++ {
+	first := sort.Search(len(objects), func(i int) bool { return line(i) >= d.Line })
+	for i := first; i < len(objects) && line(i) == d.Line; i++ {
 		if MayBecome(objects[i].Name, d.Object.GetName()) {
 			return objects[i]
 		}
@@ -149,7 +150,8 @@ func (f Fields) Place(place Place, field string, line int) Place {
 	return place
 }
 
-// Find returns the line and the scalar of the field at a path of keys and indexes. The line is 0 if there is no such field.
+// Find returns the line and the scalar of the field at a path of keys and indexes. The line is 0 if there is no such
+// field.
 //
 // A patch or a mutation can move the elements of a list. So one that has a name in the object is found by that name.
 func (f Fields) Find(path []any, object any) (line int, text string) {

@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"math/rand/v2"
 	"reflect"
+	"slices"
 	"strings"
 	"testing"
 
@@ -99,4 +100,20 @@ func decode(t *testing.T, text string) (value any) {
 		t.Fatal(err)
 	}
 	return value
+}
+
+func TestEditedLines(t *testing.T) {
+	const before = "a b c d e f g h i j k l"
+	for after, want := range map[string][]int{
+		before:                      nil,
+		"a b X d e f g h i j k l":   {3},
+		"X a b c d e f g h i j k Y": {1, 13},
+		"a b c e f X Y h i j k l":   {3, 6, 7},
+		"b c d e f g h i j k l":     {1},
+	} {
+		lines := strings.NewReplacer(" ", "\n").Replace
+		if got := EditedLines(lines(before), lines(after)); !slices.Equal(got, want) {
+			t.Errorf("%s: got %v, want %v", after, got, want)
+		}
+	}
 }

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"sync"
 
 	v1 "k8s.io/api/admissionregistration/v1"
 	"k8s.io/apimachinery/pkg/runtime"
@@ -31,6 +32,9 @@ type Policy struct {
 	Bindings []*Binding
 	// Object is the policy in its API type.
 	Object runtime.Object
+
+	// validationReads caches ReadsOfValidation.
+	validationReads sync.Map
 }
 
 // Binding is a binding of either kind.

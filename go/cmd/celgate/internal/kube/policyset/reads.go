@@ -76,6 +76,16 @@ func (p *Policy) Reads(roles ...Role) *Reads {
 	return p.ReadsOf(texts...)
 }
 
+// ReadsOfValidation is like ReadsOf for one of the policy's validations.
+func (p *Policy) ReadsOfValidation(index int) *Reads {
+	reads, ok := p.validationReads.Load(index)
+	if !ok {
+		reads = p.ReadsOf(p.Spec.Validations[index].Expression)
+		p.validationReads.Store(index, reads)
+	}
+	return reads.(*Reads)
+}
+
 // ReadsOf returns what expressions read, also through the policy's variables. One with a syntax error reads nothing.
 func (p *Policy) ReadsOf(texts ...string) *Reads {
 	a := &readAnalysis{variables: map[string][]Path{}}

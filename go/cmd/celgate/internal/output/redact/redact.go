@@ -1,5 +1,5 @@
-// Package redact is the one way to a report. It searches all texts of a value for secrets, except in the fields that are
-// tagged `redact:"public"`. So a new field is safe unless someone declares it public.
+// Package redact is the one way to a report. It searches all texts of a value for secrets, except in the fields that
+// are tagged `redact:"public"`. So a new field is safe unless someone declares it public.
 package redact
 
 import (

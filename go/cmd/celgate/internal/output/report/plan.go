@@ -12,7 +12,8 @@ import (
 // Change is what a deployment does to an object of the base.
 type Change struct {
 	Type deployment.EffectType
-	// Where is a cluster, an overlay, a chart or a file. Note, which may be empty, says if Pods restart or the request is denied.
+	// Where is a cluster, an overlay, a chart or a file. Note, which may be empty, says if Pods restart or the request
+	// is denied.
 	Object, Where, Note string `redact:"public"`
 	Reason              string
 	// Fields has lines that begin with "+", "-", "~" or a space. The comparison has hidden their secrets.
