@@ -58,7 +58,7 @@ func (a *attempt) decide() (err error) {
 			if details := v.Status.Details; details != nil && a.object.GetName() == "" {
 				v.generatedName = details.Name
 			}
-			v.Message = v.withoutRandomName(diagnosis.InOrder(v.Status, !apiserver.IsBuiltIn(v.GroupVersionKind().Group)))
+			v.Message = v.WithoutRandomName(diagnosis.InOrder(v.Status, !apiserver.IsBuiltIn(v.GroupVersionKind().Group)))
 		}
 		v.Hint = a.hint(refusal)
 	default:

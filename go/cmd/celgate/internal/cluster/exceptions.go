@@ -122,7 +122,7 @@ func (v *Response) conclude(effective *Response, exceptions settings.Exceptions,
 		if denial, byPolicy := effective.Denial(); byPolicy {
 			message = denial.DenialText()
 		}
-		v.Hint = "Also, without an exception: " + effective.withoutRandomName(message)
+		v.Hint = "Also, without an exception: " + effective.WithoutRandomName(message)
 	}
 	return v
 }

@@ -29,7 +29,7 @@ var bookkeeping = regexp.MustCompile(`(\b(?:uid|resourceVersion|creationTimestam
 // errors of server-side apply in order. The server quotes a Job's immutable template, and the result of an invalid
 // patch.
 func (v *Response) Stable(text string) string {
-	text = v.withoutRandomName(text)
+	text = v.WithoutRandomName(text)
 	if !bookkeeping.MatchString(text) && !strings.Contains(text, "errors:"+diagnosis.ApplySeparator) {
 		return text
 	}
@@ -41,7 +41,8 @@ func (v *Response) Stable(text string) string {
 // randomSuffix replaces the end of a generated name.
 const randomSuffix = "xxxxx"
 
-func (v *Response) withoutRandomName(text string) string {
+// WithoutRandomName replaces the end of the object's name in a text, if the server has generated it.
+func (v *Response) WithoutRandomName(text string) string {
 	if v.generatedName == "" {
 		return text
 	}
@@ -51,7 +52,7 @@ func (v *Response) withoutRandomName(text string) string {
 // withoutRandomName replaces a name if the server has generated it from a prefix.
 func withoutRandomName(text, prefix, name string) string {
 	prefix = prefix[:min(len(prefix), names.MaxGeneratedNameLength)]
-	if prefix == "" || len(name) != len(prefix+randomSuffix) {
+	if prefix == "" || !strings.HasPrefix(name, prefix) || len(name) != len(prefix+randomSuffix) {
 		return text
 	}
 	return strings.ReplaceAll(text, name, prefix+randomSuffix)

@@ -39,8 +39,11 @@ func (c *Comparison) try(ctx context.Context, p *pair) error {
 		for id := range p.selected {
 			p.journals[id] = &cluster.Journal{}
 		}
-		base := &deployer.Pass{Selected: p.selected, Changed: p.changed, Records: true, Journals: p.journals}
+		base := &deployer.Pass{Selected: p.selected, Changed: c.changedParts(p), Records: true, Journals: p.journals}
 		fresh := &deployer.Pass{Selected: p.selected}
+		if c.HasNewContext || p.hasNewContext { // otherwise only the update has new findings on old objects
+			fresh.Changed = p.selected
+		}
 
 		var old *deployer.Outcome
 		var running sync.WaitGroup
@@ -66,6 +69,14 @@ func (c *Comparison) try(ctx context.Context, p *pair) error {
 		wanted.Insert(requested...).Insert(p.releasesBefore(requested)...)
 	}
 	return nil
+}
+
+// changedParts returns the value for Pass.Changed. Another policy or param can reject more in any part.
+func (c *Comparison) changedParts(p *pair) sets.Set[string] {
+	if c.HasNewContext || p.hasNewContext {
+		return p.selected
+	}
+	return p.changed
 }
 
 // run calls do with a copy of a side's cluster.
@@ -146,7 +157,7 @@ func (c *Comparison) update(ctx context.Context, p *pair) error {
 		return nil
 	}
 	recreated := sets.New(slices.Collect(maps.Values(p.predecessors))...)
-	pass := &deployer.Pass{Selected: p.updated, Changed: p.changed, Journals: p.journals, Old: p.oldPlainObjects(p.predecessors)}
+	pass := &deployer.Pass{Selected: p.updated, Changed: c.changedParts(p), Journals: p.journals, Old: p.oldPlainObjects(p.predecessors)}
 	for _, old := range p.gone {
 		if !recreated.Has(old) {
 			pass.Gone = append(pass.Gone, old.Delivery)

@@ -2,6 +2,7 @@ package findings
 
 import (
 	"fmt"
+	"maps"
 	"slices"
 
 	v1 "k8s.io/api/admissionregistration/v1"
@@ -83,8 +84,11 @@ func DetailsOf(v *assessment.Verdict, leads provenance.Leads, all bool) *Details
 		Decision: v.Decision, Message: v.Stable(v.Message), Reason: v.Reason, Findings: v.ShownFindings(),
 		Hint: v.Stable(v.Hint), Cause: v.Cause, Variables: v.Variables, Unchanged: v.Unchanged,
 		Warnings: slices.Concat(v.Warnings, v.Risks), TruncatedWarnings: v.TruncatedWarnings,
-		Annotations: v.Annotations, Changes: v.Evaluated.Changes, Webhooks: v.Webhooks,
+		Annotations: maps.Clone(v.Annotations), Changes: v.Evaluated.Changes, Webhooks: v.Webhooks,
 		Exceptions: v.Exceptions, Excepted: v.Excepted, Effect: v.Effect, Existing: v.Existing,
+	}
+	for key, value := range d.Annotations {
+		d.Annotations[key] = v.WithoutRandomName(value)
 	}
 	for i, warning := range d.Warnings {
 		d.Warnings[i] = v.Stable(warning)

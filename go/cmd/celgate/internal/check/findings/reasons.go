@@ -97,7 +97,7 @@ func sourceText(source *diagnosis.Source) report.Text {
 func warningLines(v *assessment.Verdict, d *Details) (lines []string) {
 	for _, violation := range v.Causing(v1.Audit) {
 		if v.Decision != cluster.Undecided && !slices.Contains(v.Warnings, violation.WarningText()) {
-			lines = append(lines, fmt.Sprintf("Audit: %s: %s", violation.Policy, violation.Message))
+			lines = append(lines, fmt.Sprintf("Audit: %s: %s", violation.Policy, v.Stable(violation.Message)))
 		}
 	}
 	for _, warning := range d.Warnings {

@@ -97,9 +97,9 @@ type breach struct {
 	policy, expression, message string
 	// isComputed is true if the message tells something about the object.
 	isComputed bool
-	// place leads to an element of a list, or is "". detail has its value and its own message, as far as they count.
-	place, detail string
-	extent        extent
+	// place leads to an element of a list, or is "". value and detail, which is its own message, are "" unless they count.
+	place, value, detail string
+	extent               extent
 }
 
 // extent says how much is known about the elements below the place of a breach.
@@ -140,5 +140,16 @@ func (old *breach) covers(b *breach, isGone bool) bool {
 		old.extent == vague && strings.HasPrefix(b.place, old.place) && b.place != old.place:
 		return hasSameMessage || !b.isComputed
 	}
-	return isGone && old.place == b.place && old.detail == b.detail
+	list, name := splitPlace(b.place)
+	oldList, oldName := splitPlace(old.place)
+	return isGone && list == oldList && agree(name, oldName) && agree(old.value, b.value) && old.detail == b.detail
+}
+
+// agree is true for equal texts, and if one is not known.
+func agree(a, b string) bool { return a == b || a == "" || b == "" }
+
+// splitPlace separates the name of the last element, which may be empty.
+func splitPlace(place string) (list, name string) {
+	at := max(strings.LastIndex(place, `["`), 0)
+	return place[:at], strings.Trim(place[at:], `["]`)
 }

@@ -37,11 +37,18 @@ func (a Admitted) OfViolation(violation trace.Violation, policy *policyset.Polic
 		return b.finding(nil, violation.Failure, unsearched)
 	}
 	b.reads, b.values = policy.ReadsOfValidation(violation.Index).Below("object")
-	return b.narrow(nil, violation.Failure)
+	if len(b.reads) == 0 {
+		return b.finding(nil, violation.Failure, exact)
+	}
+	found := b.confirm(b.narrow(nil))
+	if b.isCut {
+		return b.finding(nil, violation.Failure, unsearched)
+	}
+	return found
 }
 
 // byPosition matches an expression for which an element means something else once it is the only one.
-var byPosition = regexp.MustCompile(`[\w)]\[\??\d+\]`)
+var byPosition = regexp.MustCompile(`\w\[\??\d+\]`)
 
 // blame is the search for the causes of one violation.
 type blame struct {
@@ -51,41 +58,57 @@ type blame struct {
 	validation v1.Validation
 	// reads are the paths that it reads, and values those whose values matter.
 	reads, values []policyset.Path
+	// isCut is true once a trial has had no result.
+	isCut bool
 }
 
-// narrow returns the findings at or below a path. failure is the one for an object that has no other elements.
-func (b *blame) narrow(scope Path, failure *trace.Failure) (found []Finding) {
-	var elements []Path
+// elementsBelow returns the elements of the outermost lists that are read below a path.
+func (b *blame) elementsBelow(scope Path) (elements []Path) {
 	b.visit(scope, func(path Path, _ any) bool {
 		if path.EndsWithIndex() {
 			elements = append(elements, path)
 		}
 		return !path.EndsWithIndex()
 	})
-	if len(elements) == 0 {
-		return b.finding(scope, failure, exact)
+	return elements
+}
+
+// narrow returns the innermost elements at or below a path that fail by themselves, or else that path.
+func (b *blame) narrow(scope Path) (found []Path) {
+	elements := b.elementsBelow(scope)
+	failing := lists.Filter(elements, func(element Path) bool {
+		return b.try(func(other Path) bool { return other.Overlaps(element) }) != nil
+	})
+	// If it fails without any of them, something else is the cause.
+	isAbove := func(other Path) bool { return len(other) <= len(scope) && other.Overlaps(scope) }
+	if len(failing) == 0 || len(failing) == len(elements) && b.try(isAbove) != nil {
+		return []Path{scope}
 	}
-	allFail := true
-	for _, element := range elements {
-		own, isKnown := b.try(element, true)
-		if !isKnown {
-			return b.finding(scope, failure, unsearched)
+	for _, element := range failing {
+		found = append(found, b.narrow(element)...)
+	}
+	return found
+}
+
+// confirm returns the findings for the candidates that also fail if only the others are removed. By itself, an element
+// may have failed for the lack of another.
+func (b *blame) confirm(candidates []Path) (found []Finding) {
+	for _, own := range candidates {
+		failure := b.violation.Failure
+		if len(candidates) > 1 {
+			failure = b.try(func(element Path) bool {
+				isElement := func(other Path) bool { return slices.Equal(other, element) }
+				return isElement(own) || !slices.ContainsFunc(candidates, isElement)
+			})
 		}
-		if own != nil {
-			found = append(found, b.narrow(element, own)...)
+		if failure != nil && len(b.elementsBelow(own)) > 0 {
+			found = append(found, b.finding(own, failure, vague)...)
+		} else if failure != nil {
+			found = append(found, b.finding(own, failure, exact)...)
 		}
-		allFail = allFail && own != nil
 	}
-	if len(found) == 0 { // only several together cause it
-		return b.finding(scope, failure, vague)
-	}
-	if !allFail {
-		return found
-	}
-	if bare, isKnown := b.try(scope, false); !isKnown {
-		return b.finding(scope, failure, unsearched)
-	} else if bare != nil { // something else causes it, and may hide what the elements do
-		return b.finding(scope, failure, vague)
+	if len(found) == 0 {
+		return b.finding(nil, b.violation.Failure, vague)
 	}
 	return found
 }
@@ -115,39 +138,41 @@ func (b *blame) isRead(path Path) bool {
 	return slices.ContainsFunc(b.reads, func(read policyset.Path) bool { return len(read) >= len(keys) && keys.Overlaps(read) })
 }
 
-// try returns the failure, or nil, for an object whose read lists have only the elements that lead to a path. Those
-// below the path stay if keepsInner is true.
-func (b *blame) try(kept Path, keepsInner bool) (failure *trace.Failure, isKnown bool) {
-	result := b.Evaluate(b.reduce(nil, b.Object, kept, keepsInner).(map[string]any))
-	if result == nil {
-		return nil, false
+// try returns the failure, or nil, for an object whose read lists have only some of their elements.
+func (b *blame) try(keeps func(element Path) bool) *trace.Failure {
+	if b.isCut {
+		return nil
 	}
+	result := b.Evaluate(b.reduce(nil, b.Object, keeps).(map[string]any))
+	b.isCut = result == nil
 	keyOf := func(v trace.Violation) [4]any { return [4]any{v.Policy, v.Binding, v.ParamName(), v.Index} }
 	for other := range result.Violations() {
 		if keyOf(other) == keyOf(b.violation) {
-			return other.Failure, true
+			return other.Failure
 		}
 	}
-	return nil, true
+	return nil
 }
 
-func (b *blame) reduce(path Path, value any, kept Path, keepsInner bool) any {
-	if keepsInner && slices.Equal(path, kept) || !b.isRead(path) {
+func (b *blame) reduce(path Path, value any, keeps func(Path) bool) any {
+	if !b.isRead(path) {
 		return value
 	}
 	switch value := value.(type) {
 	case map[string]any:
 		reduced := map[string]any{}
 		for key, inner := range value {
-			reduced[key] = b.reduce(append(slices.Clip(path), key), inner, kept, keepsInner)
+			reduced[key] = b.reduce(append(slices.Clip(path), key), inner, keeps)
 		}
 		return reduced
 	case []any:
-		if len(path) >= len(kept) || !path.Overlaps(kept) {
-			return []any{}
+		reduced := []any{}
+		for i, inner := range value {
+			if element := append(slices.Clip(path), i); keeps(element) {
+				reduced = append(reduced, b.reduce(element, inner, keeps))
+			}
 		}
-		element := kept[:len(path)+1]
-		return []any{b.reduce(element, element.In(b.Object), kept, keepsInner)}
+		return reduced
 	}
 	return value
 }
@@ -209,7 +234,7 @@ func (b *blame) finding(scope Path, failure *trace.Failure, extent extent) []Fin
 	breach := &breach{
 		policy: fmt.Sprint(b.violation.Policy, b.violation.Actions), expression: b.validation.Expression,
 		message: b.withoutName(b.violation.Message), place: f.Path.named(b.Manifest), extent: extent,
-		isComputed: b.validation.Expression == "" || b.validation.MessageExpression != "" || failure.IsError,
+		isComputed: b.validation.Expression == "" || b.validation.MessageExpression != "" && !failure.IsError,
 	}
 	if breach.isComputed {
 		breach.detail = b.withoutName(failure.Message)
@@ -222,11 +247,11 @@ func (b *blame) finding(scope Path, failure *trace.Failure, extent extent) []Fin
 		f = f.Suspects[0]
 	}
 	if isSole && f.Path.LastKey() != "name" { // a name may have a hash or a revision
-		breach.detail += f.ID
+		breach.value = fmt.Sprintf("%v %#v", f.Path.Keys(), f.Path.In(b.Manifest))
 	}
 	f.Message = "policy " + b.violation.Policy + ": " + b.violation.Message
 	f.Failure = b.violation.Failure
-	f.ID = fmt.Sprintf("%q", []string{breach.policy, breach.expression, breach.place, breach.detail})
+	f.ID = fmt.Sprintf("%q", []string{breach.policy, breach.expression, breach.place, breach.value, breach.detail})
 	f.breach = breach
 	return []Finding{f}
 }
