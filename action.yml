@@ -82,8 +82,10 @@ runs:
       SUMMARY: ${{ inputs.summary }}
       BASE: ${{ github.event.pull_request.base.sha || github.event.merge_group.base_sha }}
       HEAD: ${{ github.event.pull_request.head.sha }}
+      QUEUE: ${{ github.event.merge_group.base_ref }}
     run: |
       set -f
+      [ -z "$QUEUE" ] || export GITHUB_BASE_REF=$QUEUE
       paths=()
       while IFS= read -r path; do [ -z "$path" ] || paths+=("$path"); done <<<"$PATHS"
       excludes_base='(^|[[:space:]])--(base|old|operation|subresource|dry-run)'

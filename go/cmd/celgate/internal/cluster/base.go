@@ -27,7 +27,7 @@ func (c *Cluster) RecordBase(j *Journal) (end func()) {
 // keepForBase returns the response that takes effect. An object of a base may predate the policies that deny it, so it
 // is sent again without them.
 func (c *Cluster) keepForBase(ctx context.Context, v, effective *Response, r Request, send func(*attempt) error) (_ *Response, err error) {
-	if c.base == nil {
+	if c.base == nil || r.IsTransient {
 		return effective, nil
 	}
 	document := v.Entry.Document

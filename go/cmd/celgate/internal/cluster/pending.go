@@ -26,20 +26,24 @@ func (id ObjectID) String() string { return id.Kind + " " + id.key() }
 
 func (id ObjectID) key() string { return cache.NewObjectName(id.Namespace, id.Name).String() }
 
-// Pending is a ServiceAccount, Role or CRD that a tool deploys only after a request has succeeded. If the request needs it,
-// no retry helps.
+// Pending is a Namespace, ServiceAccount, Role or CRD that a tool deploys only after a request has succeeded. If the
+// request needs it, no retry helps.
 type Pending struct {
 	ObjectID
 	// Via is the object of the same deployment that brings it: the object itself, or a unit such as a HelmRelease.
 	Via ObjectID
+	// IsNew is true if the base is known to lack it.
+	IsNew bool
 	// Advice says how to deploy it earlier.
 	Advice string
 }
 
 // prerequisites has the resources of the built-in kinds that can be pending.
-var prerequisites = map[string]schema.GroupResource{"ServiceAccount": corev1.Resource("serviceaccounts"), "Role": rbacv1.Resource("roles")}
+var prerequisites = map[string]schema.GroupResource{
+	"Namespace": corev1.Resource("namespaces"), "ServiceAccount": corev1.Resource("serviceaccounts"), "Role": rbacv1.Resource("roles"),
+}
 
-// IsNewPrerequisite reports whether an object is a ServiceAccount or a Role that is not known to exist.
+// IsNewPrerequisite reports whether an object is a Namespace, a ServiceAccount or a Role that is not known to exist.
 func (c *Cluster) IsNewPrerequisite(id ObjectID) bool {
 	resource, ok := prerequisites[id.Kind]
 	if !ok || resource.Group != id.Group || id.Kind == "ServiceAccount" && id.Name == "default" {
@@ -50,7 +54,7 @@ func (c *Cluster) IsNewPrerequisite(id ObjectID) bool {
 }
 
 // checkPending returns the response for an admitted object if it needs a pending one. An earlier commit may have
-// deployed that, so only a complete cluster is known to lack it.
+// deployed that, so only a complete cluster or a base is known to lack it.
 func (c *Cluster) checkPending(ctx context.Context, v *Response, document *manifests.Document, r *Request, send func(*attempt) error) (*Response, error) {
 	at := slices.IndexFunc(r.Pending, func(p Pending) bool { return c.refersTo(document.Object, p, r) })
 	if at < 0 {
@@ -61,7 +65,7 @@ func (c *Cluster) checkPending(ctx context.Context, v *Response, document *manif
 	switch {
 	case err != nil || early.Decision != Denied:
 		return v, err
-	case c.server.Complete:
+	case c.server.Complete || pending.IsNew:
 		early.IsPremature = true
 		early.Hint = pending.Advice
 		return early, nil
@@ -78,6 +82,8 @@ func (c *Cluster) refersTo(object *unstructured.Unstructured, p Pending, r *Requ
 		return name == p.Name && object.GetNamespace() == p.Namespace
 	}
 	switch kind := object.GroupVersionKind().GroupKind(); p.Kind {
+	case "Namespace":
+		return object.GetNamespace() == p.Name
 	case "ServiceAccount":
 		return kind.Kind == "Pod" && (names("spec", "serviceAccountName") || names("spec", "serviceAccount"))
 	case "Role":

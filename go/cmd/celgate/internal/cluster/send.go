@@ -39,6 +39,8 @@ type Request struct {
 	IsTenant bool
 	// Exists is true if the cluster has the object, even if no request could store it.
 	Exists bool
+	// IsTransient is true if the tool deletes the object once all is deployed, so that a base does not leave it.
+	IsTransient bool
 	// InFileOrder is true if the tool does not send namespaces and CRDs first.
 	InFileOrder bool
 	Exceptions  settings.Exceptions `json:"-"`

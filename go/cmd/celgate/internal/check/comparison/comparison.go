@@ -112,6 +112,10 @@ func (c *Comparison) compare(ctx context.Context, p *pair) error {
 	if err := c.try(ctx, p); err != nil || len(p.selected) == 0 {
 		return err
 	}
+	if !p.hasNewContext && p.dropsPrerequisite() {
+		p.hasNewContext = true
+		return c.compare(ctx, p)
+	}
 	c.match(p)
 	if err := c.update(ctx, p); err != nil || c.NeedsServer {
 		return err

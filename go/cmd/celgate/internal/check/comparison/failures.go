@@ -94,19 +94,16 @@ func (s *settlement) describeFailure(v *verdict) {
 	}
 }
 
-// reportUnbuiltBase warns about the failures of the base. One that the user can mend, as by a download, is a finding.
+// reportUnbuiltBase warns about the failures of the base. A missing download may be gone for good, and the change its mend.
 func (s *settlement) reportUnbuiltBase() {
 	for _, v := range s.failures {
-		if failure := v.Entry.Failure; failure.Cause == cause.NeedsDownload && !failure.IsUnchecked {
-			v = new(*v) // other pairs read the original
-			v.Effect = &assessment.Effect{Type: deployment.NoEffect}
-			s.rename(v)
-			v.Advise("This is in the base. Run `celgate pull` with the same --old or --base")
-			s.results = append(s.results, v)
-			continue
-		}
 		owner := cmp.Or(unitOf(v), s.Comparison.base.Rename(v.File))
-		s.warnings = append(s.warnings, fmt.Sprintf("objects of %s may be checked as new, and deletions missed, as its base is not fully known: %s", owner, s.firstLine(v)))
+		warning := fmt.Sprintf("objects of %s may be checked as new, and deletions missed, as its base is not fully known: %s",
+			owner, s.firstLine(v))
+		if v.Cause == cause.NeedsDownload {
+			warning += ". If it still exists, run `celgate pull` with the same --old or --base"
+		}
+		s.warnings = append(s.warnings, warning)
 	}
 }
 

@@ -62,6 +62,9 @@ func (c *Comparison) try(ctx context.Context, p *pair) error {
 			return current.Err
 		}
 		p.base = c.assessAll(old)
+		for _, v := range lists.Filter(p.base, func(v *verdict) bool { return v.PreventsInstall }) {
+			p.journals[v.Part] = &cluster.Journal{}
+		}
 		p.fresh = c.assessAll(current)
 		p.policies = current.Policies
 		p.warnings = append(p.warnings, current.Warnings...)
@@ -128,12 +131,12 @@ func (c *Comparison) deployCurrent(ctx context.Context, p *pair, target *deploye
 	return c.deploy(ctx, p.current, target)
 }
 
-// deletedPrerequisites returns the objects that the pass update deletes, although the pass fresh has assumed that they exist, or
+// deletedPrerequisites returns the objects that the pass update deletes, although a pass has assumed that they exist, or
 // has found no verdict without them.
 func (p *pair) deletedPrerequisites() []*verdict {
 	assumed := sets.New[string]()
 	lacksObject := false
-	for _, v := range p.fresh {
+	for _, v := range slices.Concat(p.fresh, lists.Filter(p.update, func(v *verdict) bool { return !isRemoval(v) })) {
 		for ; v != nil; v = v.Pod {
 			lacksObject = lacksObject || v.Cause == cause.UnknownObject && !isFailure(v)
 			assumed.Insert("Namespace " + v.Namespace)
@@ -193,6 +196,8 @@ func (c *Comparison) needsUpdate(p *pair, id string) bool {
 		return false
 	case part != nil && part.RunsWith != "":
 		return p.changed.Has(part.RunsWith)
+	case part != nil && part.IsSparedIfEqual:
+		return p.differing.Has(id)
 	case p.changed.Has(id) || c.changesMethod(p):
 		return true
 	case p.differing.Has(id): // helm-controller does not upgrade for what a chart looks up

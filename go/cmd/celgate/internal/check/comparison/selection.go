@@ -45,6 +45,14 @@ func (c *Comparison) tryChanged(ctx context.Context) error {
 	return nil
 }
 
+// dropsPrerequisite reports whether the passes have shown that a release drops an object that others may need.
+func (p *pair) dropsPrerequisite() bool {
+	of := func(all []*verdict) sets.Set[identity] {
+		return sets.KeySet(groupBy(lists.Filter(all, func(v *verdict) bool { return cluster.Declares(v.Kind) }), identityOf))
+	}
+	return !of(p.fresh).IsSuperset(of(p.base))
+}
+
 // paramKinds returns the kinds of the params of all known policies.
 func (c *Comparison) paramKinds() sets.Set[string] {
 	kinds := sets.New(c.New.Target.Cluster.ParamKinds()...)
@@ -107,6 +115,13 @@ func (c *Comparison) selection(p *pair) sets.Set[string] {
 		return p.ids()
 	}
 	selected := p.changed.Clone()
+	// A new object may have the name of one that only installing a release shows.
+	withNewObjects := sets.New[string]()
+	for id := range p.changed.Difference(sets.KeySet(p.old.parts)) {
+		for _, m := range objectsOf(p.current.parts[id]) {
+			withNewObjects.Insert(m.Namespace)
+		}
+	}
 	for id, part := range p.current.parts {
 		isCheap := len(p.changed) > 0 && len(p.current.parts) <= fewObjects && !part.IsRelease
 		mayHaveNewParams := len(c.pairs[0].changed) > 0 && part.MayHaveParams != nil && part.MayHaveParams()
@@ -114,7 +129,8 @@ func (c *Comparison) selection(p *pair) sets.Set[string] {
 			return slices.Contains(part.LooksUp, kind) || slices.Contains(part.LooksUp, deployment.AnyKind)
 		}
 		mayFindOthers := len(part.LooksUp) > 0 && p.changesAny(isLookedUp, nil) || p.changed.HasAny(part.After...)
-		if isCheap || mayHaveNewParams || mayFindOthers || p.changed.Has(part.RunsWith) {
+		mayConflict := part.Namespace != "" && withNewObjects.Has(part.Namespace)
+		if isCheap || mayHaveNewParams || mayFindOthers || mayConflict || p.changed.Has(part.RunsWith) {
 			selected.Insert(id)
 		}
 	}

@@ -244,6 +244,8 @@ func (s *settlement) creation(v *verdict) *assessment.Effect {
 		return &assessment.Effect{Type: deployment.UnknownEffect, Reason: "the base may have it, as a name depends on an unknown variable"}
 	case failure != nil:
 		return &assessment.Effect{Type: deployment.UnknownEffect, Reason: "the base cannot be built: " + s.firstLine(failure)}
+	case s.Comparison.base.Lacks(s.locate(v.File)):
+		return &assessment.Effect{Type: deployment.UnknownEffect, Reason: "the base lacks the files of its submodule"}
 	case s.WasExcluded(s.locate(v.File)):
 		return &assessment.Effect{Type: deployment.UnknownEffect, Reason: "the settings of the base exclude its file"}
 	case v.Operation == settings.Update:

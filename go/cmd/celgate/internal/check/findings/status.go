@@ -20,7 +20,8 @@ const (
 	Incomplete Status = 2
 )
 
-// Status returns the exit status of `celgate check`. Existing findings and those with an exception do not count.
+// Status returns the exit status of `celgate check`. Existing findings and those with an exception do not count,
+// except that --strict fails a change that an existing denial keeps from being deployed.
 func (s *Summary) Status() Status {
 	var pods PodCounts
 	if s.settings.Pods {
@@ -29,7 +30,7 @@ func (s *Summary) Status() Status {
 	switch {
 	case s.Undecided+pods.Undecided > 0, len(s.failingStrictly()) > 0:
 		return Incomplete
-	case s.Denied+pods.Denied+s.awaitedPods > 0:
+	case s.Denied+pods.Denied+s.awaitedPods > 0, s.settings.Strict && s.Comparison.blocked > 0:
 		return Failed
 	case s.Warned+s.stillWarned+pods.Warned > 0 && s.settings.FailOn == settings.FailOnWarn:
 		return Failed

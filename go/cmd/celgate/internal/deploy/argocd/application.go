@@ -26,6 +26,7 @@ import (
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/deployment"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/manifests"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/settings"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/support/lists"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/support/secrets"
 )
 
@@ -50,7 +51,9 @@ type application struct {
 	// revision is that of the first source.
 	revision string
 
-	tasks    []task
+	tasks []task
+	// skipped are the objects with the hook Skip.
+	skipped  []gitops.Key
 	warnings []string
 	result   gitops.Result
 }
@@ -178,11 +181,14 @@ func asFailure(err error) *deployment.Failure {
 // planSync selects and orders the rendered objects.
 func (a *application) planSync() {
 	a.removeDuplicates()
+	for _, t := range lists.Filter(a.tasks, func(t task) bool { return t.IsSkipped }) {
+		a.skipped = append(a.skipped, t.Key)
+	}
 	a.tasks = slices.DeleteFunc(a.tasks, func(t task) bool { return t.Phase == never })
 	a.addNamespace()
 	sortTasks(a.tasks)
 	for _, t := range a.tasks {
-		t.IsRecreated = t.IsForced && a.optionsOf(t.Document().Object, nil).recreates(t.Key)
+		t.IsReplaced = t.IsReplaced || a.hasOption("Replace=true")
 		a.result.Objects = append(a.result.Objects, t.Object)
 	}
 	a.result.SendsOnlyChanges = a.hasOption("ApplyOutOfSyncOnly=true")

@@ -33,6 +33,9 @@ func (a *application) findProject(env *gitops.Environment) *project {
 	p := &project{name: a.Project}
 	key := gitops.Key{GroupKind: schema.GroupKind{Group: Group, Kind: "AppProject"}, Namespace: a.installation.namespace, Name: p.name}
 	found := env.Get(key)
+	if p.name != "default" {
+		env.Require(key)
+	}
 	// Argo CD creates the default project. Any namespace counts, as that of Argo CD may not be known.
 	hasName := func(other *manifests.Document) bool { return other.Object.GetName() == p.name }
 	if found == nil && p.name != "default" && !slices.ContainsFunc(env.List(key.GroupKind, nil), hasName) {

@@ -18,9 +18,15 @@ const ResourcesFinalizer = "resources-finalizer.argocd.argoproj.io"
 // Prune implements gitops.Remover. It mirrors Argo CD's autoSync and pruneObject.
 func (a *application) Prune(object gitops.Leftover) gitops.Fate {
 	automated := a.SyncPolicy.Automated
-	switch key := gitops.KeyOf(object.Unstructured); {
+	key := gitops.KeyOf(object.Unstructured)
+	isSame := func(other gitops.Key) bool { // a cluster-scoped object has lost its namespace
+		return other == key || key.Namespace == "" && other.GroupKind == key.GroupKind && other.Name == key.Name
+	}
+	switch {
 	case !a.tracking.isMarked(object.Unstructured):
 		return untracked(object)
+	case slices.ContainsFunc(a.skipped, isSame):
+		return gitops.Kept("it has the hook Skip")
 	case a.installation.excludes(key.GroupKind, a.cluster.server):
 		return gitops.Kept("the settings of Argo CD exclude its kind")
 	case a.project.checkObject(a.cluster, key) != nil:
@@ -34,7 +40,9 @@ func (a *application) Prune(object gitops.Leftover) gitops.Fate {
 	case !ptr.Deref(automated.AllowEmpty, false) && !slices.ContainsFunc(a.tasks, func(t task) bool { return !t.IsHook && !t.isDestination }):
 		return gitops.Kept("%s has no objects left and lacks automated.allowEmpty, so Argo CD does not sync it", a.key)
 	}
-	return a.withOption(object, "Prune", gitops.Deleted("%s prunes it", a.key))
+	fate := a.withOption(object, "Prune", gitops.Deleted("%s prunes it", a.key))
+	fate.IsEarly = fate.IsDeleted && !a.hasOption("PruneLast=true") && !hasOwnOption(object.Unstructured, "PruneLast=true")
+	return fate
 }
 
 // Finalize implements gitops.Remover. It mirrors Argo CD's finalizeApplicationDeletion and shouldBeDeleted.

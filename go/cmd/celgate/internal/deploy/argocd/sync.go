@@ -160,7 +160,8 @@ func (a *application) requestFor(r cluster.Request, t *task, object *unstructure
 	r = a.AsUser(r)
 	r.Store = !t.IsImplied && t.Phase < syncFail
 	r.Pending = a.pendingFor(t, object, r.Pending)
-	r.Recreate = t.IsHook
+	r.Recreate = slices.Contains(t.DeletedWhen, beforeCreation)
+	r.IsTransient = slices.Contains(t.DeletedWhen, afterSuccess)
 	r.Operation = settings.Apply
 	r.Options = kubeclient.Options{DryRun: r.DryRun, FieldManager: fieldManager, FieldValidation: a.validationOf(t)}
 	if has("Validate=false") {

@@ -54,20 +54,24 @@ type task struct {
 	Wave  int
 	// IsDownloaded is true if the object comes from a source other than the checkout.
 	IsDownloaded bool
-	// IsForced is true if the manifest has the sync option Force=true.
-	IsForced bool
+	// IsSkipped is true for the hook Skip. DeletedWhen has the policies for deleting a hook.
+	IsSkipped   bool
+	DeletedWhen []string
 	// isDestination is true for the Namespace of CreateNamespace=true.
 	isDestination bool
 }
 
 func newTask(document *manifests.Document) task {
 	annotations := document.Object.GetAnnotations()
-	t := task{Object: gitops.NewObject(document), Phase: duringSync, IsForced: hasOwnOption(document.Object, "Force=true")}
+	t := task{Object: gitops.NewObject(document), Phase: duringSync}
+	t.IsReplaced = hasOwnOption(document.Object, "Replace=true")
 	_, isOwnHook := annotations[hookAnnotation]
 	event, isHelmHook := annotations[helmHookAnnotation]
 	t.IsHook = isOwnHook || isHelmHook && event != "crd-install"
 	if t.IsHook {
 		t.Phase = firstPhase(splitList(annotations[hookAnnotation]), splitList(event))
+		t.IsSkipped = slices.Contains(splitList(annotations[hookAnnotation]), "Skip")
+		t.DeletedWhen = deletePolicies(annotations)
 	}
 	for _, key := range []string{"helm.sh/hook-weight", "argocd.argoproj.io/sync-wave"} {
 		if wave, err := strconv.Atoi(annotations[key]); err == nil {
@@ -75,6 +79,29 @@ func newTask(document *manifests.Document) task {
 		}
 	}
 	return t
+}
+
+// The policies for deleting a hook.
+const (
+	beforeCreation = "BeforeHookCreation"
+	afterSuccess   = "HookSucceeded"
+)
+
+// deletePolicies mirrors Argo CD's hook.DeletePolicies.
+func deletePolicies(annotations map[string]string) (policies []string) {
+	own := splitList(annotations[hookAnnotation+"-delete-policy"])
+	ofHelm := splitList(annotations[helmHookAnnotation+"-delete-policy"])
+	for _, names := range [][2]string{
+		{beforeCreation, "before-hook-creation"}, {afterSuccess, "hook-succeeded"}, {"HookFailed", "hook-failed"},
+	} {
+		if slices.Contains(own, names[0]) || slices.Contains(ofHelm, names[1]) {
+			policies = append(policies, names[0])
+		}
+	}
+	if policies == nil {
+		return []string{beforeCreation}
+	}
+	return policies
 }
 
 // firstPhase mirrors Argo CD's hook.Types and isHookOfType. Helm's events count for a sync only if Argo CD's own do not decide.

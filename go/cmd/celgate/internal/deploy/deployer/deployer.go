@@ -35,7 +35,8 @@ type Deployer interface {
 	Remove(ctx context.Context, old, current *deployment.Deployment, gone []*Delivery, target *Target) error
 	// Traits describes one of the deployer's deployments to a comparison.
 	Traits(*deployment.Deployment) Traits
-	// Transition returns nil unless the old deployment consists of units. current may be nil.
+	// Transition relates two versions before either is deployed. It returns nil unless the old deployment
+	// consists of units. current may be nil.
 	Transition(old, current *deployment.Deployment) Transition
 }
 

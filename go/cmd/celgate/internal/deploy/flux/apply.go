@@ -2,6 +2,8 @@ package flux
 
 import (
 	"context"
+	"fmt"
+	"strings"
 
 	kustomizev1 "github.com/fluxcd/kustomize-controller/api/v1"
 	"github.com/fluxcd/pkg/ssa"
@@ -9,6 +11,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/deploy/deployer"
@@ -36,14 +39,46 @@ type applier struct {
 func (a *applier) deploy(ctx context.Context, target *deployer.Target) error {
 	request := gitops.ServerSide(a.AsUser(target.Request), owner.Field)
 	request.Store = target.Deploys()
+	refused, err := a.tryServices(ctx, target, request)
+	if err != nil {
+		return err
+	}
 	for _, object := range a.objects {
 		request.Pending = a.pendingFor(object, target.Request.Pending)
-		err := target.DeployPart(object.Part(target), func(target *deployer.Target) error { return a.applyAndReport(ctx, target, object, request) })
+		err := target.DeployPart(object.Part(target), func(target *deployer.Target) error {
+			if refused[object] != nil {
+				return target.Deliver(refused[object], deployer.Origin{})
+			}
+			return a.applyAndReport(ctx, target, object, request)
+		})
 		if err != nil {
 			return err
 		}
 	}
 	return nil
+}
+
+// tryServices returns the Services that fail in Flux's dry run, in which all others still have their old ports and addresses.
+func (a *applier) tryServices(ctx context.Context, target *deployer.Target, request cluster.Request,
+) (map[*preparedObject]*cluster.Response, error) {
+	refused := map[*preparedObject]*cluster.Response{}
+	request.Store = false
+	request.Pending = nil
+	for _, object := range a.objects {
+		isService := object.Key.GroupKind == schema.GroupKind{Kind: "Service"}
+		if !isService || !target.Pass.IsUpdate() || !target.Pass.Sends(object.Part(target)) {
+			continue
+		}
+		v, err := target.Cluster.SendEntry(ctx, deployment.Entry{Document: object.Document()}, request)
+		if err != nil {
+			return nil, fmt.Errorf("the dry run of %s: %w", object.Key, err)
+		}
+		isExempt := a.Spec.Force || object.IsIgnored || a.exclude.Match(object.Origin.File)
+		if strings.Contains(v.Message, "already allocated") && !isExempt {
+			refused[object] = v
+		}
+	}
+	return refused, nil
 }
 
 func (a *applier) applyAndReport(ctx context.Context, target *deployer.Target, object *preparedObject, request cluster.Request) error {

@@ -116,7 +116,7 @@ func (h *helmRelease) useHelmRepository(key gitops.Key, spec sourcev1.HelmChartS
 }
 
 func (h *helmRelease) useTree(key gitops.Key) *gitops.Result {
-	resolver := &sourceResolver{env: h.env}
+	resolver := &sourceResolver{env: h.env, wantsArchive: key.Kind == sourcev1.OCIRepositoryKind}
 	found, end := resolver.find(key, h.chart.Path)
 	if end != nil {
 		return end

@@ -64,6 +64,7 @@ func (h *helmRelease) build(ctx context.Context) *gitops.Result {
 	}
 	h.result.Destination = destinationOf(h.Namespace, h.Spec.KubeConfig)
 	h.result.Release = h.identity()
+	h.result.Namespace = h.GetReleaseNamespace()
 	for _, other := range h.Spec.DependsOn {
 		h.result.DependsOn = append(h.result.DependsOn, gitops.Key{GroupKind: helmReleaseKind, Namespace: cmp.Or(other.Namespace, h.Namespace), Name: other.Name})
 	}
@@ -169,7 +170,8 @@ func (h *helmRelease) render(ctx context.Context) (*renderedRelease, error) {
 		h.result.Claimed = []string{rendered.Dir}
 	}
 	release := h.managed(rendered)
-	for _, o := range slices.Concat(rendered.CRDs, rendered.Objects) {
+	for i, o := range slices.Concat(rendered.CRDs, rendered.Objects) {
+		o.IsInstalledOnce = i < len(rendered.CRDs) && h.GetUpgrade().CRDs != helmv2.CreateReplace
 		o.Origin.Place = release.PlaceOf(o.Origin.File)
 		o.Origin.BuiltFrom = release.Title
 		h.result.Objects = append(h.result.Objects, o)
@@ -213,9 +215,11 @@ func (h *helmRelease) decode() *gitops.Result {
 	if end := decode(h.document, &h.HelmRelease); end != nil {
 		return end
 	}
-	if isBeta || h.flags.helm3Defaults {
+	if isBeta || h.flags.helm3Defaults || h.env.Settings.HelmClientSide {
 		h.Spec.Install = new(h.GetInstall())
 		h.Spec.Install.ServerSideApply = cmp.Or(h.Spec.Install.ServerSideApply, new(false))
+	}
+	if isBeta || h.flags.helm3Defaults {
 		h.Spec.PostRenderStrategy = cmp.Or(h.Spec.PostRenderStrategy, "nohooks")
 	}
 	return nil

@@ -18,7 +18,7 @@ import (
 var kustomizationKind = kustomizev1.GroupVersion.WithKind(kustomizev1.KustomizationKind).GroupKind()
 
 // Kustomizations deploys as kustomize-controller does.
-var Kustomizations = gitops.Controller{Kind: kustomizationKind, Build: buildKustomization}
+var Kustomizations = gitops.Controller{Kind: kustomizationKind, TriesFirst: true, Build: buildKustomization}
 
 // kustomization is a unit during its build.
 type kustomization struct {

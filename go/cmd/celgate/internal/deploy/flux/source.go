@@ -46,6 +46,8 @@ type sourceResolver struct {
 	assumptions []apiserver.Assumption
 	needs       []gitops.Key
 	steps       int
+	// wantsArchive is true if the source must be a packaged chart, which a checkout is not.
+	wantsArchive bool
 }
 
 // find returns a source that can be opened, or else the result of the unit. The unit expects path in the source.
@@ -133,7 +135,11 @@ func (r *sourceResolver) git(d *manifests.Document, path string) (sourcetree.Sou
 	reference := gitReference(spec)
 	revision := strings.TrimPrefix(reference.Version, branchPrefix) + reference.Range
 	if gitops.KeyOf(d.Object) == bootstrapSource || r.env.IsCheckout(spec.URL, revision, path) {
-		return r.checkout(artifact), nil
+		checkout := r.checkout(artifact)
+		if !spec.RecurseSubmodules {
+			checkout.Submodules = r.env.Submodules()
+		}
+		return checkout, nil
 	}
 	return sourcetree.Source{Remote: reference, Artifact: artifact}, requireKnown(d, "spec.url or spec.ref", spec.URL, revision)
 }
@@ -165,7 +171,7 @@ func (r *sourceResolver) oci(d *manifests.Document, path string) (sourcetree.Sou
 	if repository.GetLayerOperation() != sourcev1.OCILayerCopy {
 		artifact = &sourcetree.Artifact{Ignore: ptr.Deref(repository.Spec.Ignore, "")}
 	}
-	if r.env.IsCheckout(repository.Spec.URL, "", path) { // CI may push the repository as an artifact
+	if !r.wantsArchive && r.env.IsCheckout(repository.Spec.URL, "", path) { // CI may push the repository as an artifact
 		return r.checkout(artifact), nil
 	}
 	reference := ociReference(&repository)

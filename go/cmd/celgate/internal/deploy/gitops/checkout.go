@@ -19,6 +19,7 @@ type checkout struct {
 	root, dirName string
 	// ids are results of repositoryID.
 	ids, branches []string
+	submodules    []string
 	// isListed is true if the settings have its URLs, so that there is nothing to guess.
 	isListed bool
 }
@@ -29,12 +30,14 @@ type location struct{ repository, path string }
 func newCheckout(s *settings.Settings, root string) *checkout {
 	current := s.CurrentDir(root) // a base goes by the names of the working tree
 	c := &checkout{root: root, dirName: strings.ToLower(filepath.Base(current))}
-	c.branches = slices.Concat([]string{"", "HEAD", "main", "master"}, s.Checkout.Branches, repository.Branches(current))
+	c.branches = slices.Concat([]string{"", "HEAD", "main", "master"}, s.Checkout.Branches,
+		s.TargetBranches(), repository.Branches(current))
 	for _, url := range slices.Concat(s.Checkout.URLs, repository.RemoteURLs(current)) {
 		if strings.ContainsAny(url, ":@") && !strings.HasPrefix(url, "file:") {
 			c.ids = append(c.ids, repositoryID(url))
 		}
 	}
+	c.submodules = repository.Submodules(root)
 	c.isListed = len(s.Checkout.URLs) > 0
 	return c
 }

@@ -29,6 +29,8 @@ type Controller struct {
 	IsExclusive bool
 	// IsOwner is true if a unit is the controller in the ownerReferences of its objects, so that no other can take one over.
 	IsOwner bool
+	// TriesFirst is true if a unit applies its objects only after a dry run of all.
+	TriesFirst bool
 	// IsSetting, which may be nil, selects the objects for Environment.InstalledSettings.
 	IsSetting func(*Object) bool
 	// Build says what a unit deploys. The object has no defaults, and may be invalid.
@@ -71,6 +73,8 @@ type Result struct {
 	Remover Remover
 	// Release identifies a Helm release. If it changes, the controller uninstalls the old release, and then installs the new one.
 	Release string
+	// Namespace is that of the release.
+	Namespace string
 	// Chart is the name of its chart. If ReinstallsOtherChart is true, a new name counts like a new Release.
 	Chart                string
 	ReinstallsOtherChart bool
@@ -133,7 +137,9 @@ type Leftover struct {
 // Fate is what happens to a leftover. The zero value means that there is nothing to report.
 type Fate struct {
 	IsDeleted bool
-	Reason    string
+	// IsEarly is true if it is deleted before the unit applies its other objects.
+	IsEarly bool
+	Reason  string
 }
 
 // Deleted returns the fate of an object that the tool deletes.

@@ -32,6 +32,8 @@ func (g *Deployer) Deploy(ctx context.Context, d *deployment.Deployment, outer *
 	}
 	startup.Economize(memoryBudget)
 	target.Definitions = outer.Definitions.WithOwn(r.definitions(), r.states.byDestination[r.destination].toolKinds())
+	r.useOldDefinitions(&target, "Flux updates the CRDs in crds/ only with `upgrade: {crds: CreateReplace}`",
+		func(crd *Object, _ *unit) bool { return crd.IsInstalledOnce })
 	explainMissingAPIs(&target)
 	if err := r.sendFailures(ctx, &target); err != nil {
 		return err
@@ -81,7 +83,7 @@ func (r *rollout) declare(ctx context.Context, target *deployer.Target) error {
 	d := &deployment.Deployment{Name: r.name}
 	for o, u := range r.all {
 		isOrdered := u != nil && u.controller.IsLate && o.Key.Kind == "ServiceAccount" // a hook may run before it exists
-		isReplaced := o.IsImplied && r.states.byDestination[r.destination].objects[o.Key] != o
+		isReplaced := o.IsImplied && r.objectAt(o.Key) != o
 		if !AffectsOthers(o.Key.GroupKind) || o.Key.Kind == deployment.DefinitionKind && !updatesDefinition(o, u, target.Cluster) || isOrdered || isReplaced {
 			continue
 		}
@@ -115,6 +117,10 @@ func (r *rollout) deploy(ctx context.Context, u *unit, target deployer.Target) e
 		v.Secrets.AddAll(target.Request.Inherited)
 		v.HideInNames(u.secretValues(), v.Chain)
 		return report(v)
+	}
+	if u.controller.TriesFirst {
+		r.useOldDefinitions(&target, "Flux tries this object before it applies what updates the CRD. Change the object later",
+			func(_ *Object, owner *unit) bool { return u.childAbove(owner) != nil })
 	}
 	target.Request.Pending = r.pendingOf(u, target.Cluster)
 	own := map[string]bool{}

@@ -106,6 +106,11 @@ func (e *Environment) Checkout() sourcetree.Source {
 	return checkout
 }
 
+// Submodules returns the relative paths of the checkout's submodules.
+func (e *Environment) Submodules() []string {
+	return ask(e, func(s *state) []string { return s.submodules })
+}
+
 // IsCheckout reports whether a branch of a git repository is the checkout. The branch may be empty, or any other revision.
 // path, which may be empty, is a file or directory that the caller expects there. It helps to recognize a fork.
 func (e *Environment) IsCheckout(url, branch, path string) bool {

@@ -26,10 +26,14 @@ type Transition struct {
 
 // Transition implements deployer.Deployer.
 func (d *Deployer) Transition(old, current *deployment.Deployment) deployer.Transition {
-	if t := d.newTransition(old, current); t != nil {
-		return t
+	t := d.newTransition(old, current)
+	if t == nil {
+		return nil
 	}
-	return nil
+	if t.current != nil {
+		t.current.before = t.old
+	}
+	return t
 }
 
 // Deletes implements deployer.Transition.

@@ -36,8 +36,10 @@ type Object struct {
 	IsImplied bool
 	// IsHook is true if its unit creates it anew whenever any of its objects changes.
 	IsHook bool
-	// IsRecreated is true if its unit deletes and creates it whenever it sends it, although it is no hook.
-	IsRecreated bool
+	// IsReplaced is true if its unit sends it whole, or deletes and creates it, even if it has not changed.
+	IsReplaced bool
+	// IsInstalledOnce is true for a CRD that its release does not update.
+	IsInstalledOnce bool
 	// Defines has the kinds that a CRD serves.
 	Defines []schema.GroupVersionKind
 }

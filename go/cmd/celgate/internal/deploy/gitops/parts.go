@@ -48,6 +48,7 @@ func (r *rollout) partsOf(w *deployer.Workspace, u *unit, target deployer.Target
 	if own.IsRelease {
 		own.Trigger = u.Trigger
 		own.LooksUp = u.LooksUp
+		own.Namespace = u.Result.Namespace
 		own.Inputs += w.VersionOf(u.Claimed...)
 		for _, o := range u.Objects {
 			own.Objects = append(own.Objects, o.manifest())
@@ -58,12 +59,10 @@ func (r *rollout) partsOf(w *deployer.Workspace, u *unit, target deployer.Target
 	all := deployment.Part{ID: "objects in the " + own.ID}
 	for _, o := range u.Objects {
 		part := deployment.Part{ID: o.Part(&target), Inputs: inputs, Objects: []deployment.Manifest{o.manifest()}}
-		if o.IsHook || o.IsRecreated && !u.SendsOnlyChanges {
+		if o.IsHook || o.IsReplaced && !u.SendsOnlyChanges {
 			part.RunsWith = all.ID
-		} else if o.IsRecreated {
-			part.RunsWith = "manifest of " + part.ID
-			parts = append(parts, deployment.Part{ID: part.RunsWith, Inputs: o.JSON})
 		}
+		part.IsSparedIfEqual = o.IsReplaced && u.SendsOnlyChanges
 		all.Inputs += deployment.Digest(o.JSON)
 		parts = append(parts, part)
 	}
@@ -112,7 +111,7 @@ func (r *rollout) partIDs(u *unit, target deployer.Target) (ids []string) {
 }
 
 // inherit puts the applied objects of the base into the cluster. Of those that are gone, only Services count: a unit
-// prunes them after it has applied their successors, which may want the same node port.
+// may prune them after it has applied their successors, which may want the same node port.
 func (r *rollout) inherit(target *deployer.Target) error {
 	if !target.Pass.IsUpdate() {
 		return nil
@@ -122,7 +121,8 @@ func (r *rollout) inherit(target *deployer.Target) error {
 		own := r.partIDs(u, *target)
 		ids = append(ids, own...)
 		for _, old := range target.Pass.Gone {
-			if old.Kind == "Service" && old.Chain[len(old.Chain)-1].String() == u.Key.String() {
+			isOwn := old.Kind == "Service" && old.Chain[len(old.Chain)-1].String() == u.Key.String()
+			if isOwn && (u.Remover == nil || !u.Remover.Prune(leftoverOf(old)).IsEarly) {
 				ids = append(ids, old.Part)
 			}
 		}

@@ -2,11 +2,16 @@ package gitops
 
 import (
 	"slices"
+	"strconv"
+	"strings"
 
 	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apimachinery/pkg/util/sets"
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster/bundled"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/deploy/deployer"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/input/cause"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/deployment"
 )
 
@@ -17,19 +22,66 @@ func (r *rollout) pendingOf(u *unit, c *cluster.Cluster) (pending []cluster.Pend
 		return nil
 	}
 	for o, owner := range r.all {
-		if owner == u && c.IsNewPrerequisite(o.Key) {
-			pending = append(pending, cluster.Pending{ObjectID: o.Key, Via: o.Key})
-		} else if child := u.childAbove(owner); child != nil && len(o.Defines) > 0 && !isOfTool(o) {
-			pending = append(pending, cluster.Pending{ObjectID: o.Key, Via: child.Key})
+		isNamespace := o.Key.Kind == "Namespace"
+		switch child := u.childAbove(owner); {
+		case owner == u && !isNamespace && c.IsNewPrerequisite(o.Key):
+			pending = append(pending, cluster.Pending{ObjectID: o.Key, Via: o.Key, IsNew: r.before.lacks(o)})
+		case child != nil && (len(o.Defines) > 0 && !isOfTool(o) || isNamespace && c.IsNewPrerequisite(o.Key)):
+			pending = append(pending, cluster.Pending{ObjectID: o.Key, Via: child.Key, IsNew: r.before.lacks(o)})
 		}
 	}
 	for o, owner := range r.all {
-		isIndependent := u.childAbove(owner) == nil && (owner != u || len(o.Defines) > 0)
+		isIndependent := u.childAbove(owner) == nil && (owner != u || len(o.Defines) > 0 || o.Key.Kind == "Namespace")
 		if isIndependent && cluster.Declares(o.Key.Kind) {
 			pending = slices.DeleteFunc(pending, func(p cluster.Pending) bool { return p.ObjectID == o.Key })
 		}
 	}
 	return pending
+}
+
+// lacks reports whether a base, which may be nil, neither has a prerequisite nor uses it, so that a cluster lacks it, too.
+func (r *rollout) lacks(prerequisite *Object) bool {
+	isUnknown := func(u *unit) bool { return len(u.Failures)+len(u.Unchecked) > 0 }
+	key := prerequisite.Key
+	if r == nil || r.objectAt(key) != nil || slices.ContainsFunc(r.units, isUnknown) || r.unknownDeployer() != "" {
+		return false
+	}
+	for o := range r.all {
+		switch {
+		case len(prerequisite.Defines) > 0 && o.Key.GroupKind == prerequisite.Defines[0].GroupKind(),
+			key.Kind == "Namespace" && o.Key.Namespace == key.Name,
+			key.Kind == "ServiceAccount" && strings.Contains(o.JSON, `"serviceAccountName":`+strconv.Quote(key.Name)):
+			return false
+		}
+	}
+	return true
+}
+
+// useOldDefinitions makes a target check objects against the base's versions of some CRDs. reason explains a denial.
+func (r *rollout) useOldDefinitions(target *deployer.Target, reason string, isOld func(crd *Object, owner *unit) bool) {
+	var texts []deployment.Text
+	kinds := sets.New[schema.GroupKind]()
+	for o, owner := range r.all {
+		if r.before == nil || len(o.Defines) == 0 || r.objectAt(o.Key) != o || !isOld(o, owner) {
+			continue
+		}
+		if old := r.before.objectAt(o.Key); old != nil && len(old.Defines) > 0 && old.JSON != o.JSON {
+			texts = append(texts, deployment.Text{Place: o.Origin.Place, Content: old.JSON, Defines: old.Defines})
+			kinds.Insert(old.Defines[0].GroupKind())
+		}
+	}
+	if len(texts) == 0 {
+		return
+	}
+	target.Definitions = target.Definitions.WithOwn(texts, slices.Clone(target.Definitions.Kinds()))
+	report := target.Report
+	target.Report = func(d *deployer.Delivery) error {
+		isRejected := d.Decision == cluster.Denied && !d.Evaluated.DeniedByPolicy || d.Cause == cause.UnknownKind
+		if isRejected && kinds.Has(d.GroupVersionKind().GroupKind()) {
+			d.Advise("The CRD is still that of the base. " + reason)
+		}
+		return report(d)
+	}
 }
 
 // childAbove returns the child of a unit that is or leads to another unit, or nil. The other unit may be nil.

@@ -22,6 +22,8 @@ type rollout struct {
 	share float64
 	// prefixes gives the units of a base the part IDs of their successors.
 	prefixes map[*unit]string
+	// before is the rollout of the base, or nil.
+	before *rollout
 	// owners has the objects of exclusive units, by their keys without a namespace.
 	owners map[Key][]ownership
 }
@@ -142,6 +144,14 @@ func (r *rollout) failuresOf(u *unit) (entries []deployment.Entry) {
 	return entries
 }
 
+// objectAt returns the last object with a key that is deployed to the cluster, or nil.
+func (r *rollout) objectAt(key Key) *Object {
+	if s := r.states.byDestination[r.destination]; s != nil {
+		return s.objects[key]
+	}
+	return nil
+}
+
 // all yields the objects of the cluster with their units, and then those of the entry points with nil.
 func (r *rollout) all(yield func(*Object, *unit) bool) {
 	for _, u := range r.sorted {
@@ -161,7 +171,7 @@ func (r *rollout) all(yield func(*Object, *unit) bool) {
 // definitions returns the CRDs of the cluster. Of several with one name, the last to be deployed counts.
 func (r *rollout) definitions() (texts []deployment.Text) {
 	for o := range r.all {
-		if len(o.Defines) > 0 && r.states.byDestination[r.destination].objects[o.Key] == o {
+		if len(o.Defines) > 0 && r.objectAt(o.Key) == o {
 			texts = append(texts, deployment.Text{Place: o.Origin.Place, Content: o.JSON, Defines: o.Defines})
 		}
 	}

@@ -6,6 +6,8 @@ import (
 	"slices"
 	"strings"
 
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
 	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster/apiserver"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster/workload"
@@ -278,6 +280,12 @@ func (r *release) lifecycleOf(v *cluster.Response, phase helmclient.Phase) deplo
 		IsDormant:      phase.IsDormant,
 		AwaitsPod:      phase.IsHook && v.Kind == "Job",
 	}
+	// A cluster may have a release with a beta version that has since been removed, but no stable version ever is.
+	kind := v.GroupVersionKind()
+	isNeverServed := v.Cause == cause.UnknownKind && apiserver.IsBuiltIn(kind.Group) && !apiserver.HasType(kind) &&
+		!strings.ContainsAny(kind.Version, "ab")
+	isInvalidCRD := phase.Name == helmclient.PhaseCRDs && v.Reason == string(metav1.StatusReasonInvalid) && !v.Evaluated.DeniedByPolicy
+	lifecycle.PreventsInstall = isNeverServed && lifecycle.IsFirstInstall || isInvalidCRD
 	switch document := v.Entry.Document; {
 	case document == nil:
 	case phase.IsHook:

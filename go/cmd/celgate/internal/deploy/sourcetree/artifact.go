@@ -47,6 +47,7 @@ const (
 	omittedByGit   omission = "git ignores it, so it is not deployed. --no-ignore includes it"
 	omittedSymlink omission = "it is a symlink, which Flux leaves out of its artifacts"
 	omittedIgnored omission = "Flux ignores it, because of .sourceignore, the source's spec.ignore or its default exclusions"
+	omittedModule  omission = "it is a submodule, and the source lacks spec.recurseSubmodules"
 	omittedSparse  omission = "it is not in the source's spec.sparseCheckout"
 )
 

@@ -24,6 +24,8 @@ type Source struct {
 	Remote pulled.Reference
 	// Ignored are the sorted paths below Root that git ignores, and that no controller gets.
 	Ignored []string
+	// Submodules are the paths of those that the controller does not fetch.
+	Submodules []string
 	// Artifact is nil if the tree is used as it is.
 	Artifact *Artifact
 }
@@ -83,14 +85,14 @@ func (s Source) cacheKey(lock pulled.Lock) string {
 
 func (s Source) open(downloads pulled.Store) (*FS, error) {
 	if s.Artifact != nil {
-		base, err := Source{Root: s.Root, Remote: s.Remote, Ignored: s.Ignored}.Open(downloads)
+		base, err := Source{Root: s.Root, Remote: s.Remote, Ignored: s.Ignored, Submodules: s.Submodules}.Open(downloads)
 		if err != nil {
 			return nil, err
 		}
 		return s.Artifact.build(base, downloads)
 	}
 	if s.Root != "" {
-		return openCheckout(s.Root, s.Ignored)
+		return s.openCheckout()
 	}
 	f := newFS(virtualRoot)
 	if s.Remote.URL == "" {
@@ -108,13 +110,16 @@ const maxEntries = 1_000_000
 
 var errTooMany = fmt.Errorf("the source has more than %d files, which is the limit", maxEntries)
 
-func openCheckout(root string, ignored []string) (*FS, error) {
-	f := newFS(root)
-	f.add(".", entry{local: root})
-	for _, name := range ignored {
+func (s Source) openCheckout() (*FS, error) {
+	f := newFS(s.Root)
+	f.add(".", entry{local: s.Root})
+	for _, name := range s.Ignored {
 		f.omitted[name] = omittedByGit
 	}
-	return f, f.addDirectory(files.New(root), ".")
+	for _, name := range s.Submodules {
+		f.omitted[name] = omittedModule
+	}
+	return f, f.addDirectory(files.New(s.Root), ".")
 }
 
 func (f *FS) addDirectory(disk *files.FS, dir string) error {

@@ -6,6 +6,8 @@ type Lifecycle struct {
 	Role Role
 	// IsFirstInstall is true for the manifest of a release that is installed, and not upgraded.
 	IsFirstInstall bool
+	// PreventsInstall is true if no cluster can have the release, as the tool fails at the object before it stores anything.
+	PreventsInstall bool
 	// Stays is true if a release leaves the object in the cluster once its chart no longer has it.
 	Stays bool
 	// IsDormant is true if the tool does not send the object now.

@@ -20,6 +20,8 @@ type Part struct {
 	// Objects may be incomplete for a release.
 	Objects   []Manifest
 	IsRelease bool
+	// Namespace is that of a release among other parts.
+	Namespace string
 	// Trigger differs if a release is upgraded even though its manifests stay the same.
 	Trigger string
 	// LooksUp has the kinds that the chart of a release may look up among the other parts. AnyKind stands for a computed one.
@@ -29,6 +31,8 @@ type Part struct {
 	// RunsWith is for an object that is created anew whenever it is sent, such as a hook. It is the ID of the part whose change
 	// makes the tool send it.
 	RunsWith string
+	// IsSparedIfEqual is true if the tool would replace the object, but sends it only if its manifest changes.
+	IsSparedIfEqual bool
 	// MayHaveParams, which may be nil, reports whether Objects may lack a policy with params.
 	MayHaveParams func() bool
 }

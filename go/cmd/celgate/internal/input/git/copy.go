@@ -36,6 +36,8 @@ type Copy struct {
 	// unversioned has what git ignores, and other checkouts.
 	unversioned map[string]bool
 	ignored     []string
+	// lacking has the submodules whose old commit is not fetched.
+	lacking map[string]bool
 	// links has the targets of symlinks. They are created last, so that nothing is written through one.
 	links map[string]string
 
@@ -53,6 +55,7 @@ func NewCopy(root, commit, dir, reach string) (*Copy, error) {
 	}
 	defer out.Close()
 	c := &Copy{Dir: dir, root: root, unversioned: map[string]bool{}, links: map[string]string{}, out: out}
+	c.lacking = map[string]bool{}
 	c.Changes = Changes{changed: map[string]bool{}, above: map[string]bool{}}
 	if err := out.MkdirAll("."+root, 0o700); err != nil {
 		return nil, err
@@ -73,6 +76,9 @@ func NewCopy(root, commit, dir, reach string) (*Copy, error) {
 func (c *Copy) IsVersioned(path string) bool {
 	return files.Within(c.root, path) && !hasAtOrAbove(c.unversioned, path)
 }
+
+// Lacks reports whether a canonical path is in a submodule whose old files are unknown.
+func (c *Copy) Lacks(path string) bool { return hasAtOrAbove(c.lacking, path) }
 
 func (c *Copy) addCheckout(root, commit string) error {
 	w, err := listWorkingTree(root)
@@ -184,6 +190,7 @@ func (c *Copy) addSubmodule(w *workingTree, e entry) error {
 	case isCheckedOut && commitOf(dir, e.id) != "":
 		return c.addCheckout(dir, e.id)
 	case isCheckedOut:
+		c.lacking[dir] = true
 		c.MarkMoved(dir)
 		c.warnf("the base lacks the files of the submodule %s. Fetch them with `git -C %s fetch origin %s`", name, quote(name), e.id)
 	case w.index[e.name] != e:

@@ -88,3 +88,18 @@ func quote(word string) string {
 	}
 	return "'" + strings.ReplaceAll(word, "'", `'\''`) + "'"
 }
+
+// BranchOf returns the name of the local or remote branch that a revision names, or "".
+func BranchOf(root, revision string) string {
+	for _, name := range []string{revision, "origin/" + revision} {
+		switch ref := strings.SplitN(line(root, "rev-parse", "--verify", "--symbolic-full-name", "--end-of-options", name), "/", 3); {
+		case len(ref) < 3:
+		case ref[1] == "remotes":
+			_, branch, _ := strings.Cut(ref[2], "/")
+			return branch
+		case ref[1] == "heads":
+			return ref[2]
+		}
+	}
+	return ""
+}

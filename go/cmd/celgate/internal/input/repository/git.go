@@ -125,3 +125,16 @@ func listIgnored(root string) (names []string) {
 	slices.Sort(names)
 	return names
 }
+
+// Submodules returns the relative paths of the submodules of a checkout. There are none without git.
+func Submodules(root string) (paths []string) {
+	if !files.Exists(filepath.Join(root, ".gitmodules")) {
+		return nil
+	}
+	settings, _ := git.Run(root, "config", "--file", ".gitmodules", "--null", "--get-regexp", `^submodule\..*\.path$`)
+	for _, setting := range git.Records(settings) {
+		_, path, _ := strings.Cut(setting, "\n")
+		paths = append(paths, filepath.Clean(path))
+	}
+	return paths
+}

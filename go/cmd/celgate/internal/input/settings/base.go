@@ -1,8 +1,10 @@
 package settings
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
+	"os"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -28,6 +30,8 @@ type Base struct {
 	OwnLock pulled.Lock
 
 	current *Settings
+	// branch is the one that --base names, or "".
+	branch string
 	// commit is nil for --old.
 	commit *git.Copy
 	// dirs has canonical directories, and names what Rename replaces.
@@ -77,7 +81,7 @@ func (s *Settings) openCommit(dir string) (*Base, error) {
 	if err != nil {
 		return nil, err
 	}
-	b := &Base{Name: commit[:7], current: s, dirs: []counterparts{{dir, "/"}}}
+	b := &Base{Name: commit[:7], current: s, branch: git.BranchOf(root, s.BaseRef), dirs: []counterparts{{dir, "/"}}}
 	if !strings.HasPrefix(commit, s.BaseRef) {
 		b.Name = fmt.Sprintf("%s (%s)", s.BaseRef, b.Name)
 	}
@@ -120,6 +124,19 @@ func (b *Base) warnf(format string, args ...any) {
 // Differs reports whether anything at or below a canonical path of the working tree may be edited, added or removed. It
 // follows symlinks. For --old, everything may.
 func (b *Base) Differs(path string) bool { return b.IsDirectory || b.commit.Differs(path) }
+
+// TargetBranches returns the branches into which the checked version is merged, in the settings of either version. The
+// action passes a commit as the base, but GitHub names the branch.
+func (s *Settings) TargetBranches() []string {
+	names := []string{strings.TrimPrefix(os.Getenv("GITHUB_BASE_REF"), "refs/heads/")}
+	if base := cmp.Or(s.Base, s.owner); base != nil {
+		names = append(names, base.branch)
+	}
+	return names
+}
+
+// Lacks reports whether the old version of a canonical path is unknown, as this clone lacks the commit of its submodule.
+func (b *Base) Lacks(path string) bool { return b.commit != nil && b.commit.Lacks(path) }
 
 // HasSameLayout reports whether it is known that no file is added, removed or retargeted, and no dotfile is edited.
 func (b *Base) HasSameLayout() bool { return !b.IsDirectory && b.commit.HasSameLayout() }
