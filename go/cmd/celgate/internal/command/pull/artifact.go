@@ -12,6 +12,7 @@ import (
 	"io"
 	"io/fs"
 	"path"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -23,7 +24,7 @@ import (
 )
 
 // fetchArtifact puts the files of an artifact into the cache, and returns their pulled.Tree. It chooses the tag and the layer
-// as Flux's OCIRepositoryReconciler does. locked is the revision in the lock file, or "".
+// as Flux's OCIRepositoryReconciler does, or Argo CD. locked is the revision in the lock file, or "".
 func (p *Puller) fetchArtifact(ctx context.Context, repository *oci.Repository, r pulled.Reference, locked string) (*fetched, error) {
 	if repository.Reference.Reference != "" {
 		return nil, errors.New("the address must not have a tag or a digest")
@@ -36,11 +37,11 @@ func (p *Puller) fetchArtifact(ctx context.Context, repository *oci.Repository, 
 	if err != nil {
 		return nil, err
 	}
-	at := slices.IndexFunc(layers, func(layer ocispec.Descriptor) bool { return r.MediaType == "" || layer.MediaType == r.MediaType })
-	if at < 0 {
-		return nil, fmt.Errorf("the artifact has no layer of %s", cmp.Or(r.MediaType, "any type"))
+	layer, err := chooseLayer(layers, r)
+	if err != nil {
+		return nil, err
 	}
-	packed, err := fetchLayer(ctx, repository, layers[at])
+	packed, err := fetchLayer(ctx, repository, layer)
 	if err != nil {
 		return nil, err
 	}
@@ -50,6 +51,22 @@ func (p *Puller) fetchArtifact(ctx context.Context, repository *oci.Repository, 
 	}
 	encoded, err := json.Marshal(tree)
 	return &fetched{encoded, strings.TrimPrefix(tag+"@"+digest, "@")}, err
+}
+
+// archiveType matches the media types of the layers that Argo CD unpacks. It skips others, such as signatures.
+var archiveType = regexp.MustCompile(`tar([+.]gzip)?$`)
+
+func chooseLayer(layers []ocispec.Descriptor, r pulled.Reference) (ocispec.Descriptor, error) {
+	layers = slices.DeleteFunc(layers, func(layer ocispec.Descriptor) bool {
+		return r.MediaType != "" && layer.MediaType != r.MediaType || r.ForArgoCD && !archiveType.MatchString(layer.MediaType)
+	})
+	switch {
+	case r.ForArgoCD && len(layers) != 1:
+		return ocispec.Descriptor{}, fmt.Errorf("the artifact has %d layers that are archives, but Argo CD needs one", len(layers))
+	case len(layers) == 0:
+		return ocispec.Descriptor{}, fmt.Errorf("the artifact has no layer of %s", cmp.Or(r.MediaType, "any type"))
+	}
+	return layers[0], nil
 }
 
 // chooseRevision returns a tag, a digest, or both.

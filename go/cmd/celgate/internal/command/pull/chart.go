@@ -44,6 +44,9 @@ func (p *Puller) fetchChart(ctx context.Context, r pulled.Reference, locked stri
 	address := p.options.mirrored(strings.TrimRight(configured.URL, "/") + "/" + r.Chart)
 	if registry.IsOCI(address) {
 		fetch = p.fetchFromRegistry
+		if r.ForArgoCD && locked == "" {
+			fetch = p.fetchHighestForArgoCD
+		}
 	}
 	result, err := fetch(ctx, address, cmp.Or(locked, wanted))
 	if err != nil {

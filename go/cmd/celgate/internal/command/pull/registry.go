@@ -49,6 +49,17 @@ func (p *Puller) fetchFromRegistry(ctx context.Context, address, wanted string) 
 	return p.inRegistry(ctx, address, func(repository *oci.Repository) (*fetched, error) { return fetchVersion(ctx, repository, wanted) })
 }
 
+// fetchHighestForArgoCD downloads the highest chart in a range. Unlike Helm, Argo CD counts tags such as v1.0.0.
+func (p *Puller) fetchHighestForArgoCD(ctx context.Context, address, versions string) (*fetched, error) {
+	return p.inRegistry(ctx, address, func(repository *oci.Repository) (*fetched, error) {
+		tag, _, err := chooseRevision(ctx, repository, pulled.Reference{Kind: pulled.Chart, Range: versions, ForArgoCD: true}, "")
+		if err != nil {
+			return nil, err
+		}
+		return fetchVersion(ctx, repository, strings.ReplaceAll(tag, "_", "+"))
+	})
+}
+
 // inRegistry runs a transfer with logins and retries.
 func (p *Puller) inRegistry(ctx context.Context, address string, transfer func(*oci.Repository) (*fetched, error)) (*fetched, error) {
 	repository, err := oci.NewRepository(strings.TrimPrefix(address, "oci://"))

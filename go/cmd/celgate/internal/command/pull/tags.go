@@ -16,7 +16,8 @@ import (
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/pulled"
 )
 
-// highestTag chooses the tag for a reference with a range. It mirrors source-controller's getTagBySemver.
+// highestTag chooses the tag for a reference with a range. It mirrors source-controller's getTagBySemver. Argo CD's
+// MaxVersion also accepts a short version, such as v1.1, and keeps the first of equal ones.
 func highestTag(tags []string, r pulled.Reference) (chosen string, err error) {
 	constraint, err := semver.NewConstraint(r.Range)
 	if err != nil {
@@ -29,14 +30,15 @@ func highestTag(tags []string, r pulled.Reference) (chosen string, err error) {
 	var highest *semver.Version
 	for _, tag := range slices.Sorted(slices.Values(tags)) {
 		text := tag
-		if r.MediaType == registry.ChartLayerMediaType {
+		if r.MediaType == registry.ChartLayerMediaType || r.ForArgoCD && r.Kind != pulled.Git {
 			text = strings.ReplaceAll(tag, "_", "+")
 		}
 		version, err := semver.NewVersion(text)
-		if err != nil || strings.Count(text, ".") < 2 || !filter.MatchString(tag) || !constraint.Check(version) {
+		isTooShort := strings.Count(text, ".") < 2 && !r.ForArgoCD
+		if err != nil || isTooShort || !filter.MatchString(tag) || !constraint.Check(version) {
 			continue
 		}
-		if highest == nil || !version.LessThan(highest) {
+		if highest == nil || version.GreaterThan(highest) || version.Equal(highest) && !r.ForArgoCD {
 			highest = version
 			chosen = tag
 		}

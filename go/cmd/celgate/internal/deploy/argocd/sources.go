@@ -139,14 +139,16 @@ func (a *application) placeOf(found manifests.Place) manifests.Place {
 
 // Locate returns the files that a source refers to: the checkout, or a download.
 func Locate(env *gitops.Environment, s *api.Source) sourcetree.Source {
-	reference := pulled.Reference{Kind: pulled.Git, URL: s.RepoURL}
+	reference := pulled.Reference{Kind: pulled.Git, URL: s.RepoURL, ForArgoCD: isOCI(s) || isRange(s.TargetRevision)}
 	switch {
 	case isOCI(s):
 		reference.Kind = pulled.OCI
 	case s.Chart != "" && strings.Contains(s.RepoURL, "://"):
 		return sourcetree.Source{Remote: pulled.ChartReference(s.RepoURL, s.Chart, s.TargetRevision)}
 	case s.Chart != "":
-		return sourcetree.Source{Remote: pulled.ChartReference("oci://"+s.RepoURL, s.Chart, s.TargetRevision)}
+		chart := pulled.ChartReference("oci://"+s.RepoURL, s.Chart, s.TargetRevision)
+		chart.ForArgoCD = reference.ForArgoCD
+		return sourcetree.Source{Remote: chart}
 	case env.IsCheckout(s.RepoURL, s.TargetRevision, s.Path):
 		return env.Checkout()
 	}

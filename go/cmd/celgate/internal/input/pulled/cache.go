@@ -45,6 +45,7 @@ func (c Cache) path(dir, digest string) string {
 }
 
 func (c Cache) sourcePath(r Reference, pin Pin) string {
+	r.ForArgoCD = false
 	text, _ := json.Marshal(Entry{r, pin}) // strings always encode
 	return c.path("sources", Digest(text))
 }

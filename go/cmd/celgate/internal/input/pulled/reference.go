@@ -34,6 +34,8 @@ type Reference struct {
 	Filter string `json:"filter,omitempty" yaml:"filter,omitempty"`
 	// MediaType chooses the layer of an artifact. The default is the first layer.
 	MediaType string `json:"mediaType,omitempty" yaml:"mediaType,omitempty"`
+	// ForArgoCD chooses the tag of a range, and the layer, as Argo CD does. The lock file does not have it.
+	ForArgoCD bool `json:"forArgoCD,omitempty" yaml:"-"`
 }
 
 // ChartReference returns the reference to a chart in an HTTP repository or an OCI registry.
@@ -44,6 +46,7 @@ func ChartReference(repository, name, version string) Reference {
 // Redacted returns the reference as the lock file has it, without credentials.
 func (r Reference) Redacted() Reference {
 	r.URL = secrets.StripFromURLs(r.URL)
+	r.ForArgoCD = false
 	return r
 }
 
