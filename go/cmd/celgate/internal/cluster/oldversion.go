@@ -95,7 +95,11 @@ func (old *oldVersion) original(object *unstructured.Unstructured) *unstructured
 func (c *Cluster) establish(session *apiserver.Session, old *oldVersion, mapping *meta.RESTMapping, key objectKey, r *Request) error {
 	resource := mapping.Resource.GroupResource()
 	if isOfBase := old.isOld && old.isStored() && old.place.File == ""; isOfBase {
-		defer session.BindClaim(resource, key.name)
+		volume := "" // its real name is unknown, and a manifest may have it
+		if r.LacksVolume {
+			volume = "pvc-provisioned"
+		}
+		defer session.BindClaim(resource, key.name, volume)
 	}
 	if old.deployed {
 		return nil

@@ -41,6 +41,8 @@ type Request struct {
 	Exists bool
 	// IsTransient is true if the tool deletes the object once all is deployed, so that a base does not leave it.
 	IsTransient bool
+	// LacksVolume is true if the request replaces the object whole, and has no spec.volumeName, which a bound claim has.
+	LacksVolume bool
 	// InFileOrder is true if the tool does not send namespaces and CRDs first.
 	InFileOrder bool
 	Exceptions  settings.Exceptions `json:"-"`

@@ -54,9 +54,6 @@ func storedContent(v *verdict) map[string]any {
 	if v.APIVersion == "v1" && v.Kind == "Service" {
 		removeAllocated(object, v.Entry.Document.Object.Object)
 	}
-	if at(object, "spec", "volumeName") == apiserver.ProvisionedVolume {
-		unstructured.RemoveNestedField(object, "spec", "volumeName")
-	}
 	normalize(object)
 	return object
 }

@@ -62,16 +62,27 @@ func (c *Comparison) try(ctx context.Context, p *pair) error {
 			return current.Err
 		}
 		p.base = c.assessAll(old)
-		for _, v := range lists.Filter(p.base, func(v *verdict) bool { return v.PreventsInstall }) {
-			p.journals[v.Part] = &cluster.Journal{}
-		}
 		p.fresh = c.assessAll(current)
+		for id := range uninstallable(p.base).Difference(uninstallable(p.fresh)) { // the change mends a first install
+			p.journals[id] = &cluster.Journal{}
+		}
 		p.policies = current.Policies
 		p.warnings = append(p.warnings, current.Warnings...)
 		requested := slices.Concat(p.requestedBy(base), p.requestedBy(fresh))
 		wanted.Insert(requested...).Insert(p.releasesBefore(requested)...)
 	}
 	return nil
+}
+
+// uninstallable returns the parts whose releases cannot be installed.
+func uninstallable(all []*verdict) sets.Set[string] {
+	ids := sets.New[string]()
+	for _, v := range all {
+		if v.PreventsInstall {
+			ids.Insert(v.Part)
+		}
+	}
+	return ids
 }
 
 // changedParts returns the value for Pass.Changed. Another policy or param can reject more in any part.

@@ -170,15 +170,12 @@ func (r assumingResize) hasUnknownClass(claim *api.PersistentVolumeClaim) bool {
 	if class := helper.GetPersistentVolumeClaimClass(claim); class != "" {
 		return !r.server.Has(storage.Resource("storageclasses"), class)
 	}
-	return claim.Spec.StorageClassName == nil && claim.Spec.VolumeName == ProvisionedVolume // by the default class
+	return claim.Spec.StorageClassName == nil && claim.Spec.VolumeName == "" // the default class provisions it
 }
 
-// ProvisionedVolume is the name of the volume to which BindClaim binds a claim.
-const ProvisionedVolume = "pvc-provisioned"
-
-// BindClaim gives a pending PersistentVolumeClaim the volume and status that its controller would, as only a bound claim can
-// grow. It ignores other objects.
-func (s *Session) BindClaim(resource schema.GroupResource, key string) {
+// BindClaim gives a pending PersistentVolumeClaim the status that its controller would, as only a bound claim can grow,
+// and a volume, which may be "". It ignores other objects.
+func (s *Session) BindClaim(resource schema.GroupResource, key, volume string) {
 	claim, ok := s.get(s.server.table(resource), key).(*api.PersistentVolumeClaim)
 	if !ok || claim.Status.Phase != api.ClaimPending {
 		return
@@ -187,7 +184,7 @@ func (s *Session) BindClaim(resource schema.GroupResource, key string) {
 		return
 	}
 	claim = claim.DeepCopy()
-	claim.Spec.VolumeName = cmp.Or(claim.Spec.VolumeName, ProvisionedVolume)
+	claim.Spec.VolumeName = cmp.Or(claim.Spec.VolumeName, volume)
 	claim.Status = api.PersistentVolumeClaimStatus{Phase: api.ClaimBound, Capacity: claim.Spec.Resources.Requests}
 	s.replace(resource, key, claim)
 }

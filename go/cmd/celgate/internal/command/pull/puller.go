@@ -89,8 +89,10 @@ func (p *Puller) Store() pulled.Store { return pulled.Store{Cache: p.cache, Lock
 func (p *Puller) Pull(ctx context.Context, requests []pulled.Request, report func(Result)) (count int, err error) {
 	var pending []pulled.Request
 	for _, request := range requests {
-		if !p.requested[request] {
-			p.requested[request] = true
+		shared := request // the tools share an entry of the lock file, so only one of them can choose it
+		shared.ForArgoCD = false
+		if !p.requested[shared] && (!request.ForArgoCD || !slices.Contains(requests, shared)) {
+			p.requested[shared] = true
 			pending = append(pending, request)
 		}
 	}

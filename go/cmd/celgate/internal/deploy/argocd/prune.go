@@ -41,7 +41,10 @@ func (a *application) Prune(object gitops.Leftover) gitops.Fate {
 		return gitops.Kept("%s has no objects left and lacks automated.allowEmpty, so Argo CD does not sync it", a.key)
 	}
 	fate := a.withOption(object, "Prune", gitops.Deleted("%s prunes it", a.key))
-	fate.IsEarly = fate.IsDeleted && !a.hasOption("PruneLast=true") && !hasOwnOption(object.Unstructured, "PruneLast=true")
+	isLast := a.hasOption("PruneLast=true") || hasOwnOption(object.Unstructured, "PruneLast=true")
+	wave := waveOf(object.GetAnnotations())
+	isEarlier := func(t task) bool { return t.Key.GroupKind == key.GroupKind && t.Wave < wave }
+	fate.IsEarly = fate.IsDeleted && !isLast && !slices.ContainsFunc(a.tasks, isEarlier)
 	return fate
 }
 

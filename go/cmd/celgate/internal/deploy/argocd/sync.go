@@ -75,6 +75,8 @@ func (a *application) send(ctx context.Context, target *deployer.Target, t *task
 		request.ServerSide = false
 		request.ForceConflicts = false
 		request.Replace = true
+		volume, _, _ := unstructured.NestedString(object.Object, "spec", "volumeName")
+		request.LacksVolume = volume == "" && !a.keepsIgnoredFields()
 		request.Recreate = request.Recreate || options.recreates(t.Key)
 	}
 	if t.IsHook && t.Phase < preDelete {
@@ -161,7 +163,8 @@ func (a *application) requestFor(r cluster.Request, t *task, object *unstructure
 	r.Store = !t.IsImplied && t.Phase < syncFail
 	r.Pending = a.pendingFor(t, object, r.Pending)
 	r.Recreate = slices.Contains(t.DeletedWhen, beforeCreation)
-	r.IsTransient = slices.Contains(t.DeletedWhen, afterSuccess)
+	_, expires, _ := unstructured.NestedInt64(object.Object, "spec", "ttlSecondsAfterFinished")
+	r.IsTransient = slices.Contains(t.DeletedWhen, afterSuccess) || t.IsHook && expires && !r.Recreate
 	r.Operation = settings.Apply
 	r.Options = kubeclient.Options{DryRun: r.DryRun, FieldManager: fieldManager, FieldValidation: a.validationOf(t)}
 	if has("Validate=false") {
@@ -203,9 +206,13 @@ func recreatesAfter(v *cluster.Response, r cluster.Request, options replacement)
 	return options.force && (v.Status.Reason == metav1.StatusReasonInvalid || v.Status.Reason == metav1.StatusReasonConflict)
 }
 
+func (a *application) keepsIgnoredFields() bool {
+	return len(a.IgnoreDifferences) > 0 && a.hasOption("RespectIgnoreDifferences=true")
+}
+
 // explain replaces the advice about kubectl's flags.
 func (a *application) explain(v *cluster.Response) {
-	if v.Operation == settings.Update && len(a.IgnoreDifferences) > 0 && a.hasOption("RespectIgnoreDifferences=true") {
+	if v.Operation == settings.Update && a.keepsIgnoredFields() {
 		v.Assume(apiserver.Assumption{
 			Fact: "these Applications also update the fields in ignoreDifferences", Subject: a.key.Name, Advice: "celgate does not implement RespectIgnoreDifferences",
 		})

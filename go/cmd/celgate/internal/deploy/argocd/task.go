@@ -63,7 +63,7 @@ type task struct {
 
 func newTask(document *manifests.Document) task {
 	annotations := document.Object.GetAnnotations()
-	t := task{Object: gitops.NewObject(document), Phase: duringSync}
+	t := task{Object: gitops.NewObject(document), Phase: duringSync, Wave: waveOf(annotations)}
 	t.IsReplaced = hasOwnOption(document.Object, "Replace=true")
 	_, isOwnHook := annotations[hookAnnotation]
 	event, isHelmHook := annotations[helmHookAnnotation]
@@ -73,12 +73,16 @@ func newTask(document *manifests.Document) task {
 		t.IsSkipped = slices.Contains(splitList(annotations[hookAnnotation]), "Skip")
 		t.DeletedWhen = deletePolicies(annotations)
 	}
-	for _, key := range []string{"helm.sh/hook-weight", "argocd.argoproj.io/sync-wave"} {
+	return t
+}
+
+func waveOf(annotations map[string]string) int {
+	for _, key := range []string{"argocd.argoproj.io/sync-wave", "helm.sh/hook-weight"} {
 		if wave, err := strconv.Atoi(annotations[key]); err == nil {
-			t.Wave = wave
+			return wave
 		}
 	}
-	return t
+	return 0
 }
 
 // The policies for deleting a hook.

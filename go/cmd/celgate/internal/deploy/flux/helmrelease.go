@@ -65,6 +65,7 @@ func (h *helmRelease) build(ctx context.Context) *gitops.Result {
 	h.result.Destination = destinationOf(h.Namespace, h.Spec.KubeConfig)
 	h.result.Release = h.identity()
 	h.result.Namespace = h.GetReleaseNamespace()
+	h.result.ChartChoice = deployment.Digest(h.Spec.Chart, h.Spec.ChartRef)
 	for _, other := range h.Spec.DependsOn {
 		h.result.DependsOn = append(h.result.DependsOn, gitops.Key{GroupKind: helmReleaseKind, Namespace: cmp.Or(other.Namespace, h.Namespace), Name: other.Name})
 	}

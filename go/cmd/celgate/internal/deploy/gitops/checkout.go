@@ -37,7 +37,7 @@ func newCheckout(s *settings.Settings, root string) *checkout {
 			c.ids = append(c.ids, repositoryID(url))
 		}
 	}
-	c.submodules = repository.Submodules(root)
+	c.submodules = repository.Submodules(current)
 	c.isListed = len(s.Checkout.URLs) > 0
 	return c
 }

@@ -78,6 +78,8 @@ type Result struct {
 	// Chart is the name of its chart. If ReinstallsOtherChart is true, a new name counts like a new Release.
 	Chart                string
 	ReinstallsOtherChart bool
+	// ChartChoice is a digest of the fields that select the chart.
+	ChartChoice string
 	// Trigger is a digest of all that makes the controller upgrade the release, even if no template reads it.
 	Trigger string
 	// ChartCacheKey, unless it is empty, must change for the controller to package the chart again. ChartContent is a digest of its files.
@@ -137,7 +139,7 @@ type Leftover struct {
 // Fate is what happens to a leftover. The zero value means that there is nothing to report.
 type Fate struct {
 	IsDeleted bool
-	// IsEarly is true if it is deleted before the unit applies its other objects.
+	// IsEarly is true if it is deleted before the unit applies the other objects of its kind.
 	IsEarly bool
 	Reason  string
 }

@@ -33,7 +33,7 @@ func (g *Deployer) Deploy(ctx context.Context, d *deployment.Deployment, outer *
 	startup.Economize(memoryBudget)
 	target.Definitions = outer.Definitions.WithOwn(r.definitions(), r.states.byDestination[r.destination].toolKinds())
 	r.useOldDefinitions(&target, "Flux updates the CRDs in crds/ only with `upgrade: {crds: CreateReplace}`",
-		func(crd *Object, _ *unit) bool { return crd.IsInstalledOnce })
+		r.isNeverUpdated)
 	explainMissingAPIs(&target)
 	if err := r.sendFailures(ctx, &target); err != nil {
 		return err
@@ -120,7 +120,7 @@ func (r *rollout) deploy(ctx context.Context, u *unit, target deployer.Target) e
 	}
 	if u.controller.TriesFirst {
 		r.useOldDefinitions(&target, "Flux tries this object before it applies what updates the CRD. Change the object later",
-			func(_ *Object, owner *unit) bool { return u.childAbove(owner) != nil })
+			func(_ *Object, owner *unit) bool { return r.awaitsParent(u.childAbove(owner)) })
 	}
 	target.Request.Pending = r.pendingOf(u, target.Cluster)
 	own := map[string]bool{}

@@ -27,7 +27,8 @@ func (r *rollout) pendingOf(u *unit, c *cluster.Cluster) (pending []cluster.Pend
 		case owner == u && !isNamespace && c.IsNewPrerequisite(o.Key):
 			pending = append(pending, cluster.Pending{ObjectID: o.Key, Via: o.Key, IsNew: r.before.lacks(o)})
 		case child != nil && (len(o.Defines) > 0 && !isOfTool(o) || isNamespace && c.IsNewPrerequisite(o.Key)):
-			pending = append(pending, cluster.Pending{ObjectID: o.Key, Via: child.Key, IsNew: r.before.lacks(o)})
+			isNew := r.awaitsParent(child) && r.before.lacks(o)
+			pending = append(pending, cluster.Pending{ObjectID: o.Key, Via: child.Key, IsNew: isNew})
 		}
 	}
 	for o, owner := range r.all {
@@ -37,6 +38,34 @@ func (r *rollout) pendingOf(u *unit, c *cluster.Cluster) (pending []cluster.Pend
 		}
 	}
 	return pending
+}
+
+// awaitsParent reports whether a unit, which may be nil, is known to deploy its new objects only once its parent has
+// applied the change: it is new, or gets another chart. Any other unit may follow its source by itself.
+func (r *rollout) awaitsParent(child *unit) bool {
+	if child == nil || r.before == nil {
+		return false
+	}
+	isNewSource := func(o Object) bool {
+		old := r.before.objectAt(o.Key)
+		return child.controller.IsLate && slices.Contains(child.Needs, o.Key) && (old == nil || old.JSON != o.JSON)
+	}
+	hasSameChart := func(old *unit) bool { return old.ChartChoice == child.ChartChoice }
+	return !slices.ContainsFunc(r.before.byKey[homeKey{child.home, child.Key}], hasSameChart) ||
+		slices.ContainsFunc(child.parent.Objects, isNewSource)
+}
+
+// isNeverUpdated reports whether all units that have a CRD only install it.
+func (r *rollout) isNeverUpdated(crd *Object, _ *unit) bool {
+	if !crd.IsInstalledOnce {
+		return false
+	}
+	for o := range r.all {
+		if o.Key == crd.Key && !o.IsInstalledOnce {
+			return false
+		}
+	}
+	return true
 }
 
 // lacks reports whether a base, which may be nil, neither has a prerequisite nor uses it, so that a cluster lacks it, too.

@@ -131,10 +131,11 @@ func Submodules(root string) (paths []string) {
 	if !files.Exists(filepath.Join(root, ".gitmodules")) {
 		return nil
 	}
-	settings, _ := git.Run(root, "config", "--file", ".gitmodules", "--null", "--get-regexp", `^submodule\..*\.path$`)
-	for _, setting := range git.Records(settings) {
-		_, path, _ := strings.Cut(setting, "\n")
-		paths = append(paths, filepath.Clean(path))
+	index, _ := git.Run(root, "ls-files", "--stage", "-z") // .gitmodules may have former ones
+	for _, entry := range git.Records(index) {
+		if _, path, _ := strings.Cut(entry, "\t"); strings.HasPrefix(entry, "160000 ") {
+			paths = append(paths, path)
+		}
 	}
 	return paths
 }
