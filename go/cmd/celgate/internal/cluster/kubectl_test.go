@@ -19,6 +19,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/util/diff"
+	"k8s.io/klog/v2"
 	"sigs.k8s.io/yaml"
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster/apiserver"
@@ -249,8 +250,8 @@ func (c *comparison) compare(what string, verdicts []*Response, theirs *applied)
 		c.counts[fmt.Sprint(v.Operation, " ", outcome)]++
 		if difference := theirs.difference(v); difference != "" {
 			if c.different++; c.different <= 20 {
-				first, _ := os.ReadFile(strings.Replace(v.File, "-second", "-first", 1))
-				c.Errorf("%s, %s: %s\n%s---\n%s", what, v.Object(), difference, first, must(os.ReadFile(v.File)))
+				first, _ := os.ReadFile(strings.Replace(v.Entry.Document.File, "-second", "-first", 1))
+				c.Errorf("%s, %s: %s\n%s---\n%s", what, v.Object(), difference, first, must(os.ReadFile(v.Entry.Document.File)))
 			}
 		}
 	}
