@@ -10,7 +10,10 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"sigs.k8s.io/yaml"
 
+	"github.com/celgate/celgate/go/cmd/celgate/internal/deploy/deployer"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/deploy/gitops"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/manifests"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/input/settings"
 )
 
 // The expected values in this package's tests are from the documentation and the source of kustomize-controller 1.9,
@@ -40,7 +43,8 @@ func releaseOf(t *testing.T, version, spec string, flags controllerFlags) *helmR
 	t.Helper()
 	const format = "{apiVersion: helm.toolkit.fluxcd.io/%s, kind: HelmRelease, metadata: %s, spec: {%s}}"
 	text := fmt.Sprintf(format, version, "{namespace: shop, name: web}", spec)
-	h := &helmRelease{document: documentOf(t, text), flags: flags}
+	env := &gitops.Environment{Workspace: &deployer.Workspace{Settings: &settings.Settings{}}}
+	h := &helmRelease{env: env, document: documentOf(t, text), flags: flags}
 	if end := h.decode(); end != nil {
 		t.Fatal(end.Failures, end.Unchecked)
 	}
