@@ -1,6 +1,7 @@
 package gitops
 
 import (
+	"cmp"
 	"slices"
 	"strconv"
 	"strings"
@@ -76,22 +77,40 @@ func (r *rollout) lacks(prerequisite *Object) bool {
 		return false
 	}
 	for o := range r.all {
-		switch {
-		case len(prerequisite.Defines) > 0 && o.Key.GroupKind == prerequisite.Defines[0].GroupKind(),
-			key.Kind == "Namespace" && o.Key.Namespace == key.Name,
-			key.Kind == "ServiceAccount" && strings.Contains(o.JSON, `"serviceAccountName":`+strconv.Quote(key.Name)):
+		if o.uses(prerequisite) {
 			return false
 		}
 	}
-	return true
+	// A release does not list its workloads. They are in its namespace, unless its values name another.
+	namespace := cmp.Or(key.Namespace, key.Name)
+	return len(prerequisite.Defines) > 0 || !slices.ContainsFunc(r.units, func(u *unit) bool {
+		return u.controller.IsLate && (u.Namespace == namespace || strings.Contains(u.JSON, strconv.Quote(namespace)))
+	})
+}
+
+// uses reports whether an object may need a prerequisite.
+func (o *Object) uses(prerequisite *Object) bool {
+	has := func(field string) bool { return strings.Contains(o.JSON, field+strconv.Quote(prerequisite.Key.Name)) }
+	switch prerequisite.Key.Kind {
+	case "Namespace":
+		return o.Key.Namespace == prerequisite.Key.Name
+	case "ServiceAccount":
+		return has(`"serviceAccountName":`) || has(`"serviceAccount":`)
+	case "Role":
+		return has(`"kind":"Role","name":`)
+	}
+	return len(prerequisite.Defines) > 0 && o.Key.GroupKind == prerequisite.Defines[0].GroupKind()
 }
 
 // useOldDefinitions makes a target check objects against the base's versions of some CRDs. reason explains a denial.
 func (r *rollout) useOldDefinitions(target *deployer.Target, reason string, isOld func(crd *Object, owner *unit) bool) {
+	if r.before == nil {
+		return
+	}
 	var texts []deployment.Text
 	kinds := sets.New[schema.GroupKind]()
 	for o, owner := range r.all {
-		if r.before == nil || len(o.Defines) == 0 || r.objectAt(o.Key) != o || !isOld(o, owner) {
+		if len(o.Defines) == 0 || r.objectAt(o.Key) != o || !isOld(o, owner) {
 			continue
 		}
 		if old := r.before.objectAt(o.Key); old != nil && len(old.Defines) > 0 && old.JSON != o.JSON {
