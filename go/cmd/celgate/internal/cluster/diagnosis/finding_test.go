@@ -11,6 +11,8 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/yaml"
+
+	"github.com/celgate/celgate/go/internal/trace"
 )
 
 func parse(t *testing.T, text string) (object map[string]any) {
@@ -160,6 +162,26 @@ func TestOnlyRandomOrdersAreSorted(t *testing.T) {
 		}
 		if got := InOrder(status, c.isCustom); got != message(c.want) {
 			t.Errorf("%s: got %s", name, got)
+		}
+	}
+}
+
+func TestAShortNameHidesNoNewViolation(t *testing.T) {
+	findings := func(name, message string) []Finding {
+		violation := trace.Violation{Evaluation: &trace.Evaluation{}, Failure: &trace.Failure{Message: message}}
+		return Admitted{Name: name}.OfViolation(violation, nil)
+	}
+	for _, test := range []struct {
+		oldName, oldMessage, name, message string
+		added                              int
+	}{
+		{"1", "6 replicas", "1", "16 replicas", 1},
+		{"a", "team dt is unknown", "a", "team data is unknown", 1},
+		{"a", "a has 6 replicas", "a", "a has 6 replicas", 0},
+		{"job-x7k2p", "job-x7k2p-data is too large", "job-b9q4z", "job-b9q4z-data is too large", 0},
+	} {
+		if got := Added(findings(test.oldName, test.oldMessage), findings(test.name, test.message)); len(got) != test.added {
+			t.Errorf("%q after %q: got %d new findings, want %d", test.message, test.oldMessage, len(got), test.added)
 		}
 	}
 }

@@ -256,10 +256,11 @@ func (b *blame) finding(scope Path, failure *trace.Failure, extent extent) []Fin
 	return []Finding{f}
 }
 
-// withoutName removes the object's name, which may be generated.
+// withoutName puts a placeholder for the object's name, which may be generated. Removing the name would make different
+// messages equal, as a short one also occurs within words and numbers.
 func (b *blame) withoutName(message string) string {
 	if b.Name == "" {
 		return message
 	}
-	return strings.ReplaceAll(message, b.Name, "")
+	return strings.ReplaceAll(message, b.Name, "\x00")
 }
