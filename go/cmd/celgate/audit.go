@@ -6,7 +6,6 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/celgate/celgate/go/cmd/celgate/internal/check/findings"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/command/audit"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/settings"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/support/display"
@@ -74,11 +73,5 @@ func runAudit(command *cobra.Command, s *settings.Settings, options audit.Option
 	for _, problem := range result.Problems {
 		fmt.Fprintln(command.ErrOrStderr(), "celgate:", display.Printable(problem))
 	}
-	switch {
-	case len(result.Problems) > 0:
-		return exit(findings.Incomplete)
-	case result.Denied > 0:
-		return exit(findings.Failed)
-	}
-	return nil
+	return exitIf(len(result.Problems) > 0, result.Denied > 0)
 }

@@ -2,6 +2,7 @@ package main
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
 	"io"
 	"strings"
@@ -45,7 +46,10 @@ The exit status is 0 if every object has a verdict, even a denial, and 2 otherwi
   celgate explain -p policies/ --policy replica-limit --as alice web.yaml
   celgate explain --tree .`,
 		RunE: func(command *cobra.Command, args []string) error {
-			if err := resolveWithPaths(command, s, args); err != nil {
+			if len(args) == 0 && !command.Flags().Changed("filename") {
+				return errors.New(`specify the files or directories to check, or "-" for stdin`)
+			}
+			if err := resolve(command, s, args); err != nil {
 				return err
 			}
 			closeBase, err := s.OpenBase()
@@ -53,10 +57,12 @@ The exit status is 0 if every object has a verdict, even a denial, and 2 otherwi
 				return err
 			}
 			defer closeBase()
+			p := newPipeline(command, s)
+			defer p.Close()
 			if options.tree {
-				return explainTree(command, s)
+				return explainTree(command, p, s)
 			}
-			return explainAll(command, s, options)
+			return explainAll(command, p, s, options)
 		},
 	}
 	flags := command.Flags()
@@ -71,9 +77,7 @@ The exit status is 0 if every object has a verdict, even a denial, and 2 otherwi
 	return command
 }
 
-func explainTree(command *cobra.Command, s *settings.Settings) error {
-	p := newPipeline(command, s)
-	defer p.Close()
+func explainTree(command *cobra.Command, p *pipeline.Pipeline, s *settings.Settings) error {
 	tree := &findings.Tree{}
 	add := func(v *assessment.Verdict, d *deployment.Deployment, _ *apiserver.Server) error {
 		tree.Add(v, d.Deployer)
@@ -101,16 +105,18 @@ func writeTree(out io.Writer, tree *findings.Tree, format string) error {
 		_, err := fmt.Fprint(out, tree)
 		return err
 	}
-	line, err := display.JSON(tree)
+	return writeJSONLine(out, tree)
+}
+
+func writeJSONLine(out io.Writer, value any) error {
+	line, err := display.JSON(value)
 	if err == nil {
 		_, err = fmt.Fprintf(out, "%s\n", line)
 	}
 	return err
 }
 
-func explainAll(command *cobra.Command, s *settings.Settings, options explainOptions) error {
-	p := newPipeline(command, s)
-	defer p.Close()
+func explainAll(command *cobra.Command, p *pipeline.Pipeline, s *settings.Settings, options explainOptions) error {
 	var explainer *explain.Explainer
 	known := sets.New[string]()
 	write := func(v *assessment.Verdict, d *deployment.Deployment, server *apiserver.Server) error {
@@ -163,12 +169,7 @@ func writeExplanation(
 	}
 	if s.Output == "json" {
 		explained := explainedVerdict{findings.DetailsOf(v, leads, false), explanation}
-		line, err := display.JSON(redact.Hide(explained, v.AllSecrets()).Value())
-		if err != nil {
-			return err
-		}
-		_, err = fmt.Fprintf(command.OutOrStdout(), "%s\n", line)
-		return err
+		return writeJSONLine(command.OutOrStdout(), redact.Hide(explained, v.AllSecrets()).Value())
 	}
 	own := *v
 	own.Pod = nil // it gets its own explanation

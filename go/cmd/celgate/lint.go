@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -8,7 +9,6 @@ import (
 	"github.com/spf13/cobra"
 	"k8s.io/kubectl/pkg/util/term"
 
-	"github.com/celgate/celgate/go/cmd/celgate/internal/check/findings"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster/apiserver"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/command/lint"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/manifests"
@@ -136,13 +136,7 @@ func writeFindings(command *cobra.Command, s *settings.Settings, options *lint.O
 	if err := out.Close(report.Counts(results)); err != nil {
 		return err
 	}
-	switch {
-	case invalid > 0:
-		return exit(findings.Incomplete)
-	case len(found) > 0:
-		return exit(findings.Failed)
-	}
-	return nil
+	return exitIf(invalid > 0, len(found) > 0)
 }
 
 // lintResults counts findings.
@@ -157,10 +151,7 @@ func (r *lintResults) String() string {
 }
 
 func result(finding *lint.Finding) report.Result {
-	title := strings.TrimSpace(finding.Kind + " " + finding.Name)
-	if title == "" {
-		title = "document"
-	}
+	title := cmp.Or(strings.TrimSpace(finding.Kind+" "+finding.Name), "document")
 	return report.Result{
 		Place: finding.Place, Level: report.Error, Title: title, Outcome: finding.Rule, Rule: finding.Rule,
 		RuleDescription: lint.Describe(finding.Rule), Text: report.Say(finding.Effect, finding.Advice), Details: finding,

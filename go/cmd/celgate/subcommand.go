@@ -1,7 +1,6 @@
 package main
 
 import (
-	"errors"
 	"fmt"
 	"os"
 
@@ -32,6 +31,17 @@ func exit(status findings.Status) error {
 	return exitStatus(status)
 }
 
+// exitIf is like exit for a subcommand that counts its results. An incomplete result takes precedence.
+func exitIf(isIncomplete, hasFailed bool) error {
+	switch {
+	case isIncomplete:
+		return exit(findings.Incomplete)
+	case hasFailed:
+		return exit(findings.Failed)
+	}
+	return nil
+}
+
 // keysOf has the keys of celgate.yaml that each subcommand uses.
 var keysOf = map[string][]string{
 	"check":   settings.KeysExcept(),
@@ -49,14 +59,6 @@ var keysOf = map[string][]string{
 // resolve completes the settings of a subcommand.
 func resolve(command *cobra.Command, s *settings.Settings, paths []string) error {
 	return s.Resolve(settings.Invocation{Flags: command.Flags(), Paths: paths, Stdin: command.InOrStdin(), Keys: keysOf[command.Name()]})
-}
-
-// resolveWithPaths is like resolve, for a subcommand that has no default path.
-func resolveWithPaths(command *cobra.Command, s *settings.Settings, paths []string) error {
-	if len(paths) == 0 && !command.Flags().Changed("filename") {
-		return errors.New(`specify the files or directories to check, or "-" for stdin`)
-	}
-	return resolve(command, s, paths)
 }
 
 // resolveForPolicies is like resolve, for the subcommands that are about policies. They default to the working directory,

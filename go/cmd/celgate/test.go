@@ -8,7 +8,6 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/celgate/celgate/go/cmd/celgate/internal/check/findings"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster/apiserver"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/command/suite"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/files"
@@ -57,7 +56,7 @@ The exit status is 0 if all tests pass, 1 if any fails, and 2 if they cannot run
 				return fmt.Errorf("--run: %w", err)
 			}
 			if showCoverage {
-				run.Coverage = &suite.Coverage{}
+				run.Coverage = suite.Coverage{}
 			}
 			if err := resolveForPolicies(command, s, args); err != nil {
 				return err
@@ -113,7 +112,7 @@ func runTests(command *cobra.Command, s *settings.Settings, run *suite.Run) erro
 			return fmt.Errorf("writing the summary: %w", err)
 		}
 	}
-	return results.status()
+	return exitIf(results.Broken > 0, results.Failed > 0)
 }
 
 func runSuites(command *cobra.Command, s *settings.Settings, run *suite.Run) error {
@@ -157,16 +156,6 @@ func (r *testResults) add(outcome string) {
 }
 
 func (r *testResults) total() int { return r.Passed + r.Failed + r.Broken }
-
-func (r *testResults) status() error {
-	switch {
-	case r.Broken > 0:
-		return exit(findings.Incomplete)
-	case r.Failed > 0:
-		return exit(findings.Failed)
-	}
-	return nil
-}
 
 func (r *testResults) String() string {
 	text := fmt.Sprintf("%s: %d passed, %d failed", display.Count(r.total(), "test", "tests"), r.Passed, r.Failed)

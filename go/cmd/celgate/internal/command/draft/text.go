@@ -101,16 +101,14 @@ func (w *writer) writeVariables() {
 
 func (w *writer) writeExclusions() {
 	lines := []string{"exclude:"}
-	var reasons []string
 	byReason := map[string][]string{}
 	for _, path := range slices.Sorted(maps.Keys(w.excluded)) {
 		if reason := w.excluded[path]; !w.isBelowExcluded(path) {
 			lines = append(lines, fmt.Sprintf("- %s # %s", quote(files.Literal(path)), reason))
-			reasons = append(reasons, reason)
 			byReason[reason] = append(byReason[reason], path)
 		}
 	}
-	for _, reason := range distinct(reasons) {
+	for _, reason := range slices.Sorted(maps.Keys(byReason)) {
 		w.decisions = append(w.decisions, fmt.Sprintf("exclude: %s (%s).", display.Names(byReason[reason]), reason))
 	}
 	w.section("Files and directories that are not checked, written as in .gitignore.", append(lines, "# - /examples")...)

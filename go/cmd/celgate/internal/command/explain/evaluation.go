@@ -104,16 +104,15 @@ func (v *Value) setResult(failure *trace.Failure, otherwise string) *Value {
 	switch {
 	case failure == nil:
 		v.Text = otherwise
-		v.Error = ""
 	case failure.IsError:
 		v.Text = ""
 		v.Error = failureText(failure)
 		return v
 	default:
 		v.Text = "false"
-		v.Error = ""
 		v.Message = failure.Message
 	}
+	v.Error = ""
 	v.dropErrors()
 	return v
 }
@@ -136,7 +135,7 @@ type input struct {
 
 // newWalker returns a walker for expressions of an evaluation.
 func (p *policyExplainer) newWalker(e *trace.Evaluation, in input) (*walker, error) {
-	w := &walker{redactor: p.redactor, evaluation: e, policy: p.policy, brief: p.brief}
+	w := &walker{policyExplainer: p, evaluation: e}
 	if p.brief {
 		return w, nil
 	}

@@ -11,6 +11,7 @@ import (
 
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apiserver/pkg/admission"
+	"k8s.io/apiserver/pkg/admission/plugin/policy/generic"
 	"k8s.io/apiserver/pkg/admission/plugin/policy/matching"
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster/apiserver"
@@ -82,17 +83,15 @@ type Explainer struct {
 	Full bool
 
 	server  *apiserver.Server
-	matcher *matching.Matcher
+	matcher generic.PolicyMatcher
 	// compilers caches the compiled variables of each policy. Compiling them dominates the run time.
 	compilers map[runtime.Object]*evaluator.Compiler
 }
 
 // New returns an explainer for the requests of a server.
 func New(server *apiserver.Server) *Explainer {
-	return &Explainer{
-		server: server, compilers: map[runtime.Object]*evaluator.Compiler{},
-		matcher: matching.NewMatcher(server.Informers().Core().V1().Namespaces().Lister(), server.Client()),
-	}
+	matcher := matching.NewMatcher(server.Informers().Core().V1().Namespaces().Lister(), server.Client())
+	return &Explainer{server: server, matcher: generic.NewPolicyMatcher(matcher), compilers: map[runtime.Object]*evaluator.Compiler{}}
 }
 
 // maxUneventful is the maximum number of matching policies for which subexpressions of passing validations are shown.

@@ -10,34 +10,9 @@ import (
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/labels"
-	"k8s.io/apiserver/pkg/admission"
+	upstream "k8s.io/apiserver/pkg/admission/plugin/policy/validating"
 	"k8s.io/kubernetes/pkg/kubeapiserver/admission/exclusion"
 )
-
-// criteria adapts match constraints, or a subset of them, to matching.MatchCriteria.
-type criteria admissionregistrationv1.MatchResources
-
-// GetParsedNamespaceSelector implements matching.MatchCriteria.
-func (c *criteria) GetParsedNamespaceSelector() (labels.Selector, error) {
-	return selector(c.NamespaceSelector)
-}
-
-// GetParsedObjectSelector implements matching.MatchCriteria.
-func (c *criteria) GetParsedObjectSelector() (labels.Selector, error) {
-	return selector(c.ObjectSelector)
-}
-
-// GetMatchResources implements matching.MatchCriteria.
-func (c *criteria) GetMatchResources() admissionregistrationv1.MatchResources {
-	return admissionregistrationv1.MatchResources(*c)
-}
-
-func selector(s *metav1.LabelSelector) (labels.Selector, error) {
-	if s == nil {
-		return labels.Everything(), nil
-	}
-	return metav1.LabelSelectorAsSelector(s)
-}
 
 // whyUnmatched returns why constraints do not match a request, or "" if they match or are nil. It runs upstream's
 // matcher on all constraints, and then on one at a time.
@@ -48,11 +23,16 @@ func (p *policyExplainer) whyUnmatched(constraints *admissionregistrationv1.Matc
 		resource.Group == admissionregistrationv1.GroupName && strings.Contains(resource.Resource, "admissionpolic") {
 		return "no policy applies to " + resource.String()
 	}
+	type criteria = admissionregistrationv1.MatchResources
 	fails := func(part criteria) bool {
-		matches, _, _, err := p.matcher.Matches(a, p.request.Interfaces, &part)
+		part.NamespaceSelector = cmp.Or(part.NamespaceSelector, &metav1.LabelSelector{})
+		part.ObjectSelector = cmp.Or(part.ObjectSelector, &metav1.LabelSelector{})
+		binding := &admissionregistrationv1.ValidatingAdmissionPolicyBinding{}
+		binding.Spec.MatchResources = &part
+		matches, err := p.matcher.BindingMatches(a, p.request.Interfaces, upstream.NewValidatingAdmissionPolicyBindingAccessor(binding))
 		return err == nil && !matches
 	}
-	if constraints == nil || !fails(criteria(*constraints)) {
+	if constraints == nil || !fails(*constraints) {
 		return ""
 	}
 	request := fmt.Sprintf("%s of %s", a.GetOperation(), resource)
@@ -66,28 +46,19 @@ func (p *policyExplainer) whyUnmatched(constraints *admissionregistrationv1.Matc
 		return "excludeResourceRules have " + request
 	case fails(criteria{NamespaceSelector: constraints.NamespaceSelector}):
 		return fmt.Sprintf("namespaceSelector requires %s, but namespace %s has %s",
-			metav1.FormatLabelSelector(constraints.NamespaceSelector), a.GetNamespace(), p.namespaceLabels(a))
+			metav1.FormatLabelSelector(constraints.NamespaceSelector), a.GetNamespace(),
+			labelText(p.server.Informers().Core().V1().Namespaces().Lister().Get(a.GetNamespace())))
 	case fails(criteria{ObjectSelector: constraints.ObjectSelector}):
 		return fmt.Sprintf("objectSelector requires %s, but the object has %s",
-			metav1.FormatLabelSelector(constraints.ObjectSelector), p.redactor.Hide(objectLabels(a)))
+			metav1.FormatLabelSelector(constraints.ObjectSelector), p.redactor.Hide(labelText(meta.Accessor(a.GetObject()))))
 	}
 	return "its constraints do not match"
 }
 
-func (e *Explainer) namespaceLabels(a admission.Attributes) string {
-	namespace, err := e.server.Informers().Core().V1().Namespaces().Lister().Get(a.GetNamespace())
-	if err != nil {
+// labelText describes the labels of an object that may not have been found.
+func labelText(object metav1.Object, err error) string {
+	if err != nil || len(object.GetLabels()) == 0 {
 		return "no labels"
 	}
-	return labelText(namespace.Labels)
+	return labels.Set(object.GetLabels()).String()
 }
-
-func objectLabels(a admission.Attributes) string {
-	accessor, err := meta.Accessor(a.GetObject())
-	if err != nil {
-		return "no labels"
-	}
-	return labelText(accessor.GetLabels())
-}
-
-func labelText(set labels.Set) string { return cmp.Or(set.String(), "no labels") }

@@ -13,7 +13,6 @@ import (
 	"github.com/google/cel-go/parser"
 	admissionregistrationv1 "k8s.io/api/admissionregistration/v1"
 
-	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster/taint"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/kube/evaluator"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/kube/policyset"
 	"github.com/celgate/celgate/go/internal/trace"
@@ -50,14 +49,12 @@ var macros = map[string]ref.Val{"all": types.False, "exists": types.True, "exist
 
 // walker explains an expression by walking its AST and evaluating each subexpression separately.
 type walker struct {
+	*policyExplainer
+	evaluation *trace.Evaluation
+	// compiler and activation are nil in brief mode.
 	compiler   *evaluator.Compiler
 	activation *evaluator.Activation
-	redactor   *taint.Redactor
-	evaluation *trace.Evaluation
-	policy     *policyset.Policy
-	// brief skips all evaluation. The activation is then nil.
-	brief bool
-	info  *ast.SourceInfo
+	info       *ast.SourceInfo
 	// variables are the variables that have already been explained.
 	variables []string
 }

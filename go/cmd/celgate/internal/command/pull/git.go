@@ -68,14 +68,13 @@ func (c clone) contact(ctx context.Context, address string, args ...string) (str
 	if _, err := c.run(ctx, "init", "--bare", "--template="); err != nil {
 		return "", err
 	}
-	advice := ""
-	if len(c.options.AllowedHosts) > 0 { // git cannot check where a redirect leads
+	isRestricted := len(c.options.AllowedHosts) > 0
+	if isRestricted { // git cannot check where a redirect leads
 		args = append([]string{"-c", "http.followRedirects=false"}, args...)
-		advice = ". With --allow-host, git follows no redirects, so write the final address, which may end in .git"
 	}
 	output, err := withRetries(ctx, func() (string, error) { return c.run(ctx, args...) })
-	if err != nil && strings.Contains(err.Error(), "error: 30") {
-		return "", fmt.Errorf("%w%s", err, advice)
+	if err != nil && isRestricted && strings.Contains(err.Error(), "error: 30") {
+		return "", fmt.Errorf("%w. With --allow-host, git follows no redirects, so write the final address, which may end in .git", err)
 	}
 	return output, err
 }

@@ -36,7 +36,7 @@ func (p *Puller) fetchTree(ctx context.Context, r pulled.Reference, locked strin
 			return nil, err
 		}
 	}
-	b := &treeBuilder{options: p.options, cache: p.cache, skipSubmodules: r.SkipSubmodules, tree: pulled.Tree{".": {}}}
+	b := &treeBuilder{Puller: p, skipSubmodules: r.SkipSubmodules, tree: pulled.Tree{".": {}}}
 	commit, err := b.addCommit(ctx, ".", r.URL, ref)
 	// Servers with git's original protocol serve no commit by its hash. The caller checks that the ref has not moved.
 	if err != nil && locked != "" && strings.Contains(err.Error(), "unadvertised object") {
@@ -50,8 +50,7 @@ func (p *Puller) fetchTree(ctx context.Context, r pulled.Reference, locked strin
 }
 
 type treeBuilder struct {
-	options        *Options
-	cache          pulled.Cache
+	*Puller
 	skipSubmodules bool
 
 	tree  pulled.Tree

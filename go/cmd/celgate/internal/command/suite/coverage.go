@@ -12,10 +12,8 @@ import (
 	"github.com/celgate/celgate/go/internal/trace"
 )
 
-// Coverage records which policies and expression results the tests have exercised.
-type Coverage struct {
-	policies map[string]*policyCoverage
-}
+// Coverage records which policies and expression results the tests have exercised. A nil Coverage records nothing.
+type Coverage map[string]*policyCoverage
 
 // policyCoverage has the matchConditions and validations of a policy, in their order.
 type policyCoverage struct {
@@ -30,28 +28,28 @@ type expressionCoverage struct {
 }
 
 // addPolicies registers the policies of a suite, so that those that no test reaches are reported too.
-func (c *Coverage) addPolicies(policies *policyset.Set) {
-	if c.policies == nil {
-		c.policies = map[string]*policyCoverage{}
+func (c Coverage) addPolicies(policies *policyset.Set) {
+	if c == nil {
+		return
 	}
 	for _, policy := range policies.Policies {
-		if c.policies[policy.Name] == nil {
-			c.policies[policy.Name] = &policyCoverage{}
+		if c[policy.Name] == nil {
+			c[policy.Name] = &policyCoverage{}
 		}
 		for _, condition := range policy.Spec.MatchConditions {
-			c.policies[policy.Name].of(condition.Expression)
+			c[policy.Name].of(condition.Expression)
 		}
 		for _, validation := range policy.Spec.Validations {
-			c.policies[policy.Name].of(validation.Expression)
+			c[policy.Name].of(validation.Expression)
 		}
 	}
 }
 
 // add counts the results of a request.
-func (c *Coverage) add(policies *policyset.Set, t *trace.Trace) {
+func (c Coverage) add(policies *policyset.Set, t *trace.Trace) {
 	for _, e := range t.Evaluations {
 		policy := policies.Of(e)
-		covered := c.policies[e.Policy]
+		covered := c[e.Policy]
 		if policy == nil || covered == nil || e.State == trace.NoParams || e.State == trace.Misconfigured {
 			continue
 		}
@@ -87,20 +85,18 @@ func (p *policyCoverage) of(expression string) *expressionCoverage {
 }
 
 // Write lists what no test has reached.
-func (c *Coverage) Write(out io.Writer) error {
-	total := 0
+func (c Coverage) Write(out io.Writer) error {
 	found := 0
 	var missing []string
 	note := func(reached bool, format string, args ...any) {
-		total++
 		if reached {
 			found++
 		} else {
 			missing = append(missing, display.Printable(fmt.Sprintf(format, args...)))
 		}
 	}
-	for _, name := range slices.Sorted(maps.Keys(c.policies)) {
-		policy := c.policies[name]
+	for _, name := range slices.Sorted(maps.Keys(c)) {
+		policy := c[name]
 		if !policy.matched {
 			note(false, "%s: no test matches it", name)
 			continue
@@ -110,6 +106,6 @@ func (c *Coverage) Write(out io.Writer) error {
 			note(expression.stopped, "%s: never false: %s", name, expression.text)
 		}
 	}
-	_, err := fmt.Fprintf(out, "Coverage: %d of %d outcomes\n%s", found, total, strings.Join(append(missing, ""), "\n"))
+	_, err := fmt.Fprintf(out, "Coverage: %d of %d outcomes\n%s", found, found+len(missing), strings.Join(append(missing, ""), "\n"))
 	return err
 }

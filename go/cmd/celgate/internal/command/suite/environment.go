@@ -28,13 +28,14 @@ type environment struct {
 type environments struct {
 	own *environment
 	// wider is nil if celgate.yaml adds nothing.
-	wider  func() (*environment, error)
-	opened []*environment
+	wider    func() (*environment, error)
+	opened   []*environment
+	coverage Coverage
 }
 
 // open returns the suite's clusters, which must be closed.
-func (s *Suite) open(ctx context.Context, p *pipeline.Pipeline) (all *environments, err error) {
-	all = &environments{}
+func (s *Suite) open(ctx context.Context, p *pipeline.Pipeline, coverage Coverage) (all *environments, err error) {
+	all = &environments{coverage: coverage}
 	shared := *p.Settings
 	if slices.Contains(slices.Concat(s.Policies, s.With), live.Path) {
 		shared.Snapshot = ""
@@ -78,14 +79,15 @@ func (all *environments) add(ctx context.Context, p *pipeline.Pipeline, s *setti
 	if err != nil {
 		return nil, err
 	}
+	all.coverage.addPolicies(c.Server().Policies())
 	e := &environment{c, s, existing.Skipped}
 	all.opened = append(all.opened, e)
 	return e, nil
 }
 
 // run runs a test in the suite's own cluster, or else in the wider one.
-func (all *environments) run(ctx context.Context, s *Suite, coverage *Coverage, test *Test) ([]*objectResult, error) {
-	results, err := s.run(ctx, all.own, coverage, test)
+func (all *environments) run(ctx context.Context, s *Suite, test *Test) ([]*objectResult, error) {
+	results, err := s.run(ctx, all.own, all.coverage, test)
 	isUndecided := slices.ContainsFunc(results, func(o *objectResult) bool { return o.Decision == cluster.Undecided })
 	if all.wider == nil || err == nil && !isUndecided {
 		return results, err
@@ -94,10 +96,7 @@ func (all *environments) run(ctx context.Context, s *Suite, coverage *Coverage, 
 	if widerErr != nil {
 		return results, cmp.Or(err, fmt.Errorf("it needs the objects of %s: %w", settings.FileName, widerErr))
 	}
-	if coverage != nil {
-		coverage.addPolicies(wider.Server().Policies())
-	}
-	return s.run(ctx, wider, coverage, test)
+	return s.run(ctx, wider, all.coverage, test)
 }
 
 func (all *environments) close() {

@@ -37,9 +37,9 @@ const (
 type Run struct {
 	// Pipeline reads the existing objects.
 	Pipeline *pipeline.Pipeline
-	// Only selects tests by their names. It may be nil, and so may Coverage.
+	// Only selects tests by their names.
 	Only     *regexp.Regexp
-	Coverage *Coverage
+	Coverage Coverage
 	// Report gets each test's result.
 	Report func(redact.Safe[report.Result]) error
 	// Update writes the actual results into the suite files as expectations.
@@ -61,26 +61,23 @@ func (r *Run) Suite(ctx context.Context, path string) error {
 	if err != nil {
 		return broken(err)
 	}
-	clusters, err := s.open(ctx, r.Pipeline)
+	clusters, err := s.open(ctx, r.Pipeline, r.Coverage)
 	if err != nil {
 		return broken(err)
 	}
 	defer clusters.close()
 	c := clusters.own
-	if r.Coverage != nil {
-		r.Coverage.addPolicies(c.Server().Policies())
-	}
 	summary := findings.NewSummary(c.settings)
 	for i := range s.Tests {
 		test := &s.Tests[i]
-		if r.Only != nil && !r.Only.MatchString(test.Name) {
+		if !r.Only.MatchString(test.Name) {
 			continue
 		}
 		if test.problem == nil {
 			test.problem = test.checkPolicyExists(c.Server().Policies().Names())
 		}
 		if test.problem == nil {
-			test.objectResults, test.problem = clusters.run(ctx, s, r.Coverage, test)
+			test.objectResults, test.problem = clusters.run(ctx, s, test)
 		}
 		for _, o := range test.objectResults {
 			// A test without a user means the default one.
@@ -174,7 +171,7 @@ var fields = strings.NewReplacer("--with FILE", "`with`", "--complete", "`comple
 	"--as", "`user`", "--server-side", "`serverSide`", "--force-conflicts", "`forceConflicts`", "--operation=", "operation ")
 
 // run sends the requests of a test, one for each object.
-func (s *Suite) run(ctx context.Context, c *environment, coverage *Coverage, test *Test) ([]*objectResult, error) {
+func (s *Suite) run(ctx context.Context, c *environment, coverage Coverage, test *Test) ([]*objectResult, error) {
 	r, err := s.Requests(test, c.settings.Variables)
 	if err != nil {
 		return nil, err
@@ -199,9 +196,7 @@ func (s *Suite) run(ctx context.Context, c *environment, coverage *Coverage, tes
 		}
 		for part := v; part != nil; part = part.Pod {
 			verdicts = append(verdicts, part)
-			if coverage != nil {
-				coverage.add(policies, &part.Evaluated.Trace)
-			}
+			coverage.add(policies, &part.Evaluated.Trace)
 		}
 		if v.Pod != nil && !test.isAboutWorkload(v) {
 			v = v.Pod

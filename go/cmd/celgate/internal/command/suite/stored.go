@@ -6,10 +6,11 @@ import (
 	"fmt"
 	"io"
 	"io/fs"
-	"maps"
 	"path/filepath"
 	"reflect"
 	"slices"
+
+	"k8s.io/apimachinery/pkg/util/sets"
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/files"
@@ -55,8 +56,7 @@ func exactDifferences(hidden *secrets.Values, path []any, expected, actual any) 
 	switch {
 	case reflect.DeepEqual(expected, actual):
 	case isMap && bothMaps:
-		names := slices.Concat(slices.Collect(maps.Keys(expectedMap)), slices.Collect(maps.Keys(actualMap)))
-		for _, name := range slices.Compact(slices.Sorted(slices.Values(names))) {
+		for _, name := range sets.List(sets.KeySet(expectedMap).Union(sets.KeySet(actualMap))) {
 			lines = append(lines, exactDifferences(hidden, append(slices.Clip(path), name), expectedMap[name], actualMap[name])...)
 		}
 	case len(expectedList) > 0 && len(expectedList) == len(actualList):

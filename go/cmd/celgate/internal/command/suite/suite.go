@@ -150,15 +150,11 @@ func DeniedFiles(fsys *files.FS, path string) (denied []string) {
 // Load reads a suite's file.
 func Load(fsys *files.FS, path string) (*Suite, error) {
 	s := &Suite{files: fsys, path: path}
-	return s, s.load()
-}
-
-func (s *Suite) load() error {
-	raw, err := s.files.ReadFile(s.path)
+	raw, err := fsys.ReadFile(path)
 	if err != nil {
-		return err
+		return s, err
 	}
-	return s.parse(raw)
+	return s, s.parse(raw)
 }
 
 func (s *Suite) parse(raw []byte) error {
