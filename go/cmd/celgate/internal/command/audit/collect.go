@@ -11,34 +11,37 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster/apiserver"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/kube/live"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/kube/objectdiff"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/kube/policyset"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/support/secrets"
 	"github.com/celgate/celgate/go/internal/trace"
 )
 
-// collector turns traces into findings.
-type collector struct {
+// auditor checks the objects of a cluster, and turns their traces into findings.
+type auditor struct {
+	cluster *live.Cluster
 	server  *apiserver.Server
+	result  *Result
 	results map[*policyset.Policy]*Policy
 }
 
-func newCollector(server *apiserver.Server, result *Result) *collector {
-	c := &collector{server: server, results: map[*policyset.Policy]*Policy{}}
+func newAuditor(cluster *live.Cluster, server *apiserver.Server, result *Result) *auditor {
+	a := &auditor{cluster: cluster, server: server, result: result, results: map[*policyset.Policy]*Policy{}}
 	for _, policy := range server.Policies().Policies {
 		actions := []string{} // JSON has a list even if there are no bindings
 		for _, binding := range policy.Bindings {
 			actions = append(actions, actionsOf(binding)...)
 		}
 		slices.Sort(actions)
-		c.results[policy] = &Policy{Name: policy.Name, Actions: slices.Compact(actions), Findings: []*Finding{}, bound: len(policy.Bindings) > 0}
+		a.results[policy] = &Policy{Name: policy.Name, Actions: slices.Compact(actions), Findings: []*Finding{}, bound: len(policy.Bindings) > 0}
 		if policy.Mutating {
-			result.Mutating = append(result.Mutating, c.results[policy])
+			result.Mutating = append(result.Mutating, a.results[policy])
 		} else {
-			result.Policies = append(result.Policies, c.results[policy])
+			result.Policies = append(result.Policies, a.results[policy])
 		}
 	}
-	return c
+	return a
 }
 
 // actionsOf returns the actions of a binding, which may be nil.
@@ -74,25 +77,25 @@ func (e effect) count(denied, others, changed *int) {
 }
 
 // add adds the findings of a request. counts selects the policies that the request is meant for.
-func (c *collector) add(request *apiserver.Admission, evaluated *apiserver.Evaluated, counts func(*policyset.Policy) bool) (all effect, err error) {
+func (a *auditor) add(request *apiserver.Admission, evaluated *apiserver.Evaluated, counts func(*policyset.Policy) bool) (all effect, err error) {
 	// A mutating policy may copy a Secret into the object, where any later policy can quote it.
 	hidden := sync.OnceValue(evaluated.Secrets)
 	effects := map[*Policy]effect{}
 	for _, e := range evaluated.Trace.Evaluations {
-		policy := c.server.Policies().Of(e)
+		policy := a.server.Policies().Of(e)
 		if !counts(policy) {
 			continue
 		}
-		result := c.results[policy]
+		result := a.results[policy]
 		result.Matched = result.Matched || e.State == trace.Applied
 		for i := range e.Failures {
 			if failure := &e.Failures[i]; len(failure.Actions) > 0 {
 				result.Matched = true
-				result.Findings = append(result.Findings, c.finding(request, policy, trace.Violation{Evaluation: e, Failure: failure}, hidden()))
+				result.Findings = append(result.Findings, a.finding(request, policy, trace.Violation{Evaluation: e, Failure: failure}, hidden()))
 				effects[result] = effects[result].with(effect{violated: true, denied: failure.Causes(v1.Deny)})
 			}
 		}
-		mutation, err := c.mutation(request, evaluated, policy, e)
+		mutation, err := a.mutation(request, evaluated, policy, e)
 		if err != nil {
 			return all, fmt.Errorf("listing the changes of policy %s to %s %s: %w", policy.Name, request.Kind.Kind, request.Name, err)
 		}
@@ -108,7 +111,7 @@ func (c *collector) add(request *apiserver.Admission, evaluated *apiserver.Evalu
 	return all, nil
 }
 
-func (c *collector) finding(request *apiserver.Admission, policy *policyset.Policy, v trace.Violation, hidden *secrets.Values) *Finding {
+func (a *auditor) finding(request *apiserver.Admission, policy *policyset.Policy, v trace.Violation, hidden *secrets.Values) *Finding {
 	f := &Finding{Subject: subjectOf(request, v.Evaluation), Actions: actionsOf(policy.Binding(v.Binding)), Denied: v.Causes(v1.Deny)}
 	if v.Index >= 0 && policy.Mutating {
 		f.Expression = policyset.ExpressionOf(policy.Mutations[v.Index])
@@ -122,11 +125,11 @@ func (c *collector) finding(request *apiserver.Admission, policy *policyset.Poli
 }
 
 // mutation returns what an evaluation changes, or nil.
-func (c *collector) mutation(request *apiserver.Admission, evaluated *apiserver.Evaluated, policy *policyset.Policy, e *trace.Evaluation) (*Mutation, error) {
+func (a *auditor) mutation(request *apiserver.Admission, evaluated *apiserver.Evaluated, policy *policyset.Policy, e *trace.Evaluation) (*Mutation, error) {
 	if len(e.Mutations) == 0 {
 		return nil, nil
 	}
-	found, _, err := c.server.ChangesOf(evaluated, trace.Mutation{Before: e.Mutations[0].Before, After: e.Mutations[len(e.Mutations)-1].After})
+	found, _, err := a.server.ChangesOf(evaluated, trace.Mutation{Before: e.Mutations[0].Before, After: e.Mutations[len(e.Mutations)-1].After})
 	if err != nil || len(found) == 0 {
 		return nil, err
 	}

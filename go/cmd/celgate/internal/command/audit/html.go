@@ -10,6 +10,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/sets"
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/support/display"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/support/lists"
 )
 
 //go:embed page.html
@@ -90,10 +91,7 @@ func (r *Result) writeHTML(out io.Writer) error {
 	}
 	namespaces := sets.New[string]()
 	kinds := sets.New[string]()
-	for _, p := range r.All() {
-		if len(p.Findings)+len(p.Mutations) == 0 {
-			continue
-		}
+	for _, p := range lists.Filter(r.All(), eventful) {
 		rows, hidden := rowsOf(p.rows())
 		page.Violated = append(page.Violated, htmlPolicy{p, percent(p.Denied, most), percent(p.Others, most), percent(p.Changed, most), rows, hidden})
 		for _, f := range rows {

@@ -73,10 +73,7 @@ func audited(t *testing.T, more, objects string) *Result {
 	}
 	defer checker.Close()
 	result := &Result{Cluster: "<b>test</b>"}
-	a := &auditor{
-		server: checker.Server(), known: &live.Resources{Equivalent: runtime.NewEquivalentResourceRegistry()},
-		collect: newCollector(checker.Server(), result), result: result,
-	}
+	a := newAuditor(nil, checker.Server(), result)
 	for document, err := range manifests.Read("objects", strings.NewReader(objects), nil) {
 		if err != nil {
 			t.Fatal(err)
@@ -86,7 +83,10 @@ func audited(t *testing.T, more, objects string) *Result {
 		resource, _ := meta.UnsafeGuessKindToResource(kind)
 		object, err := apiserver.Decode(document.Object)
 		if err == nil {
-			err = a.check(t.Context(), &Target{Resource: live.Resource{GroupVersionResource: resource, Kind: kind}, Updates: true, Mutated: true}, object)
+			err = a.check(t.Context(), &Target{
+				Resource: live.Resource{GroupVersionResource: resource, Kind: kind}, Updates: true, Mutated: true,
+				Equivalent: runtime.NewEquivalentResourceRegistry(),
+			}, object)
 		}
 		if err != nil {
 			t.Fatal(err)

@@ -25,22 +25,11 @@ type Options struct {
 	Kinds []string
 }
 
-// auditor checks the objects of a cluster.
-type auditor struct {
-	cluster  *live.Cluster
-	server   *apiserver.Server
-	known    *live.Resources
-	collect  *collector
-	result   *Result
-	progress *display.Progress
-}
-
 // Run checks all objects that policies can match. Only the findings and a few pages of objects stay in memory.
 func Run(ctx context.Context, existing cluster.Description, o Options, progress *display.Progress) (*Result, error) {
 	defer progress.End()
 	connected := existing.Connected
-	known, err := connected.Resources(ctx)
-	if err != nil {
+	if _, err := connected.Resources(ctx); err != nil {
 		return nil, err
 	}
 	progress.Say("reading policies")
@@ -56,7 +45,7 @@ func Run(ctx context.Context, existing cluster.Description, o Options, progress 
 		Cluster: connected.Name, Time: time.Now().UTC().Truncate(time.Second), Namespace: o.Namespace, Policies: []*Policy{},
 		Warnings: append(c.Warnings(), ineffective.Warnings()...),
 	}
-	a := &auditor{cluster: connected, server: c.Server(), known: known, collect: newCollector(c.Server(), result), result: result, progress: progress}
+	a := newAuditor(connected, c.Server(), result)
 	if readers := a.server.ReadingUser(); len(readers) > 0 {
 		result.Warnings = append(result.Warnings, "the audit assumes that "+apiserver.DefaultUser+", and these policies depend on that: "+display.Names(readers))
 	}
@@ -66,7 +55,7 @@ func Run(ctx context.Context, existing cluster.Description, o Options, progress 
 	}
 	result.Warnings = append(result.Warnings, warnings...)
 	for _, t := range targets {
-		if err := a.read(ctx, t, live.Selection{Namespace: o.Namespace}); err != nil {
+		if err := a.read(ctx, t, progress); err != nil {
 			return nil, err
 		}
 	}
@@ -76,46 +65,20 @@ func Run(ctx context.Context, existing cluster.Description, o Options, progress 
 	return result, nil
 }
 
-// page is a page that was prefetched while the previous one was being checked.
-type page struct {
-	live.Page
-	err error
-}
-
 // read checks the objects of a resource.
-func (a *auditor) read(ctx context.Context, t *Target, selection live.Selection) error {
-	ctx, cancel := context.WithCancel(ctx)
-	defer cancel()
-	pages := make(chan page)
-	go func() {
-		defer close(pages)
-		for found, err := range a.cluster.Pages(ctx, t.Resource, selection, true) {
-			select {
-			case pages <- page{found, err}:
-			case <-ctx.Done():
-				return
-			}
-		}
-	}()
+func (a *auditor) read(ctx context.Context, t *Target, progress *display.Progress) error {
 	done := int64(0)
-	a.progress.Objects(t.GroupResource().String(), 0, 0)
-	for page := range pages {
-		if page.err != nil {
-			if live.IsTimeout(page.err) {
-				return page.err
-			}
-			a.cluster.Add(page.err)
-			return nil
-		}
+	progress.Objects(t.GroupResource().String(), 0, 0)
+	return t.EachPage(ctx, a.cluster, a.result.Namespace, true, func(page live.Page) error {
 		for _, object := range page.Objects {
 			if err := a.check(ctx, t, object); err != nil {
 				return err
 			}
 		}
 		done += int64(len(page.Objects))
-		a.progress.Objects(t.GroupResource().String(), done, done+page.Remaining)
-	}
-	return ctx.Err()
+		progress.Objects(t.GroupResource().String(), done, done+page.Remaining)
+		return nil
+	})
 }
 
 // check evaluates the policies for an object: as a no-op UPDATE, and as a CREATE for policies that do not match updates.
@@ -126,7 +89,7 @@ func (a *auditor) check(ctx context.Context, t *Target, object runtime.Object) e
 	}
 	request := &apiserver.Admission{
 		Resource: t.GroupVersionResource, Kind: t.Kind, Namespace: accessor.GetNamespace(), Name: accessor.GetName(), Object: object,
-		Equivalent: a.known.Equivalent, SkipMutations: !t.Mutated,
+		Equivalent: t.Equivalent, SkipMutations: !t.Mutated,
 	}
 	if isNamespace(t.Kind) {
 		request.Namespace = request.Name // as in requests
@@ -155,7 +118,7 @@ func (a *auditor) evaluate(ctx context.Context, request *apiserver.Admission, co
 	evaluated, err := a.server.Evaluate(ctx, request)
 	switch {
 	case err == nil:
-		return a.collect.add(request, evaluated, counts)
+		return a.add(request, evaluated, counts)
 	case apierrors.IsNotFound(err): // its namespace is new, or could not be read
 		a.cluster.Add(fmt.Errorf("objects in namespace %s were not checked, as the namespace was unknown when the audit began", request.Namespace))
 		return effect{}, nil

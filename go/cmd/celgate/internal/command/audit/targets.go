@@ -1,12 +1,16 @@
 package audit
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 
+	"golang.org/x/sync/errgroup"
 	admissionregistrationv1 "k8s.io/api/admissionregistration/v1"
+	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apiserver/pkg/admission"
 	"k8s.io/apiserver/pkg/admission/plugin/webhook/predicates/rules"
@@ -19,6 +23,7 @@ import (
 // Target is a resource whose objects are read.
 type Target struct {
 	live.Resource
+	Equivalent runtime.EquivalentResourceMapper
 	// Updates is true if a policy matches UPDATE. Created holds the policies that match only CREATE.
 	Updates bool
 	Created map[*policyset.Policy]bool
@@ -60,6 +65,24 @@ func Targets(ctx context.Context, cluster *live.Cluster, server *apiserver.Serve
 	return found, warnings, nil
 }
 
+// EachPage calls do for each page of objects, while it reads the next. A read error other than a timeout becomes a problem
+// of the cluster.
+func (t *Target) EachPage(ctx context.Context, cluster *live.Cluster, namespace string, typed bool, do func(live.Page) error) error {
+	running, ctx := errgroup.WithContext(ctx)
+	running.SetLimit(1)
+	for page, err := range cluster.Pages(ctx, t.Resource, live.Selection{Namespace: namespace}, typed) {
+		if err != nil {
+			if failed := running.Wait(); failed != nil || live.IsTimeout(err) {
+				return cmp.Or(failed, err)
+			}
+			cluster.Add(err)
+			return nil
+		}
+		running.Go(func() error { return do(page) })
+	}
+	return running.Wait()
+}
+
 // targets returns the resources that policies can match, each in the version that most policies name. If wanted is not
 // empty, it limits the result to the resources that the user named.
 func targets(policies []*policyset.Policy, known *live.Resources, wanted []schema.GroupResource, namespaced bool) []*Target {
@@ -95,9 +118,7 @@ func mayMatch(policies []*policyset.Policy, group string) bool {
 
 // exempt reports whether a kind is exempt from all policies, so that a broken policy can always be repaired.
 func exempt(kind schema.GroupVersionKind) bool {
-	request := admission.NewAttributesRecord(nil, nil, kind, "", "", schema.GroupVersionResource{}, "", "", nil, false, nil)
-	return rules.IsExemptAdmissionConfigurationResource(request) &&
-		kind.Kind != "ValidatingWebhookConfiguration" && kind.Kind != "MutatingWebhookConfiguration"
+	return kind.Group == admissionregistrationv1.GroupName && strings.Contains(kind.Kind, "AdmissionPolicy")
 }
 
 // hasEquivalent reports whether an equivalent resource has already been chosen.
@@ -109,7 +130,7 @@ func hasEquivalent(known *live.Resources, resource live.Resource, chosen map[sch
 
 // targetOf returns how policies match a resource.
 func targetOf(policies []*policyset.Policy, known *live.Resources, resource live.Resource) *Target {
-	t := &Target{Resource: resource, Created: map[*policyset.Policy]bool{}}
+	t := &Target{Resource: resource, Equivalent: known.Equivalent, Created: map[*policyset.Policy]bool{}}
 	for _, policy := range policies {
 		constraints := policy.Spec.MatchConstraints
 		if constraints == nil {

@@ -1,6 +1,7 @@
 package audit
 
 import (
+	"bufio"
 	"bytes"
 	"encoding/json"
 	"fmt"
@@ -13,6 +14,7 @@ import (
 	"golang.org/x/text/message"
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/support/display"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/support/lists"
 )
 
 // Formats are the values of --output.
@@ -50,17 +52,14 @@ const (
 )
 
 func (r *Result) writeText(out io.Writer, colour bool) error {
-	var text strings.Builder
+	text := bufio.NewWriter(out)
 	paint := func(colourCode, words string) string {
 		if colour {
 			return colourCode + words + plain
 		}
 		return words
 	}
-	for _, p := range r.All() {
-		if len(p.Findings)+len(p.Mutations) == 0 {
-			continue
-		}
+	for _, p := range lists.Filter(r.All(), eventful) {
 		var counts []string
 		if p.Denied > 0 {
 			counts = append(counts, paint(red, objects(p.Denied)+" denied"))
@@ -71,23 +70,18 @@ func (r *Result) writeText(out io.Writer, colour bool) error {
 		if p.Changed > 0 {
 			counts = append(counts, objects(p.Changed)+" would be changed")
 		}
-		fmt.Fprintf(&text, "%s: %s\n", display.Printable(p.Name), strings.Join(counts, ", "))
-		writeTable(&text, p.rows())
-		text.WriteString("\n")
-		if _, err := io.WriteString(out, text.String()); err != nil {
-			return err
-		}
-		text.Reset()
+		fmt.Fprintf(text, "%s: %s\n", display.Printable(p.Name), strings.Join(counts, ", "))
+		writeTable(text, p.rows())
+		fmt.Fprintln(text)
 	}
 	if idle := r.names(idle); len(idle) > 0 {
-		fmt.Fprintf(&text, "Policies that match no object: %s\n", display.Printable(strings.Join(idle, ", ")))
+		fmt.Fprintf(text, "Policies that match no object: %s\n", display.Printable(strings.Join(idle, ", ")))
 	}
 	for _, warning := range r.Warnings {
-		fmt.Fprintf(&text, "Warning: %s.\n", display.Printable(warning))
+		fmt.Fprintf(text, "Warning: %s.\n", display.Printable(warning))
 	}
-	fmt.Fprintln(&text, r.VersionText()+display.Printable(r.Summary()))
-	_, err := io.WriteString(out, text.String())
-	return err
+	fmt.Fprintln(text, r.VersionText()+display.Printable(r.Summary()))
+	return text.Flush()
 }
 
 // row is a finding or a mutation.
@@ -109,7 +103,7 @@ func (p *Policy) rows() (rows []row) {
 }
 
 // writeTable aligns findings in columns. Column widths are capped, so that one long name does not shift all messages.
-func writeTable(text *strings.Builder, findings []row) {
+func writeTable(text io.Writer, findings []row) {
 	const longest = 48
 	namespaces := 0
 	names := 0
@@ -130,10 +124,11 @@ func oneLine(text string) string {
 	return strings.Join(strings.Fields(text), " ")
 }
 
-// unbound, idle and clean classify policies without findings.
-func unbound(p *Policy) bool { return !p.bound }
-func idle(p *Policy) bool    { return !unbound(p) && !p.Matched }
-func clean(p *Policy) bool   { return p.Matched && len(p.Findings)+len(p.Mutations) == 0 }
+// These classify policies.
+func eventful(p *Policy) bool { return len(p.Findings)+len(p.Mutations) > 0 }
+func unbound(p *Policy) bool  { return !p.bound }
+func idle(p *Policy) bool     { return p.bound && !p.Matched }
+func clean(p *Policy) bool    { return p.Matched && !eventful(p) }
 
 // names returns the sorted names of the policies that satisfy a predicate.
 func (r *Result) names(of func(*Policy) bool) []string {

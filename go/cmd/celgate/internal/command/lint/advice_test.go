@@ -154,18 +154,18 @@ func (c *adviceCase) follow(t *testing.T, text, advice string) string {
 }
 
 // variedRequests returns the linter's trials for all samples, and the changes that advice could let slip through.
-func variedRequests(l *linter) map[string]*trial {
-	all := map[string]*trial{}
-	for _, kind := range l.samples.kinds {
-		for i, sample := range must(l.samples.of(kind)) {
+func variedRequests(l *linter) map[string]*Request {
+	all := map[string]*Request{}
+	for _, kind := range l.sampleKinds {
+		for i, sample := range must(l.samplesOf(kind)) {
 			labels := map[string]string{"owner": "ann", "example.com": "yes"}
 			for variant, object := range map[string]*unstructured.Unstructured{"": sample, " with labels": withLabels(sample, labels)} {
 				if host, _, _ := unstructured.NestedBool(object.Object, "spec", "hostNetwork"); host {
 					variant += " on the host"
 				}
-				add := func(t trial, what string) {
-					resource := strings.TrimSuffix(t.resource.Resource+"/"+t.subresource, "/")
-					all[fmt.Sprintf("%s %s %s/%d%s by %s%s", t.operation, resource, object.GetNamespace(), i, variant, t.user.GetName(), what)] = t.labelled()
+				add := func(t Request, what string) {
+					resource := strings.TrimSuffix(t.Resource.Resource+"/"+t.Subresource, "/")
+					all[fmt.Sprintf("%s %s %s/%d%s by %s%s", t.Operation, resource, object.GetNamespace(), i, variant, t.User.GetName(), what)] = t.labelled(nil, nil)
 				}
 				held := object.DeepCopy()
 				held.SetFinalizers([]string{"example.com/hold"})
@@ -179,32 +179,32 @@ func variedRequests(l *linter) map[string]*trial {
 	return all
 }
 
-func addVariations(t trial, add func(trial, string)) {
+func addVariations(t Request, add func(Request, string)) {
 	what := map[bool]string{true: " removing a finalizer"}[t.removesFinalizer]
 	add(t, what)
 	changed := func(what string, change func(*unstructured.Unstructured)) {
 		other := t
-		other.object = t.object.DeepCopy()
-		if change(other.object); !reflect.DeepEqual(other.object, t.object) {
+		other.Object = t.Object.DeepCopy()
+		if change(other.Object); !reflect.DeepEqual(other.Object, t.Object) {
 			add(other, what)
 		}
 	}
-	if t.resource.Resource == "pods" && t.subresource == "status" {
+	if t.Resource.Resource == "pods" && t.Subresource == "status" {
 		resized := t
-		resized.subresource = "resize"
-		resized.object = t.oldObject.DeepCopy()
-		containers, _, _ := unstructured.NestedFieldNoCopy(resized.object.Object, "spec", "containers")
+		resized.Subresource = "resize"
+		resized.Object = t.OldObject.DeepCopy()
+		containers, _, _ := unstructured.NestedFieldNoCopy(resized.Object.Object, "spec", "containers")
 		containers.([]any)[0].(map[string]any)["resources"] = map[string]any{"limits": map[string]any{"cpu": "8"}}
 		add(resized, " to 8 CPUs")
 	}
 	switch {
-	case t.subresource == "scale":
+	case t.Subresource == "scale":
 		changed(" to 0", func(o *unstructured.Unstructured) { o.Object["spec"] = map[string]any{} })
 		changed(" to 9", func(o *unstructured.Unstructured) { o.Object["spec"] = map[string]any{"replicas": int64(9)} })
-	case t.operation == admission.Create:
-		t.user = node
+	case t.Operation == admission.Create:
+		t.User = node
 		add(t, "")
-	case t.operation == admission.Update:
+	case t.Operation == admission.Update:
 		changed(what+" and the labels", func(o *unstructured.Unstructured) { o.SetLabels(map[string]string{"other": "yes"}) })
 		changed(what+" and changing the image", func(o *unstructured.Unstructured) {
 			if containers, _, _ := unstructured.NestedFieldNoCopy(o.Object, "spec", "containers"); containers != nil {
@@ -215,8 +215,8 @@ func addVariations(t trial, add func(trial, string)) {
 }
 
 // decisions returns what the server's engine makes of requests while the objects of a text exist.
-func decisions(l *linter, text string, requests map[string]*trial) map[string]string {
-	s := &stage{linter: l, namespaces: map[string]bool{}}
+func decisions(l *linter, text string, requests map[string]*Request) map[string]string {
+	s := &stage{linter: l, namespaces: map[string]bool{}, rollback: l.server.Checkpoint()}
 	defer s.clear()
 	for document, err := range manifests.Read("-", strings.NewReader(text), nil) {
 		object := must(document, err).Object

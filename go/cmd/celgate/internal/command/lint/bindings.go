@@ -9,16 +9,14 @@ import (
 	v1 "k8s.io/api/admissionregistration/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
-	"k8s.io/apimachinery/pkg/labels"
 )
 
 // checkBound reports a policy that no binding names.
-func checkBound(l *linter, p *policy) error {
+func checkBound(l *linter, p *policy) {
 	if len(p.bindings) == 0 {
 		l.report(p.document, NoBinding, "metadata.name", 0, "the policy has no binding: it has no effect",
 			"add a binding with this policyName, pass its file with --with, or --ignore "+NoBinding+" for a library")
 	}
-	return nil
 }
 
 // checkPolicyName reports a binding whose policy is missing, provided that the input has other policies.
@@ -42,16 +40,10 @@ func checkParamRef(l *linter, b *binding) {
 	if b.policy == nil || b.policy.Spec.ParamKind == nil {
 		return
 	}
-	kind := b.policy.Spec.ParamKind
-	selector, err := metav1.LabelSelectorAsSelector(paramRef.Selector)
-	if err != nil {
-		return
-	}
+	_, err := metav1.LabelSelectorAsSelector(paramRef.Selector)
 	candidates := l.paramCandidates(b.policy, paramRef)
-	if len(candidates) == 0 || slices.ContainsFunc(candidates, func(param *unstructured.Unstructured) bool {
-		isSelected := paramRef.Name == "" && selector.Matches(labels.Set(param.GetLabels()))
-		return isSelected || param.GetName() == paramRef.Name
-	}) {
+	isSelected := func(param *unstructured.Unstructured) bool { return selectsParam(paramRef, param) }
+	if err != nil || len(candidates) == 0 || slices.ContainsFunc(candidates, isSelected) {
 		return
 	}
 	field := "spec.paramRef.name"
@@ -64,7 +56,7 @@ func checkParamRef(l *linter, b *binding) {
 	if action := paramRef.ParameterNotFoundAction; action != nil && *action == v1.DenyAction {
 		effect = b.policy.onFailure()
 	}
-	l.report(b.document, MissingParam, field, 0, fmt.Sprintf("there is no %s %s: %s", kind.Kind, what, effect),
+	l.report(b.document, MissingParam, field, 0, fmt.Sprintf("there is no %s %s: %s", b.policy.Spec.ParamKind.Kind, what, effect),
 		"correct the reference, or pass the param's file with --with")
 }
 

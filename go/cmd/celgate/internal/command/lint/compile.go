@@ -21,15 +21,12 @@ const (
 
 // expression is a compiled expression of a policy.
 type expression struct {
-	role policyset.Role
-	// field is the expression's field path in the policy, and index the index of its validation, variable or annotation.
-	field string
-	index int
-	text  string
-
-	ast     *celast.AST
-	nodes   []celast.NavigableExpr
-	program *evaluator.Program
+	policyset.Expression
+	*evaluator.Program
+	nodes []celast.NavigableExpr
+	// For an audit annotation, isOmitted is true if any trial has left it out, and isWrittenIfAdmitted if a trial that
+	// passes all validations has written it.
+	isOmitted, isWrittenIfAdmitted bool
 }
 
 // compile sets the policy's compiler and its expressions, variables first.
@@ -43,9 +40,7 @@ func (p *policy) compile() (err error) {
 			return fmt.Errorf("%s: %w", e.Field, err)
 		}
 		nodes := celast.MatchDescendants(celast.NavigateAST(program.AST), celast.AllMatcher())
-		p.expressions = append(p.expressions, &expression{
-			role: e.Role, field: e.Field, index: e.Index, text: e.Text, ast: program.AST, nodes: nodes, program: program,
-		})
+		p.expressions = append(p.expressions, &expression{Expression: e, Program: program, nodes: nodes})
 	}
 	return nil
 }
@@ -60,10 +55,10 @@ func (p *policy) programOf(e policyset.Expression) (*evaluator.Program, error) {
 
 // originOf returns the expression or variable in which a failure occurred.
 func (p *policy) originOf(failure *evaluator.Failure) *expression {
-	return p.expressions[slices.IndexFunc(p.expressions, func(x *expression) bool { return x.program == failure.Program })]
+	return p.expressions[slices.IndexFunc(p.expressions, func(x *expression) bool { return x.Program == failure.Program })]
 }
 
 // line returns the 1-based line of a node in the expression.
 func (e *expression) line(id int64) int {
-	return max(e.ast.SourceInfo().GetStartLocation(id).Line(), 1)
+	return max(e.AST.SourceInfo().GetStartLocation(id).Line(), 1)
 }

@@ -16,21 +16,21 @@ import (
 )
 
 // reportFailure reports why an expression failed in a trial, if that is a mistake in the policy.
-func (l *linter) reportFailure(p *policy, b *binding, t *trial, x *expression, value ref.Val) {
+func (l *linter) reportFailure(p *policy, b *binding, t *Request, x *expression, value ref.Val) {
 	failed := evaluator.FailureOf(value)
 	if failed == nil || l.recordTypeError(p, t, failed) {
 		return
 	}
 	origin := p.originOf(failed)
-	if x.role == message {
+	if x.Role == message {
 		line := 1
 		if origin == x {
 			line = x.line(failed.Node)
 		}
-		if p.Spec.Validations[x.index].Message == "" {
-			l.report(p.document, MessageExpression, x.field, line,
+		if p.Spec.Validations[x.Index].Message == "" {
+			l.report(p.document, MessageExpression, x.Field, line,
 				fmt.Sprintf("on %s of %s, the messageExpression fails: %s. Users then see the text of the expression",
-					t.operation, t.aKind(), p.redact(message, failed.Error())),
+					t.Operation, t.aKind(), p.redact(message, failed.Error())),
 				"add a message, which is shown instead, or read only fields that are always present")
 		}
 		return
@@ -44,15 +44,15 @@ func (l *linter) reportFailure(p *policy, b *binding, t *trial, x *expression, v
 		return
 	}
 	line := origin.line(read.node.ID())
-	field := origin.field
+	field := origin.Field
 	consequence := "the expression fails, and " + p.onFailure()
 	root := origin.rootOf(read.node, p)
 	isObject := root == plugincel.ObjectVarName || root == plugincel.OldObjectVarName
 	switch {
-	case root == plugincel.ObjectVarName && t.object == nil:
+	case root == plugincel.ObjectVarName && t.Object == nil:
 		l.report(p.document, NullObject, field, line, "object is null on DELETE: "+consequence,
 			"read oldObject on DELETE, or remove DELETE from operations")
-	case root == plugincel.OldObjectVarName && t.oldObject == nil:
+	case root == plugincel.OldObjectVarName && t.OldObject == nil:
 		l.report(p.document, NullObject, field, line, "oldObject is null on CREATE: "+consequence,
 			"write oldObject == null || … before it, or remove CREATE from operations")
 	case root == plugincel.ParamsVarName:
@@ -60,14 +60,14 @@ func (l *linter) reportFailure(p *policy, b *binding, t *trial, x *expression, v
 			l.report(b.document, MissingParam, "spec", 0,
 				fmt.Sprintf("the binding has no paramRef, and params is null in policy %s: %s", p.Name, consequence), "add a paramRef")
 		}
-	case isObject && l.fields.isUnknown(p, origin, t.any().GroupVersionKind(), key):
+	case isObject && l.fields.isUnknown(p, origin, t.Subject().GroupVersionKind(), key):
 		l.report(p.document, UnknownField, field, line,
 			fmt.Sprintf("%s has no field %s: %s", t.aKind(), read.text, consequence),
 			"correct the name, or exclude the kind first, with object.kind or with a separate rule")
 	case isObject:
 		l.report(p.document, OptionalField, field, line,
 			fmt.Sprintf("%s may have no %s: %s", t.aKind(), read.text, consequence), origin.presenceAdvice(read))
-	case root == plugincel.NamespaceVarName && x.role == matchCondition: // reported by its own rule
+	case root == plugincel.NamespaceVarName && x.Role == matchCondition: // reported by its own rule
 	case root != "":
 		l.report(p.document, OptionalField, field, line,
 			fmt.Sprintf("a request may have no %s: %s", read.text, consequence), origin.presenceAdvice(read))

@@ -17,6 +17,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/kubernetes/pkg/api/legacyscheme"
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster/apiserver"
@@ -36,11 +37,11 @@ type linter struct {
 	definitions []*apiextensionsv1.CustomResourceDefinition
 	// server holds the CRDs and the one policy under test.
 	server *apiserver.Server
-	// resources caches the built-in resources of each group.
-	resources map[string]kindsByResource
-	samples   *samples
-	fields    *fieldChecker
-	found     map[Finding]Finding
+	// sampleKinds are the keys of samples, in the order of the trials.
+	samples     map[schema.GroupVersionKind][]sample
+	sampleKinds []schema.GroupVersionKind
+	fields      *fieldChecker
+	found       map[Finding]Finding
 	// hasPolicies is the set of policy kinds in the input. A binding for such a kind must name one of these policies.
 	hasPolicies map[string]bool
 }
@@ -59,8 +60,9 @@ type policy struct {
 	*policyset.Policy
 	compiler    *evaluator.Compiler
 	expressions []*expression
-	// provenErrors are set by trials.
-	provenErrors map[provenError]bool
+	// typeErrors caches the errors for each kind. provenErrors are those that have made an expression fail in a trial.
+	typeErrors   map[schema.GroupVersionKind][]typeError
+	provenErrors map[typeError]bool
 	// bindings are those that name the policy. Policy.Bindings is empty.
 	bindings []*binding
 }
@@ -140,22 +142,15 @@ func (l *linter) classify(d *document) error {
 	if strings.HasSuffix(kind, "Binding") {
 		l.bindings = append(l.bindings, &binding{document: d, Binding: *policyset.NewBinding(typed)})
 	} else {
-		p := &policy{document: d, Policy: policyset.NewPolicy(typed), provenErrors: map[provenError]bool{}}
-		l.policies = append(l.policies, p)
+		l.policies = append(l.policies, &policy{
+			document: d, Policy: policyset.NewPolicy(typed),
+			typeErrors: map[schema.GroupVersionKind][]typeError{}, provenErrors: map[typeError]bool{},
+		})
 	}
 	return err
 }
 
 var policyKinds = regexp.MustCompile(`^(Validating|Mutating)AdmissionPolicy(Binding)?$`)
-
-// prepare starts the server and validates the input.
-func (l *linter) prepare() error {
-	if err := l.start(); err != nil {
-		return err
-	}
-	l.fields = newFieldChecker(l)
-	return l.validate()
-}
 
 // start starts the server, and connects bindings and policies.
 func (l *linter) start() (err error) {
@@ -181,10 +176,6 @@ func (l *linter) start() (err error) {
 	if err := l.server.Start(); err != nil {
 		return err
 	}
-	l.resources = map[string]kindsByResource{}
-	if l.samples, err = newSamples(l); err != nil {
-		return err
-	}
 	l.hasPolicies = map[string]bool{}
 	for _, p := range l.policies {
 		l.hasPolicies[p.Kind()] = true
@@ -195,11 +186,15 @@ func (l *linter) start() (err error) {
 			}
 		}
 	}
-	return nil
+	return l.addSamples()
 }
 
-// validate drops the policies that the server rejects, and compiles the expressions of the others.
-func (l *linter) validate() error {
+// prepare starts the server, drops the policies that it rejects, and compiles the expressions of the others.
+func (l *linter) prepare() error {
+	if err := l.start(); err != nil {
+		return err
+	}
+	l.fields = newFieldChecker(l)
 	var valid []*policy
 	for _, p := range l.policies {
 		accepted, err := l.isAccepted(p.document)

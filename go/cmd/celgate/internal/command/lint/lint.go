@@ -11,6 +11,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 
@@ -60,10 +61,11 @@ func Run(ctx context.Context, options *Options) ([]Finding, int, error) {
 	}
 	defer l.server.Close()
 	for _, policy := range l.policies {
+		if err := cmp.Or(checkSubresources(l, policy), tryRequests(l, policy)); err != nil {
+			return nil, 0, fmt.Errorf("%s: policy %s: %w", policy.Place, policy.Name, err)
+		}
 		for _, check := range policyChecks {
-			if err := check(l, policy); err != nil {
-				return nil, 0, fmt.Errorf("%s: policy %s: %w", policy.Place, policy.Name, err)
-			}
+			check(l, policy)
 		}
 	}
 	for _, binding := range l.bindings {
@@ -71,12 +73,8 @@ func Run(ctx context.Context, options *Options) ([]Finding, int, error) {
 			check(l, binding)
 		}
 	}
-	var findings []Finding
-	for _, finding := range l.found {
-		if !slices.Contains(options.Ignore, finding.Rule) {
-			findings = append(findings, finding)
-		}
-	}
+	isIgnored := func(f Finding) bool { return slices.Contains(options.Ignore, f.Rule) }
+	findings := slices.DeleteFunc(slices.Collect(maps.Values(l.found)), isIgnored)
 	group := func(f Finding) int { return slices.Index([]string{NoBinding, Finalizer}, f.Rule) }
 	slices.SortFunc(findings, func(a, b Finding) int {
 		return cmp.Or(cmp.Compare(group(a), group(b)), cmp.Compare(a.File, b.File), cmp.Compare(a.Line, b.Line),

@@ -130,11 +130,11 @@ func TestSamples(t *testing.T) {
 	if err := l.prepare(); err != nil {
 		t.Fatal(err)
 	}
-	if len(l.samples.kinds) == 0 {
+	if len(l.sampleKinds) == 0 {
 		t.Fatal("there are no samples")
 	}
-	for _, kind := range l.samples.kinds {
-		if _, err := l.samples.of(kind); err != nil {
+	for _, kind := range l.sampleKinds {
+		if _, err := l.samplesOf(kind); err != nil {
 			t.Errorf("%s: %s", kind.Kind, err)
 		}
 	}

@@ -21,28 +21,29 @@ import (
 
 // checkMutations reports the mutations that fail in a trial, or whose change the server prunes or rejects. It stops
 // once the object depends on an unknown param.
-func (l *linter) checkMutations(p *policy, b *binding, t *trial, o *trialResult) error {
+func (l *linter) checkMutations(s *stage, t *Request, o *trialResult) error {
+	p := s.policy
 	for _, x := range p.expressions {
-		if x.role != mutation || x.index >= len(o.Mutations) {
+		if x.Role != mutation || x.Index >= len(o.Mutations) {
 			continue
 		}
-		applied := o.Mutations[x.index]
+		applied := o.Mutations[x.Index]
 		current := *t
 		var err error
-		if current.object, err = toUnstructured(applied.Before, t.object); err != nil {
+		if current.Object, err = toUnstructured(applied.Before, t.Object); err != nil {
 			return err
 		}
-		activation, err := current.activation(l, p, b)
+		activation, err := s.activation(&current, t.namespace)
 		if err != nil {
 			return err
 		}
-		value := activation.Evaluate(x.program)
-		failure := o.failure(x.index)
+		value := activation.Evaluate(x.Program)
+		failure := o.failure(x.Index)
 		switch {
 		case types.IsUnknown(value):
 			return nil
 		case failure != nil && types.IsError(value):
-			l.reportFailure(p, b, t, x, value)
+			l.reportFailure(p, s.binding, t, x, value)
 			return nil
 		case failure != nil:
 			l.reportPatchError(p, t, x, failure, !applied.Plain && copiesStruct(value))
@@ -53,7 +54,7 @@ func (l *linter) checkMutations(p *policy, b *binding, t *trial, o *trialResult)
 			return err
 		}
 		for _, change := range pruned {
-			l.report(p.document, PatchError, x.field, 1,
+			l.report(p.document, PatchError, x.Field, 1,
 				fmt.Sprintf("%s has no field %s: the server drops it from the object",
 					t.aKind(), p.redact(mutation, objectdiff.PathText(change.Path))),
 				"correct the field (see `kubectl explain`)")
@@ -62,19 +63,19 @@ func (l *linter) checkMutations(p *policy, b *binding, t *trial, o *trialResult)
 	return l.checkUpdate(p, t, o)
 }
 
-func (l *linter) reportPatchError(p *policy, t *trial, x *expression, failure *trace.Failure, copiesStruct bool) {
+func (l *linter) reportPatchError(p *policy, t *Request, x *expression, failure *trace.Failure, copiesStruct bool) {
 	consequence := p.onFailure()
 	advice := "create the parent first (an empty map is dropped), or use an ApplyConfiguration, which merges fields"
 	switch {
 	case failure.Fatal:
 		consequence = "the server rejects the request regardless of the failurePolicy"
 		advice = "correct the field (see `kubectl explain`)"
-	case p.Mutations[x.index].ApplyConfiguration != nil:
+	case p.Mutations[x.Index].ApplyConfiguration != nil:
 		advice = "correct the field (see `kubectl explain`), or use a JSONPatch for lists and maps that can only be replaced as a whole"
 	case copiesStruct:
 		advice = "patch single elements by their index: after a matchCondition, a struct that is read from object cannot be the value of a patch"
 	}
-	l.report(p.document, PatchError, x.field, 1,
+	l.report(p.document, PatchError, x.Field, 1,
 		fmt.Sprintf("%s may be incompatible with the mutation: %s. Then %s",
 			t.aKind(), p.redact(mutation, failure.Message), consequence), advice)
 }
@@ -106,15 +107,15 @@ func toUnstructured(object runtime.Object, sample *unstructured.Unstructured) (*
 }
 
 // checkUpdate reports mutations of an update that the server rejects, although the changed object is valid in itself.
-func (l *linter) checkUpdate(p *policy, t *trial, o *trialResult) error {
-	if t.operation != admission.Update || t.subresource != "" || len(o.evaluated.Changes) == 0 {
+func (l *linter) checkUpdate(p *policy, t *Request, o *trialResult) error {
+	if t.Operation != admission.Update || t.Subresource != "" || len(o.evaluated.Changes) == 0 {
 		return nil
 	}
-	changed, err := toUnstructured(o.Mutations[len(o.Mutations)-1].After, t.object)
+	changed, err := toUnstructured(o.Mutations[len(o.Mutations)-1].After, t.Object)
 	if err != nil {
 		return err
 	}
-	refusal, err := l.updateRejection(t.oldObject, changed)
+	refusal, err := l.updateRejection(t.OldObject, changed)
 	if err != nil || refusal == nil || refusal.Reason != metav1.StatusReasonInvalid {
 		return err
 	}
@@ -126,7 +127,7 @@ func (l *linter) checkUpdate(p *policy, t *trial, o *trialResult) error {
 			"%s that predates the policy can no longer be updated or have finalizers removed",
 			p.redact(mutation, objectdiff.PathText(o.evaluated.Changes[0].Path)), t.aKind()),
 		fmt.Sprintf(
-			"remove UPDATE from operations, or add a matchCondition: request.operation != 'UPDATE' || request.resource.resource != '%s'", t.resource.Resource))
+			"remove UPDATE from operations, or add a matchCondition: request.operation != 'UPDATE' || request.resource.resource != '%s'", t.Resource.Resource))
 	return nil
 }
 

@@ -25,13 +25,12 @@ type OrCall struct {
 	Advice string
 }
 
-func checkOrCalls(l *linter, p *policy) error {
+func checkOrCalls(l *linter, p *policy) {
 	for _, call := range OrCalls(p.Policy) {
 		l.report(p.document, OrValue, call.Field, call.Line,
 			fmt.Sprintf("%s is not optional: until 1.36, %s ignores its argument, and since 1.37 it always fails", call.Receiver, call.Function),
 			call.Advice)
 	}
-	return nil
 }
 
 // OrCalls finds the calls in the syntax of a policy, so that no request needs to reach them.

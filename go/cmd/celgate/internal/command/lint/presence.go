@@ -24,7 +24,7 @@ var branching = []string{operators.LogicalAnd, operators.LogicalOr, operators.Co
 func (x *expression) presenceAdvice(read *read) string {
 	test := "has(" + read.text + ")"
 	absent := "!" + test
-	if read.indexed {
+	if read.keyText != "" {
 		test = read.keyText + " in " + read.parent
 		absent = "!(" + test + ")"
 	}
@@ -42,7 +42,7 @@ func (x *expression) presenceAdvice(read *read) string {
 		return "check for it first: " + either
 	case value == types.False || value == zero:
 		return "check for it first: " + both
-	case x.role == validation && isRequired(condition):
+	case x.Role == validation && isRequired(condition):
 		return fmt.Sprintf("check for it first: %s, or %s if it is required", either, both)
 	default:
 		return fmt.Sprintf("check for it first: %s, or %s to return false if it is absent", either, both)
@@ -141,13 +141,13 @@ func isBodyOf(node, macro celast.NavigableExpr) bool {
 // isCondition reports whether a node must be a bool. Untyped nodes, such as fields of object, are conditions if an
 // operator requires one.
 func (x *expression) isCondition(node celast.NavigableExpr) bool {
-	if x.ast.GetType(node.ID()) == types.BoolType {
+	if x.AST.GetType(node.ID()) == types.BoolType {
 		return true
 	}
 	parent, ok := node.Parent()
 	switch {
 	case !ok:
-		return x.role == validation || x.role == matchCondition
+		return x.Role == validation || x.Role == matchCondition
 	case isCall(parent, operators.Conditional) && parent.AsCall().Args()[0].ID() != node.ID():
 		return x.isCondition(parent)
 	default:

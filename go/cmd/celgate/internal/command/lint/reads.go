@@ -19,9 +19,7 @@ type read struct {
 	node celast.NavigableExpr
 	// text is the source of the access, and parent the source of its operand.
 	text, parent string
-	key          string
-	indexed      bool
-	// keyText is the source of an index, such as 'team' or variables.key.
+	// keyText is the source of an index, such as 'team' or variables.key. It is "" for a field.
 	keyText string
 }
 
@@ -61,7 +59,7 @@ func (x *expression) readOf(id int64, key string) *read {
 		}
 		operand, name, indexed := operandOf(node)
 		if operand != nil && (name == key || name == "" && indexed) {
-			found := &read{node: node, parent: x.textOf(operand), key: key, indexed: indexed}
+			found := &read{node: node, parent: x.textOf(operand)}
 			found.text = found.parent + "." + key
 			if indexed {
 				found.keyText = x.textOf(node.AsCall().Args()[1])
@@ -94,7 +92,7 @@ func outermost(node celast.NavigableExpr) celast.NavigableExpr {
 
 // textOf returns the source of a node with single quotes, because most expressions are inside YAML double quotes.
 func (x *expression) textOf(node celast.Expr) string {
-	text, err := cel.ExprToString(node, x.ast.SourceInfo())
+	text, err := cel.ExprToString(node, x.AST.SourceInfo())
 	if err != nil {
 		return "…"
 	}
@@ -110,8 +108,8 @@ func (x *expression) rootOf(node celast.NavigableExpr, p *policy) string {
 	for operand, name, _ := operandOf(node); operand != nil; operand, name, _ = operandOf(node) {
 		if operand.AsIdent() == plugincel.VariableVarName {
 			for _, v := range p.expressions {
-				if v.role == variable && p.Spec.Variables[v.index].Name == name {
-					return v.rootOf(celast.NavigateAST(v.ast), p)
+				if v.Role == variable && p.Spec.Variables[v.Index].Name == name {
+					return v.rootOf(celast.NavigateAST(v.AST), p)
 				}
 			}
 			return ""
@@ -143,39 +141,37 @@ func (x *expression) rootOf(node celast.NavigableExpr, p *policy) string {
 var untyped = []string{plugincel.ObjectVarName, plugincel.OldObjectVarName, plugincel.ParamsVarName}
 
 // checkReads finds mistakes that are visible in expressions without evaluating them.
-func checkReads(l *linter, p *policy) error {
+func checkReads(l *linter, p *policy) {
 	for _, x := range p.expressions {
 		for _, node := range x.nodes {
 			name := selected(node)
 			if real, escaped := unescaped(name); escaped && slices.Contains(untyped, x.rootOf(node, p)) {
 				operand := x.textOf(node.Children()[0])
 				effect := fmt.Sprintf("no object has the key %s: policies read keys as they are written in objects, unlike the rules of CRDs", name)
-				l.report(p.document, EscapedKey, x.field, x.line(node.ID()), effect,
+				l.report(p.document, EscapedKey, x.Field, x.line(node.ID()), effect,
 					fmt.Sprintf("write '%s' in %s, and %s['%s']", real, operand, operand, real))
 			}
-			if name == "ephemeralContainers" && x.role != message && l.missesSubresource(p, pods, "ephemeralcontainers", name) {
-				l.report(p.document, EphemeralContainers, x.field, x.line(node.ID()),
+			if name == "ephemeralContainers" && x.Role != message && l.missesSubresource(p, pods, "ephemeralcontainers", name) {
+				l.report(p.document, EphemeralContainers, x.Field, x.line(node.ID()),
 					"ephemeralContainers are only added through pods/ephemeralcontainers, which no rule matches: `kubectl debug` is not checked",
 					"add pods/ephemeralcontainers to the resources of the rule for pods, with operation UPDATE")
 			}
 		}
-		if x.role == validation {
+		if x.Role == validation && p.reads("replicas") { // missesSubresource does not see a key such as spec['replicas']
 			l.checkScale(p, x)
 		}
 	}
-	return nil
 }
 
 // checkNamespaceReads reports matchConditions that read namespaceObject.
-func checkNamespaceReads(l *linter, p *policy) error {
+func checkNamespaceReads(l *linter, p *policy) {
 	for _, x := range p.expressions {
-		if x.role == matchCondition && x.has(func(node celast.Expr) bool { return node.AsIdent() == plugincel.NamespaceVarName }) {
-			l.report(p.document, NamespaceInCondition, x.field, 1,
+		if x.Role == matchCondition && x.has(func(node celast.Expr) bool { return node.AsIdent() == plugincel.NamespaceVarName }) {
+			l.report(p.document, NamespaceInCondition, x.Field, 1,
 				"namespaceObject is null in matchConditions, for every namespace. If the expression fails, "+p.onFailure(),
 				"select by the namespace's labels with a namespaceSelector, or move the test into the validations or mutations")
 		}
 	}
-	return nil
 }
 
 // has reports whether any node of an expression satisfies test.

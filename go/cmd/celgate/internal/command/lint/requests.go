@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"github.com/google/cel-go/common/types"
-	"github.com/google/cel-go/common/types/ref"
 	v1 "k8s.io/api/admissionregistration/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
@@ -21,32 +20,24 @@ func tryRequests(l *linter, p *policy) error {
 	if err != nil {
 		return err
 	}
-	annotations := &annotations{admitted: map[*expression]bool{}, omitted: map[*expression]bool{}}
 	for _, b := range p.bindingsOrNone() {
-		if err := l.tryBinding(p, b, trials, annotations); err != nil {
+		if err := l.tryBinding(p, b, trials); err != nil {
 			return err
 		}
 	}
-	annotations.report(l, p)
 	return nil
 }
 
 // tryBinding tries a policy with one binding, which is nil if it has none.
-func (l *linter) tryBinding(p *policy, b *binding, trials []*trial, annotations *annotations) error {
-	s, err := l.stage(p, b)
+func (l *linter) tryBinding(p *policy, b *binding, trials []*Request) error {
+	s, err := l.stage(p, b, l.paramOf(p, b))
 	defer s.clear()
 	if err != nil {
 		return err
 	}
-	for _, t := range trials {
-		t = t.labelled(s.constraints...)
-		if t == nil {
-			return nil // the selectors contradict each other
-		}
+	for _, t := range s.selected(trials) {
 		o, err := s.run(t)
 		switch {
-		case err != nil:
-			return err
 		case o == nil:
 		case t.isFromCluster():
 			err = l.checkDenial(s, t, o)
@@ -56,8 +47,8 @@ func (l *linter) tryBinding(p *policy, b *binding, trials []*trial, annotations 
 					l.reportFailure(p, b, t, x, o.values[x])
 				}
 			}
-			annotations.record(p, o)
-			err = l.checkMutations(p, b, t, o)
+			o.recordAnnotations(p)
+			err = l.checkMutations(s, t, o)
 		}
 		if err != nil {
 			return err
@@ -67,9 +58,9 @@ func (l *linter) tryBinding(p *policy, b *binding, trials []*trial, annotations 
 }
 
 // trials returns requests for the resources that a policy's rules name.
-func (l *linter) trials(p *policy) ([]*trial, error) {
-	var all []*trial
-	for _, kind := range l.samples.kinds {
+func (l *linter) trials(p *policy) ([]*Request, error) {
+	var all []*Request
+	for _, kind := range l.sampleKinds {
 		mapping, err := l.server.Find(kind)
 		if err != nil {
 			return nil, err
@@ -79,7 +70,7 @@ func (l *linter) trials(p *policy) ([]*trial, error) {
 		}) {
 			continue
 		}
-		objects, err := l.samples.of(kind)
+		objects, err := l.samplesOf(kind)
 		if err != nil {
 			return nil, fmt.Errorf("creating sample objects of kind %s: %w", kind.Kind, err)
 		}
@@ -92,22 +83,20 @@ func (l *linter) trials(p *policy) ([]*trial, error) {
 
 // mayMatch reports whether a rule names a resource or one of its subresources.
 func mayMatch(rule *v1.NamedRuleWithOperations, resource schema.GroupVersionResource) bool {
-	return has(rule.APIGroups, resource.Group) && slices.ContainsFunc(rule.Resources, func(name string) bool {
-		name, _, _ = strings.Cut(name, "/")
-		return name == "*" || name == resource.Resource
-	})
+	covers := func(name string) bool { return sameResource(name, resource.Resource+"/*") }
+	return has(rule.APIGroups, resource.Group) && slices.ContainsFunc(rule.Resources, covers)
 }
 
 // requestsFor returns requests that create, change and delete an object.
-func requestsFor(resource schema.GroupVersionResource, object *unstructured.Unstructured) []*trial {
+func requestsFor(resource schema.GroupVersionResource, object *unstructured.Unstructured) []*Request {
 	if object.GetKind() == "Lease" && object.GetNamespace() == "kube-node-lease" {
-		return []*trial{{operation: admission.Update, resource: resource, object: object, oldObject: object, user: node}}
+		return []*Request{{Operation: admission.Update, Resource: resource, Object: object, OldObject: object, User: node}}
 	}
-	all := []*trial{
-		{operation: admission.Create, resource: resource, object: object, user: someone},
-		{operation: admission.Update, resource: resource, object: object, oldObject: object, user: someone},
-		{operation: admission.Delete, resource: resource, oldObject: object, user: someone},
-		{operation: admission.Update, resource: resource, subresource: "status", object: object, oldObject: object, user: someone},
+	all := []*Request{
+		{Operation: admission.Create, Resource: resource, Object: object, User: someone},
+		{Operation: admission.Update, Resource: resource, Object: object, OldObject: object, User: someone},
+		{Operation: admission.Delete, Resource: resource, OldObject: object, User: someone},
+		{Operation: admission.Update, Resource: resource, Subresource: "status", Object: object, OldObject: object, User: someone},
 	}
 	if object.GetFinalizers() != nil {
 		old := object.DeepCopy()
@@ -116,16 +105,16 @@ func requestsFor(resource schema.GroupVersionResource, object *unstructured.Unst
 		old.SetDeletionTimestamp(&now)
 		updated.SetDeletionTimestamp(&now)
 		updated.SetFinalizers(nil)
-		all = append(all, &trial{operation: admission.Update, resource: resource, object: updated, oldObject: old, user: controller, removesFinalizer: true})
+		all = append(all, &Request{Operation: admission.Update, Resource: resource, Object: updated, OldObject: old, User: controller, removesFinalizer: true})
 	}
 	if object.GetKind() == "Pod" {
 		debugged := object.DeepCopy()
 		if err := unstructured.SetNestedSlice(debugged.Object, []any{debugContainer("debug", nil), debugContainer("other", map[string]any{
 			"capabilities": map[string]any{}, "seLinuxOptions": map[string]any{}, "windowsOptions": map[string]any{},
 		})}, "spec", "ephemeralContainers"); err == nil {
-			all = append(all, &trial{
-				operation: admission.Update, resource: resource, subresource: "ephemeralcontainers", object: debugged, oldObject: object,
-				user: someone,
+			all = append(all, &Request{
+				Operation: admission.Update, Resource: resource, Subresource: "ephemeralcontainers", Object: debugged, OldObject: object,
+				User: someone,
 			})
 		}
 	}
@@ -137,7 +126,7 @@ func requestsFor(resource schema.GroupVersionResource, object *unstructured.Unst
 		scale.SetNamespace(object.GetNamespace())
 		scale.SetUID(object.GetUID())
 		scale.SetCreationTimestamp(object.GetCreationTimestamp())
-		all = append(all, &trial{operation: admission.Update, resource: resource, subresource: "scale", object: scale, oldObject: scale, user: someone})
+		all = append(all, &Request{Operation: admission.Update, Resource: resource, Subresource: "scale", Object: scale, OldObject: scale, User: someone})
 	}
 	return all
 }
@@ -167,7 +156,7 @@ const exceptFinalizerRemoval = "request.operation != 'UPDATE' || " +
 	"o.metadata.exists(k, !(k in ['finalizers', 'managedFields']) && object.metadata[?k] != oldObject.metadata[?k]))"
 
 // checkDenial reports a policy that denies requests that the cluster's own components must make.
-func (l *linter) checkDenial(s *stage, t *trial, o *trialResult) error {
+func (l *linter) checkDenial(s *stage, t *Request, o *trialResult) error {
 	p := s.policy
 	b := s.binding
 	if !o.denies(p) || b != nil && !slices.Contains(b.Spec.ValidationActions, v1.Deny) {
@@ -189,7 +178,7 @@ func (l *linter) checkDenial(s *stage, t *trial, o *trialResult) error {
 	}
 	// A policy that admits the object as it is guards the finalizer on purpose.
 	unchanged := *t
-	unchanged.object = t.oldObject
+	unchanged.Object = t.OldObject
 	o, err := s.run(&unchanged)
 	if err == nil && o != nil && o.denies(p) {
 		l.report(p.document, Finalizer, "spec.matchConstraints.resourceRules", 0,
@@ -199,39 +188,25 @@ func (l *linter) checkDenial(s *stage, t *trial, o *trialResult) error {
 	return err
 }
 
-// annotations tracks in which trials a policy's audit annotations are written.
-type annotations struct {
-	admitted map[*expression]bool
-	omitted  map[*expression]bool
-}
-
-func (a *annotations) record(p *policy, o *trialResult) {
-	admitted := !slices.ContainsFunc(p.expressions, func(x *expression) bool { return x.role == validation && o.values[x] != types.True })
+// recordAnnotations records which audit annotations a trial writes.
+func (o *trialResult) recordAnnotations(p *policy) {
+	admitted := !slices.ContainsFunc(p.expressions, func(x *expression) bool { return x.Role == validation && o.values[x] != types.True })
 	for x, value := range o.values {
-		if x.role != auditAnnotation {
-			continue
-		}
-		if !isWritten(value) {
-			a.omitted[x] = true
+		if text, _ := value.(types.String); strings.TrimSpace(string(text)) == "" {
+			x.isOmitted = true
 		} else if admitted {
-			a.admitted[x] = true
+			x.isWrittenIfAdmitted = true
 		}
 	}
 }
 
-func isWritten(value ref.Val) bool {
-	text, ok := value.(types.String)
-	return ok && strings.TrimSpace(string(text)) != ""
-}
-
-// report reports the annotations that were written in every trial and whose expressions cannot be null.
-func (a *annotations) report(l *linter, p *policy) {
-	for x := range a.admitted {
-		if a.omitted[x] || len(p.Spec.Validations) == 0 || x.mayBeNull() {
-			continue
+// checkAnnotations reports the annotations that were written in every trial and whose expressions cannot be null.
+func checkAnnotations(l *linter, p *policy) {
+	for _, x := range p.expressions {
+		if x.Role == auditAnnotation && x.isWrittenIfAdmitted && !x.isOmitted && len(p.Spec.Validations) > 0 && !x.mayBeNull() {
+			l.report(p.document, AuditAnnotation, x.Field, 1,
+				"the annotation is written for each request that the policy matches, not only for violations",
+				"return an empty string when there is nothing to report: <condition> ? <text> : ''")
 		}
-		l.report(p.document, AuditAnnotation, x.field, 1,
-			"the annotation is written for each request that the policy matches, not only for violations",
-			"return an empty string when there is nothing to report: <condition> ? <text> : ''")
 	}
 }

@@ -9,7 +9,6 @@ import (
 	v1 "k8s.io/api/admissionregistration/v1"
 	apiextensionsv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
 	"k8s.io/apimachinery/pkg/api/meta"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	utilvalidation "k8s.io/apimachinery/pkg/util/validation"
 	apiversion "k8s.io/apimachinery/pkg/util/version"
@@ -22,32 +21,9 @@ import (
 // definitions is the API group of CRDs. Kubernetes registers it in a separate scheme.
 const definitions = "apiextensions.k8s.io"
 
-// kindsByResource has the kinds of the resources of one group.
-type kindsByResource map[schema.GroupVersionResource]schema.GroupVersionKind
-
 // isCustom reports whether a group is not built in.
 func isCustom(group string) bool {
 	return group != definitions && !legacyscheme.Scheme.IsGroupRegistered(group)
-}
-
-// resourcesOf returns the resources of a group that is not custom.
-func (l *linter) resourcesOf(group string) kindsByResource {
-	if known, ok := l.resources[group]; ok {
-		return known
-	}
-	known := kindsByResource{}
-	for _, version := range legacyscheme.Scheme.PrioritizedVersionsForGroup(group) {
-		for name, goType := range legacyscheme.Scheme.KnownTypes(version) {
-			if !reflect.PointerTo(goType).Implements(reflect.TypeFor[metav1.Object]()) {
-				continue
-			}
-			if mapping, err := l.server.Find(version.WithKind(name)); err == nil {
-				known[mapping.Resource] = version.WithKind(name)
-			}
-		}
-	}
-	l.resources[group] = known
-	return known
 }
 
 // mayExist reports whether a server may have a resource in one of the groups and versions of a rule. Alpha and beta versions
@@ -66,12 +42,10 @@ func (l *linter) mayExist(rule *v1.NamedRuleWithOperations, resource string) boo
 		case isCustom(group):
 			return l.mayBeDefined(group, rule.APIVersions, resource)
 		}
-		for served := range l.resourcesOf(group) {
-			if served.Resource == resource && has(rule.APIVersions, served.Version) {
-				return true
-			}
-		}
-		return isOff(group, rule.APIVersions, resource)
+		return slices.ContainsFunc(legacyscheme.Scheme.PrioritizedVersionsForGroup(group), func(version schema.GroupVersion) bool {
+			_, isServed := l.kindOf(version.WithResource(resource))
+			return has(rule.APIVersions, version.Version) && (isServed || isOff(version.WithResource(resource)))
+		})
 	})
 }
 
@@ -89,7 +63,7 @@ func (l *linter) mayBeDefined(group string, versions []string, resource string) 
 			continue
 		}
 		if definition.Spec.Names.Plural == resource {
-			return slices.ContainsFunc(servedVersions(definition), func(version string) bool { return has(versions, version) })
+			return slices.ContainsFunc(servedVersions(definition), func(v definedVersion) bool { return has(versions, v.Name) })
 		}
 		misnamed = misnamed || isOtherName(definition, resource)
 	}
@@ -97,29 +71,21 @@ func (l *linter) mayBeDefined(group string, versions []string, resource string) 
 }
 
 // isOff reports whether a resource is in a version that Kubernetes has, but does not serve by default.
-func isOff(group string, versions []string, resource string) bool {
-	current := environment.DefaultCompatibilityVersion()
-	for _, version := range legacyscheme.Scheme.PrioritizedVersionsForGroup(group) {
-		for name, goType := range legacyscheme.Scheme.KnownTypes(version) {
-			plural, _ := meta.UnsafeGuessKindToResource(version.WithKind(name))
-			if plural.Resource != resource || !has(versions, version.Version) {
-				continue
-			}
-			lifecycle, ok := reflect.New(goType).Interface().(interface{ APILifecycleRemoved() (major, minor int) })
-			if !ok {
-				continue
-			}
+func isOff(resource schema.GroupVersionResource) bool {
+	for name, goType := range legacyscheme.Scheme.KnownTypes(resource.GroupVersion()) {
+		if plural, _ := meta.UnsafeGuessKindToResource(resource.GroupVersion().WithKind(name)); plural != resource {
+			continue
+		}
+		if lifecycle, ok := reflect.New(goType).Interface().(interface{ APILifecycleRemoved() (major, minor int) }); ok {
 			major, minor := lifecycle.APILifecycleRemoved()
-			if current.LessThan(apiversion.MajorMinor(uint(major), uint(minor))) {
-				return true
-			}
+			return environment.DefaultCompatibilityVersion().LessThan(apiversion.MajorMinor(uint(major), uint(minor)))
 		}
 	}
 	return false
 }
 
 // checkRules reports resources of rules that no server has.
-func checkRules(l *linter, p *policy) error {
+func checkRules(l *linter, p *policy) {
 	for i, rule := range p.Spec.MatchConstraints.ResourceRules {
 		for j, name := range rule.Resources {
 			resource, _, _ := strings.Cut(name, "/")
@@ -137,7 +103,6 @@ func checkRules(l *linter, p *policy) error {
 					name, rule.APIGroups, rule.APIVersions), advice)
 		}
 	}
-	return nil
 }
 
 // similar returns the resource that a wrong name may mean: in another group or version, in the singular, or a kind.
@@ -146,13 +111,13 @@ func (l *linter) similar(rule *v1.NamedRuleWithOperations, name string) (schema.
 	for _, definition := range l.definitions {
 		versions := servedVersions(definition)
 		if len(versions) > 0 && has(rule.APIGroups, definition.Spec.Group) && (definition.Spec.Names.Plural == name || isOtherName(definition, name)) {
-			return schema.GroupVersionResource{Group: definition.Spec.Group, Version: versions[0], Resource: definition.Spec.Names.Plural}, true
+			return schema.GroupVersionResource{Group: definition.Spec.Group, Version: versions[0].Name, Resource: definition.Spec.Names.Plural}, true
 		}
 	}
 	for _, version := range legacyscheme.Scheme.PrioritizedVersionsAllGroups() {
-		for served, kind := range l.resourcesOf(version.Group) {
-			if served.Version == version.Version && (served.Resource == name || strings.ToLower(kind.Kind) == name) {
-				return served, true
+		for _, served := range l.server.Resources(version) {
+			if served.Name == name || strings.ToLower(served.Kind) == name && !strings.Contains(served.Name, "/") {
+				return version.WithResource(served.Name), true
 			}
 		}
 	}
@@ -186,14 +151,9 @@ func (l *linter) kindsOf(p *policy) (kinds []schema.GroupVersionKind, complete b
 }
 
 func (l *linter) kindOf(resource schema.GroupVersionResource) (schema.GroupVersionKind, bool) {
-	if !isCustom(resource.Group) {
-		kind, ok := l.resourcesOf(resource.Group)[resource]
-		return kind, ok
-	}
-	for _, definition := range l.definitions {
-		if definition.Spec.Group == resource.Group && definition.Spec.Names.Plural == resource.Resource {
-			kind := resource.GroupVersion().WithKind(definition.Spec.Names.Kind)
-			return kind, schemasOf(definition)[kind] != nil
+	for _, served := range l.server.Resources(resource.GroupVersion()) {
+		if served.Name == resource.Resource {
+			return resource.GroupVersion().WithKind(served.Kind), true
 		}
 	}
 	return schema.GroupVersionKind{}, false
@@ -202,8 +162,8 @@ func (l *linter) kindOf(resource schema.GroupVersionResource) (schema.GroupVersi
 // schemasOf returns the schemas of the versions that are served.
 func schemasOf(definition *apiextensionsv1.CustomResourceDefinition) map[schema.GroupVersionKind]*apiextensionsv1.JSONSchemaProps {
 	schemas := map[schema.GroupVersionKind]*apiextensionsv1.JSONSchemaProps{}
-	for _, version := range definition.Spec.Versions {
-		if version.Served && version.Schema != nil && version.Schema.OpenAPIV3Schema != nil {
+	for _, version := range servedVersions(definition) {
+		if version.Schema != nil && version.Schema.OpenAPIV3Schema != nil {
 			kind := schema.GroupVersionKind{Group: definition.Spec.Group, Version: version.Name, Kind: definition.Spec.Names.Kind}
 			schemas[kind] = version.Schema.OpenAPIV3Schema
 		}
@@ -211,15 +171,10 @@ func schemasOf(definition *apiextensionsv1.CustomResourceDefinition) map[schema.
 	return schemas
 }
 
-// servedVersions returns the names of the versions that are served.
-func servedVersions(definition *apiextensionsv1.CustomResourceDefinition) []string {
-	var names []string
-	for _, version := range definition.Spec.Versions {
-		if version.Served {
-			names = append(names, version.Name)
-		}
-	}
-	return names
+type definedVersion = apiextensionsv1.CustomResourceDefinitionVersion
+
+func servedVersions(definition *apiextensionsv1.CustomResourceDefinition) []definedVersion {
+	return lists.Filter(definition.Spec.Versions, func(version definedVersion) bool { return version.Served })
 }
 
 // isOtherName reports whether name is an alias of a CRD that rules do not accept, such as the singular.

@@ -63,10 +63,10 @@ var Rules = []Rule{
 	{UnservedVersion, "the apiVersion of a policy or binding is not served by default"},
 }
 
-// policyChecks and bindingChecks find the mistakes. Each may serve several rules.
+// policyChecks and bindingChecks find the mistakes, after the trials of tryRequests. Each may serve several rules.
 var (
-	policyChecks = []func(*linter, *policy) error{
-		checkBound, checkNamespaceReads, checkOrCalls, checkRules, checkReads, checkSubresources, checkFields, tryRequests, checkTypes,
+	policyChecks = []func(*linter, *policy){
+		checkBound, checkNamespaceReads, checkOrCalls, checkRules, checkReads, checkFields, checkTypes, checkAnnotations,
 	}
 	bindingChecks = []func(*linter, *binding){checkPolicyName, checkParamRef, checkOverlap}
 )

@@ -7,6 +7,7 @@ import (
 	"net/http"
 	"slices"
 	"strings"
+	"sync"
 
 	apiextensionsv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
@@ -15,20 +16,15 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster/apiserver"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/support/lists"
 )
 
 //go:embed samples.yaml
 var samplesText []byte
 
-// samples builds the sample objects of a resource lazily, because the server is slow to set up each group.
-type samples struct {
-	l *linter
-	// written holds the objects from samples.yaml, those generated from CRDs, and the custom resources in the input.
-	// defaulted caches those that the server accepts, with its defaults.
-	written   map[schema.GroupVersionKind][]*unstructured.Unstructured
-	defaulted map[schema.GroupVersionKind][]*unstructured.Unstructured
-	kinds     []schema.GroupVersionKind
-}
+// sample returns an object with the server's defaults, or nil if the server rejects it. It asks the server on its first
+// call, because the server is slow to set up each group.
+type sample func() (*unstructured.Unstructured, error)
 
 // templates are the workload kinds, each with a function that wraps a pod template in its spec.
 var templates = []struct {
@@ -56,7 +52,8 @@ func jobOf(template map[string]any) map[string]any {
 	return map[string]any{"template": map[string]any{"spec": spec}}
 }
 
-func newSamples(l *linter) (*samples, error) {
+// addSamples adds the objects from samples.yaml, those generated from CRDs, and the custom resources in the input.
+func (l *linter) addSamples() error {
 	var read struct {
 		Pods []struct {
 			Finalizers []any          `json:"finalizers"`
@@ -65,29 +62,26 @@ func newSamples(l *linter) (*samples, error) {
 		Objects []map[string]any `json:"objects"`
 	}
 	if err := yaml.Unmarshal(samplesText, &read); err != nil {
-		return nil, err
+		return err
 	}
-	s := &samples{
-		l: l, written: map[schema.GroupVersionKind][]*unstructured.Unstructured{},
-		defaulted: map[schema.GroupVersionKind][]*unstructured.Unstructured{},
-	}
+	l.samples = map[schema.GroupVersionKind][]sample{}
 	for _, pod := range read.Pods {
 		object := map[string]any{"apiVersion": "v1", "kind": "Pod", "spec": pod.Spec}
 		if pod.Finalizers != nil {
 			object["metadata"] = map[string]any{"finalizers": pod.Finalizers}
 		}
-		s.write(object)
+		l.addSample(object)
 		for _, kind := range templates {
 			template := map[string]any{"metadata": map[string]any{"labels": map[string]any{"app": "example"}}, "spec": pod.Spec}
-			s.write(map[string]any{"apiVersion": kind.apiVersion, "kind": kind.kind, "spec": kind.wrap(template)})
+			l.addSample(map[string]any{"apiVersion": kind.apiVersion, "kind": kind.kind, "spec": kind.wrap(template)})
 		}
 	}
 	for _, object := range read.Objects {
-		s.write(object)
+		l.addSample(object)
 	}
 	for _, definition := range l.definitions {
 		for kind, props := range schemasOf(definition) {
-			s.write(sampleOf(kind, props))
+			l.addSample(sampleOf(kind, props))
 		}
 	}
 	for _, other := range l.others {
@@ -95,33 +89,28 @@ func newSamples(l *linter) (*samples, error) {
 		if _, err := l.server.Find(kind); err == nil && isCustom(kind.Group) {
 			object := other.Object.DeepCopy()
 			object.SetNamespace("")
-			s.write(object.Object)
+			l.addSample(object.Object)
 		}
 	}
-	return s, nil
+	return nil
 }
 
-func (s *samples) write(content map[string]any) {
+func (l *linter) addSample(content map[string]any) {
 	object := (&unstructured.Unstructured{Object: content}).DeepCopy()
 	if object.GetName() == "" {
 		object.SetName("example")
 	}
 	kind := object.GroupVersionKind()
-	if s.written[kind] == nil {
-		s.kinds = append(s.kinds, kind)
-	}
-	s.written[kind] = append(s.written[kind], object)
+	l.sampleKinds = lists.AppendNew(l.sampleKinds, kind)
+	accept := func() (*unstructured.Unstructured, error) { return l.accept(object) }
+	l.samples[kind] = append(l.samples[kind], sync.OnceValues(accept))
 }
 
-// of returns the defaulted samples of a kind. It skips those that the server rejects, because custom resources in the
-// input may be invalid.
-func (s *samples) of(kind schema.GroupVersionKind) ([]*unstructured.Unstructured, error) {
-	if objects, ok := s.defaulted[kind]; ok {
-		return objects, nil
-	}
-	var objects []*unstructured.Unstructured
-	for _, object := range s.written[kind] {
-		accepted, err := s.accept(object)
+// samplesOf returns the defaulted samples of a kind. It skips those that the server rejects, because custom resources in
+// the input may be invalid.
+func (l *linter) samplesOf(kind schema.GroupVersionKind) (objects []*unstructured.Unstructured, err error) {
+	for _, get := range l.samples[kind] {
+		accepted, err := get()
 		if err != nil {
 			return nil, err
 		}
@@ -129,12 +118,11 @@ func (s *samples) of(kind schema.GroupVersionKind) ([]*unstructured.Unstructured
 			objects = append(objects, accepted)
 		}
 	}
-	s.defaulted[kind] = objects
 	return objects, nil
 }
 
-func (s *samples) accept(object *unstructured.Unstructured) (*unstructured.Unstructured, error) {
-	mapping, err := s.l.server.Find(object.GroupVersionKind())
+func (l *linter) accept(object *unstructured.Unstructured) (*unstructured.Unstructured, error) {
+	mapping, err := l.server.Find(object.GroupVersionKind())
 	if err != nil {
 		return nil, err
 	}
@@ -147,7 +135,7 @@ func (s *samples) accept(object *unstructured.Unstructured) (*unstructured.Unstr
 	if request.Body, err = json.Marshal(object); err != nil {
 		return nil, err
 	}
-	answer, err := s.l.server.Check(s.l.ctx, request)
+	answer, err := l.server.Check(l.ctx, request)
 	if err != nil {
 		return nil, err
 	}
@@ -220,8 +208,6 @@ func valueOf(props *apiextensionsv1.JSONSchemaProps, depth int) any {
 
 func decoded(raw []byte) any {
 	var value any
-	if json.Unmarshal(raw, &value) != nil {
-		return nil
-	}
+	_ = json.Unmarshal(raw, &value) // it was encoded from a value
 	return value
 }

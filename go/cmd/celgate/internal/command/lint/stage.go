@@ -1,7 +1,7 @@
 package lint
 
 import (
-	"slices"
+	"cmp"
 
 	v1 "k8s.io/api/admissionregistration/v1"
 	"k8s.io/apimachinery/pkg/api/meta"
@@ -18,32 +18,29 @@ type stage struct {
 	*linter
 	policy *policy
 	// binding is nil if the policy has none. The server then has one that matches everything.
-	binding     *binding
-	constraints []*v1.MatchResources
-	// exact is true if the server has the policy's params, if it reads any.
+	binding *binding
+	// param is nil if it is not known. exact is true if the server has the policy's params, if it reads any.
+	param      *unstructured.Unstructured
 	exact      bool
 	namespaces map[string]bool
-	restores   []func()
+	rollback   func()
 	// objects are those that were installed, in order.
 	objects []*unstructured.Unstructured
 }
 
 // stage installs a policy. The caller must call clear, even after an error.
-func (l *linter) stage(p *policy, b *binding) (*stage, error) {
-	s := &stage{linter: l, policy: p, binding: b, constraints: []*v1.MatchResources{p.Spec.MatchConstraints}, exact: true, namespaces: map[string]bool{}}
+func (l *linter) stage(p *policy, b *binding, param *unstructured.Unstructured) (*stage, error) {
+	s := &stage{linter: l, policy: p, binding: b, param: param, exact: true, namespaces: map[string]bool{}}
+	s.rollback = l.server.Checkpoint()
 	policyObject := inV1(p.document)
-	spec := map[string]any{"policyName": p.Name}
-	if len(p.Mutations) == 0 {
-		spec["validationActions"] = []any{string(v1.Deny)}
-	}
-	if b != nil && b.valid && b.Spec.MatchResources != nil {
-		s.constraints = append(s.constraints, b.Spec.MatchResources)
-		spec["matchResources"], _, _ = unstructured.NestedFieldCopy(b.Document.Object.Object, "spec", "matchResources")
+	// The server drops validationActions from the binding of a mutating policy.
+	spec := map[string]any{"policyName": p.Name, "validationActions": []any{string(v1.Deny)}}
+	if b != nil && b.valid {
+		spec, _, _ = unstructured.NestedMap(b.Document.Object.Object, "spec")
+		delete(spec, "paramRef")
 	}
 	if p.Spec.ParamKind != nil {
-		if err := s.addParam(policyObject, spec); err != nil {
-			return s, err
-		}
+		s.addParam(policyObject, spec)
 	}
 	bindingObject := &unstructured.Unstructured{Object: map[string]any{"spec": spec}}
 	bindingObject.SetGroupVersionKind(v1.SchemeGroupVersion.WithKind(policyObject.GetKind() + "Binding"))
@@ -57,19 +54,15 @@ func (l *linter) stage(p *policy, b *binding) (*stage, error) {
 // addParam adds the binding's param and a paramRef to it. If the param cannot be added, params is null on the server,
 // so matchConditions are left to cel-go. One placeholder condition remains, because its presence changes how mutations
 // read the object.
-func (s *stage) addParam(policyObject *unstructured.Unstructured, bindingSpec map[string]any) error {
-	if param := s.paramOf(s.policy, s.binding); param != nil {
-		mapping, err := s.server.Find(param.GroupVersionKind())
-		if err == nil {
-			err = s.add(param.DeepCopy())
-		}
-		if err == nil {
-			paramRef := map[string]any{"name": param.GetName(), "parameterNotFoundAction": string(v1.DenyAction)}
+func (s *stage) addParam(policyObject *unstructured.Unstructured, bindingSpec map[string]any) {
+	if s.param != nil {
+		if mapping, err := s.server.Find(s.param.GroupVersionKind()); err == nil && s.add(s.param.DeepCopy()) == nil {
+			paramRef := map[string]any{"name": s.param.GetName(), "parameterNotFoundAction": string(v1.DenyAction)}
 			if mapping.Scope.Name() == meta.RESTScopeNameNamespace {
-				paramRef["namespace"] = namespaceOf(param)
+				paramRef["namespace"] = namespaceOf(s.param)
 			}
 			bindingSpec["paramRef"] = paramRef
-			return nil
+			return
 		}
 	}
 	s.exact = s.binding != nil && s.binding.Spec.ParamRef == nil
@@ -78,28 +71,44 @@ func (s *stage) addParam(policyObject *unstructured.Unstructured, bindingSpec ma
 	if !s.exact && len(s.policy.Spec.MatchConditions) > 0 {
 		spec["matchConditions"] = []any{map[string]any{"name": "any", "expression": "true"}}
 	}
-	return nil
 }
 
 func (s *stage) add(object *unstructured.Unstructured) error {
 	object.SetUID(uuid.NewUUID()) // the server then takes a policy even if it does not serve its kind
 	installed := object.DeepCopy()
-	restore, err := s.server.Replace(object)
-	if err == nil {
-		s.restores = append(s.restores, restore)
-		s.objects = append(s.objects, installed)
+	if err := s.server.Add(object); err != nil {
+		return err
 	}
-	return err
+	s.server.Refresh()
+	s.objects = append(s.objects, installed)
+	return nil
 }
 
 func (s *stage) clear() {
-	for _, restore := range slices.Backward(s.restores) {
-		restore()
+	s.rollback()
+	s.server.Refresh()
+}
+
+// selected returns the requests with labels that satisfy the selectors, or none if these contradict each other.
+func (s *stage) selected(trials []*Request) (selected []*Request) {
+	ofPolicy := s.policy.Spec.MatchConstraints
+	ofBinding := &v1.MatchResources{}
+	if s.binding != nil && s.binding.valid {
+		ofBinding = cmp.Or(s.binding.Spec.MatchResources, ofBinding)
 	}
+	ofObject, hasObject := labelsFor(ofPolicy.ObjectSelector, ofBinding.ObjectSelector)
+	ofNamespace, hasNamespace := labelsFor(ofPolicy.NamespaceSelector, ofBinding.NamespaceSelector)
+	if !hasObject || !hasNamespace {
+		return nil
+	}
+	for _, t := range trials {
+		selected = append(selected, t.labelled(ofObject, ofNamespace))
+	}
+	return selected
 }
 
 // run returns the policy's result for a trial, or nil if the policy does not apply.
-func (s *stage) run(t *trial) (*trialResult, error) {
+func (s *stage) run(t *Request) (*trialResult, error) {
 	evaluated, err := s.evaluate(t)
 	if err != nil || len(evaluated.Trace.Evaluations) == 0 {
 		return nil, err
@@ -108,13 +117,11 @@ func (s *stage) run(t *trial) (*trialResult, error) {
 	if o.State != trace.Applied && o.State != trace.ConditionsFailed {
 		return nil, nil
 	}
-	withoutNamespace := *t
-	withoutNamespace.namespace = nil
-	conditions, err := withoutNamespace.activation(s.linter, s.policy, s.binding)
+	conditions, err := s.activation(t, nil)
 	if err != nil {
 		return nil, err
 	}
-	others, err := t.activation(s.linter, s.policy, s.binding)
+	others, err := s.activation(t, t.namespace)
 	if err != nil {
 		return nil, err
 	}
@@ -126,7 +133,7 @@ func (s *stage) run(t *trial) (*trialResult, error) {
 }
 
 // addNamespace installs the namespace of a trial.
-func (s *stage) addNamespace(t *trial) error {
+func (s *stage) addNamespace(t *Request) error {
 	if t.namespace == nil || s.namespaces[t.namespace.Name] {
 		return nil
 	}
@@ -138,24 +145,13 @@ func (s *stage) addNamespace(t *trial) error {
 }
 
 // evaluate evaluates a trial with the server's engine.
-func (s *stage) evaluate(t *trial) (evaluated *apiserver.Evaluated, err error) {
+func (s *stage) evaluate(t *Request) (*apiserver.Evaluated, error) {
 	if err := s.addNamespace(t); err != nil {
 		return nil, err
 	}
-	known := t.any()
-	request := &apiserver.Admission{
-		Operation: t.operation, Resource: t.resource, Subresource: t.subresource, Kind: known.GroupVersionKind(),
-		Namespace: known.GetNamespace(), Name: known.GetName(), User: t.user, Equivalent: noEquivalents,
-	}
-	if t.object != nil {
-		if request.Object, err = apiserver.Decode(t.object); err != nil {
-			return nil, err
-		}
-	}
-	if t.oldObject != nil {
-		if request.OldObject, err = apiserver.Decode(t.oldObject); err != nil {
-			return nil, err
-		}
+	request, err := t.Decode(noEquivalents)
+	if err != nil {
+		return nil, err
 	}
 	return s.server.Evaluate(s.ctx, request)
 }

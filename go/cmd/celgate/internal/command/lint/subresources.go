@@ -6,13 +6,10 @@ import (
 	"slices"
 	"strings"
 
-	celast "github.com/google/cel-go/common/ast"
 	v1 "k8s.io/api/admissionregistration/v1"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/util/sets"
 	plugincel "k8s.io/apiserver/pkg/admission/plugin/cel"
-
-	"github.com/celgate/celgate/go/cmd/celgate/internal/support/lists"
 )
 
 // bypass is a subresource through which fields of an object can change without a request to the resource itself.
@@ -78,7 +75,7 @@ func checkSubresources(l *linter, p *policy) error {
 		if b.subresource == "scale" {
 			rule = Scale
 		}
-		l.report(p.document, rule, guard.field, 1,
+		l.report(p.document, rule, guard.Field, 1,
 			fmt.Sprintf("%s can be changed through %s, which is not matched: such changes are not checked", b.field, name), advice)
 	}
 	return nil
@@ -116,8 +113,8 @@ func (l *linter) statusBypasses(p *policy) (found []bypass, err error) {
 func (l *linter) customScaleBypasses() (found []bypass) {
 	for _, definition := range l.definitions {
 		resource := schema.GroupResource{Group: definition.Spec.Group, Resource: definition.Spec.Names.Plural}
-		for _, version := range definition.Spec.Versions {
-			if !version.Served || version.Subresources == nil || version.Subresources.Scale == nil {
+		for _, version := range servedVersions(definition) {
+			if version.Subresources == nil || version.Subresources.Scale == nil {
 				continue
 			}
 			path := strings.TrimPrefix(version.Subresources.Scale.SpecReplicasPath, ".")
@@ -133,10 +130,10 @@ func (l *linter) customScaleBypasses() (found []bypass) {
 // guardIn returns the first validation of a policy that checks a field that the subresource can change, or nil.
 func (b *bypass) guardIn(p *policy) *expression {
 	for _, x := range p.expressions {
-		if x.role != validation {
+		if x.Role != validation {
 			continue
 		}
-		reads := p.ReadsOf(x.text)
+		reads := p.ReadsOf(x.Text)
 		isRead := func(path string) bool { return reads.Includes(strings.Split("object."+path, ".")) }
 		if slices.ContainsFunc(b.paths, isRead) && !reads.Includes(strings.Split(b.unless, ".")) {
 			return x
@@ -190,7 +187,7 @@ func (l *linter) checkScale(p *policy, x *expression) {
 				resource := schema.GroupResource{Group: group, Resource: name}
 				if hasScale(resource) && l.missesSubresource(p, resource, "scale", "replicas") {
 					l.report(p.document, Scale, fmt.Sprintf("spec.matchConstraints.resourceRules[%d].resources[%d]", i, j), 0,
-						fmt.Sprintf("%s checks replicas, but the rule has no %s/scale: `kubectl scale` and autoscalers are not checked", x.field, name),
+						fmt.Sprintf("%s checks replicas, but the rule has no %s/scale: `kubectl scale` and autoscalers are not checked", x.Field, name),
 						p.scaleAdvice(name))
 				}
 			}
@@ -209,36 +206,11 @@ func (p *policy) scaleAdvice(resource string) string {
 	return fmt.Sprintf("add %s/scale to resources, and %s", resource, read)
 }
 
-// pathsOf returns the fields of object that an expression and its variables read.
+// pathsOf returns the fields of object that an expression and its variables read, such as spec.replicas.
 func (x *expression) pathsOf(p *policy) (paths []string) {
-	for _, node := range x.nodes {
-		switch node.AsIdent() {
-		case plugincel.ObjectVarName:
-			paths = lists.AppendNew(paths, accessed(node))
-		case plugincel.VariableVarName:
-			name, rest, _ := strings.Cut(accessed(node), ".")
-			for _, v := range p.expressions {
-				if v.role != variable || p.Spec.Variables[v.index].Name != name {
-					continue
-				}
-				for _, inner := range v.pathsOf(p) {
-					paths = lists.AppendNew(paths, strings.TrimSuffix(inner+"."+rest, "."))
-				}
-			}
-		}
+	all, _ := p.ReadsOf(x.Text).Below(plugincel.ObjectVarName)
+	for _, path := range all {
+		paths = append(paths, strings.Join(path, "."))
 	}
 	return paths
-}
-
-// accessed returns the fields that are read from a node, such as spec.replicas.
-func accessed(node celast.NavigableExpr) string {
-	var path []string
-	for {
-		parent, ok := node.Parent()
-		if !ok || selected(parent) == "" {
-			return strings.Join(path, ".")
-		}
-		path = append(path, selected(parent))
-		node = parent
-	}
 }

@@ -2,7 +2,6 @@ package lint
 
 import (
 	"cmp"
-	"maps"
 	"slices"
 	"strings"
 
@@ -27,32 +26,47 @@ import (
 	"github.com/celgate/celgate/go/internal/trace"
 )
 
-// trial is a request on which a policy is tried. Its object is valid.
-type trial struct {
-	operation   admission.Operation
-	resource    schema.GroupVersionResource
-	subresource string
-	// object and oldObject may be nil.
-	object, oldObject *unstructured.Unstructured
-	user              *user.DefaultInfo
+// Request is a request as it reaches admission. In a trial of a policy, its object is valid.
+type Request struct {
+	Operation   admission.Operation
+	Resource    schema.GroupVersionResource
+	Subresource string
+	// Either Object or OldObject may be nil.
+	Object, OldObject *unstructured.Unstructured
+	// User defaults to an administrator.
+	User *user.DefaultInfo
+
 	// removesFinalizer is true if the request only removes a finalizer.
 	removesFinalizer bool
 	namespace        *corev1.Namespace
 }
 
-// any returns the object, or the old one if there is none.
-func (t *trial) any() *unstructured.Unstructured {
-	if t.object != nil {
-		return t.object
+// Subject returns the object, or the old one if there is none.
+func (t *Request) Subject() *unstructured.Unstructured { return cmp.Or(t.Object, t.OldObject) }
+
+// Decode returns the request in the form that a server evaluates.
+func (t *Request) Decode(equivalent runtime.EquivalentResourceMapper) (a *apiserver.Admission, err error) {
+	a = &apiserver.Admission{
+		Operation: t.Operation, Resource: t.Resource, Subresource: t.Subresource, Equivalent: equivalent,
+		Kind: t.Subject().GroupVersionKind(), Namespace: t.Subject().GetNamespace(), Name: t.Subject().GetName(),
 	}
-	return t.oldObject
+	if t.User != nil {
+		a.User = t.User
+	}
+	if t.Object != nil {
+		a.Object, err = apiserver.Decode(t.Object)
+	}
+	if t.OldObject != nil && err == nil {
+		a.OldObject, err = apiserver.Decode(t.OldObject)
+	}
+	return a, err
 }
 
 // kind returns the object's kind, for messages.
-func (t *trial) kind() string { return t.any().GetKind() }
+func (t *Request) kind() string { return t.Subject().GetKind() }
 
 // aKind returns the object's kind with its indefinite article.
-func (t *trial) aKind() string {
+func (t *Request) aKind() string {
 	if strings.ContainsAny(t.kind()[:1], "AEIOU") {
 		return "an " + t.kind()
 	}
@@ -70,56 +84,43 @@ var (
 )
 
 // attributes describe the request to cel-go.
-func (t *trial) attributes() *admission.VersionedAttributes {
+func (t *Request) attributes() *admission.VersionedAttributes {
 	var object, oldObject runtime.Object
-	if t.object != nil {
-		object = t.object
+	if t.Object != nil {
+		object = t.Object
 	}
-	if t.oldObject != nil {
-		oldObject = t.oldObject
+	if t.OldObject != nil {
+		oldObject = t.OldObject
 	}
-	known := t.any()
-	attributes := admission.NewAttributesRecord(object, oldObject, known.GroupVersionKind(), known.GetNamespace(), known.GetName(), t.resource,
-		t.subresource, t.operation, nil, false, t.user)
+	known := t.Subject()
+	attributes := admission.NewAttributesRecord(object, oldObject, known.GroupVersionKind(), known.GetNamespace(), known.GetName(), t.Resource,
+		t.Subresource, t.Operation, nil, false, t.User)
 	return &admission.VersionedAttributes{
 		Attributes: attributes, VersionedKind: known.GroupVersionKind(),
 		VersionedObject: admission.NewLazyObject(object), VersionedOldObject: admission.NewLazyObject(oldObject),
 	}
 }
 
-// labelled returns a copy of the trial with labels that satisfy the selectors, or nil if there are none.
-func (t *trial) labelled(constraints ...*v1.MatchResources) *trial {
-	var objects, namespaces []*metav1.LabelSelector
-	for _, c := range constraints {
-		objects = append(objects, c.ObjectSelector)
-		namespaces = append(namespaces, c.NamespaceSelector)
-	}
-	ofObject, ok := labelsFor(objects...)
-	if !ok {
-		return nil
-	}
-	ofNamespace, ok := labelsFor(namespaces...)
-	if !ok {
-		return nil
-	}
+// labelled returns a copy of the request whose objects and namespace have labels.
+func (t *Request) labelled(ofObject, ofNamespace labels.Set) *Request {
 	changed := *t
 	isNamespace := t.kind() == "Namespace"
 	if isNamespace {
 		ofObject = labels.Merge(ofObject, ofNamespace)
 	}
-	changed.object = withLabels(t.object, ofObject)
-	changed.oldObject = withLabels(t.oldObject, ofObject)
-	name := cmp.Or(ofNamespace[corev1.LabelMetadataName], t.any().GetNamespace())
+	changed.Object = withLabels(t.Object, ofObject)
+	changed.OldObject = withLabels(t.OldObject, ofObject)
+	name := cmp.Or(ofNamespace[corev1.LabelMetadataName], t.Subject().GetNamespace())
 	if name == "" || isNamespace {
 		return &changed
 	}
-	for _, object := range []*unstructured.Unstructured{changed.object, changed.oldObject} {
+	for _, object := range []*unstructured.Unstructured{changed.Object, changed.OldObject} {
 		if object != nil {
 			object.SetNamespace(name)
 		}
 	}
-	changed.namespace = &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: name, Labels: map[string]string{corev1.LabelMetadataName: name}}}
-	maps.Copy(changed.namespace.Labels, ofNamespace)
+	ofNamespace = labels.Merge(labels.Set{corev1.LabelMetadataName: name}, ofNamespace)
+	changed.namespace = &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: name, Labels: ofNamespace}}
 	return &changed
 }
 
@@ -135,22 +136,21 @@ func withLabels(object *unstructured.Unstructured, wanted map[string]string) *un
 }
 
 // isFromCluster reports whether a cluster component sends the request, rather than a user.
-func (t *trial) isFromCluster() bool { return t.removesFinalizer || t.user == node }
+func (t *Request) isFromCluster() bool { return t.removesFinalizer || t.User == node }
 
 // activation returns the activation for a policy's expressions. Unknown params are unknown values. Users have no
 // permissions, and the permissions of cluster components are unknown.
-func (t *trial) activation(l *linter, p *policy, b *binding) (*evaluator.Activation, error) {
-	in := &evaluator.Input{Request: t.attributes(), Resource: t.resource, Namespace: t.namespace, Authorizer: authorizerfactory.NewAlwaysDenyAuthorizer()}
+func (s *stage) activation(t *Request, namespace *corev1.Namespace) (*evaluator.Activation, error) {
+	in := &evaluator.Input{Request: t.attributes(), Resource: t.Resource, Namespace: namespace, Authorizer: authorizerfactory.NewAlwaysDenyAuthorizer()}
 	if t.isFromCluster() {
 		in.Unknown = []string{plugincel.AuthorizerVarName, plugincel.RequestResourceAuthorizerVarName}
 	}
-	switch param := l.paramOf(p, b); {
-	case param != nil:
-		in.Param = param
-	case p.Spec.ParamKind != nil && (b == nil || b.Spec.ParamRef != nil):
+	if s.param != nil {
+		in.Param = s.param
+	} else if !s.exact {
 		in.Unknown = append(in.Unknown, plugincel.ParamsVarName)
 	}
-	return p.compiler.NewActivation(l.ctx, in)
+	return s.policy.compiler.NewActivation(s.ctx, in)
 }
 
 // trialResult is the result of a trial.
@@ -178,14 +178,14 @@ func (o *trialResult) evaluate(p *policy, conditions, others *evaluator.Activati
 	var last ref.Val
 	for _, x := range p.expressions {
 		switch {
-		case x.role == variable, x.role == mutation, x.role == message && (last == types.True || types.IsError(last)):
-		case x.role == matchCondition:
-			o.values[x] = conditions.Evaluate(x.program)
+		case x.Role == variable, x.Role == mutation, x.Role == message && (last == types.True || types.IsError(last)):
+		case x.Role == matchCondition:
+			o.values[x] = conditions.Evaluate(x.Program)
 			if o.values[x] == types.False {
 				return false
 			}
 		default:
-			last = others.Evaluate(x.program)
+			last = others.Evaluate(x.Program)
 			o.values[x] = last
 		}
 	}
@@ -197,10 +197,10 @@ func (o *trialResult) confirms(x *expression) bool {
 	switch {
 	case !o.exact:
 		return true
-	case x.role == matchCondition:
+	case x.Role == matchCondition:
 		return o.State == trace.ConditionsFailed
-	case x.role == validation || x.role == message:
-		return o.failure(x.index) != nil
+	case x.Role == validation || x.Role == message:
+		return o.failure(x.Index) != nil
 	}
 	return o.State == trace.Applied
 }
@@ -213,7 +213,7 @@ func (o *trialResult) denies(p *policy) bool {
 	return slices.ContainsFunc(p.expressions, func(x *expression) bool {
 		value, ok := o.values[x]
 		fails := ok && types.IsError(value) && p.Spec.FailurePolicy != nil && *p.Spec.FailurePolicy == v1.Fail
-		return x.role != message && fails || x.role == validation && value == types.False
+		return x.Role != message && fails || x.Role == validation && value == types.False
 	})
 }
 

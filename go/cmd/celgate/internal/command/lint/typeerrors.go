@@ -1,6 +1,7 @@
 package lint
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"regexp"
@@ -26,22 +27,16 @@ import (
 
 	"github.com/celgate/celgate/go/admission/policy/validating"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/kube/evaluator"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/support/lists"
 )
 
 // fieldChecker finds unknown fields and other type errors with the server's type checking, one kind at a time.
 type fieldChecker struct {
 	l       *linter
 	builtIn func() resolver.SchemaResolver
-	// check caches the schemas that it has encoded. Its mapper returns the kind being checked.
+	// check caches the schemas that it has encoded.
 	check   func(*v1.ValidatingAdmissionPolicy) []v1.ExpressionWarning
-	mapper  *oneKind
 	schemas map[schema.GroupVersionKind]*spec.Schema
-	checked map[checkedKind]map[*expression][]typeError
-}
-
-type checkedKind struct {
-	policy *policy
-	kind   schema.GroupVersionKind
 }
 
 func newFieldChecker(l *linter) *fieldChecker {
@@ -51,52 +46,47 @@ func newFieldChecker(l *linter) *fieldChecker {
 			return resolver.NewDefinitionsSchemaResolver(generatedopenapi.GetOpenAPIDefinitions, legacyscheme.Scheme)
 		}),
 		schemas: map[schema.GroupVersionKind]*spec.Schema{},
-		checked: map[checkedKind]map[*expression][]typeError{},
-		mapper:  &oneKind{},
 	}
-	f.check = (&validating.TypeChecker{SchemaResolver: f, RestMapper: f.mapper}).Check
+	f.check = (&validating.TypeChecker{SchemaResolver: f, RestMapper: namedByKind{}}).Check
 	if l.server.Upstream {
-		f.check = (&upstream.TypeChecker{SchemaResolver: f, RestMapper: f.mapper}).Check
+		f.check = (&upstream.TypeChecker{SchemaResolver: f, RestMapper: namedByKind{}}).Check
 	}
 	return f
 }
 
-// oneKind maps each resource to one kind. The type checker asks for nothing else.
-type oneKind struct {
-	meta.RESTMapper
-
-	kind schema.GroupVersionKind
-}
+// namedByKind takes the name of a resource for that of its kind. The type checker asks for nothing else.
+type namedByKind struct{ meta.RESTMapper }
 
 // KindsFor implements meta.RESTMapper.
-func (o *oneKind) KindsFor(schema.GroupVersionResource) ([]schema.GroupVersionKind, error) {
-	return []schema.GroupVersionKind{o.kind}, nil
+func (namedByKind) KindsFor(resource schema.GroupVersionResource) ([]schema.GroupVersionKind, error) {
+	return []schema.GroupVersionKind{resource.GroupVersion().WithKind(resource.Resource)}, nil
 }
 
 // errorText matches an error with the lines of the expression below it.
 var errorText = regexp.MustCompile(`ERROR: <input>:(\d+):(\d+): (?:undefined field '([^']+)')?.*(?:\n \|.*)*`)
 
-// of returns the type errors for a kind, by expression. The server only type-checks validations and messages, so all
-// other expressions are passed as validations.
-func (f *fieldChecker) of(p *policy, kind schema.GroupVersionKind) map[*expression][]typeError {
-	key := checkedKind{p, kind}
-	if known, ok := f.checked[key]; ok {
-		return known
+// of returns the type errors of an expression for a kind.
+func (f *fieldChecker) of(p *policy, x *expression, kind schema.GroupVersionKind) []typeError {
+	if _, ok := p.typeErrors[kind]; !ok {
+		p.typeErrors[kind] = f.checkKind(p, kind)
 	}
+	return lists.Filter(p.typeErrors[kind], func(e typeError) bool { return e.expression == x })
+}
+
+// checkKind passes all expressions as validations, because the server only type-checks validations and messages.
+func (f *fieldChecker) checkKind(p *policy, kind schema.GroupVersionKind) (found []typeError) {
 	tried := &v1.ValidatingAdmissionPolicy{ObjectMeta: metav1.ObjectMeta{Name: p.Name}, Spec: p.Spec}
 	tried.Spec.MatchConstraints = &v1.MatchResources{ResourceRules: []v1.NamedRuleWithOperations{{RuleWithOperations: v1.RuleWithOperations{
-		Rule: v1.Rule{APIGroups: []string{kind.Group}, APIVersions: []string{kind.Version}, Resources: []string{"any"}},
+		Rule: v1.Rule{APIGroups: []string{kind.Group}, APIVersions: []string{kind.Version}, Resources: []string{kind.Kind}},
 	}}}}
 	tried.Spec.Validations = nil
 	for _, x := range p.expressions {
-		text := x.text
-		if x.role == mutation {
+		text := x.Text
+		if x.Role == mutation {
 			text = "true" // type checking does not know the types of mutations
 		}
 		tried.Spec.Validations = append(tried.Spec.Validations, v1.Validation{Expression: text})
 	}
-	found := map[*expression][]typeError{}
-	f.mapper.kind = kind
 	for _, warning := range f.check(tried) {
 		var index int
 		if _, err := fmt.Sscanf(warning.FieldRef, "spec.validations[%d]", &index); err != nil {
@@ -105,16 +95,15 @@ func (f *fieldChecker) of(p *policy, kind schema.GroupVersionKind) map[*expressi
 		for _, match := range errorText.FindAllStringSubmatch(warning.Warning, -1) {
 			line, _ := strconv.Atoi(match[1])
 			column, _ := strconv.Atoi(match[2])
-			found[p.expressions[index]] = append(found[p.expressions[index]], typeError{line: line, column: column, text: match[0], unknownField: match[3]})
+			found = append(found, typeError{p.expressions[index], kind, line, column, match[0], match[3]})
 		}
 	}
-	f.checked[key] = found
 	return found
 }
 
 // isUnknown reports whether an expression reads a field that a kind does not have.
 func (f *fieldChecker) isUnknown(p *policy, x *expression, kind schema.GroupVersionKind, name string) bool {
-	return slices.ContainsFunc(f.of(p, kind)[x], func(e typeError) bool { return e.unknownField == name })
+	return slices.ContainsFunc(f.of(p, x, kind), func(e typeError) bool { return e.unknownField == name })
 }
 
 // ResolveSchema implements resolver.SchemaResolver.
@@ -169,13 +158,13 @@ func (f *fieldChecker) customSchema(kind schema.GroupVersionKind) (*spec.Schema,
 
 // checkFields reports fields that none of the matched kinds has. A field that only some kinds have may be read only for
 // those, which takes a trial to find out.
-func checkFields(l *linter, p *policy) error {
+func checkFields(l *linter, p *policy) {
 	kinds, complete := l.kindsOf(p)
 	if len(kinds) == 0 || !complete {
-		return nil
+		return
 	}
 	for _, x := range p.expressions {
-		for _, unknown := range l.fields.of(p, kinds[0])[x] {
+		for _, unknown := range l.fields.of(p, x, kinds[0]) {
 			if unknown.unknownField == "" || !l.isEverywhere(p, x, kinds, &unknown) {
 				continue
 			}
@@ -183,16 +172,17 @@ func checkFields(l *linter, p *policy) error {
 			for i, kind := range kinds {
 				names[i] = kind.Kind
 			}
-			l.report(p.document, UnknownField, x.field, unknown.line,
+			l.report(p.document, UnknownField, x.Field, unknown.line,
 				fmt.Sprintf("%s has no field %s there: has() is always false, and reading it fails", strings.Join(names, ", "), unknown.unknownField),
 				"correct the name. `kubectl explain` lists the fields")
 		}
 	}
-	return nil
 }
 
 // typeError is an error that the server's type checking finds in an expression.
 type typeError struct {
+	expression   *expression
+	kind         schema.GroupVersionKind
 	line, column int
 	// text is the server's message, including the source line.
 	text string
@@ -223,27 +213,20 @@ func (e *typeError) isAt(other typeError) bool {
 	return e.line == other.line && e.column == other.column && e.unknownField == other.unknownField
 }
 
-// provenError is a type error that made an expression fail in a trial.
-type provenError struct {
-	expression *expression
-	kind       schema.GroupVersionKind
-	error      typeError
-}
-
 // recordTypeError records and reports whether an expression failed in a trial because of an error that type checking finds, too.
-func (l *linter) recordTypeError(p *policy, t *trial, failed *evaluator.Failure) bool {
+func (l *linter) recordTypeError(p *policy, t *Request, failed *evaluator.Failure) bool {
 	if !failed.IsNoSuchOverload() {
 		return false
 	}
 	x := p.originOf(failed)
-	kind := t.any().GroupVersionKind()
+	kind := t.Subject().GroupVersionKind()
 	if kinds, _ := l.kindsOf(p); !slices.Contains(kinds, kind) {
 		return false // with wildcards in its rule, the server does not check the kind
 	}
-	at := x.ast.SourceInfo().GetStartLocation(failed.Node)
-	for _, e := range l.fields.of(p, kind)[x] {
+	at := x.AST.SourceInfo().GetStartLocation(failed.Node)
+	for _, e := range l.fields.of(p, x, kind) {
 		if e.unknownField == "" && e.line == at.Line() && e.column == at.Column()+1 {
-			p.provenErrors[provenError{x, kind, e}] = true
+			p.provenErrors[e] = true
 			return true
 		}
 	}
@@ -252,19 +235,17 @@ func (l *linter) recordTypeError(p *policy, t *trial, failed *evaluator.Failure)
 
 // checkTypes reports type errors as the server does in the policy's status, with the messages for all kinds. It needs
 // the trials, because an error that affects only some kinds may be guarded by a test of the kind.
-func checkTypes(l *linter, p *policy) error {
+func checkTypes(l *linter, p *policy) {
 	kinds, complete := l.kindsOf(p)
 	for _, x := range p.expressions {
 		line := 0
 		var texts []string
 		for _, kind := range kinds {
 			text := ""
-			for _, e := range l.fields.of(p, kind)[x] {
-				if e.unknownField == "" && (p.provenErrors[provenError{x, kind, e}] || complete && e.isCertain() && l.isEverywhere(p, x, kinds, &e)) {
+			for _, e := range l.fields.of(p, x, kind) {
+				if e.unknownField == "" && (p.provenErrors[e] || complete && e.isCertain() && l.isEverywhere(p, x, kinds, &e)) {
 					text += "\n" + e.text
-					if line == 0 {
-						line = e.line
-					}
+					line = cmp.Or(line, e.line)
 				}
 			}
 			if text != "" {
@@ -272,15 +253,14 @@ func checkTypes(l *linter, p *policy) error {
 			}
 		}
 		if len(texts) > 0 {
-			l.report(p.document, TypeError, x.field, line, strings.Join(texts, "\n"), "use a value of the field's type. `kubectl explain` shows it")
+			l.report(p.document, TypeError, x.Field, line, strings.Join(texts, "\n"), "use a value of the field's type. `kubectl explain` shows it")
 		}
 	}
-	return nil
 }
 
 // isEverywhere reports whether an expression has an error for all kinds.
 func (l *linter) isEverywhere(p *policy, x *expression, kinds []schema.GroupVersionKind, e *typeError) bool {
 	return !slices.ContainsFunc(kinds, func(kind schema.GroupVersionKind) bool {
-		return !slices.ContainsFunc(l.fields.of(p, kind)[x], e.isAt)
+		return !slices.ContainsFunc(l.fields.of(p, x, kind), e.isAt)
 	})
 }

@@ -13,24 +13,11 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/labels"
-	"k8s.io/apimachinery/pkg/runtime/schema"
-	"k8s.io/apiserver/pkg/admission"
 	plugincel "k8s.io/apiserver/pkg/admission/plugin/cel"
-	"k8s.io/apiserver/pkg/authentication/user"
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/manifests"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/kube/policyset"
 )
-
-// Request is a request as it reaches admission. One of its objects may be nil.
-type Request struct {
-	Operation         admission.Operation
-	Resource          schema.GroupVersionResource
-	Subresource       string
-	Object, OldObject *unstructured.Unstructured
-	// User defaults to an administrator.
-	User *user.DefaultInfo
-}
 
 // Typical are the requests on which the linter tries a policy with one binding and one param.
 type Typical struct {
@@ -38,7 +25,7 @@ type Typical struct {
 	Existing []*unstructured.Unstructured
 	// HasParams is false if the policy needs a param that is not known. It is then evaluated without.
 	HasParams bool
-	Requests  []Request
+	Requests  []*Request
 }
 
 // EachTypical calls do for each wanted policy, with the requests for each of its bindings and params. Policies are not validated.
@@ -99,42 +86,19 @@ func (l *linter) allTypical(p *policy, documents []*manifests.Document) (all []*
 	return all, nil
 }
 
-func (l *linter) typical(p *policy, b *binding, param *unstructured.Unstructured, trials []*trial) (*Typical, error) {
-	s, err := l.stage(p, withNamedParam(b, param))
+func (l *linter) typical(p *policy, b *binding, param *unstructured.Unstructured, trials []*Request) (*Typical, error) {
+	s, err := l.stage(p, b, param)
 	defer s.clear()
 	if err != nil {
 		return nil, err
 	}
-	typical := &Typical{HasParams: s.exact}
-	if b != nil && len(p.Mutations) == 0 {
-		actions, _, _ := unstructured.NestedFieldCopy(b.Document.Object.Object, "spec", "validationActions")
-		s.objects[len(s.objects)-1].Object["spec"].(map[string]any)["validationActions"] = actions
-	}
-	for _, t := range trials {
-		t = t.labelled(s.constraints...)
-		if t == nil {
-			break // the selectors contradict each other
-		}
+	requests := s.selected(trials)
+	for _, t := range requests {
 		if err := s.addNamespace(t); err != nil {
 			return nil, err
 		}
-		typical.Requests = append(typical.Requests, Request{t.operation, t.resource, t.subresource, t.object, t.oldObject, t.user})
 	}
-	typical.Existing = s.objects
-	return typical, nil
-}
-
-// withNamedParam returns a copy of b that names a param. Both b and param may be nil.
-func withNamedParam(b *binding, param *unstructured.Unstructured) *binding {
-	if param == nil {
-		return b
-	}
-	var named binding
-	if b != nil {
-		named = *b
-	}
-	named.Spec.ParamRef = &v1.ParamRef{Name: param.GetName(), Namespace: namespaceOf(param)}
-	return &named
+	return &Typical{Existing: s.objects, HasParams: s.exact, Requests: requests}, nil
 }
 
 // typicalParam is a param with the digest of the content that matters to a policy.
@@ -174,13 +138,7 @@ func distinctParams(p *policyset.Policy, binding *v1.ValidatingAdmissionPolicyBi
 	if p.Spec.ParamKind == nil {
 		return nil
 	}
-	var roles []policyset.Role
-	for _, e := range p.Expressions() {
-		if e.Role != policyset.Message {
-			roles = append(roles, e.Role)
-		}
-	}
-	reads := p.Reads(roles...)
+	reads := p.Reads(matchCondition, validation, auditAnnotation, mutation)
 	seen := map[string]bool{}
 	for _, d := range documents {
 		switch {

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/celgate/celgate/go/cmd/celgate/internal/command/upgrade/sides"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/kube/kubeversion"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/kube/policyset"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/support/lists"
@@ -89,24 +90,12 @@ var (
 	serverCause = Explanation{"api-server", "the API server's own defaults, validation or admission plugins differ", "read the release notes for this field"}
 )
 
-// evidence is what is known about a difference.
-type evidence struct {
-	*subject
-	field    string
-	outcomes [2]Outcome
-	// cost is true if only the cost differs.
-	cost bool
-	// fallback is true if a mutation fell back to upstream's engine.
-	fallback      bool
-	afterMutation bool
-}
-
 // crosses reports whether one of the two versions has a change and the other does not.
-func (c *Comparison) crosses(since kubeversion.Minor) bool { return (c.from < since) != (c.to < since) }
+func (c *comparison) crosses(since kubeversion.Minor) bool { return (c.from < since) != (c.to < since) }
 
 // explain returns the most likely cause of a difference.
-func (c *Comparison) explain(e *evidence) Explanation {
-	if calls := e.orCallsOf(e.field); len(calls) > 0 && c.crosses(37) && e.mayLackOverload() {
+func (c *comparison) explain(d *difference) Explanation {
+	if calls := d.orCallsOf(d.field); len(calls) > 0 && c.crosses(37) && d.mayLackOverload() {
 		explanation := orValueCause
 		var fixes []string
 		for _, call := range calls {
@@ -115,16 +104,16 @@ func (c *Comparison) explain(e *evidence) Explanation {
 		explanation.Fix = strings.Join(fixes, "; ")
 		return explanation
 	}
-	expressions := e.expressionsOf(e.field)
+	expressions := d.expressionsOf(d.field)
 	for _, known := range causes {
-		if !c.crosses(known.since) || !c.hasSymptom(e, &known) {
+		if !c.crosses(known.since) || !c.hasSymptom(d, &known) {
 			continue
 		}
 		if slices.ContainsFunc(expressions, func(x policyset.Expression) bool { return c.pattern(known.expression).MatchString(x.Text) }) {
 			return Explanation{known.name, fmt.Sprintf("since %s, %s", known.since, known.reason), known.fix}
 		}
 	}
-	if e.afterMutation {
+	if d.afterMutation {
 		return mutationCause
 	}
 	return Explanation{
@@ -133,7 +122,7 @@ func (c *Comparison) explain(e *evidence) Explanation {
 	}
 }
 
-func (c *Comparison) pattern(text string) *regexp.Regexp {
+func (c *comparison) pattern(text string) *regexp.Regexp {
 	if c.patterns[text] == nil {
 		c.patterns[text] = regexp.MustCompile(text)
 	}
@@ -142,8 +131,8 @@ func (c *Comparison) pattern(text string) *regexp.Regexp {
 
 // errorText returns the errors of both versions. CEL errors have no code or type, so their text is the only data about
 // their cause. It selects an explanation, and never the kind of a change.
-func (e *evidence) errorText() (text string) {
-	for _, o := range e.outcomes {
+func (d *difference) errorText() (text string) {
+	for _, o := range []sides.Outcome{d.before, d.after} {
 		if o.IsError {
 			text += o.Text + "\n"
 		}
@@ -153,23 +142,23 @@ func (e *evidence) errorText() (text string) {
 
 // mayLackOverload reports whether the difference may come from a call without an overload. No error is recorded for a
 // messageExpression, or for match conditions under failurePolicy Ignore.
-func (e *evidence) mayLackOverload() bool {
-	if e.cost || e.fallback {
+func (d *difference) mayLackOverload() bool {
+	if d.kind == Cost || d.fallback {
 		return false
 	}
-	text := e.errorText()
-	return text == "" || e.field == ConditionsField || strings.Contains(text, "no such overload")
+	text := d.errorText()
+	return text == "" || d.field == sides.ConditionsField || strings.Contains(text, "no such overload")
 }
 
 // hasSymptom reports whether a cause can produce the observed cost, fallback or error.
-func (c *Comparison) hasSymptom(e *evidence, known *cause) bool {
+func (c *comparison) hasSymptom(d *difference, known *cause) bool {
 	switch {
-	case e.cost:
+	case d.kind == Cost:
 		return known.message == overLimit
-	case e.fallback:
+	case d.fallback:
 		return slices.Contains(fallbackCauses, known.name)
 	case known.message == "":
-		return !e.afterMutation
+		return !d.afterMutation
 	}
-	return c.pattern(known.message).MatchString(e.errorText())
+	return c.pattern(known.message).MatchString(d.errorText())
 }

@@ -35,12 +35,14 @@ const (
 	Message Kind = "message"
 )
 
-// kinds are in the order of the report.
-var kinds = []struct {
+type kindInfo struct {
 	Kind
 	level   report.Level
 	outcome string
-}{
+}
+
+// kinds are in the order of the report.
+var kinds = []kindInfo{
 	{Decision, report.Error, "decision changes"},
 	{Compilation, report.Error, "no longer compiles"},
 	{Unserved, report.Error, "no longer served"},
@@ -72,6 +74,8 @@ type Change struct {
 	Copies []string `json:"copies,omitempty"`
 
 	subjects []*subject
+	// lineInField is a line of the field's text, or 0 for the field itself.
+	lineInField int
 }
 
 // Example is a request that shows a change.
@@ -97,7 +101,7 @@ type changeKey struct {
 }
 
 // add adds a change, or the examples of one that is known.
-func (c *Comparison) add(change *Change, examples ...Example) {
+func (c *comparison) add(change *Change, examples ...Example) {
 	key := changeKey{change.Place, change.Change, change.Object, change.Field, change.Text, change.Explanation}
 	if c.byKey[key] == nil {
 		c.byKey[key] = change
@@ -117,20 +121,17 @@ func (c *Comparison) add(change *Change, examples ...Example) {
 	}
 }
 
-func (c *Comparison) cannotTell(s *subject, reason, fix string) {
-	change := s.change(Unknown, "", 0)
-	change.Text = reason
-	change.Fix = fix
-	c.add(change)
+// addAbout adds a change of a policy, at its field.
+func (c *comparison) addAbout(s *subject, change *Change, examples ...Example) {
+	change.Place = s.lines.Place(s.place, change.Field, change.lineInField)
+	change.Object = s.Kind() + " " + s.Name
+	change.Policy = s.Name
+	change.subjects = []*subject{s}
+	c.add(change, examples...)
 }
 
 func (c *Change) rank() int {
-	for i, kind := range kinds {
-		if kind.Kind == c.Change {
-			return i
-		}
-	}
-	return 0
+	return slices.IndexFunc(kinds, func(kind kindInfo) bool { return kind.Kind == c.Change })
 }
 
 func (c *Change) level() report.Level { return kinds[c.rank()].level }
@@ -158,9 +159,7 @@ func (c *Change) Result(from, to kubeversion.Minor) redact.Safe[report.Result] {
 		if example.Line > 0 {
 			name += fmt.Sprintf(" (%s)", example.Place)
 		}
-		if !slices.Contains(objects, name) {
-			objects = append(objects, name)
-		}
+		objects = lists.AppendNew(objects, name)
 	}
 	switch {
 	case len(objects) > 0:

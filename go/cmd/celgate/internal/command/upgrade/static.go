@@ -14,19 +14,19 @@ import (
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster/apiserver"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/command/lint"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/command/upgrade/sides"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/manifests"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/kube/policyset"
 )
 
-// CheckManifest finds the changes of the manifest of a policy or binding. before and after are the errors with which the
+// checkManifest finds the changes of the manifest of a policy or binding. before and after are the errors with which the
 // versions refuse to create it, or "".
-func (scope *Scope) CheckManifest(d *manifests.Document, before, after string) {
-	c := scope.comparison
+func (c *comparison) checkManifest(scope *scope, d *manifests.Document, before, after string) {
 	name := d.Object.GetKind() + " " + d.Object.GetName()
 	if kind := d.Object.GroupVersionKind(); !apiserver.CanServe(c.to, kind) {
 		c.addUnserved(d.Place, name, kind)
 	}
-	s := scope.subjects[PolicyKey{d.Object.GetKind(), d.Object.GetName()}]
+	s := scope.subjectOf(d)
 	if s != nil {
 		s.refused = before != ""
 	}
@@ -37,11 +37,11 @@ func (scope *Scope) CheckManifest(d *manifests.Document, before, after string) {
 			"new-expressions", "a new policy may use only what the previous version has, so that a rollback works", "rewrite the expression",
 		}})
 	default:
-		c.AddUnknown(d.Place, name, after, "")
+		c.addUnknown(d.Place, name, after, "")
 	}
 }
 
-func (c *Comparison) addUnserved(place manifests.Place, object string, kind schema.GroupVersionKind) {
+func (c *comparison) addUnserved(place manifests.Place, object string, kind schema.GroupVersionKind) {
 	change := &Change{Place: place, Change: Unserved, Object: object, Field: "apiVersion", Explanation: c.unservedCause(kind)}
 	if !apiserver.CanServe(c.from, kind) {
 		change.Change = Risk
@@ -49,7 +49,7 @@ func (c *Comparison) addUnserved(place manifests.Place, object string, kind sche
 	c.add(change)
 }
 
-func (c *Comparison) unservedCause(kind schema.GroupVersionKind) Explanation {
+func (c *comparison) unservedCause(kind schema.GroupVersionKind) Explanation {
 	fix := fmt.Sprintf("remove it, as %s has no version of this kind", c.to)
 	for _, other := range apiserver.KindsOf(kind.Group) {
 		if other.Kind == kind.Kind && apiserver.CanServe(c.to, other) {
@@ -61,12 +61,12 @@ func (c *Comparison) unservedCause(kind schema.GroupVersionKind) Explanation {
 }
 
 // checkPolicy finds expressions that no longer compile, and references to APIs that are no longer served.
-func (c *Comparison) checkPolicy(s *subject) error {
-	before, err := apiserver.CompileErrors(c.from, s.policy.Policy)
+func (c *comparison) checkPolicy(s *subject) error {
+	before, err := apiserver.CompileErrors(c.from, s.Policy)
 	if err != nil {
 		return fmt.Errorf("compiling for %s: %w", c.from, err)
 	}
-	after, err := apiserver.CompileErrors(c.to, s.policy.Policy)
+	after, err := apiserver.CompileErrors(c.to, s.Policy)
 	if err != nil {
 		return fmt.Errorf("compiling for %s: %w", c.to, err)
 	}
@@ -74,25 +74,20 @@ func (c *Comparison) checkPolicy(s *subject) error {
 	for _, e := range after {
 		if !slices.ContainsFunc(before, func(old apiserver.CompileError) bool { return old.Field == e.Field }) {
 			s.uncompilable = append(s.uncompilable, e.Field)
-			change := s.change(Compilation, e.Field, 0)
-			change.Text = e.Error
-			change.Explanation = c.explain(&evidence{subject: s, field: e.Field, outcomes: [2]Outcome{1: {IsError: true, Text: e.Error}}})
-			c.add(change)
+			explanation := c.explain(&difference{subject: s, field: e.Field, after: sides.Outcome{IsError: true, Text: e.Error}})
+			c.addAbout(s, &Change{Change: Compilation, Field: e.Field, Text: e.Error, Explanation: explanation})
 		}
 	}
 	unserved := func(field, effect string, kind schema.GroupVersionKind) {
-		change := s.change(Unserved, field, 0)
-		change.Text = effect
-		change.Explanation = c.unservedCause(kind)
-		c.add(change)
+		c.addAbout(s, &Change{Change: Unserved, Field: field, Text: effect, Explanation: c.unservedCause(kind)})
 	}
-	if param := s.policy.Spec.ParamKind; param != nil {
+	if param := s.Spec.ParamKind; param != nil {
 		if kind := schema.FromAPIVersionAndKind(param.APIVersion, param.Kind); apiserver.CanServe(c.from, kind) && !apiserver.CanServe(c.to, kind) {
 			unserved("spec.paramKind", "the policy cannot be configured, and its failurePolicy applies", kind)
 		}
 	}
-	if s.policy.Spec.MatchConstraints != nil {
-		for i, rule := range s.policy.Spec.MatchConstraints.ResourceRules {
+	if s.Spec.MatchConstraints != nil {
+		for i, rule := range s.Spec.MatchConstraints.ResourceRules {
 			for _, kind := range c.lostKinds(&rule.Rule) {
 				unserved(fmt.Sprintf("spec.matchConstraints.resourceRules[%d]", i), "the rule no longer matches "+kind.Kind, kind)
 			}
@@ -102,12 +97,15 @@ func (c *Comparison) checkPolicy(s *subject) error {
 }
 
 // lostKinds returns the kinds that a rule names only in versions that are no longer served.
-func (c *Comparison) lostKinds(rule *v1.Rule) (lost []schema.GroupVersionKind) {
+func (c *comparison) lostKinds(rule *v1.Rule) (lost []schema.GroupVersionKind) {
 	for _, group := range rule.APIGroups {
 		named := slices.DeleteFunc(apiserver.KindsOf(group), func(kind schema.GroupVersionKind) bool {
 			resource, _ := meta.UnsafeGuessKindToResource(kind)
-			return !slices.Contains(rule.APIVersions, kind.Version) ||
-				!slices.ContainsFunc(rule.Resources, func(name string) bool { return coversResource(name, resource.Resource) })
+			isAboutResource := func(entry string) bool { // or about its subresources
+				name, _, _ := strings.Cut(entry, "/")
+				return name == resource.Resource || name == "*"
+			}
+			return !slices.Contains(rule.APIVersions, kind.Version) || !slices.ContainsFunc(rule.Resources, isAboutResource)
 		})
 		for _, kind := range named {
 			remains := func(other schema.GroupVersionKind) bool {
@@ -121,14 +119,8 @@ func (c *Comparison) lostKinds(rule *v1.Rule) (lost []schema.GroupVersionKind) {
 	return lost
 }
 
-// coversResource reports whether an entry of a rule's resources is about a resource or its subresources.
-func coversResource(entry, resource string) bool {
-	name, _, _ := strings.Cut(entry, "/")
-	return name == resource || name == "*"
-}
-
-// CheckWebhooks finds webhooks for token reviews and access reviews.
-func (c *Comparison) CheckWebhooks(d *manifests.Document) {
+// checkWebhooks finds webhooks for token reviews and access reviews.
+func (c *comparison) checkWebhooks(d *manifests.Document) {
 	var configuration struct {
 		Webhooks []struct {
 			Name  string    `json:"name"`
@@ -163,40 +155,43 @@ func (c *Comparison) CheckWebhooks(d *manifests.Document) {
 }
 
 // checkSyntax finds what changes for requests that were not sent. It runs last, so that it can leave out what a request has shown.
-func (c *Comparison) checkSyntax(s *subject) {
+func (c *comparison) checkSyntax(s *subject) {
 	if !c.crosses(37) {
 		return
 	}
-	for _, call := range s.policy.OrCalls {
-		change := s.change(Risk, call.Field, call.Line)
+	for _, call := range s.orCalls {
+		change := &Change{
+			Change: Risk, Field: call.Field, lineInField: call.Line,
+			Text:        fmt.Sprintf("%s is not optional, so requests that reach this call of %s have another result", call.Receiver, call.Function),
+			Explanation: Explanation{orValueCause.Cause, orValueCause.Reason, call.Advice},
+		}
 		if !s.reached && s.enforces() && s.decides(call) {
 			change.Change = Decision
 		}
-		change.Text = fmt.Sprintf("%s is not optional, so requests that reach this call of %s have another result", call.Receiver, call.Function)
-		change.Explanation = Explanation{orValueCause.Cause, orValueCause.Reason, call.Advice}
 		if !slices.ContainsFunc(c.changes, func(shown *Change) bool {
 			return shown.Count > 0 && slices.Contains(shown.subjects, s) && shown.Cause == change.Cause &&
 				shown.level() >= change.level() && slices.Contains(s.orCallsOf(shown.Field), call)
 		}) {
-			c.add(change)
+			c.addAbout(s, change)
 		}
 	}
-	for _, e := range s.policy.Expressions() {
+	for _, e := range s.Expressions() {
 		if line := reusedQuantity(&e); line > 0 {
-			change := s.change(Risk, e.Field, line)
-			change.Text = "add or sub is called on a quantity that may be read again. This command cannot reproduce the old result"
-			change.Explanation = Explanation{
-				"quantity-receiver", "since 1.37, add and sub never change their receiver. Before, they could change one such as 1.5Gi",
-				"call them on a new quantity, as in quantity(x).add(y)",
-			}
-			c.add(change)
+			c.addAbout(s, &Change{
+				Change: Risk, Field: e.Field, lineInField: line,
+				Text: "add or sub is called on a quantity that may be read again. This command cannot reproduce the old result",
+				Explanation: Explanation{
+					"quantity-receiver", "since 1.37, add and sub never change their receiver. Before, they could change one such as 1.5Gi",
+					"call them on a new quantity, as in quantity(x).add(y)",
+				},
+			})
 		}
 	}
 }
 
 // decides reports whether an expression other than a message depends on a call.
 func (s *subject) decides(call lint.OrCall) bool {
-	return slices.ContainsFunc(s.policy.Expressions(), func(e policyset.Expression) bool {
+	return slices.ContainsFunc(s.Expressions(), func(e policyset.Expression) bool {
 		return e.Role != policyset.Variable && e.Role != policyset.Message && slices.Contains(s.orCallsOf(e.Field), call)
 	})
 }
@@ -214,19 +209,15 @@ func reusedQuantity(e *policyset.Expression) (line int) {
 	return line
 }
 
-// generalNotes describes changes that affect no decision about a given request.
-func (c *Comparison) generalNotes() (notes []string) {
+// addGeneralNotes describes changes that affect no decision about a given request.
+func (c *comparison) addGeneralNotes() {
 	has := func(wanted func(*policyset.Binding) bool) bool {
-		return c.crosses(37) && slices.ContainsFunc(c.subjects, func(s *subject) bool { return slices.ContainsFunc(s.policy.Bindings, wanted) })
+		return c.crosses(37) && slices.ContainsFunc(c.subjects, func(s *subject) bool { return slices.ContainsFunc(s.Bindings, wanted) })
 	}
 	if has(func(b *policyset.Binding) bool { return slices.Contains(b.Spec.ValidationActions, v1.Audit) }) {
-		notes = append(notes, "since 1.37, the audit annotation validation_failure lists up to 50 failures of a request, and not only the first")
+		c.note("since 1.37, the audit annotation validation_failure lists up to 50 failures of a request, and not only the first")
 	}
 	if has(func(b *policyset.Binding) bool { return b.Spec.ParamRef != nil && b.Spec.ParamRef.Name != "" }) {
-		notes = append(notes, "since 1.37, a param that a binding names is found as soon as it is created. Before, it is missing for a moment")
+		c.note("since 1.37, a param that a binding names is found as soon as it is created. Before, it is missing for a moment")
 	}
-	return notes
 }
-
-// AffectsWebhooks reports whether CheckWebhooks can find anything for these versions.
-func (c *Comparison) AffectsWebhooks() bool { return c.crosses(37) }

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/kube/kubeversion"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/output/redact"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/output/report"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/support/display"
 )
@@ -46,8 +47,10 @@ func (s *Summary) count(c *Change) {
 	}
 }
 
-// Annotations lets reports show the warnings prominently.
-func (s *Summary) Annotations() []string { return s.Warnings }
+// ForReport returns the summary in all its forms. Its texts have no values of Secrets.
+func (s *Summary) ForReport() redact.Safe[report.Summary] {
+	return redact.Hide(report.Summary{Brief: s.String(), Details: s, Annotations: s.Warnings}, nil)
+}
 
 // Notes returns a line for each warning and note.
 func (s *Summary) Notes() string {

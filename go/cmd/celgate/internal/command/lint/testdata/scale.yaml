@@ -24,3 +24,15 @@ spec:
     - {apiGroups: [apps], apiVersions: [v1], operations: [CREATE, UPDATE], resources: [deployments]}
   validations:
   - expression: object.spec.replicas <= 5 || object.spec.template.spec.containers[0].image != 'large'
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicy
+metadata: {name: few-replicas-of-a-variable}
+spec:
+  matchConstraints:
+    resourceRules:
+    - {apiGroups: [apps], apiVersions: [v1], operations: [UPDATE], resources: [statefulsets]} # want: scale
+  variables:
+  - {name: workload, expression: object}
+  validations:
+  - expression: variables.workload.spec.replicas <= 5

@@ -7,20 +7,18 @@ import (
 	"strings"
 
 	v1 "k8s.io/api/admissionregistration/v1"
-	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster/apiserver"
-	"github.com/celgate/celgate/go/cmd/celgate/internal/command/upgrade"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/kube/policyset"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/support/secrets"
 	"github.com/celgate/celgate/go/internal/trace"
 )
 
 // observe converts a response. It hides the values of Secrets.
-func observe(server *apiserver.Server, v *cluster.Response) (o *upgrade.Observation, err error) {
-	o = &upgrade.Observation{
-		Object: v.Object(), Kind: v.Kind, Decision: upgrade.Response(v.Decision),
+func observe(server *apiserver.Server, v *cluster.Response) (o *Observation, err error) {
+	o = &Observation{
+		Kind: v.Kind, Decision: v.Decision,
 		Message: v.Secrets.Hide(v.Message), Validated: v.Evaluated.Validated,
 	}
 	for _, e := range v.Evaluated.Trace.Evaluations {
@@ -33,9 +31,9 @@ func observe(server *apiserver.Server, v *cluster.Response) (o *upgrade.Observat
 			return nil, fmt.Errorf("listing the changes of policy %s: %s", policy.Name, v.Secrets.Hide(err.Error()))
 		}
 		hideOutcomes(v.Secrets, outcomes)
-		o.Evaluations = append(o.Evaluations, &upgrade.Evaluation{
-			EvaluationKey: upgrade.EvaluationKey{
-				Policy:  upgrade.PolicyKey{Kind: policy.Kind(), Name: policy.Name},
+		o.Evaluations = append(o.Evaluations, &Evaluation{
+			EvaluationKey: EvaluationKey{
+				Policy:  PolicyKey{Kind: policy.Kind(), Name: policy.Name},
 				Binding: e.Binding, Param: e.ParamName(), Reinvocation: e.Reinvocation,
 			},
 			Applied:  e.State == trace.Applied || e.State == trace.ConditionsFailed,
@@ -48,19 +46,19 @@ func observe(server *apiserver.Server, v *cluster.Response) (o *upgrade.Observat
 	return o, err
 }
 
-func outcomesOf(server *apiserver.Server, evaluated *apiserver.Evaluated, policy *policyset.Policy, e *trace.Evaluation) (map[string]upgrade.Outcome, error) {
-	outcomes := map[string]upgrade.Outcome{}
+func outcomesOf(server *apiserver.Server, evaluated *apiserver.Evaluated, policy *policyset.Policy, e *trace.Evaluation) (map[string]Outcome, error) {
+	outcomes := map[string]Outcome{}
 	switch {
 	case e.State == trace.Excluded:
-		outcomes[upgrade.ConditionsField] = upgrade.Outcome{Text: fmt.Sprintf("the match condition %q is false", policy.Spec.MatchConditions[e.FalseCondition].Name)}
+		outcomes[ConditionsField] = Outcome{Text: fmt.Sprintf("the match condition %q is false", policy.Spec.MatchConditions[e.FalseCondition].Name)}
 	case e.State == trace.ConditionsFailed:
-		outcomes[upgrade.ConditionsField] = upgrade.Outcome{IsError: true, Text: "an error in a match condition"}
+		outcomes[ConditionsField] = Outcome{IsError: true, Text: "an error in a match condition"}
 	case len(e.Annotations) > 0:
 		var values []string
 		for _, annotation := range e.Annotations {
 			values = append(values, fmt.Sprintf("%s: %s", annotation.Key, annotation.Value))
 		}
-		outcomes[upgrade.AnnotationsField] = upgrade.Outcome{Text: strings.Join(values, "; ")}
+		outcomes[AnnotationsField] = Outcome{Text: strings.Join(values, "; ")}
 	}
 	for i, mutation := range e.Mutations {
 		stored, _, err := server.ChangesOf(evaluated, mutation)
@@ -72,11 +70,11 @@ func outcomesOf(server *apiserver.Server, evaluated *apiserver.Evaluated, policy
 			lines = append(lines, change.Lines()...)
 		}
 		if len(lines) > 0 {
-			outcomes[fieldOf(policy, e, i)] = upgrade.Outcome{Text: strings.Join(lines, "; ")}
+			outcomes[fieldOf(policy, e, i)] = Outcome{Text: strings.Join(lines, "; ")}
 		}
 	}
 	for _, failure := range e.Failures {
-		result := upgrade.Outcome{IsError: failure.IsError, Text: failure.Message}
+		result := Outcome{IsError: failure.IsError, Text: failure.Message}
 		actions := []v1.ValidationAction{v1.Deny, v1.Warn, v1.Audit}
 		if at := slices.IndexFunc(actions, failure.Causes); at >= 0 {
 			result.Action = actions[at]
@@ -90,11 +88,11 @@ func outcomesOf(server *apiserver.Server, evaluated *apiserver.Evaluated, policy
 func fieldOf(policy *policyset.Policy, e *trace.Evaluation, index int) string {
 	switch {
 	case e.State == trace.ConditionsFailed:
-		return upgrade.ConditionsField
+		return ConditionsField
 	case index == trace.OfAnnotation:
-		return upgrade.AnnotationsField
+		return AnnotationsField
 	case index == trace.Whole:
-		return upgrade.WholeField
+		return WholeField
 	case policy.Mutating:
 		return fmt.Sprintf("spec.mutations[%d]", index)
 	}
@@ -102,7 +100,7 @@ func fieldOf(policy *policyset.Policy, e *trace.Evaluation, index int) string {
 }
 
 // hideOutcomes leaves a digest of each text that it changes, so that outcomes with different values still differ.
-func hideOutcomes(values *secrets.Values, outcomes map[string]upgrade.Outcome) {
+func hideOutcomes(values *secrets.Values, outcomes map[string]Outcome) {
 	for field, outcome := range outcomes {
 		if text := values.Hide(outcome.Text); text != outcome.Text {
 			outcome.Digest = fmt.Sprintf("%x", sha256.Sum256([]byte(outcome.Text)))
@@ -110,12 +108,4 @@ func hideOutcomes(values *secrets.Values, outcomes map[string]upgrade.Outcome) {
 			outcomes[field] = outcome
 		}
 	}
-}
-
-func secretsOf(objects []*unstructured.Unstructured) *secrets.Values {
-	values := &secrets.Values{}
-	for _, object := range objects {
-		values.AddObject(object)
-	}
-	return values
 }

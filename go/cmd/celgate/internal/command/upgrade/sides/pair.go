@@ -80,17 +80,6 @@ func (s *Pair) Do(ctx context.Context, c *Call) (before, after *Reply, err error
 // Cluster returns the cluster of the old side.
 func (s *Pair) Cluster() *cluster.Cluster { return s.from.cluster }
 
-// repeat runs a call again on the old side.
-func (s *Pair) repeat(ctx context.Context, c *Call) (*Reply, error) {
-	s.from.repeating = true
-	defer func() { s.from.repeating = false }()
-	reply := &Reply{}
-	if err := s.from.do(ctx, c, reply); err != nil {
-		return nil, &InputError{secretsOf(c.objects()).Hide(err.Error())}
-	}
-	return reply, nil
-}
-
 // Close frees both sides.
 func (s *Pair) Close() {
 	s.from.close()

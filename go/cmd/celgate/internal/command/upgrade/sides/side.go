@@ -1,13 +1,11 @@
-// Package sides sends the same requests to servers of two versions of Kubernetes, and returns observations for package upgrade.
+// Package sides sends the same requests to servers of two versions of Kubernetes, and observes what their policies do.
 package sides
 
 import (
 	"cmp"
 	"context"
 	"encoding/json"
-	"errors"
 	"fmt"
-	"slices"
 
 	admissionregistrationv1 "k8s.io/api/admissionregistration/v1"
 	"k8s.io/apimachinery/pkg/api/meta"
@@ -18,12 +16,11 @@ import (
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/check/pipeline"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster"
-	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster/apiserver"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/command/lint"
-	"github.com/celgate/celgate/go/cmd/celgate/internal/command/upgrade"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/deploy/deployer"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/deployment"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/manifests"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/support/secrets"
 )
 
 // Call is work that both sides do. Its parts are optional, and are done in this order.
@@ -40,7 +37,7 @@ type Call struct {
 	Documents []*manifests.Document
 	Request   cluster.Request
 	// Admissions go directly to the policies, as in audit.
-	Admissions []lint.Request
+	Admissions []*lint.Request
 	// Equivalents are the resources that serve the objects of Admissions, with their kinds.
 	Equivalents   []Equivalent
 	SkipMutations bool
@@ -52,16 +49,20 @@ type Equivalent struct {
 	Kind     schema.GroupVersionKind
 }
 
-// objects returns the objects that an error may quote.
-func (c *Call) objects() []*unstructured.Unstructured {
-	objects := slices.Clone(c.Existing)
+// hide returns the text of an error without the values of the call's Secrets.
+func (c *Call) hide(err error) string {
+	values := &secrets.Values{}
+	for _, object := range c.Existing {
+		values.AddObject(object)
+	}
 	for _, d := range c.Documents {
-		objects = append(objects, d.Object)
+		values.AddObject(d.Object)
 	}
 	for _, request := range c.Admissions {
-		objects = append(objects, request.Object, request.OldObject)
+		values.AddObject(request.Object)
+		values.AddObject(request.OldObject)
 	}
-	return objects
+	return values.Hide(err.Error())
 }
 
 // Reply answers a call.
@@ -69,10 +70,10 @@ type Reply struct {
 	// Refusals has an error or "" for each of Policies.
 	Refusals []string
 	// Observations has one for each entry of Deployment, and for each of Documents and Admissions.
-	Observations []*upgrade.Observation
+	Observations []*Observation
 	Error        string
-	// deliveries are those of the entries of Deployment.
-	deliveries []*deployer.Delivery
+	// requests describe the same requests. They stay in the process.
+	requests []Request
 }
 
 // side answers calls as the version that this process has selected.
@@ -96,9 +97,21 @@ func (s *side) answer(ctx context.Context, message []byte) *Reply {
 		err = s.do(ctx, &c, r)
 	}
 	if err != nil {
-		r.Error = secretsOf(c.objects()).Hide(err.Error())
+		r.Error = c.hide(err)
 	}
 	return r
+}
+
+// repeat sends the requests of a call again, to the same cluster.
+func (s *side) repeat(ctx context.Context, c Call) (*Reply, error) {
+	s.repeating = true
+	defer func() { s.repeating = false }()
+	c.Cluster = nil
+	reply := &Reply{}
+	if err := s.do(ctx, &c, reply); err != nil {
+		return nil, &InputError{c.hide(err)}
+	}
+	return reply, nil
 }
 
 func (s *side) do(ctx context.Context, c *Call, r *Reply) error {
@@ -122,28 +135,41 @@ func (s *side) do(ctx context.Context, c *Call, r *Reply) error {
 		}
 		defer restore()
 	}
-	for _, document := range c.Documents {
-		v, err := s.cluster.Send(ctx, document, c.Request)
+	for _, d := range c.Documents {
+		v, err := s.cluster.Send(ctx, d, c.Request)
+		if err == nil {
+			err = s.record(r, v, Request{Place: d.Place, Title: v.Object(), Kind: d.Object.GroupVersionKind(), Name: d.Object.GetName()})
+		}
 		if err != nil {
 			return err
 		}
-		o, err := observe(s.cluster.Server(), v)
-		if err != nil {
-			return fmt.Errorf("%s: %w", document.Place, err)
-		}
-		r.Observations = append(r.Observations, o)
 	}
 	equivalents := runtime.NewEquivalentResourceRegistryWithIdentity(func(schema.GroupResource) string { return "all" })
 	for _, e := range c.Equivalents {
 		equivalents.RegisterKindFor(e.Resource, "", e.Kind)
 	}
 	for _, request := range c.Admissions {
-		o, err := s.evaluate(ctx, &request, &apiserver.Admission{Equivalent: equivalents, SkipMutations: c.SkipMutations})
+		object := request.Subject()
+		v, err := s.evaluate(ctx, request, equivalents, c.SkipMutations)
 		if err != nil {
+			return fmt.Errorf("%s %s: %w", object.GetKind(), cache.MetaObjectToName(object), err)
+		}
+		title := fmt.Sprintf("%s of %s", request.Operation, v.Object())
+		if err := s.record(r, v, Request{Title: title, Kind: object.GroupVersionKind(), Name: object.GetName()}); err != nil {
 			return err
 		}
-		r.Observations = append(r.Observations, o)
 	}
+	return nil
+}
+
+// record adds the response for a request to a reply.
+func (s *side) record(r *Reply, v *cluster.Response, request Request) error {
+	o, err := observe(s.cluster.Server(), v)
+	if err != nil {
+		return fmt.Errorf("%s: %w", cmp.Or(request.Place.String(), request.Title), err)
+	}
+	r.Observations = append(r.Observations, o)
+	r.requests = append(r.requests, request)
 	return nil
 }
 
@@ -166,13 +192,10 @@ func (s *side) deploy(ctx context.Context, c *Call, r *Reply) error {
 	s.rollback = s.cluster.Checkpoint()
 	s.isShared = c.Deployment.IsShared()
 	report := func(v *deployer.Delivery) error {
-		o, err := observe(s.cluster.Server(), v.Response)
-		if err != nil {
-			return fmt.Errorf("%s: %w", v.Place, err)
-		}
-		r.Observations = append(r.Observations, o)
-		r.deliveries = append(r.deliveries, &deployer.Delivery{Response: v.Outline(), Origin: v.Origin})
-		return nil
+		return s.record(r, v.Response, Request{
+			Place: v.Place, Title: v.Object(), Kind: v.GroupVersionKind(), Name: v.Name,
+			Delivery: &deployer.Delivery{Response: v.Outline(), Origin: v.Origin},
+		})
 	}
 	return pipeline.Deploy(ctx, c.Deployment, &deployer.Target{Cluster: s.cluster, Request: c.Request, Report: report})
 }
@@ -198,35 +221,16 @@ func (s *side) validate(policy *unstructured.Unstructured) string {
 	return ""
 }
 
-// evaluate completes a with the request, and evaluates the policies.
-func (s *side) evaluate(ctx context.Context, request *lint.Request, a *apiserver.Admission) (*upgrade.Observation, error) {
-	object := cmp.Or(request.Object, request.OldObject)
-	a.Operation = request.Operation
-	a.Resource = request.Resource
-	a.Subresource = request.Subresource
-	a.Kind = object.GroupVersionKind()
-	a.Namespace = object.GetNamespace()
-	a.Name = object.GetName()
+func (s *side) evaluate(
+	ctx context.Context, request *lint.Request, equivalents runtime.EquivalentResourceMapper, skipMutations bool,
+) (*cluster.Response, error) {
+	a, err := request.Decode(equivalents)
+	if err != nil {
+		return nil, err
+	}
+	a.SkipMutations = skipMutations
 	if a.Kind.GroupKind() == (schema.GroupKind{Kind: "Namespace"}) {
 		a.Namespace = a.Name // as in requests
 	}
-	if request.User != nil {
-		a.User = request.User
-	}
-	var errs [2]error
-	if request.Object != nil {
-		a.Object, errs[0] = apiserver.Decode(request.Object)
-	}
-	if request.OldObject != nil {
-		a.OldObject, errs[1] = apiserver.Decode(request.OldObject)
-	}
-	var v *cluster.Response
-	err := errors.Join(errs[:]...)
-	if err == nil {
-		v, err = s.cluster.Evaluate(ctx, object, a)
-	}
-	if err != nil {
-		return nil, fmt.Errorf("%s %s: %w", object.GetKind(), cache.MetaObjectToName(object), err)
-	}
-	return observe(s.cluster.Server(), v)
+	return s.cluster.Evaluate(ctx, request.Subject(), a)
 }

@@ -1,4 +1,4 @@
-package main
+package upgrade
 
 import (
 	"context"
@@ -11,7 +11,6 @@ import (
 	"github.com/celgate/celgate/go/cmd/celgate/internal/check/findings"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/check/pipeline"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster"
-	"github.com/celgate/celgate/go/cmd/celgate/internal/command/upgrade"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/command/upgrade/sides"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/deploy/kubectl"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/deployment"
@@ -19,7 +18,7 @@ import (
 )
 
 // comparePaths compares the suites among the paths, and then what check finds in them, except for the suites' objects.
-func (u *upgradeRun) comparePaths(ctx context.Context) error {
+func (u *run) comparePaths(ctx context.Context) error {
 	content, err := u.Find(ctx)
 	if err != nil {
 		return err
@@ -30,7 +29,7 @@ func (u *upgradeRun) comparePaths(ctx context.Context) error {
 	}
 	plain, hasOwnObjects := plainFiles(content, used)
 	if !hasOwnObjects && !content.HasBuilds() && len(used) > 0 {
-		u.comparison.Warn(content.Repository.Account().Unread()...)
+		u.warn(content.Repository.Account().Unread()...)
 		return nil
 	}
 	if !hasOwnObjects && !content.HasBuilds() && len(u.Settings.Paths) > 0 && !u.Settings.IsFromFile("policies") && u.Settings.Snapshot == "" {
@@ -41,16 +40,16 @@ func (u *upgradeRun) comparePaths(ctx context.Context) error {
 		return err
 	}
 	summary := findings.NewSummary(u.Settings)
-	u.compareDeployed(slices.DeleteFunc(deployed, func(d sides.Deployed) bool { return d.Delivery.Entry.Excluded }), summary)
+	u.compareDeployed(slices.DeleteFunc(deployed, func(d sides.Request) bool { return d.Delivery.Entry.Excluded }), summary)
 	if err := u.compareBuilds(ctx, content, summary); err != nil {
 		return err
 	}
 	account := content.Repository.Account()
 	summary.Finish(account, nil)
 	for _, line := range summary.UncheckedLines() {
-		u.comparison.Warn("not compared: " + line)
+		u.warn("not compared: " + line)
 	}
-	u.comparison.Warn(append(summary.ScopeWarnings(), account.Warnings...)...)
+	u.warn(append(summary.ScopeWarnings(), account.Warnings...)...)
 	u.warnAboutUser()
 	return nil
 }
@@ -76,13 +75,13 @@ func plainFiles(content *pipeline.Content, used map[string]bool) (plain *deploym
 }
 
 // compareBuilds compares each overlay and release with its own objects in place.
-func (u *upgradeRun) compareBuilds(ctx context.Context, content *pipeline.Content, summary *findings.Summary) error {
+func (u *run) compareBuilds(ctx context.Context, content *pipeline.Content, summary *findings.Summary) error {
 	outside := u.current
 	for d := range content.Build(ctx, u.pair.Cluster()) {
 		for i, entry := range d.Entries {
 			d.Entries[i].Followed = content.Followed.Has(entry.Route.Cluster, entry.Document)
 		}
-		scope := newUpgradeScope(d.Name, outside.live)
+		scope := newScope(d.Name, outside.live)
 		scope.add(outside.documents...)
 		deployed, err := u.enter(ctx, scope, nil, d)
 		if err != nil {
@@ -96,7 +95,7 @@ func (u *upgradeRun) compareBuilds(ctx context.Context, content *pipeline.Conten
 }
 
 // compareDeployed compares the objects of a deployment. The summary gets those that the comparison does not report as unknown.
-func (u *upgradeRun) compareDeployed(deployed []sides.Deployed, summary *findings.Summary) {
+func (u *run) compareDeployed(deployed []sides.Request, summary *findings.Summary) {
 	for _, d := range deployed {
 		v := assessment.Of(d.Delivery)
 		if v.Decision != cluster.Undecided {
@@ -105,17 +104,17 @@ func (u *upgradeRun) compareDeployed(deployed []sides.Deployed, summary *finding
 		switch {
 		case v.Entry.Failure != nil && v.Decision == cluster.Skipped:
 		case v.Entry.Failure != nil:
-			u.comparison.AddUnknown(v.Place, v.Object(), v.Message, "")
+			u.addUnknown(v.Place, v.Object(), v.Message, "")
 		case v.Decision == cluster.Skipped:
-			u.comparison.Skip()
+			u.summary.Skipped++
 		default:
-			u.compareObject(v.Entry.Document, d.Request)
+			u.compareObject(v.Entry.Document, d)
 		}
 	}
 	summary.EndDeployment(u.current.name, u.pair.Cluster().Server().Policies(), nil)
 }
 
-func (u *upgradeRun) compareObject(document *manifests.Document, request upgrade.Request) {
+func (u *run) compareObject(document *manifests.Document, request sides.Request) {
 	u.current.noteShadowed(document)
 	existing := u.current.find(documentKeyOf(document))
 	isPolicy := cluster.IsPolicyOrBinding(document.Object)
@@ -124,7 +123,7 @@ func (u *upgradeRun) compareObject(document *manifests.Document, request upgrade
 		return // checkManifests has compared it
 	}
 	if !isPolicy && !isLoaded && !u.current.hasParamKind(document) {
-		u.comparison.MarkObjects()
+		u.hasObjects = true
 	}
-	u.compareRequest(request)
+	u.compareSent(request)
 }

@@ -1,4 +1,4 @@
-package main
+package upgrade
 
 import (
 	"context"
@@ -16,7 +16,7 @@ import (
 )
 
 // compareSuites returns the files of all suites. The value is true for those with policies, which also apply to other files.
-func (u *upgradeRun) compareSuites(ctx context.Context, content *pipeline.Content) (used map[string]bool, err error) {
+func (u *run) compareSuites(ctx context.Context, content *pipeline.Content) (used map[string]bool, err error) {
 	var names []string
 	for _, source := range content.Plain.Files {
 		names = append(names, source.Name)
@@ -32,10 +32,10 @@ func (u *upgradeRun) compareSuites(ctx context.Context, content *pipeline.Conten
 			continue
 		}
 		used[filepath.Clean(name)] = false
-		u.comparison.MarkObjects()
+		u.hasObjects = true
 		err := u.compareSuite(ctx, name, used)
 		if _, ok := errors.AsType[*sides.InputError](err); ok {
-			u.comparison.AddUnknown(manifests.Place{File: name, Line: 1}, "suite", err.Error(), "")
+			u.addUnknown(manifests.Place{File: name, Line: 1}, "suite", err.Error(), "")
 		} else if err != nil {
 			return nil, err
 		}
@@ -44,7 +44,7 @@ func (u *upgradeRun) compareSuites(ctx context.Context, content *pipeline.Conten
 }
 
 // compareSuite sends the requests of a suite, and ignores its expectations. It adds the suite's files to used.
-func (u *upgradeRun) compareSuite(ctx context.Context, path string, used map[string]bool) error {
+func (u *run) compareSuite(ctx context.Context, path string, used map[string]bool) error {
 	s, err := suite.Load(u.Settings.Files, path)
 	if err != nil {
 		return &sides.InputError{Text: err.Error()}
@@ -62,7 +62,7 @@ func (u *upgradeRun) compareSuite(ctx context.Context, path string, used map[str
 		r, err := s.Requests(&s.Tests[i], u.Settings.Variables)
 		use(slices.Concat(r.Objects, r.Old))
 		if err != nil {
-			u.comparison.AddUnknown(r.Place, s.Tests[i].Name, err.Error(), "")
+			u.addUnknown(r.Place, s.Tests[i].Name, err.Error(), "")
 			continue
 		}
 		work := &sides.Call{Request: r.Request}
@@ -72,9 +72,9 @@ func (u *upgradeRun) compareSuite(ctx context.Context, path string, used map[str
 		for _, d := range r.Old {
 			work.Existing = append(work.Existing, d.Object)
 		}
-		err = u.compare(ctx, work)
+		err = u.send(ctx, work)
 		if _, ok := errors.AsType[*sides.InputError](err); ok {
-			u.comparison.AddUnknown(r.Place, s.Tests[i].Name, err.Error(), "")
+			u.addUnknown(r.Place, s.Tests[i].Name, err.Error(), "")
 		} else if err != nil {
 			return err
 		}

@@ -1,30 +1,21 @@
-package upgrade
+package sides
 
 import (
-	"fmt"
+	"maps"
 	"slices"
 
 	v1 "k8s.io/api/admissionregistration/v1"
+	"k8s.io/apimachinery/pkg/util/sets"
 
+	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster"
 	"github.com/celgate/celgate/go/internal/trace"
-)
-
-// Response is the decision about a request.
-type Response string
-
-// The responses.
-const (
-	Admitted  Response = "admitted"
-	Denied    Response = "denied"
-	Undecided Response = "undecided"
 )
 
 // Observation is what one version does with a request. Its texts contain no values of Secrets.
 type Observation struct {
-	// Object is the kind and name, for display.
-	Object, Kind string
-	Decision     Response
-	Message      string
+	Kind     string
+	Decision cluster.Decision
+	Message  string
 	// Validated is true if the request reached the validating policies.
 	Validated   bool
 	Evaluations []*Evaluation
@@ -72,11 +63,14 @@ type Outcome struct {
 	Digest string
 }
 
-// strongest returns the outcome of a field, unless another field's has a stronger effect.
-func (e *Evaluation) strongest(field string) Outcome {
+// OutcomeOf returns the outcome of a field. For one that overrides the others, it is the outcome with the strongest effect.
+func (e *Evaluation) OutcomeOf(field string) Outcome {
+	if !slices.Contains(overridingFields, field) {
+		return e.Outcomes[field]
+	}
 	rank := func(o Outcome) int { return slices.Index([]v1.ValidationAction{v1.Audit, v1.Warn, v1.Deny}, o.Action) }
 	found := e.Outcomes[field]
-	for _, other := range sortedFields(e) {
+	for _, other := range slices.Sorted(maps.Keys(e.Outcomes)) {
 		if o := e.Outcomes[other]; rank(o) > rank(found) || found == (Outcome{}) {
 			found = o
 		}
@@ -84,37 +78,23 @@ func (e *Evaluation) strongest(field string) Outcome {
 	return found
 }
 
-func sortedFields(evaluations ...*Evaluation) (fields []string) {
-	for _, e := range evaluations {
-		for field := range e.Outcomes {
-			fields = append(fields, field)
+// overridingFields are those whose outcome replaces the outcomes of all other fields.
+var overridingFields = []string{ConditionsField, WholeField}
+
+// DifferingFields returns the sorted fields whose outcomes differ.
+func DifferingFields(before, after *Evaluation) []string {
+	fields := sets.List(sets.KeySet(before.Outcomes).Union(sets.KeySet(after.Outcomes)))
+	fields = slices.DeleteFunc(fields, func(field string) bool { return before.Outcomes[field] == after.Outcomes[field] })
+	for _, field := range overridingFields {
+		if slices.Contains(fields, field) {
+			return []string{field}
 		}
 	}
-	slices.Sort(fields)
-	return slices.Compact(fields)
+	return fields
 }
 
-// describe returns an outcome for display. It leaves out text that may quote a Secret.
-func (o Outcome) describe(mutating, secret bool) string {
-	text := o.Text
-	if secret {
-		text = "(not shown, as it may quote a Secret)"
-	}
-	switch {
-	case o.Action != "":
-		return fmt.Sprintf("%s: %s", o.Action, text)
-	case o.IsError:
-		return "ignored error: " + text
-	case o.Text != "":
-		return text
-	case mutating:
-		return "changes nothing"
-	}
-	return "passes"
-}
-
-// find returns the evaluation with a key. A policy that does not match has an empty one, and one that is not reached has none.
-func (o *Observation) find(key EvaluationKey) *Evaluation {
+// Find returns the evaluation with a key. A policy that does not match has an empty one, and one that is not reached has none.
+func (o *Observation) Find(key EvaluationKey) *Evaluation {
 	if at := slices.IndexFunc(o.Evaluations, func(e *Evaluation) bool { return e.EvaluationKey == key }); at >= 0 {
 		return o.Evaluations[at]
 	}
@@ -124,12 +104,10 @@ func (o *Observation) find(key EvaluationKey) *Evaluation {
 	return &Evaluation{}
 }
 
-// SameOutcomes reports whether the policies have equal results in two observations, and in those of their Pods.
-func SameOutcomes(a, b *Observation) bool {
-	if a.Pod != nil && b.Pod != nil && !SameOutcomes(a.Pod, b.Pod) {
+// sameOutcomes reports whether the policies have equal results in two observations, and in those of their Pods.
+func sameOutcomes(a, b *Observation) bool {
+	if a.Pod != nil && b.Pod != nil && !sameOutcomes(a.Pod, b.Pod) {
 		return false
 	}
-	return slices.EqualFunc(a.Evaluations, b.Evaluations, func(a, b *Evaluation) bool {
-		return !slices.ContainsFunc(sortedFields(a, b), func(field string) bool { return a.Outcomes[field] != b.Outcomes[field] })
-	})
+	return slices.EqualFunc(a.Evaluations, b.Evaluations, func(a, b *Evaluation) bool { return maps.Equal(a.Outcomes, b.Outcomes) })
 }
