@@ -78,7 +78,8 @@ func Run(ctx context.Context, options *Options) ([]Finding, int, error) {
 	group := func(f Finding) int { return slices.Index([]string{NoBinding, Finalizer}, f.Rule) }
 	slices.SortFunc(findings, func(a, b Finding) int {
 		return cmp.Or(cmp.Compare(group(a), group(b)), cmp.Compare(a.File, b.File), cmp.Compare(a.Line, b.Line),
-			cmp.Compare(a.Rule, b.Rule), cmp.Compare(a.Effect, b.Effect))
+			cmp.Compare(a.Rule, b.Rule), cmp.Compare(a.Effect, b.Effect), cmp.Compare(a.Name, b.Name),
+			cmp.Compare(a.Kind, b.Kind), cmp.Compare(a.Field, b.Field), cmp.Compare(a.Advice, b.Advice))
 	})
 	return findings, len(l.policies) + len(l.bindings), nil
 }

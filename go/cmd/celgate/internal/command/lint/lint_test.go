@@ -124,6 +124,22 @@ spec:
 	}
 }
 
+func TestFindingsOfOneLineAreSorted(t *testing.T) {
+	var text strings.Builder
+	for _, name := range "hgfedcba" {
+		fmt.Fprintf(&text, `{"apiVersion": "admissionregistration.k8s.io/v1", "kind": "ValidatingAdmissionPolicyBinding",`+
+			`"metadata": {"name": "%c"}, "spec": {"policyName": "p", "validationActions": ["Deny"], "paramRef": {"name": "a"}}}`, name)
+	}
+	findings, _, err := Run(t.Context(), &Options{Policies: textSource(text.String())})
+	names := ""
+	for _, finding := range must(findings, err) {
+		names += finding.Name
+	}
+	if names != "abcdefgh" {
+		t.Errorf("the findings are in the order %s", names)
+	}
+}
+
 // TestSamples fails if the server refuses an object of samples.yaml.
 func TestSamples(t *testing.T) {
 	l := &linter{ctx: context.Background(), found: map[Finding]Finding{}}
