@@ -16,8 +16,9 @@ type Progress struct {
 	// next is the earliest time of the next update.
 	next time.Time
 	open bool
-	// pending shows a step at that time.
-	pending *time.Timer
+	// pending is the step that timer shows at that time, or "".
+	pending string
+	timer   *time.Timer
 }
 
 // pause is the interval between lines if the output is not a terminal.
@@ -26,7 +27,9 @@ const pause = 10 * time.Second
 // NewProgress returns a Progress that writes to out.
 func NewProgress(out io.Writer, terminal bool) *Progress {
 	p := &Progress{out: out, terminal: terminal, next: time.Now().Add(time.Second)}
-	if !terminal {
+	if terminal {
+		p.timer = time.AfterFunc(time.Until(p.next), p.show)
+	} else {
 		p.next = p.next.Add(pause)
 	}
 	return p
@@ -39,27 +42,21 @@ func (p *Progress) Say(text string) {
 	}
 	p.lock.Lock()
 	defer p.lock.Unlock()
-	p.cancel()
-	var timer *time.Timer
-	timer = time.AfterFunc(time.Until(p.next), func() {
-		p.lock.Lock()
-		defer p.lock.Unlock()
-		if p.pending == timer {
-			fmt.Fprintf(p.out, "\r\x1b[K%s", Shorten(Printable(text), lineWidth))
-			p.open = true
-			p.next = time.Now().Add(100 * time.Millisecond)
-		}
-	})
-	p.pending = timer
+	p.pending = text
+	p.timer.Reset(time.Until(p.next))
 }
 
 // lineWidth keeps the line from wrapping, after which it could not be replaced.
 const lineWidth = 79
 
-func (p *Progress) cancel() {
-	if p.pending != nil {
-		p.pending.Stop()
-		p.pending = nil
+func (p *Progress) show() {
+	p.lock.Lock()
+	defer p.lock.Unlock()
+	if p.pending != "" {
+		fmt.Fprintf(p.out, "\r\x1b[K%s", Shorten(Printable(p.pending), lineWidth))
+		p.pending = ""
+		p.open = true
+		p.next = time.Now().Add(100 * time.Millisecond)
 	}
 }
 
@@ -83,7 +80,7 @@ func (p *Progress) Objects(source string, done, total int64) {
 func (p *Progress) End() {
 	p.lock.Lock()
 	defer p.lock.Unlock()
-	p.cancel()
+	p.pending = ""
 	if p.open {
 		fmt.Fprint(p.out, "\r\x1b[K")
 		p.open = false
