@@ -26,13 +26,11 @@ func Hide[T any](value T, known *secrets.Values) Safe[T] {
 
 type hider struct{ known *secrets.Values }
 
-func (h hider) text(text string) string { return secrets.HideInURLs(h.known.Hide(text)) }
-
 // visit changes a value in place, but copies whatever it points to.
 func (h hider) visit(v reflect.Value) {
 	switch kind := v.Kind(); {
 	case v.Type() == reflect.TypeFor[string]():
-		v.SetString(h.text(v.String()))
+		v.SetString(h.known.Redact(v.String()))
 	case kind == reflect.Struct:
 		h.visitFields(v)
 	case v.IsZero():
@@ -86,7 +84,7 @@ func (h hider) visitFields(v reflect.Value) {
 func (h hider) isSecretNumber(value any) bool {
 	switch value.(type) {
 	case int64, float64:
-		return h.text(fmt.Sprint(value)) != fmt.Sprint(value)
+		return !h.known.IsPublic(fmt.Sprint(value))
 	}
 	return false
 }

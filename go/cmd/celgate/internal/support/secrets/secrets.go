@@ -230,8 +230,11 @@ func (v *Values) Hide(text string) string {
 	return hidden.String()
 }
 
+// Redact is like Hide, and also hides the credentials of URLs.
+func (v *Values) Redact(text string) string { return HideInURLs(v.Hide(text)) }
+
 // IsPublic reports whether a text has neither one of the values nor the credentials of a URL.
-func (v *Values) IsPublic(text string) bool { return HideInURLs(v.Hide(text)) == text }
+func (v *Values) IsPublic(text string) bool { return v.Redact(text) == text }
 
 // cover marks the bytes of a text that belong to an occurrence of form.
 func cover(covered []bool, text, form string) {
