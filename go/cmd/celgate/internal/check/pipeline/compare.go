@@ -103,12 +103,9 @@ func (r *run) newComparison(old, current *comparison.Side) *comparison.Compariso
 }
 
 func (r *run) side(ctx context.Context, p *Pipeline, content *Content, c *cluster.Cluster) *comparison.Side {
-	own := &run{Pipeline: p, Observer: r.Observer, content: content}
-	if content.HasBuilds() {
-		own.definitions = p.ownDefinitions(ctx, c)
-	}
+	target := p.targetFor(ctx, c, content, r.Observer)
 	build := func() iter.Seq[*deployment.Deployment] { return content.Build(ctx, c) }
-	return &comparison.Side{Workspace: content.Workspace, Target: *own.target(c, nil), Plain: content.Plain, Build: build}
+	return &comparison.Side{Workspace: content.Workspace, Target: target, Plain: content.Plain, Build: build}
 }
 
 // openBaseCluster returns a cluster with the existing objects of the base. If these are broken, the change may be the mend.

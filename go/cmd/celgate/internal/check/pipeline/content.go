@@ -35,30 +35,38 @@ type Content struct {
 func (p *Pipeline) Find(ctx context.Context) (*Content, error) { return p.find(ctx, deployer.Listing) }
 
 func (p *Pipeline) find(ctx context.Context, goal deployer.Goal) (*Content, error) {
-	s := p.Settings
-	r, err := repository.Scan(s.Files, s.Paths, repository.Options{Exclude: s.Exclude, NoIgnore: s.NoIgnore, MayBeEmpty: s.Base != nil || p.successor != nil, Markers: markers})
-	if err != nil {
-		return nil, err
-	}
-	claimOwnFiles(s, r)
-	w := &deployer.Workspace{Settings: s, Repository: r, Goal: goal, Base: s.Base, Successor: p.successor}
+	w := &deployer.Workspace{Settings: p.Settings, Goal: goal, Base: p.Settings.Base, Successor: p.successor}
 	if p.successor != nil {
 		w.Base = p.successor.Base
 	}
+	if err := p.scan(w, p.Settings.Paths...); err != nil {
+		return nil, err
+	}
+	claimOwnFiles(p.Settings, w.Repository)
 	return p.plan(ctx, w), nil
 }
 
-// equip gives a workspace what all of a run share.
-func (p *Pipeline) equip(w *deployer.Workspace) {
+// scan gives a workspace the files of some paths, and what all workspaces of a run share.
+func (p *Pipeline) scan(w *deployer.Workspace, paths ...string) (err error) {
 	w.Workers = p.workers
 	w.Progress = p.Progress
 	w.OpenCluster = p.openCluster
 	w.Followed = deployment.Followed{}
+	s := w.Settings
+	options := repository.Options{Exclude: s.Exclude, NoIgnore: s.NoIgnore, MayBeEmpty: w.Base != nil, Markers: markers}
+	w.Repository, err = repository.Scan(s.Files, paths, options)
+	return err
+}
+
+// existingWorkspace returns the workspace for a path with existing objects, which is yet to be scanned.
+func existingWorkspace(s settings.Settings, path string, goal deployer.Goal) *deployer.Workspace {
+	s.Exclude = nil // users exclude their policies from what is checked
+	s.Files = s.Files.WithReference(path)
+	return &deployer.Workspace{Settings: &s, Existing: true, Goal: goal}
 }
 
 // plan lets the deployers claim their files.
 func (p *Pipeline) plan(ctx context.Context, w *deployer.Workspace) *Content {
-	p.equip(w)
 	content := &Content{Workspace: w}
 	for _, d := range p.deployers {
 		content.plans = append(d.Find(ctx, w), content.plans...) // overlays come first in the output

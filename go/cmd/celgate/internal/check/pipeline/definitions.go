@@ -34,15 +34,9 @@ func (p *Pipeline) ownDefinitions(ctx context.Context, c *cluster.Cluster) *depl
 // readDefinitions reads the setting CRDs.
 func (r *existingReader) readDefinitions(ctx context.Context) error {
 	for i, source := range r.settings.CRDs {
-		deployments, err := r.buildDefinitions(ctx, source)
-		if err != nil {
-			return fmt.Errorf("%s: crds[%d]: %w", r.settings.File, i, err)
-		}
 		before := len(r.Shared) + len(r.Missing)
-		for _, d := range deployments {
-			if err := r.addDefinitions(d); err != nil {
-				return fmt.Errorf("%s: crds[%d]: %w", r.settings.File, i, err)
-			}
+		if err := r.addDefinitions(ctx, source); err != nil {
+			return fmt.Errorf("%s: crds[%d]: %w", r.settings.File, i, err)
 		}
 		if len(r.Shared)+len(r.Missing) == before {
 			r.warn(fmt.Sprintf("crds[%d] of %s has no CRD. A chart may need `values` that turn them on", i, r.settings.File))
@@ -52,12 +46,13 @@ func (r *existingReader) readDefinitions(ctx context.Context) error {
 }
 
 func (r *existingReader) buildDefinitions(ctx context.Context, source settings.Definitions) ([]*deployment.Deployment, error) {
-	w := &deployer.Workspace{Settings: &r.settings, Workers: r.workers, Goal: deployer.FindingCRDs}
 	switch {
 	case source.Chart != nil:
+		w := &deployer.Workspace{Settings: new(r.settings), Workers: r.workers, Goal: deployer.FindingCRDs}
+		w.Settings.Exclude = nil // as for other existing objects
 		return helm.Plan(w, *source.Chart)(ctx, serverFor(r.DefaultNamespace(), r.kinds)), nil
 	case source.Path != "":
-		return r.buildPath(ctx, source.Path, w)
+		return r.buildPath(ctx, source.Path, existingWorkspace(r.settings, source.Path, deployer.FindingCRDs))
 	}
 	text, err := r.settings.ReadDownload(source.URL)
 	place := manifests.Place{File: r.settings.File, Line: 1}
@@ -68,10 +63,17 @@ func (r *existingReader) buildDefinitions(ctx context.Context, source settings.D
 	return []*deployment.Deployment{{Texts: []deployment.Text{{Place: place, Content: string(text)}}}}, err
 }
 
-func (r *existingReader) addDefinitions(d *deployment.Deployment) error {
-	entries := slices.Collect(d.All)
-	for _, text := range d.Texts {
-		entries = slices.AppendSeq(entries, text.Definitions)
+func (r *existingReader) addDefinitions(ctx context.Context, source settings.Definitions) error {
+	deployments, err := r.buildDefinitions(ctx, source)
+	if err != nil {
+		return err
+	}
+	var entries []deployment.Entry
+	for _, d := range deployments {
+		entries = slices.AppendSeq(entries, d.All)
+		for _, text := range d.Texts {
+			entries = slices.AppendSeq(entries, text.Definitions)
+		}
 	}
 	for _, entry := range entries {
 		switch {

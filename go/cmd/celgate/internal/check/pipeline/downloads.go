@@ -14,7 +14,6 @@ import (
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/files"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/manifests"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/pulled"
-	"github.com/celgate/celgate/go/cmd/celgate/internal/input/repository"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/settings"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/kube/kubeversion"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/kube/live"
@@ -55,7 +54,7 @@ func (p *Pipeline) discover(ctx context.Context) (*discovery, error) {
 	s := p.Settings
 	kubeversion.Describe(s.KubernetesText)
 	d := &discovery{Pipeline: p}
-	if err := d.addPaths(ctx, s, s.Paths, false); err != nil {
+	if err := d.addPaths(ctx, &deployer.Workspace{Settings: s, Goal: deployer.Deploying}, s.Paths...); err != nil {
 		return nil, err
 	}
 	existing := slices.Concat(s.Policies, s.With)
@@ -78,25 +77,19 @@ func (p *Pipeline) discover(ctx context.Context) (*discovery, error) {
 		if path == live.Path {
 			continue
 		}
-		wider := new(*s)
-		wider.Exclude = nil
-		wider.Files = s.Files.WithReference(path)
-		if err := d.addPaths(ctx, wider, []string{path}, true); err != nil {
+		if err := d.addPaths(ctx, existingWorkspace(*s, path, deployer.Deploying), path); err != nil {
 			return nil, err
 		}
 	}
 	return d, nil
 }
 
-func (d *discovery) addPaths(ctx context.Context, s *settings.Settings, paths []string, existing bool) error {
-	r, err := repository.Scan(s.Files, paths, repository.Options{Exclude: s.Exclude, NoIgnore: s.NoIgnore, Markers: markers})
-	if err != nil {
+func (d *discovery) addPaths(ctx context.Context, w *deployer.Workspace, paths ...string) error {
+	if err := d.scan(w, paths...); err != nil {
 		return err
 	}
-	w := &deployer.Workspace{Settings: s, Repository: r, Existing: existing, Goal: deployer.Deploying}
-	d.equip(w)
 	for _, release := range helm.Releases(w) {
-		d.addChart(s, release)
+		d.addChart(w.Settings, release)
 	}
 	for _, other := range d.deployers {
 		if other.Name() != helm.Name {

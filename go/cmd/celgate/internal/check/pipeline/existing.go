@@ -58,7 +58,6 @@ func (p *Pipeline) readExisting(ctx context.Context, s *settings.Settings) (e *E
 	}
 	base := e.Description
 	reader := &existingReader{Pipeline: p, Existing: e, settings: *s, kinds: sync.OnceValue(func() []schema.GroupVersionKind { return servedKinds(ctx, base) })}
-	reader.settings.Exclude = nil // users exclude their policies from what is checked
 	if err := reader.readDefinitions(ctx); err != nil {
 		return nil, err
 	}
@@ -185,13 +184,9 @@ func (r *existingReader) read(ctx context.Context, paths []string) (documents []
 	return documents, nil
 }
 
-// buildPath returns the deployments of a path, in a workspace that it completes.
-func (r *existingReader) buildPath(ctx context.Context, path string, w *deployer.Workspace) (deployments []*deployment.Deployment, err error) {
-	w.Existing = true
-	w.Settings = new(r.settings)
-	w.Settings.Files = r.settings.Files.WithReference(path)
-	w.Repository, err = repository.Scan(w.Settings.Files, []string{path}, repository.Options{NoIgnore: r.settings.NoIgnore, Markers: markers})
-	if err != nil {
+// buildPath scans a path into a workspace, and returns its deployments.
+func (r *existingReader) buildPath(ctx context.Context, path string, w *deployer.Workspace) ([]*deployment.Deployment, error) {
+	if err := r.scan(w, path); err != nil {
 		return nil, err
 	}
 	content := r.plan(ctx, w)
@@ -199,7 +194,7 @@ func (r *existingReader) buildPath(ctx context.Context, path string, w *deployer
 }
 
 func (r *existingReader) readPath(ctx context.Context, path string) (documents []*manifests.Document, err error) {
-	w := &deployer.Workspace{}
+	w := existingWorkspace(r.settings, path, deployer.Listing)
 	deployments, err := r.buildPath(ctx, path, w)
 	if err != nil {
 		return nil, err

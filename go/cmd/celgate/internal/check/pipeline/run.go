@@ -19,9 +19,8 @@ import (
 type run struct {
 	*Pipeline
 	Observer
-	content     *Content
-	definitions *deployer.Definitions
-	summary     *findings.Summary
+	content *Content
+	summary *findings.Summary
 }
 
 // check deploys the content into a cluster with the existing objects.
@@ -35,15 +34,13 @@ func (r *run) check(ctx context.Context) error {
 		return err
 	}
 	defer c.Close()
-	if r.content.HasBuilds() {
-		r.definitions = r.ownDefinitions(ctx, c)
-	}
+	target := r.targetFor(ctx, c, r.content, r.Observer)
 	r.content.Plain.Entries = existing.Missing
-	if err := r.deploy(ctx, c, r.content.Plain); err != nil {
+	if err := r.deploy(ctx, target, r.content.Plain); err != nil {
 		return err
 	}
 	c.ReturnAll()
-	if err := r.deployEach(ctx, c, r.content.Build(ctx, c)); err != nil {
+	if err := r.deployEach(ctx, target, r.content.Build(ctx, c)); err != nil {
 		return err
 	}
 	r.finish(r.content.Repository.Account(), existing)
@@ -57,9 +54,14 @@ func (r *run) finish(account repository.Account, existing *Existing) {
 	r.summary.Finish(account, existing.Skipped)
 }
 
-func (r *run) target(c *cluster.Cluster, report func(*deployer.Delivery) error) *deployer.Target {
-	request := cluster.Request{Request: r.Settings.Request, Pods: !r.SkipPods, Exceptions: r.Settings.Exceptions}
-	return &deployer.Target{Cluster: c, Request: request, Definitions: r.definitions, Followed: r.content.Followed, Report: report}
+// targetFor returns the target for a content of the pipeline. It has no Report yet.
+func (p *Pipeline) targetFor(ctx context.Context, c *cluster.Cluster, content *Content, o Observer) deployer.Target {
+	request := cluster.Request{Request: p.Settings.Request, Pods: !o.SkipPods, Exceptions: p.Settings.Exceptions}
+	target := deployer.Target{Cluster: c, Request: request, Followed: content.Followed}
+	if content.HasBuilds() {
+		target.Definitions = p.ownDefinitions(ctx, c)
+	}
+	return target
 }
 
 func (r *run) report(d *deployment.Deployment, v *assessment.Verdict, server *apiserver.Server) error {
@@ -72,9 +74,10 @@ func (r *run) report(d *deployment.Deployment, v *assessment.Verdict, server *ap
 }
 
 // deploy reports the verdicts on a deployment as they come. Its objects stay in the cluster.
-func (r *run) deploy(ctx context.Context, c *cluster.Cluster, d *deployment.Deployment) error {
-	report := func(sent *deployer.Delivery) error { return r.report(d, assessment.Of(sent), c.Server()) }
-	if err := r.deployers.of(d).Deploy(ctx, d, r.target(c, report)); err != nil {
+func (r *run) deploy(ctx context.Context, target deployer.Target, d *deployment.Deployment) error {
+	c := target.Cluster
+	target.Report = func(sent *deployer.Delivery) error { return r.report(d, assessment.Of(sent), c.Server()) }
+	if err := r.deployers.of(d).Deploy(ctx, d, &target); err != nil {
 		return err
 	}
 	r.summary.EndDeployment(d.Name, c.Server().Policies(), c.Warnings())
@@ -82,13 +85,13 @@ func (r *run) deploy(ctx context.Context, c *cluster.Cluster, d *deployment.Depl
 }
 
 // deployEach deploys each deployment into the cluster as it is now.
-func (r *run) deployEach(ctx context.Context, c *cluster.Cluster, deployments iter.Seq[*deployment.Deployment]) error {
-	if !r.NeedsServer && c.Live() == nil { // the connection to a real cluster is not for concurrent use
-		return r.deployConcurrently(ctx, c, deployments)
+func (r *run) deployEach(ctx context.Context, target deployer.Target, deployments iter.Seq[*deployment.Deployment]) error {
+	if !r.NeedsServer && target.Cluster.Live() == nil { // the connection to a real cluster is not for concurrent use
+		return r.deployConcurrently(ctx, target, deployments)
 	}
 	for d := range deployments {
-		rollback := c.Checkpoint()
-		err := r.deploy(ctx, c, d)
+		rollback := target.Cluster.Checkpoint()
+		err := r.deploy(ctx, target, d)
 		rollback()
 		if err != nil {
 			return err
@@ -97,8 +100,8 @@ func (r *run) deployEach(ctx context.Context, c *cluster.Cluster, deployments it
 	return nil
 }
 
-func (r *run) deployConcurrently(ctx context.Context, original *cluster.Cluster, deployments iter.Seq[*deployment.Deployment]) error {
-	pool := &cluster.Pool{Original: original}
+func (r *run) deployConcurrently(ctx context.Context, original deployer.Target, deployments iter.Seq[*deployment.Deployment]) error {
+	pool := &cluster.Pool{Original: original.Cluster}
 	defer pool.Close()
 	type result struct {
 		*deployment.Deployment
@@ -106,7 +109,7 @@ func (r *run) deployConcurrently(ctx context.Context, original *cluster.Cluster,
 	}
 	deploy := func(ctx context.Context, d *deployment.Deployment) result {
 		send := func(target *deployer.Target) error { return r.deployers.of(d).Deploy(ctx, d, target) }
-		return result{d, r.target(nil, nil).OnCopy(ctx, pool, send)}
+		return result{d, original.OnCopy(ctx, pool, send)}
 	}
 	for done := range parallel.Map(ctx, deployments, parallel.Width(), deploy) {
 		report := func(sent *deployer.Delivery) error { return r.report(done.Deployment, assessment.Of(sent), nil) }
