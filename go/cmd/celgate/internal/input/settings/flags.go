@@ -20,7 +20,11 @@ type arguments struct {
 
 // AddVersionFlag adds --kubernetes.
 func (s *Settings) AddVersionFlag(flags *pflag.FlagSet) {
-	flags.Var(versionWithText{(*Version)(&s.Kubernetes), &s.KubernetesText}, "kubernetes", fmt.Sprintf(
+	parse := func(text string) error {
+		s.KubernetesText = text
+		return (*Version)(&s.Kubernetes).Set(text)
+	}
+	flags.Var(&parsedFlag{"version", "", parse}, "kubernetes", fmt.Sprintf(
 		"Version of Kubernetes to answer as, from %s to %s. Defaults to that of %s, then of the snapshot or the cluster, then to the one in --version",
 		kubeversion.Oldest, kubeversion.Newest, FileName))
 }
@@ -43,7 +47,8 @@ func (s *Settings) AddBuildFlags(flags *pflag.FlagSet) {
 	flags.BoolVar(&s.Kustomize.Remote, "enable-remote", false, "Let kustomize download remote bases and files itself, instead of using what celgate pull has cached")
 	flags.BoolVar(&s.Kustomize.Helm, "enable-helm", false, "Let kustomize run the helm in PATH for helmCharts, instead of using what celgate pull has cached")
 	flags.BoolVar(&s.Kustomize.Plugins, "enable-plugins", false, "Let kustomize run plugins. They can run any program, so trust the files")
-	flags.Var((*memory)(&s.Workers.Memory), "worker-memory", "Memory limit for building a kustomization or rendering a chart")
+	memory := &parsedFlag{"size", resource.NewQuantity(s.Workers.Memory, resource.BinarySI).String(), s.parseMemory}
+	flags.Var(memory, "worker-memory", "Memory limit for building a kustomization or rendering a chart")
 	flags.DurationVar(&s.Workers.Time, "worker-timeout", s.Workers.Time, "Time limit for building a kustomization or rendering a chart")
 }
 
@@ -89,32 +94,45 @@ func (s *Settings) addRequestFlags(flags *pflag.FlagSet) {
 	flags.StringVar(&request.FieldManager, "field-manager", "", "Name of the manager used to track field ownership. Defaults to kubectl's")
 	flags.StringArrayVar(&s.Old, "old", nil, "File or directory with the old version of the objects. They are then checked as updates")
 	flags.StringVar(&request.Subresource, "subresource", "", "Subresource to send the request to, such as status or 'exec?command=sh'")
-	flags.Var((*dryRun)(&request.DryRun), "dry-run",
+	flags.Var(&parsedFlag{"mode", "none", s.parseDryRun}, "dry-run",
 		"Must be \"server\" (send dry-run requests, which policies can detect) or \"none\" (simulate a normal request)")
 	flags.Lookup("dry-run").NoOptDefVal = "server"
 }
 
-// dryRun is kubectl's --dry-run flag without the value "client", which sends nothing to a server.
-type dryRun bool
+// parsedFlag is like a flag of pflag.Func, but its help names a type and a default.
+type parsedFlag struct {
+	typeName, text string
+	parse          func(string) error
+}
 
 // Set implements pflag.Value.
-func (d *dryRun) Set(text string) error {
+func (f *parsedFlag) Set(text string) error {
+	f.text = text
+	return f.parse(text)
+}
+
+func (f *parsedFlag) String() string { return f.text }
+
+// Type implements pflag.Value.
+func (f *parsedFlag) Type() string { return f.typeName }
+
+// parseDryRun takes kubectl's values except "client", which sends nothing to a server.
+func (s *Settings) parseDryRun(text string) error {
 	if text != "server" && text != "none" {
 		return errors.New("it must be server or none")
 	}
-	*d = text == "server"
+	s.Request.DryRun = text == "server"
 	return nil
 }
 
-func (d *dryRun) String() string {
-	if *d {
-		return "server"
+func (s *Settings) parseMemory(text string) error {
+	quantity, err := resource.ParseQuantity(text)
+	if err != nil || quantity.CmpInt64(256<<20) < 0 || quantity.CmpInt64(1<<40) > 0 {
+		return errors.New("it must be a size from 256Mi to 1Ti, such as 2Gi")
 	}
-	return "none"
+	s.Workers.Memory = quantity.Value()
+	return nil
 }
-
-// Type implements pflag.Value.
-func (*dryRun) Type() string { return "mode" }
 
 // Version is a flag for a version of Kubernetes. It is zero unless it is set.
 type Version kubeversion.Minor
@@ -136,33 +154,3 @@ func (v *Version) String() string {
 
 // Type implements pflag.Value.
 func (*Version) Type() string { return "version" }
-
-// versionWithText is a Version that also keeps its text, with the patch version.
-type versionWithText struct {
-	*Version
-	text *string
-}
-
-// Set implements pflag.Value.
-func (v versionWithText) Set(text string) error {
-	*v.text = text
-	return v.Version.Set(text)
-}
-
-// memory is a flag for a number of bytes.
-type memory int64
-
-// Set implements pflag.Value.
-func (m *memory) Set(text string) error {
-	quantity, err := resource.ParseQuantity(text)
-	if err != nil || quantity.CmpInt64(256<<20) < 0 || quantity.CmpInt64(1<<40) > 0 {
-		return errors.New("it must be a size from 256Mi to 1Ti, such as 2Gi")
-	}
-	*m = memory(quantity.Value())
-	return nil
-}
-
-func (m *memory) String() string { return resource.NewQuantity(int64(*m), resource.BinarySI).String() }
-
-// Type implements pflag.Value.
-func (*memory) Type() string { return "size" }
