@@ -23,7 +23,6 @@ type Comparison struct {
 	// Unaffected counts the objects and releases that are not checked again.
 	Unaffected int `json:"unaffected"`
 
-	hasBase bool
 	// blocked counts the changes that an existing finding keeps from being deployed.
 	blocked int
 	// hasUnknown is true if the effect on something is unknown.
@@ -32,11 +31,10 @@ type Comparison struct {
 }
 
 // IsZero reports whether there is no base.
-func (c Comparison) IsZero() bool { return !c.hasBase }
+func (c Comparison) IsZero() bool { return c.Base == "" }
 
 // CompareWith names the base. It must precede Finish. skippedInBase has the names of the files that the base skips, too.
 func (s *Summary) CompareWith(name string, unaffected int, skippedInBase map[string]bool) {
-	s.Comparison.hasBase = true
 	s.Comparison.Base = name
 	s.Comparison.Unaffected = unaffected
 	s.Comparison.skippedInBase = skippedInBase
@@ -80,7 +78,7 @@ func (c *Comparison) sentences() string {
 
 // line is empty if there is no base.
 func (c *Comparison) line() string {
-	if !c.hasBase {
+	if c.IsZero() {
 		return ""
 	}
 	line := "Compared with " + display.Printable(c.Base) + ": " + c.sentences()

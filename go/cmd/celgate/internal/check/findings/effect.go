@@ -5,7 +5,6 @@ import (
 	"crypto/sha256"
 	"fmt"
 	"math"
-	"slices"
 	"strings"
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/check/assessment"
@@ -15,6 +14,7 @@ import (
 	"github.com/celgate/celgate/go/cmd/celgate/internal/kube/objectdiff"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/output/report"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/support/display"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/support/lists"
 )
 
 // Limits without --verbose.
@@ -56,7 +56,7 @@ func addEffect(r *report.Result, v *assessment.Verdict, s *settings.Settings) {
 		effect := string(v.Effect.Type)
 		r.Text = append(r.Text, report.Say(strings.ToUpper(effect[:1])+effect[1:]+": "+v.Effect.Reason)...)
 	}
-	refused := slices.DeleteFunc(slices.Clone(v.Effect.Fields), func(f assessment.FieldChange) bool { return !f.Refused })
+	refused := lists.Filter(v.Effect.Fields, func(f assessment.FieldChange) bool { return f.Refused })
 	for _, line := range fieldLines(refused, maxRefusedLines, s.Verbose) {
 		r.Text = append(r.Text, report.Cite(display.Printable(line))...)
 	}

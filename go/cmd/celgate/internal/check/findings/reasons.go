@@ -113,10 +113,7 @@ func warningLines(v *assessment.Verdict, d *Details) (lines []string) {
 // violationLines returns a line for each violation, and for the warnings that are not those of policies.
 func violationLines(v *assessment.Verdict, d *Details) (lines []string) {
 	for _, violation := range d.Violations {
-		var actions []string
-		for _, action := range violation.Actions {
-			actions = append(actions, string(action))
-		}
+		actions := lists.Map(violation.Actions, func(action v1.ValidationAction) string { return string(action) })
 		where := violation.Policy
 		if violation.Binding != "" && violation.Binding != violation.Policy {
 			where += ", binding " + violation.Binding

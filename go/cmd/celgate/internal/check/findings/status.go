@@ -75,7 +75,7 @@ func (s *Summary) overview() report.Overview {
 	add(unchecked, "not checked", "not checked")
 
 	o := report.Overview{Verdict: verdicts[s.Status()], Base: s.Comparison.Base, Counts: s.objectCounts() + "."}
-	if s.Comparison.hasBase {
+	if !s.Comparison.IsZero() {
 		o.Counts = s.Comparison.sentences()
 	}
 	if len(s.Warnings) > 0 {

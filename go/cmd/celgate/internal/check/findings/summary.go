@@ -229,11 +229,9 @@ func (s *Summary) Finish(account repository.Account, otherSkipped []repository.S
 			s.SkippedFiles = append(s.SkippedFiles, skipped.File)
 		}
 	}
-	for _, fact := range s.facts {
-		s.Assumptions = append(s.Assumptions, s.assumptionText(fact))
-	}
+	s.Assumptions = lists.Map(s.facts, s.assumptionText)
 	hasUnseenObjects := slices.ContainsFunc(s.Unchecked, func(u *Unchecked) bool { return u.What == deployment.Contents })
-	s.Warnings = lists.AppendNew(s.Warnings, s.policies.warnings(hasUnseenObjects && !s.Comparison.hasBase)...)
+	s.Warnings = lists.AppendNew(s.Warnings, s.policies.warnings(hasUnseenObjects && s.Comparison.IsZero())...)
 	s.Warnings = lists.AppendNew(s.Warnings, account.Warnings...)
 	s.warnAboutObjects(account)
 	s.warnAboutExceptions()
@@ -261,7 +259,7 @@ func (s *Summary) warnAboutExceptions() {
 		}
 		if e.IsVoid() {
 			s.Warnings = append(s.Warnings, fmt.Sprintf("the exception at %s matches nothing, as it has no value for %s", e.Place, display.Names(e.Empty)))
-		} else if !s.used[e] && !s.Comparison.hasBase && slices.ContainsFunc(s.settings.Paths, coversAll) {
+		} else if !s.used[e] && s.Comparison.IsZero() && slices.ContainsFunc(s.settings.Paths, coversAll) {
 			unused = append(unused, fmt.Sprintf("%s (%q)", e.Place, display.Shorten(e.Reason, 40)))
 		}
 	}

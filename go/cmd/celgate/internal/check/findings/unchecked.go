@@ -149,27 +149,13 @@ func (s *Summary) StrictResults() (results []redact.Safe[report.Result]) {
 }
 
 // UncheckedLines returns a line for each cause, without the final period.
-func (s *Summary) UncheckedLines() (lines []string) {
-	for _, group := range s.uncheckedGroups() {
-		lines = append(lines, s.uncheckedLine(group))
-	}
-	return lines
-}
+func (s *Summary) UncheckedLines() []string { return lists.Map(s.uncheckedGroups(), s.uncheckedLine) }
 
 // uncheckedGroups returns the things with one cause and one value of What.
 func (s *Summary) uncheckedGroups() (groups [][]*Unchecked) {
 	for _, d := range cause.All {
-		var whats []string
-		byWhat := map[string][]*Unchecked{}
-		for _, u := range s.Unchecked {
-			if u.Cause == d.Cause {
-				whats = lists.AppendNew(whats, u.What)
-				byWhat[u.What] = append(byWhat[u.What], u)
-			}
-		}
-		for _, what := range whats {
-			groups = append(groups, byWhat[what])
-		}
+		things := lists.Filter(s.Unchecked, func(u *Unchecked) bool { return u.Cause == d.Cause })
+		groups = append(groups, lists.GroupBy(things, func(u *Unchecked) string { return u.What })...)
 	}
 	return groups
 }

@@ -64,12 +64,8 @@ func (s Source) Load() (loaded *Loaded, err error) {
 		return nil, err
 	}
 	loaded.Requests = l.Missing
-	for _, request := range l.Missing {
-		loaded.Missing = append(loaded.Missing, request.String())
-	}
-	for _, name := range slices.Concat(l.Read, s.Values) {
-		loaded.Used = append(loaded.Used, files.Canonical(name))
-	}
+	loaded.Missing = lists.Map(l.Missing, pulled.Request.String)
+	loaded.Used = lists.Map(slices.Concat(l.Read, s.Values), files.Canonical)
 	loaded.Values, err = readValues(fsys, s.Values)
 	return loaded, err
 }
@@ -238,12 +234,9 @@ type Local struct{ *files.FS }
 func (Local) Stat(name string) (fs.FileInfo, error) { return os.Stat(name) }
 
 // List implements Files.
-func (l Local) List(dir string) (names []string, err error) {
+func (l Local) List(dir string) ([]string, error) {
 	entries, err := l.ReadDir(dir)
-	for _, entry := range entries {
-		names = append(names, entry.Name())
-	}
-	return names, err
+	return lists.Map(entries, fs.DirEntry.Name), err
 }
 
 // directory reads the files of a chart. It mirrors Helm's loader.LoadDir, which follows symlinks wherever they lead.

@@ -164,7 +164,7 @@ func (c *Copy) compareNames(w *workingTree, entries []entry) {
 		}
 	}
 	for name, e := range w.index {
-		if modes[name] != e.mode && !w.skipped[name] {
+		if modes[name] != e.mode && !w.skipped[w.path(name)] {
 			c.MarkMoved(w.path(name))
 		}
 	}

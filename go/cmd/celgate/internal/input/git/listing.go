@@ -50,7 +50,7 @@ func isGitDir(name string) bool {
 type workingTree struct {
 	root  string
 	index map[string]entry
-	// skipped has the files and directories that a sparse checkout leaves out.
+	// skipped has the paths of the files and directories that a sparse checkout leaves out.
 	skipped map[string]bool
 	// The names of directories end in a slash. In untracked, these are other checkouts.
 	untracked, ignored []string
@@ -70,8 +70,8 @@ func listWorkingTree(root string) (*workingTree, error) {
 			continue
 		}
 		w.index[name] = entry{fields[1], fields[2], name}
-		for ; fields[0] == "S" && !w.skipped[name] && !files.Exists(w.path(name)); name = path.Dir(name) {
-			w.skipped[name] = true
+		for ; fields[0] == "S" && !w.skipped[w.path(name)] && !files.Exists(w.path(name)); name = path.Dir(name) {
+			w.skipped[w.path(name)] = true
 		}
 	}
 	listed, err = Run(root, "ls-files", "-z", "--others", "--ignored", "--directory", "--exclude-standard")
@@ -82,10 +82,5 @@ func listWorkingTree(root string) (*workingTree, error) {
 func (w *workingTree) path(name string) string { return filepath.Join(w.root, name) }
 
 func (w *workingTree) skips(e entry) bool {
-	for name := e.name; len(w.skipped) > 0 && name != "."; name = path.Dir(name) {
-		if w.skipped[name] {
-			return true
-		}
-	}
-	return false
+	return len(w.skipped) > 0 && hasAtOrAbove(w.skipped, w.path(e.name))
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/files"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/git"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/manifests"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/support/lists"
 )
 
 // ignoreRules are git's rules for a directory.
@@ -117,11 +118,9 @@ func (r *Repository) IgnoredByGit(root string) []string {
 	return list.(func() []string)()
 }
 
-func listIgnored(root string) (names []string) {
+func listIgnored(root string) []string {
 	listed, _ := git.Run(root, "ls-files", "-z", "--others", "--ignored", "--directory", "--exclude-per-directory=.gitignore")
-	for _, name := range git.Records(listed) {
-		names = append(names, filepath.Clean(name))
-	}
+	names := lists.Map(git.Records(listed), filepath.Clean)
 	slices.Sort(names)
 	return names
 }

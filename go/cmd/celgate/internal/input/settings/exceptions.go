@@ -119,10 +119,7 @@ func (f *file) parseException(e *Exception, node *yamlv3.Node) (err error) {
 			e.Empty = append(e.Empty, name)
 		}
 	}
-	var causes []string
-	for _, description := range cause.All {
-		causes = append(causes, string(description.Cause))
-	}
+	causes := lists.Map(cause.All, func(d cause.Description) string { return string(d.Cause) })
 	switch {
 	case len(fields)-len(e.Empty) == 1:
 		return errors.New("it needs one of policy, cause, kind, namespace, name and path")

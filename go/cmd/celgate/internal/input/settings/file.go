@@ -17,6 +17,7 @@ import (
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/manifests"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/kube/kubeversion"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/kube/live"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/support/lists"
 )
 
 // FileName is the name of the file with settings.
@@ -164,11 +165,8 @@ func (f *file) path(path string) string {
 }
 
 // existing resolves the paths of existing objects. They are beside the file, also if that is in a protected checkout.
-func (f *file) existing(paths []string) (resolved []string) {
-	for _, path := range paths {
-		resolved = append(resolved, Reference(f.dir(), path))
-	}
-	return resolved
+func (f *file) existing(paths []string) []string {
+	return lists.Map(paths, func(path string) string { return Reference(f.dir(), path) })
 }
 
 // Reference resolves a path of objects that a file in dir names. It keeps live.Path.

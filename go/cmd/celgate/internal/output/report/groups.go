@@ -11,55 +11,44 @@ const examples = 3
 
 // groups combines results with one cause. The zero value is empty.
 type groups struct {
-	// waiting has the first results of each group in order.
-	waiting []*finding
-	byKey   map[string]*group
-}
-
-type group struct {
-	first []*finding
-	size  int
+	// waiting has the first results of each group in order, and sizes the number of all its results.
+	waiting []Result
+	sizes   map[string]int
 }
 
 // finding is a result that stands for count results.
 type finding struct {
 	Result
 	count int
-	group *group
 }
 
 func (all *groups) add(r Result) {
-	if all.byKey == nil {
-		all.byKey = map[string]*group{}
+	if all.sizes == nil {
+		all.sizes = map[string]int{}
 	}
-	if all.byKey[r.Group] == nil || r.Group == "" {
-		all.byKey[r.Group] = &group{}
-	}
-	g := all.byKey[r.Group]
-	g.size++
-	if g.size <= examples {
+	all.sizes[r.Group]++
+	if r.Group == "" || all.sizes[r.Group] <= examples {
 		r.Details = nil
-		f := &finding{r, 1, g}
-		g.first = append(g.first, f)
-		all.waiting = append(all.waiting, f)
+		all.waiting = append(all.waiting, r)
 	}
 }
 
 // take removes and returns the findings. A large group is one finding, in the place of its first result.
 func (all *groups) take() (findings []*finding) {
-	for _, f := range all.waiting {
-		g := f.group
-		if g.size > examples && f != g.first[0] {
-			continue
+	large := map[string]*finding{}
+	for _, r := range all.waiting {
+		size := all.sizes[r.Group]
+		switch first := large[r.Group]; {
+		case r.Group == "" || size <= examples:
+			findings = append(findings, &finding{r, 1})
+		case first == nil:
+			note := fmt.Sprintf("%d findings have this cause. --verbose lists all. Among them:", size)
+			r.Text = append(r.Text, Cite(note)...)
+			large[r.Group] = &finding{r, size}
+			findings = append(findings, large[r.Group])
+		default:
+			first.Text = append(first.Text, Cite("  "+display.Printable(r.Place.String()+"  "+r.Title))...)
 		}
-		if g.size > examples {
-			f.count = g.size
-			f.Text = append(f.Text, Cite(fmt.Sprintf("%d findings have this cause. --verbose lists all. Among them:", g.size))...)
-			for _, other := range g.first[1:] {
-				f.Text = append(f.Text, Cite("  "+display.Printable(other.Place.String()+"  "+other.Title))...)
-			}
-		}
-		findings = append(findings, f)
 	}
 	*all = groups{}
 	return findings

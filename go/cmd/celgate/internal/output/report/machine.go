@@ -7,7 +7,6 @@ import (
 	"io"
 	"net/url"
 	"path/filepath"
-	"slices"
 	"strings"
 
 	"github.com/jstemmer/go-junit-report/v2/junit"
@@ -16,6 +15,7 @@ import (
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/deployment"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/output/redact"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/support/display"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/support/lists"
 )
 
 // unflushed is a format that is of no use without its end.
@@ -83,7 +83,7 @@ func (w *junitWriter) Add(safe redact.Safe[Result]) error {
 func (w *junitWriter) Close(redact.Safe[Summary]) error {
 	var suites junit.Testsuites
 	names := map[string]bool{}
-	for _, results := range byFile(w.results) {
+	for _, results := range lists.GroupBy(w.results, func(r Result) string { return r.File }) {
 		suite := junit.Testsuite{Name: display.Printable(results[0].File), File: display.Printable(results[0].File), Time: "0"}
 		for _, r := range results {
 			testcase := junit.Testcase{Name: uniqueName(&r, names), Classname: suite.Name}
@@ -154,7 +154,7 @@ var sarifLevels = map[Level]string{Notice: "note", Warning: "warning", Error: "e
 type sarifWriter struct {
 	unflushed
 	out     io.Writer
-	results []Result
+	run     *sarif.Run
 	changes []sarifChange
 }
 
@@ -173,37 +173,34 @@ func (w *sarifWriter) Add(safe redact.Safe[Result]) error {
 		change := sarifChange{c.Type, display.Printable(c.Object), display.Printable(c.Where), c.Note, printable(c.lines())}
 		w.changes = append(w.changes, change)
 	}
-	if r.Level != OK {
-		r.Details = nil
-		w.results = append(w.results, r)
+	if r.Level == OK {
+		return nil
+	}
+	r.Place = cmp.Or(r.Edit, r.Place)
+	rule := display.Printable(cmp.Or(r.Rule, r.Outcome))
+	w.run.AddRule(rule).WithDescription(display.Printable(cmp.Or(r.RuleDescription, rule)))
+	location := sarif.NewPhysicalLocation().WithArtifactLocation(sarif.NewSimpleArtifactLocation(uri(r.File)))
+	if r.Line > 0 {
+		location.WithRegion(sarif.NewSimpleRegion(r.Line, r.Line))
+	}
+	message := display.Printable(r.Title) + " " + r.Outcome + ": " + display.Lines(r.Text.String())
+	result := w.run.CreateResultForRule(rule).
+		WithLevel(sarifLevels[r.Level]).
+		WithMessage(sarif.NewTextMessage(withoutLinks(message))).
+		AddLocation(sarif.NewLocationWithPhysicalLocation(location))
+	if r.Baseline != "" {
+		result.WithBaselineState(string(r.Baseline))
 	}
 	return nil
 }
 
 // Close implements Writer.
 func (w *sarifWriter) Close(redact.Safe[Summary]) error {
-	run := sarif.NewRunWithInformationURI("celgate", "https://github.com/celgate/celgate")
-	for _, r := range w.results {
-		r.Place = cmp.Or(r.Edit, r.Place)
-		rule := display.Printable(cmp.Or(r.Rule, r.Outcome))
-		run.AddRule(rule).WithDescription(display.Printable(cmp.Or(r.RuleDescription, rule)))
-		location := sarif.NewPhysicalLocation().WithArtifactLocation(sarif.NewSimpleArtifactLocation(uri(r.File)))
-		if r.Line > 0 {
-			location.WithRegion(sarif.NewSimpleRegion(r.Line, r.Line))
-		}
-		result := run.CreateResultForRule(rule).
-			WithLevel(sarifLevels[r.Level]).
-			WithMessage(sarif.NewTextMessage(withoutLinks(display.Printable(r.Title) + " " + r.Outcome + ": " + display.Lines(r.Text.String())))).
-			AddLocation(sarif.NewLocationWithPhysicalLocation(location))
-		if r.Baseline != "" {
-			result.WithBaselineState(string(r.Baseline))
-		}
-	}
 	if len(w.changes) > 0 {
-		run.WithProperties(sarif.NewPropertyBag().Add("changes", w.changes))
+		w.run.WithProperties(sarif.NewPropertyBag().Add("changes", w.changes))
 	}
 	report := sarif.NewReport()
-	report.AddRun(run)
+	report.AddRun(w.run)
 	return report.PrettyWrite(w.out)
 }
 
@@ -245,18 +242,4 @@ func data(text string) string {
 
 func property(text string) string {
 	return strings.NewReplacer(":", "%3A", ",", "%2C").Replace(data(display.Printable(text)))
-}
-
-// byFile groups results by their file, in the order of the files.
-func byFile(results []Result) [][]Result {
-	var groups [][]Result
-	for _, r := range results {
-		at := slices.IndexFunc(groups, func(group []Result) bool { return group[0].File == r.File })
-		if at < 0 {
-			groups = append(groups, nil)
-			at = len(groups) - 1
-		}
-		groups[at] = append(groups[at], r)
-	}
-	return groups
 }

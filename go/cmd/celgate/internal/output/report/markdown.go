@@ -9,6 +9,7 @@ import (
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/output/redact"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/support/display"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/support/lists"
 )
 
 // Overview is the beginning of a Markdown report. Only Base may have text from the user.
@@ -171,10 +172,7 @@ func (p *plan) fitHeadings(room int) (named map[*step]bool, left int) {
 
 // stepsTitle counts steps of one type, and names the first.
 func stepsTitle(steps []*step) string {
-	var names []string
-	for _, s := range steps[:min(len(steps), examples)] {
-		names = append(names, code(s.Object))
-	}
+	names := lists.Map(steps[:min(len(steps), examples)], func(s *step) string { return code(s.Object) })
 	if len(steps) > examples {
 		names = append(names, "…")
 	}

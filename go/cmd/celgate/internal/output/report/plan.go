@@ -7,6 +7,7 @@ import (
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/deployment"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/support/display"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/support/lists"
 )
 
 // Change is what a deployment does to an object of the base.
@@ -38,12 +39,7 @@ func (c *Change) String() string {
 	return strings.Join(append([]string{outcome}, printable(c.lines())...), "\n")
 }
 
-func printable(lines []string) (safe []string) {
-	for _, line := range lines {
-		safe = append(safe, display.Printable(line))
-	}
-	return safe
-}
+func printable(lines []string) []string { return lists.Map(lines, display.Printable) }
 
 // plan collects changes. The zero value is empty.
 type plan struct {

@@ -7,6 +7,8 @@ import (
 	"io"
 	"strings"
 
+	"github.com/owenrumney/go-sarif/v3/pkg/report/v210/sarif"
+
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/manifests"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/output/redact"
 )
@@ -129,7 +131,8 @@ func New(format string, out io.Writer, colour bool) (Writer, error) {
 	case "junit":
 		return &junitWriter{out: out}, nil
 	case "sarif":
-		return &sarifWriter{out: out}, nil
+		run := sarif.NewRunWithInformationURI("celgate", "https://github.com/celgate/celgate")
+		return &sarifWriter{out: out, run: run}, nil
 	case "github":
 		return &github{text{out: out}}, nil
 	default:

@@ -9,15 +9,14 @@ import (
 	"strings"
 	"unicode"
 	"unicode/utf8"
+
+	"github.com/celgate/celgate/go/cmd/celgate/internal/support/lists"
 )
 
 // Lines returns printable text that may have several lines.
 func Lines(text string) string {
 	lines := strings.Split(strings.TrimRight(text, "\n"), "\n")
-	for i, line := range lines {
-		lines[i] = Printable(line)
-	}
-	return strings.Join(lines, "\n")
+	return strings.Join(lists.Map(lines, Printable), "\n")
 }
 
 // Printable makes user-supplied text safe for one line of a terminal or CI log. It replaces control and bidirectional

@@ -8,6 +8,28 @@ func Filter[T any](all []T, keep func(T) bool) []T {
 	return slices.DeleteFunc(slices.Clone(all), func(element T) bool { return !keep(element) })
 }
 
+// Map returns the result of convert for each element, or nil if there is none.
+func Map[From, To any](all []From, convert func(From) To) (converted []To) {
+	for _, element := range all {
+		converted = append(converted, convert(element))
+	}
+	return converted
+}
+
+// GroupBy returns a group of elements for each key, in the order in which the keys first occur.
+func GroupBy[T any, Key comparable](all []T, keyOf func(T) Key) (groups [][]T) {
+	positions := map[Key]int{}
+	for _, element := range all {
+		key := keyOf(element)
+		if _, exists := positions[key]; !exists {
+			positions[key] = len(groups)
+			groups = append(groups, nil)
+		}
+		groups[positions[key]] = append(groups[positions[key]], element)
+	}
+	return groups
+}
+
 // AppendNew appends the elements that a list lacks.
 func AppendNew[T comparable](list []T, elements ...T) []T {
 	for _, element := range elements {
