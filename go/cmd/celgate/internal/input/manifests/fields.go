@@ -14,6 +14,7 @@ import (
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/files"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/kube/objectdiff"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/support/lists"
 )
 
 // Locator finds the fields of the objects in one file. It parses a document only when that is needed.
@@ -173,6 +174,18 @@ func (f Fields) Find(path []any, object any) (line int, text string) {
 		text = node.Value
 	}
 	return line, text
+}
+
+// LinesOf returns the 1-based lines on which the items of the list in field begin, or nil if the text cannot be parsed.
+func LinesOf(text []byte, field string) []int {
+	var root yamlv3.Node
+	if yamlv3.Unmarshal(text, &root) != nil || len(root.Content) == 0 {
+		return nil
+	}
+	if _, list := entry(root.Content[0], field); list != nil {
+		return lists.Map(list.Content, func(item *yamlv3.Node) int { return item.Line })
+	}
+	return nil
 }
 
 // element returns the element of a sequence that has a name, or else that at an index, and the node at which it begins.

@@ -32,6 +32,7 @@ func TestRead(t *testing.T) {
 		"line ends":        {strings.ReplaceAll("\ufeff"+configMap+"---\n"+configMap, "\n", "\r"), `^1 a; 5 a$`},
 		"UTF-16":           {strings.Join(strings.Split(configMap, ""), "\x00") + "\x00", `^1 a$`},
 		"list":             {"apiVersion: v1\nkind: List\nitems:\n- {apiVersion: v1, kind: Pod, metadata: {name: b}}", `^4 b$`},
+		"repeated items":   {"apiVersion: v1\nkind: List\nitems: [a]\nitems:\n- {apiVersion: v1, kind: Pod, metadata: {name: b}}", `^5 b$`},
 		"values":           {"replicas: 1", `^foreign$`},
 		"typo":             {strings.Replace(configMap, "kind", "knid", 1), `is "knid" a typo`},
 		"large list":       {"[" + strings.Repeat(`{"kind": 1, "spec": 2},`, 100_000), `^foreign$`},

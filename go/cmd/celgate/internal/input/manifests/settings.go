@@ -104,9 +104,7 @@ func DecodeStrict(value []byte, into any) error {
 			reflect.Struct: "a mapping", reflect.Map: "a mapping",
 			reflect.Slice: "a list", reflect.Bool: "true or false",
 		}[wrong.Type.Kind()]
-		if wanted == "" {
-			wanted = "a " + wrong.Type.Kind().String()
-		}
+		wanted = cmp.Or(wanted, "a "+wrong.Type.Kind().String())
 		return fmt.Errorf("%s is a %s, but must be %s", cmp.Or(wrong.Field, "it"), wrong.Value, wanted)
 	}
 	if err != nil {

@@ -9,7 +9,6 @@ import (
 	"iter"
 	"unicode/utf8"
 
-	yamlv3 "go.yaml.in/yaml/v3"
 	"golang.org/x/text/encoding/unicode"
 	"golang.org/x/text/transform"
 )
@@ -53,12 +52,10 @@ var errTooLarge = fmt.Errorf("the document is larger than %d MiB", maxDocument>>
 // errSeparator is for a document that begins on the separator's line, which kubectl rejects.
 var errSeparator = errors.New("invalid Yaml document separator: the line has text after ---")
 
-// lineReader reads the lines of a stream in UTF-8.
-type lineReader struct{ *bufio.Reader }
-
-func newLineReader(stream io.Reader) lineReader {
+// inUTF8 returns a reader that converts a stream to UTF-8.
+func inUTF8(stream io.Reader) *bufio.Reader {
 	buffered := bufio.NewReader(stream)
-	return lineReader{bufio.NewReader(transform.NewReader(buffered, decoder(buffered)))}
+	return bufio.NewReader(transform.NewReader(buffered, decoder(buffered)))
 }
 
 // decoder returns the decoder to UTF-8. Windows writes UTF-16, mostly with a byte-order mark.
@@ -79,10 +76,10 @@ func decoder(stream *bufio.Reader) transform.Transformer {
 // first error, which comes with its Line.
 func chunksOf(stream io.Reader) iter.Seq2[Chunk, error] {
 	return func(yield func(Chunk, error) bool) {
-		lines := newLineReader(stream)
+		lines := inUTF8(stream)
 		chunk := Chunk{Line: 1}
 		for number := 1; ; number++ {
-			line, err := lines.readLine(maxDocument - len(chunk.Text))
+			line, err := readLine(lines, maxDocument-len(chunk.Text))
 			isLast := errors.Is(err, io.EOF)
 			if err != nil && !isLast {
 				yield(Chunk{Line: number}, err)
@@ -106,7 +103,7 @@ func chunksOf(stream io.Reader) iter.Seq2[Chunk, error] {
 }
 
 // readLine reads a line that ends with \n, \r\n or \r, and returns it with \n. The last line may have no end.
-func (r lineReader) readLine(limit int) ([]byte, error) {
+func readLine(r *bufio.Reader, limit int) ([]byte, error) {
 	var line []byte
 	for {
 		c, err := r.ReadByte()
@@ -129,35 +126,15 @@ func (r lineReader) readLine(limit int) ([]byte, error) {
 	}
 }
 
-// LinesOf returns the 1-based lines on which the items of the list in field begin, or nil if the text cannot be parsed.
-func LinesOf(text []byte, field string) []int {
-	var root yamlv3.Node
-	if yamlv3.Unmarshal(text, &root) != nil || len(root.Content) == 0 {
-		return nil
-	}
-	list := root.Content[0].Content
-	for i := 0; i+1 < len(list); i += 2 {
-		if list[i].Value != field {
-			continue
-		}
-		lines := make([]int, len(list[i+1].Content))
-		for item, node := range list[i+1].Content {
-			lines[item] = node.Line
-		}
-		return lines
-	}
-	return nil
-}
-
 // Normalize returns text in UTF-8 whose lines end with \n.
 func Normalize(text []byte) ([]byte, error) {
 	if utf8.Valid(text) && bytes.IndexByte(text, '\r') < 0 && bytes.IndexByte(text, 0) < 0 {
 		return bytes.TrimPrefix(text, []byte("\ufeff")), nil
 	}
-	lines := newLineReader(bytes.NewReader(text))
+	lines := inUTF8(bytes.NewReader(text))
 	var normal []byte
 	for {
-		line, err := lines.readLine(maxDocument)
+		line, err := readLine(lines, maxDocument)
 		normal = append(normal, line...)
 		if errors.Is(err, io.EOF) {
 			return normal, nil
