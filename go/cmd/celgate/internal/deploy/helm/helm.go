@@ -113,5 +113,5 @@ func (h *Deployer) Deploy(ctx context.Context, d *deployment.Deployment, target 
 	if err := target.Inherit(wholeRelease); err != nil {
 		return err
 	}
-	return target.DeployPart(wholeRelease, func(target *deployer.Target) error { return newInstallation(ctx, r, target).run() })
+	return target.DeployPart(wholeRelease, func(target *deployer.Target) error { return r.install(ctx, target) })
 }

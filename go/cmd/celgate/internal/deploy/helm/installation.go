@@ -22,6 +22,7 @@ import (
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/settings"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/kube/kubeclient"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/support/debuglog"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/support/startup"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/support/worker"
 )
 
@@ -41,7 +42,7 @@ type installation struct {
 	record  *object
 	// serving is the time that Helm's requests have taken.
 	serving time.Duration
-	// pending and policies are for the next Wait. pending begins with a workload, whose Pod may need the objects after it.
+	// pending and policies are for the next wait. pending begins with a workload, whose Pod may need the objects after it.
 	pending  []result
 	policies []deployment.Entry
 	refusals []helmclient.Refusal
@@ -59,8 +60,6 @@ type installation struct {
 	cleanups []func()
 }
 
-var _ helmclient.Cluster = &installation{}
-
 // object is an object that Helm may send.
 type object struct {
 	deployment.Entry
@@ -70,11 +69,12 @@ type object struct {
 	code int
 }
 
-func newInstallation(ctx context.Context, r *release, target *deployer.Target) *installation {
-	return &installation{release: r, ctx: ctx, target: target, failed: map[string]bool{}, created: map[string]bool{}, ownPolicies: map[string]bool{}}
-}
-
-func (in *installation) run() error {
+// install installs the release, or upgrades it if the cluster has it.
+func (r *release) install(ctx context.Context, target *deployer.Target) error {
+	in := &installation{
+		release: r, ctx: ctx, target: target,
+		failed: map[string]bool{}, created: map[string]bool{}, ownPolicies: map[string]bool{},
+	}
 	arguments := in.arguments()
 	in.prepare(arguments.StorageNamespace())
 	arguments.FieldManager = in.request.FieldManager
@@ -91,14 +91,21 @@ func (in *installation) run() error {
 }
 
 func (in *installation) runHelm(arguments *helmclient.Release) error {
+	startup.Economize(helmclient.ParentBudget)
+	handlers := []worker.Handler{
+		helmclient.Begin.Handle(in.begin), helmclient.Find.Handle(in.find), helmclient.Add.Handle(in.add),
+		helmclient.Capabilities.Handle(in.capabilities), helmclient.HasPolicyFor.Handle(in.hasPolicyFor),
+		helmclient.Serve.Handle(in.serve), helmclient.Done.Handle(in.done), helmclient.Refuse.Handle(in.refuse),
+		helmclient.Warn.Handle(in.warn), helmclient.Wait.Handle(in.wait),
+	}
 	if in.managed == nil {
 		in.ctx = debuglog.For(in.ctx, in.title())
-		return helmclient.Deploy(in.ctx, in.workspace.Workers, arguments, in)
+		_, err := helmclient.DeployTask.Run(in.ctx, in.workspace.Workers, arguments, handlers...)
+		return err
 	}
 	in.reader.Secrets.AddAll(in.target.Request.Inherited)
 	in.ctx = debuglog.For(in.ctx, in.reader.Secrets.Hide(in.title()))
-	arguments.FurtherKinds = in.furtherKinds()
-	return in.managed.Run(in.ctx, arguments, helmclient.Handlers(in))
+	return in.managed.Run(in.ctx, arguments, handlers)
 }
 
 func (in *installation) prepare(storageNamespace string) {
@@ -125,8 +132,7 @@ func (in *installation) object(subject int) *object {
 	return in.objects[subject]
 }
 
-// Begin implements helmclient.Cluster.
-func (in *installation) Begin(start helmclient.Start) error {
+func (in *installation) begin(start helmclient.Start) error {
 	in.start = start
 	in.knowsPast = in.target.Pass.IsUpdate() && in.target.Cluster.Live() == nil
 	if len(start.Missing) > 0 {
@@ -135,8 +141,7 @@ func (in *installation) Begin(start helmclient.Start) error {
 	return nil
 }
 
-// Add implements helmclient.Cluster.
-func (in *installation) Add(added helmclient.Object) error {
+func (in *installation) add(added helmclient.Object) error {
 	var content map[string]any
 	if err := utiljson.Unmarshal(added.JSON, &content); err != nil {
 		return fmt.Errorf("decoding an object of %s: %w", added.Template, err)
@@ -145,8 +150,7 @@ func (in *installation) Add(added helmclient.Object) error {
 	return nil
 }
 
-// Find implements helmclient.Cluster.
-func (in *installation) Find(kind schema.GroupVersionKind) ([]metav1.APIResource, error) {
+func (in *installation) find(kind schema.GroupVersionKind) ([]metav1.APIResource, error) {
 	server := in.target.Cluster.Server()
 	if in.lacksOwnDefinition(kind) {
 		return nil, nil
@@ -155,13 +159,7 @@ func (in *installation) Find(kind schema.GroupVersionKind) ([]metav1.APIResource
 	return server.Resources(kind.GroupVersion()), nil
 }
 
-// Discovered implements helmclient.Cluster.
-func (in *installation) Discovered() []schema.GroupVersionKind {
-	return in.target.Cluster.Server().Discovered()
-}
-
-// HasPolicyFor implements helmclient.Cluster.
-func (in *installation) HasPolicyFor(resource schema.GroupResource) (bool, error) {
+func (in *installation) hasPolicyFor(resource schema.GroupResource) (bool, error) {
 	return in.target.Cluster.Server().Policies().MayMatch(resource), nil
 }
 
@@ -183,16 +181,14 @@ func (in *installation) lacksOwnDefinition(kind schema.GroupVersionKind) bool {
 	})
 }
 
-// Warn implements helmclient.Cluster.
-func (in *installation) Warn(warning string) error {
+func (in *installation) warn(warning string) error {
 	in.target.Cluster.Warnf("%s: %s", in.title(), in.reader.Secrets.Hide(warning))
 	return nil
 }
 
 var errTooSlow = errors.New("the chart's requests take longer than the limit. --worker-timeout raises it")
 
-// Serve implements helmclient.Cluster.
-func (in *installation) Serve(r helmclient.Request) (response kubeclient.RawResponse, err error) {
+func (in *installation) serve(r helmclient.Request) (response kubeclient.RawResponse, err error) {
 	if in.serving > in.workspace.Settings.Workers.Time {
 		return response, errTooSlow
 	}
@@ -229,10 +225,10 @@ func (in *installation) forward(r helmclient.Request) (response kubeclient.RawRe
 	forwarded := cluster.Forwarded{RawRequest: r.RawRequest, IsShared: isNamespace && !in.hasBareNamespace(), Mark: in.addOwnership}
 	o.last, response, err = in.target.Cluster.Forward(in.ctx, o.Document, forwarded, request)
 	o.code = response.Code
-	return response, err
+	return r.Shorten(response), err
 }
 
-// storesAtOnce is false for the policies that Wait puts in force, and for those that were in force before the release. A chart
+// storesAtOnce is false for the policies that wait puts in force, and for those that were in force before the release. A chart
 // must not loosen the policies that check it.
 func (in *installation) storesAtOnce(d *manifests.Document, method string) bool {
 	if !cluster.IsPolicyOrBinding(d.Object) {

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"helm.sh/helm/v4/pkg/chart/common"
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
@@ -15,6 +16,7 @@ import (
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/deployment"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/manifests"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/settings"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/kube/kubeversion"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/support/worker"
 )
 
@@ -43,7 +45,7 @@ func (m *Managed) Deploy(ctx context.Context, w *deployer.Workspace, target *dep
 		target.Cluster.Return(kind)
 	}
 	chart := settings.Chart{Path: m.Dir, Place: m.Place, Release: m.Arguments.Name, Namespace: m.Arguments.Namespace, ClientSide: m.Arguments.ClientSide}
-	return newInstallation(ctx, &release{Chart: chart, workspace: w, managed: m}, target).run()
+	return (&release{Chart: chart, workspace: w, managed: m}).install(ctx, target)
 }
 
 // PlaceOf returns the file of a template if the repository has it, and otherwise the place of the controller's object.
@@ -57,6 +59,18 @@ func (m *Managed) PlaceOf(template string) manifests.Place {
 // furtherKinds returns the kinds whose CRDs others deploy to the cluster of a managed release.
 func (in *installation) furtherKinds() []schema.GroupVersionKind {
 	return slices.DeleteFunc(slices.Clone(in.target.Definitions.Kinds()), in.templatesDefine)
+}
+
+// capabilities mirrors Helm's getCapabilities, and adds the kinds that the cluster gets on demand. Helm's own discovery
+// would count as lookups, and make the cluster get them all.
+func (in *installation) capabilities(bool) (common.Capabilities, error) {
+	served := helmclient.APIVersions(slices.Concat(in.target.Cluster.Server().Discovered(), in.furtherKinds()))
+	slices.Sort(served)
+	version := kubeversion.Info()
+	return common.Capabilities{
+		APIVersions: slices.Compact(served), HelmVersion: common.DefaultCapabilities.HelmVersion,
+		KubeVersion: common.KubeVersion{Version: version.GitVersion, Major: version.Major, Minor: version.Minor},
+	}, nil
 }
 
 // templatesDefine reports whether a managed release has the CRD of a kind in its templates.

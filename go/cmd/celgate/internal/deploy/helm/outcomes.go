@@ -27,8 +27,7 @@ type result struct {
 	phase    helmclient.Phase
 }
 
-// Done implements helmclient.Cluster.
-func (in *installation) Done(outcome helmclient.Outcome) error {
+func (in *installation) done(outcome helmclient.Outcome) error {
 	o := in.object(outcome.Subject)
 	v := in.responseTo(o, outcome)
 	o.last = nil
@@ -110,8 +109,8 @@ func (in *installation) declare(entries ...deployment.Entry) error {
 	return in.target.Cluster.Declare(in.ctx, &deployment.Deployment{Name: in.title(), Entries: entries}, in.request)
 }
 
-// Wait implements helmclient.Cluster. While Helm waits, new policies take effect and controllers create Pods.
-func (in *installation) Wait(phase helmclient.Phase) error {
+// wait lets new policies take effect and controllers create Pods, as they do while Helm waits.
+func (in *installation) wait(phase helmclient.Phase) error {
 	if len(in.policies) > 0 {
 		if err := in.declare(in.policies...); err != nil {
 			return err
@@ -131,8 +130,8 @@ func (in *installation) Wait(phase helmclient.Phase) error {
 	return nil
 }
 
-// Refuse implements helmclient.Cluster. What a refusal means is known only at the end, when the release's CRDs exist.
-func (in *installation) Refuse(refusal helmclient.Refusal) error {
+// refuse keeps a refusal. What it means is known only at the end, when the release's CRDs exist.
+func (in *installation) refuse(refusal helmclient.Refusal) error {
 	isSame := func(other helmclient.Refusal) bool { return other.Manifest == refusal.Manifest && other.Phase.IsHook }
 	if !slices.ContainsFunc(in.refusals, isSame) {
 		in.refusals = append(in.refusals, refusal)
@@ -142,7 +141,7 @@ func (in *installation) Refuse(refusal helmclient.Refusal) error {
 
 // finish reports what is left. failure is Helm's error about the whole release, or nil.
 func (in *installation) finish(failure error) error {
-	if err := in.Wait(helmclient.Phase{}); err != nil {
+	if err := in.wait(helmclient.Phase{}); err != nil {
 		return err
 	}
 	for _, refusal := range in.refusals {

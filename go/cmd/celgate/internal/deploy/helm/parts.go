@@ -12,7 +12,6 @@ import (
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/charts"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/deployment"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/manifests"
-	"github.com/celgate/celgate/go/cmd/celgate/internal/input/pulled"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/support/debuglog"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/support/worker"
 )
@@ -94,22 +93,16 @@ func (r *release) mayHaveParams() bool {
 	return r.Path == "" || len(r.Values) > 0 || r.mentions("dependencies", ChartFile, "requirements.yaml") || r.mentions("paramKind", ".")
 }
 
-// Inputs has what a chart is loaded from, as in charts.Loaded.
-type Inputs struct {
-	Used     []string
-	Requests []pulled.Request
-}
-
-var loadTask = worker.Register("loading the chart", func(_ context.Context, source *charts.Source) (*Inputs, error) {
-	loaded, err := source.Load()
-	if err != nil {
-		return nil, err
+var loadTask = worker.Register("loading the chart", func(_ context.Context, s *charts.Source) (*charts.Loaded, error) {
+	loaded, err := s.Load()
+	if err == nil {
+		loaded.Chart = nil
 	}
-	return &Inputs{loaded.Used, loaded.Requests}, nil
+	return loaded, err
 })
 
-// Load loads a chart without its values.
-func Load(ctx context.Context, workers *worker.Pool, source charts.Source) (*Inputs, error) {
+// Load tells what a chart is loaded from. The result has neither the chart nor values.
+func Load(ctx context.Context, workers *worker.Pool, source charts.Source) (*charts.Loaded, error) {
 	source.Values = nil
 	return loadTask.Run(debuglog.For(ctx, cmp.Or(source.Dir, source.Remote.String())), workers, &source)
 }

@@ -16,7 +16,7 @@ import (
 func (r *release) render(ctx context.Context, server deployment.Server, d *deployment.Deployment) {
 	request := &helmclient.Rendering{Release: r.arguments(), KubeVersion: server.Version, DefinitionsOnly: r.workspace.Goal == deployer.FindingCRDs}
 	request.APIVersions = helmclient.APIVersions(server.Kinds())
-	rendered, err := helmclient.Render(debuglog.For(ctx, r.title()), r.workspace.Workers, request)
+	rendered, err := helmclient.RenderTask.Run(debuglog.For(ctx, r.title()), r.workspace.Workers, request)
 	if err != nil {
 		rendered = &helmclient.Rendered{Error: err.Error()}
 	}

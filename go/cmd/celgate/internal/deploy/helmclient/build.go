@@ -112,7 +112,7 @@ func (c *client) build(m Manifest, validate bool) (objects kube.ResourceList, is
 	c.mapper.missed = nil
 	objects, err := c.helm.Build(strings.NewReader(m.Text), validate)
 	if err != nil {
-		refuse.Send(Refusal{Manifest: m, Phase: c.phase, IsPrevious: !validate && c.phase.Name == PhaseUpgrade, UnknownKinds: c.mapper.missed, Error: err.Error()})
+		Refuse.Send(Refusal{Manifest: m, Phase: c.phase, IsPrevious: !validate && c.phase.Name == PhaseUpgrade, UnknownKinds: c.mapper.missed, Error: err.Error()})
 	}
 	c.announce(m.Template, objects)
 	return objects, err != nil
@@ -121,7 +121,7 @@ func (c *client) build(m Manifest, validate bool) (objects kube.ResourceList, is
 func (c *client) announce(path string, objects kube.ResourceList) {
 	for _, info := range objects {
 		encoded, _ := json.Marshal(info.Object.(*unstructured.Unstructured).Object) // it was decoded from JSON
-		add.Send(Object{path, encoded})
+		Add.Send(Object{path, encoded})
 		info.Client = newObjectClient(info.Client, c.objects, c.phase)
 		c.objects++
 	}

@@ -60,7 +60,7 @@ func (c *client) report(info *resource.Info, outcome Outcome, err error) {
 	if err != nil {
 		outcome.Error = err.Error()
 	}
-	done.Send(outcome)
+	Done.Send(outcome)
 }
 
 // Create implements kube.Interface.
@@ -86,7 +86,7 @@ func (c *client) Update(originals, targets kube.ResourceList, options ...kube.Cl
 		c.report(info, Outcome{}, err)
 	}
 	if c.isPartial && c.isUpgrade { // what seems to have left the chart may be in a refused document
-		warn.Send("the deletions of the upgrade are not checked, as a template cannot be read")
+		Warn.Send("the deletions of the upgrade are not checked, as a template cannot be read")
 		return &kube.Result{}, nil
 	}
 	for _, info := range originals.Difference(c.manifest) {
@@ -122,7 +122,7 @@ func (c *client) GetWaiter(kube.WaitStrategy) (kube.Waiter, error) { return c, n
 // Wait implements kube.Waiter. Helm calls it after crds/, and after the manifest.
 func (c *client) Wait(kube.ResourceList, time.Duration) error {
 	c.isSent = c.current != nil
-	wait.Send(Phase{Name: c.action()})
+	Wait.Send(Phase{Name: c.action()})
 	return nil
 }
 
@@ -133,7 +133,7 @@ func (c *client) WaitWithJobs(objects kube.ResourceList, timeout time.Duration) 
 
 // WatchUntilReady implements kube.Waiter. Helm calls it after each hook.
 func (c *client) WatchUntilReady(kube.ResourceList, time.Duration) error {
-	wait.Send(c.phase)
+	Wait.Send(c.phase)
 	return nil
 }
 

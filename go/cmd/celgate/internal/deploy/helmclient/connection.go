@@ -45,7 +45,7 @@ func newConnection(subject int) connection {
 			request.Subject = number
 			return known.serve(request)
 		}
-		return serve.Call(request)
+		return Serve.Call(request)
 	})
 	return connection{&rest.Config{
 		Host: "http://in-process", Transport: transport, QPS: -1, ContentConfig: rest.ContentConfig{ContentType: runtime.ContentTypeJSON},
@@ -59,13 +59,13 @@ type absences struct{ sync.Map }
 func (a *absences) serve(r Request) kubeclient.RawResponse {
 	if r.Method != http.MethodGet {
 		a.Clear()
-		return serve.Call(r)
+		return Serve.Call(r)
 	}
 	key := [2]any{r.Subject, r.URI}
 	if response, ok := a.LoadAndDelete(key); ok {
 		return response.(kubeclient.RawResponse)
 	}
-	response := serve.Call(r)
+	response := Serve.Call(r)
 	if response.Code == http.StatusNotFound {
 		a.Store(key, response)
 	}
@@ -107,7 +107,7 @@ func (m *mapper) RESTMapping(kind schema.GroupKind, versions ...string) (*meta.R
 	}
 	mapping, err := restmapper.NewDiscoveryRESTMapper([]*restmapper.APIGroupResources{{
 		Group:              metav1.APIGroup{Name: kind.Group, Versions: []metav1.GroupVersionForDiscovery{{Version: versioned.Version}}},
-		VersionedResources: map[string][]metav1.APIResource{versioned.Version: find.Call(versioned)},
+		VersionedResources: map[string][]metav1.APIResource{versioned.Version: Find.Call(versioned)},
 	}}).RESTMapping(kind, versions...)
 	if err != nil {
 		m.missed = append(m.missed, versioned)

@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"log/slog"
 	"slices"
 	"strings"
@@ -40,12 +41,11 @@ func deploy(_ context.Context, r *Release) (*Deployed, error) {
 	return Run(r, loaded)
 }
 
-// Run installs or upgrades a loaded chart. It is for a task that has Handlers.
+// Run installs or upgrades a loaded chart. It is for a task whose caller handles all callbacks of this package.
 func Run(r *Release, loaded *charts.Loaded) (_ *Deployed, err error) {
-	startup.Economize(workerBudget)
 	inputs := Inputs{loaded.Used, loaded.Missing}
 	if loaded.Chart == nil {
-		begin.Send(Start{Inputs: inputs})
+		Begin.Send(Start{Inputs: inputs})
 		return &Deployed{LacksCharts: true}, nil
 	}
 	defer warnAboutUnknownHooks()()
@@ -64,7 +64,7 @@ func Run(r *Release, loaded *charts.Loaded) (_ *Deployed, err error) {
 		return nil, fmt.Errorf("the Secret of revision %d of the release is damaged", last.Version)
 	}
 	c.isUpgrade = last != nil && last.Info.Status != common.StatusUninstalled
-	begin.Send(Start{inputs, c.isUpgrade})
+	Begin.Send(Start{inputs, c.isUpgrade})
 
 	now := charts.Epoch
 	if c.isUpgrade { // as in a cluster, an upgrade gets other random values
@@ -127,26 +127,17 @@ func newUpgrade(config *action.Configuration, r *Release, last *release.Release)
 	return upgrade
 }
 
-// unknownHooks is a log handler. Helm drops an object with an unknown hook, and only its log says so.
-type unknownHooks struct{ slog.Handler }
-
-// warnAboutUnknownHooks passes that on, until restore is called.
+// warnAboutUnknownHooks reads Helm's log until restore is called. Helm drops an object with an unknown hook, and only
+// its log says so.
 func warnAboutUnknownHooks() (restore func()) {
-	slog.SetDefault(slog.New(unknownHooks{slog.DiscardHandler}))
-	return func() { slog.SetDefault(slog.New(slog.DiscardHandler)) }
-}
-
-// Enabled implements slog.Handler.
-func (unknownHooks) Enabled(_ context.Context, level slog.Level) bool { return level >= slog.LevelInfo }
-
-// Handle implements slog.Handler.
-func (unknownHooks) Handle(_ context.Context, record slog.Record) error {
-	for attribute := range record.Attrs {
+	inspect := func(_ []string, attribute slog.Attr) slog.Attr {
 		if attribute.Key == "hookTypes" {
-			warn.Send(fmt.Sprintf("Helm never sends an object with the unknown hook %q", attribute.Value))
+			Warn.Send(fmt.Sprintf("Helm never sends an object with the unknown hook %q", attribute.Value))
 		}
+		return slog.Attr{}
 	}
-	return nil
+	slog.SetDefault(slog.New(slog.NewTextHandler(io.Discard, &slog.HandlerOptions{ReplaceAttr: inspect})))
+	return func() { slog.SetDefault(slog.New(slog.DiscardHandler)) }
 }
 
 // tryDormant creates what a chart has for other occasions, so that it does not pass unchecked.
@@ -154,7 +145,7 @@ func (c *client) tryDormant() {
 	method := kube.ClientCreateOptionServerSideApply(c.current.ApplyMethod == string(release.ApplyMethodServerSideApply), false)
 	if c.isUpgrade && !c.release.SkipCRDs && c.release.Flux == nil {
 		c.phase = Phase{Name: PhaseCRDs, IsDormant: true}
-		wait.Send(c.phase)
+		Wait.Send(c.phase)
 		for _, crd := range c.chart.CRDObjects() {
 			objects, _ := c.build(Manifest{crd.Filename, string(crd.File.Data)}, false)
 			_, _ = c.Create(objects, method) // errors become outcomes
@@ -194,7 +185,7 @@ func (c *client) tryDormantHooks(method kube.ClientCreateOption) {
 			continue
 		}
 		c.phase = Phase{Name: hook.Events[at].String(), IsHook: true, IsDormant: true}
-		wait.Send(c.phase)
+		Wait.Send(c.phase)
 		objects, _ := c.build(Manifest{hook.Path, hook.Manifest}, true)
 		if hasRun(hook) {
 			_, _ = c.helm.Create(objects, method) // it has its outcome already

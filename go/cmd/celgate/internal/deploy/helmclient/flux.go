@@ -7,7 +7,6 @@ import (
 
 	helmv2 "github.com/fluxcd/helm-controller/api/v2"
 	"helm.sh/helm/v4/pkg/action"
-	"helm.sh/helm/v4/pkg/chart/common"
 	chartutil "helm.sh/helm/v4/pkg/chart/v2/util"
 	"helm.sh/helm/v4/pkg/kube"
 	release "helm.sh/helm/v4/pkg/release/v1"
@@ -15,6 +14,8 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/cli-runtime/pkg/resource"
+
+	"github.com/celgate/celgate/go/cmd/celgate/internal/input/deployment"
 )
 
 // Reinstall is the message for a release that Flux would uninstall first.
@@ -32,9 +33,7 @@ func (c *client) installAsFlux(config *action.Configuration, values map[string]a
 	if err := c.applyCRDs(spec.CRDs, values, install.ServerSideApply); err != nil {
 		return err
 	}
-	if err := c.discover(config); err != nil {
-		return err
-	}
+	config.Capabilities = new(Capabilities.Call(true))
 	_, err := install.Run(c.chart, values)
 	return err
 }
@@ -52,12 +51,10 @@ func (c *client) upgradeAsFlux(config *action.Configuration, values map[string]a
 	isServerSide := spec.ServerSideApply == helmv2.ServerSideApplyEnabled ||
 		spec.ServerSideApply != helmv2.ServerSideApplyDisabled && last.ApplyMethod == string(release.ApplyMethodServerSideApply)
 	c.release.takeOwnership = !spec.DisableTakeOwnership
-	upgrade := action.NewUpgrade(config)
-	upgrade.Namespace = c.release.Namespace
+	upgrade := newUpgrade(config, c.release, last)
 	upgrade.ServerSideApply = strconv.FormatBool(isServerSide)
 	upgrade.ForceConflicts = isServerSide
 	upgrade.ForceReplace = spec.Force && !isServerSide
-	upgrade.ResetValues = true
 	upgrade.TakeOwnership = c.release.takeOwnership
 	upgrade.DisableHooks = spec.DisableHooks
 	upgrade.SkipSchemaValidation = spec.DisableSchemaValidation || c.release.IsValidated
@@ -66,9 +63,7 @@ func (c *client) upgradeAsFlux(config *action.Configuration, values map[string]a
 	if err := c.applyCRDs(spec.CRDs, values, isServerSide); err != nil {
 		return err
 	}
-	if err := c.discover(config); err != nil {
-		return err
-	}
+	config.Capabilities = new(Capabilities.Call(true))
 	_, err := upgrade.Run(c.release.Name, c.chart, values)
 	return err
 }
@@ -88,13 +83,13 @@ func (c *client) applyCRDs(policy helmv2.CRDsPolicy, values map[string]any, isSe
 	for _, file := range c.chart.CRDObjects() {
 		objects, _ := c.build(Manifest{file.Filename, string(file.File.Data)}, false)
 		for _, info := range objects {
-			if object := info.Object.(*unstructured.Unstructured); object.GetKind() == definitionKind {
+			if object := info.Object.(*unstructured.Unstructured); object.GetKind() == deployment.DefinitionKind {
 				object.SetLabels(labels.Merge(object.GetLabels(), OriginLabels(c.release.Flux)))
 				c.applyCRD(info, policy, isServerSide)
 			}
 		}
 	}
-	wait.Send(c.phase)
+	Wait.Send(c.phase)
 	return nil
 }
 
@@ -112,26 +107,6 @@ func (c *client) applyCRD(info *resource.Info, policy helmv2.CRDsPolicy, isServe
 		isKept = true
 	}
 	c.report(info, Outcome{IsKept: isKept}, err)
-}
-
-// discover mirrors Helm's getCapabilities, and adds the kinds that the cluster gets on demand. Its requests do not count
-// as lookups, which would make the cluster get them all.
-func (c *client) discover(config *action.Configuration) error {
-	server, err := newConnection(Record).ToDiscoveryClient()
-	if err != nil {
-		return err
-	}
-	version, err := server.ServerVersion()
-	if err != nil {
-		return err
-	}
-	served := APIVersions(slices.Concat(discovered.Call(true), c.release.FurtherKinds))
-	slices.Sort(served)
-	config.Capabilities = &common.Capabilities{
-		APIVersions: slices.Compact(served), HelmVersion: common.DefaultCapabilities.HelmVersion,
-		KubeVersion: common.KubeVersion{Version: version.GitVersion, Major: version.Major, Minor: version.Minor},
-	}
-	return nil
 }
 
 // mayRun reports whether a hook runs if an event occurs. Tests need a command of their own, or Flux.

@@ -1,17 +1,17 @@
 // Package helmclient installs and upgrades releases with Helm's own code. A chart is untrusted, so Helm runs in a worker,
-// and its requests come back to the caller's Cluster.
+// and its requests come back to the caller.
 //
-// This file has the caller's side, and what both processes share. The other files run in the worker.
+// This file has what both processes share. The other files run in the worker.
 package helmclient
 
 import (
 	"bytes"
-	"context"
 	"encoding/json"
 	"net/http"
 	"slices"
 
 	helmv2 "github.com/fluxcd/helm-controller/api/v2"
+	"helm.sh/helm/v4/pkg/chart/common"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/types"
@@ -19,7 +19,6 @@ import (
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/charts"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/kube/kubeclient"
-	"github.com/celgate/celgate/go/cmd/celgate/internal/support/startup"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/support/worker"
 )
 
@@ -35,8 +34,6 @@ type Release struct {
 	IsOld bool
 	// Flux, which may be nil, makes Helm act as it does in helm-controller. Its chart and values are not used.
 	Flux *helmv2.HelmRelease
-	// FurtherKinds are those that the cluster serves only on demand.
-	FurtherKinds []schema.GroupVersionKind
 	// IsValidated is true if the values have been checked against the chart's schema.
 	IsValidated bool
 
@@ -59,27 +56,31 @@ func APIVersions(kinds []schema.GroupVersionKind) (versions []string) {
 	return versions
 }
 
-// Cluster answers Helm, and learns what it does. An error ends the release.
-type Cluster interface {
-	// Begin is called once the chart is loaded.
-	Begin(Start) error
+// DeployTask installs a release, or upgrades it if the cluster has it. An error is about the release as a whole, unless
+// it is a *worker.HandlerError.
+var DeployTask = worker.Register("helm", deploy)
+
+// The caller of a task that calls Run answers Helm, and learns what it does. A handler's error ends the release.
+var (
+	// Begin is sent once the chart is loaded.
+	Begin = worker.NewEvent[Start]("begin")
 	// Find returns the resources in the group and version of a kind.
-	Find(schema.GroupVersionKind) ([]metav1.APIResource, error)
-	// Discovered returns the kinds that discovery lists.
-	Discovered() []schema.GroupVersionKind
+	Find = worker.NewCallback[schema.GroupVersionKind, []metav1.APIResource]("find")
+	// Capabilities returns .Capabilities for a release of Flux.
+	Capabilities = worker.NewCallback[bool, common.Capabilities]("capabilities")
 	// HasPolicyFor reports whether a policy may see the requests for a resource.
-	HasPolicyFor(schema.GroupResource) (bool, error)
+	HasPolicyFor = worker.NewCallback[schema.GroupResource, bool]("has policy")
 	// Add announces an object before the first request for it. Objects are numbered from 0.
-	Add(Object) error
-	Serve(Request) (kubeclient.RawResponse, error)
+	Add   = worker.NewEvent[Object]("add")
+	Serve = worker.NewCallback[Request, kubeclient.RawResponse]("serve")
 	// Done follows the requests of one step for an object. Helm goes on as if the step had succeeded.
-	Done(Outcome) error
+	Done = worker.NewEvent[Outcome]("done")
 	// Refuse reports a document that Helm cannot turn into objects. Helm goes on without it.
-	Refuse(Refusal) error
-	Warn(string) error
-	// Wait is called when Helm would wait for the objects that it has sent.
-	Wait(Phase) error
-}
+	Refuse = worker.NewEvent[Refusal]("refuse")
+	Warn   = worker.NewEvent[string]("warn")
+	// Wait is sent when Helm would wait for the objects that it has sent.
+	Wait = worker.NewEvent[Phase]("wait")
+)
 
 // Inputs describes a chart as it was loaded. See charts.Loaded.
 type Inputs struct{ Used, Missing []string }
@@ -157,54 +158,19 @@ type Refusal struct {
 // Manifest is the text of a rendered template, or of a file in crds/.
 type Manifest struct{ Template, Text string }
 
-var (
-	deployTask = worker.Register("helm", deploy)
-
-	find         = worker.NewCallback[schema.GroupVersionKind, []metav1.APIResource]("find")
-	discovered   = worker.NewCallback[bool, []schema.GroupVersionKind]("discovered")
-	hasPolicyFor = worker.NewCallback[schema.GroupResource, bool]("has policy")
-	serve        = worker.NewCallback[Request, kubeclient.RawResponse]("serve")
-
-	begin  = worker.NewEvent[Start]("begin")
-	add    = worker.NewEvent[Object]("add")
-	done   = worker.NewEvent[Outcome]("done")
-	refuse = worker.NewEvent[Refusal]("refuse")
-	warn   = worker.NewEvent[string]("warn")
-	wait   = worker.NewEvent[Phase]("wait")
-)
-
 // The memory in which typical charts fit.
 const (
-	parentBudget = 224 << 20
+	ParentBudget = 224 << 20
 	workerBudget = 80 << 20
 )
 
-// Deploy installs a release, or upgrades it if the cluster has it. An error is about the release as a whole, unless it
-// is a *worker.HandlerError with an error of c.
-func Deploy(ctx context.Context, workers *worker.Pool, r *Release, c Cluster) error {
-	_, err := deployTask.Run(ctx, workers, r, Handlers(c)...)
-	return err
-}
-
-// Handlers returns the handlers for a task that calls Run.
-func Handlers(c Cluster) []worker.Handler {
-	startup.Economize(parentBudget)
-	return []worker.Handler{
-		find.Handle(c.Find), hasPolicyFor.Handle(c.HasPolicyFor), serve.Handle(briefly(c.Serve)),
-		discovered.Handle(func(bool) ([]schema.GroupVersionKind, error) { return c.Discovered(), nil }),
-		begin.Handle(c.Begin), add.Handle(c.Add), warn.Handle(c.Warn), done.Handle(c.Done), refuse.Handle(c.Refuse), wait.Handle(c.Wait),
+// Shorten cuts the objects that Helm has created or applied. It would decode them, and use only their metadata.
+func (r Request) Shorten(response kubeclient.RawResponse) kubeclient.RawResponse {
+	isApply := r.Header.Get("Content-Type") == string(types.ApplyPatchType)
+	if !response.Failed() && (r.Method == http.MethodPost || isApply) {
+		response.Body = headOf(response.Body)
 	}
-}
-
-// briefly shortens the objects that Helm has created or applied. It would decode them, and use only their metadata.
-func briefly(serve func(Request) (kubeclient.RawResponse, error)) func(Request) (kubeclient.RawResponse, error) {
-	return func(r Request) (kubeclient.RawResponse, error) {
-		response, err := serve(r)
-		if !response.Failed() && (r.Method == http.MethodPost || r.Header.Get("Content-Type") == string(types.ApplyPatchType)) {
-			response.Body = headOf(response.Body)
-		}
-		return response, err
-	}
+	return response
 }
 
 // headOf cuts off a JSON object after its type and its metadata.

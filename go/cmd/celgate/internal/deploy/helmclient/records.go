@@ -34,7 +34,7 @@ func (r *records) report(err error) {
 		r.failed = true
 		outcome.Error = err.Error()
 	}
-	done.Send(outcome)
+	Done.Send(outcome)
 }
 
 // last returns the latest revision of the release, or nil.
@@ -66,7 +66,7 @@ func (r *records) write(send func(driver.Driver, string, anyrelease.Releaser) er
 	if err != nil {
 		return err
 	}
-	record, err := encodeRecord(whole, hasPolicyFor.Call(corev1.Resource("secrets")))
+	record, err := encodeRecord(whole, HasPolicyFor.Call(corev1.Resource("secrets")))
 	quick := driver.NewSecrets(filledSecrets{core.Secrets(r.client.release.StorageNamespace()), record})
 	outline := &release.Release{Name: whole.Name, Version: whole.Version, Labels: whole.Labels, Info: whole.Info}
 	if err == nil && send(quick, key, outline) == nil {

@@ -13,7 +13,7 @@ import (
 	release "helm.sh/helm/v4/pkg/release/v1"
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/charts"
-	"github.com/celgate/celgate/go/cmd/celgate/internal/support/startup"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/input/deployment"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/support/worker"
 )
 
@@ -45,14 +45,8 @@ func (r *Rendered) ObjectCount() int { return len(r.CRDs) + len(r.Hooks) + len(r
 // HasFailed is for the debug log.
 func (r *Rendered) HasFailed() bool { return r.Error != "" || len(r.Missing) > 0 }
 
-var renderTask = worker.Register("helm template", render)
-
-// Render is like `helm template`.
-func Render(ctx context.Context, workers *worker.Pool, r *Rendering) (*Rendered, error) {
-	return renderTask.Run(ctx, workers, r)
-}
-
-const definitionKind = "CustomResourceDefinition"
+// RenderTask is like `helm template`.
+var RenderTask = worker.Register("helm template", render)
 
 func render(_ context.Context, r *Rendering) (*Rendered, error) {
 	loaded, err := load(r.Source)
@@ -64,7 +58,6 @@ func render(_ context.Context, r *Rendering) (*Rendered, error) {
 
 // Run renders a loaded chart, in a worker.
 func (r *Rendering) Run(loaded *charts.Loaded) *Rendered {
-	startup.Economize(workerBudget)
 	var err error
 	rendered := &Rendered{Inputs: Inputs{loaded.Used, loaded.Missing}}
 	if loaded.Chart == nil {
@@ -84,7 +77,7 @@ func (r *Rendering) Run(loaded *charts.Loaded) *Rendered {
 		}
 	}
 	if r.DefinitionsOnly {
-		isOther := func(m Manifest) bool { return !strings.Contains(m.Text, definitionKind) }
+		isOther := func(m Manifest) bool { return !strings.Contains(m.Text, deployment.DefinitionKind) }
 		rendered.Hooks = slices.DeleteFunc(rendered.Hooks, isOther)
 		rendered.Manifest = slices.DeleteFunc(rendered.Manifest, isOther)
 	}
@@ -117,7 +110,9 @@ func (r *Rendering) addTemplates(rendered *Rendered, loaded *charts.Loaded) erro
 	return nil
 }
 
-func mentionsDefinition(text []byte) bool { return bytes.Contains(text, []byte(definitionKind)) }
+func mentionsDefinition(text []byte) bool {
+	return bytes.Contains(text, []byte(deployment.DefinitionKind))
+}
 
 // AnyFile reports whether a condition holds for a template, or for a file that one may include.
 func AnyFile(c *chart.Chart, holds func([]byte) bool) bool {
