@@ -10,13 +10,12 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
-	"sigs.k8s.io/kustomize/api/krusty"
 	"sigs.k8s.io/kustomize/api/types"
-	"sigs.k8s.io/kustomize/kyaml/filesys"
 	"sigs.k8s.io/yaml"
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/deploy/deployer"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/deploy/gitops"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/deploy/kustomize"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/cause"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/deployment"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/manifests"
@@ -118,17 +117,10 @@ func (i *instance) patches() (patches []types.Patch) {
 }
 
 var syncTask = worker.Register(operatorName, func(_ context.Context, i *instance) (*[]*unstructured.Unstructured, error) {
-	memory := filesys.MakeFsInMemory()
-	for name, content := range map[string]any{
-		"/kustomization.yaml": types.Kustomization{Resources: []string{"sync.yaml"}, Patches: i.patches()},
-		"/sync.yaml":          map[string]any{"apiVersion": "v1", "kind": "List", "items": i.syncObjects()},
-	} {
-		text, _ := yaml.Marshal(content) // it is plain data
-		if err := memory.WriteFile(name, text); err != nil {
-			return nil, err
-		}
-	}
-	built, err := krusty.MakeKustomizer(krusty.MakeDefaultOptions()).Run(memory, "/")
+	const input = "sync.yaml"
+	kustomization, _ := yaml.Marshal(types.Kustomization{Resources: []string{input}, Patches: i.patches()})
+	list, _ := yaml.Marshal(map[string]any{"apiVersion": "v1", "kind": "List", "items": i.syncObjects()}) // plain data
+	built, err := kustomize.BuildInMemory(kustomization, input, list)
 	if err != nil {
 		return nil, err
 	}

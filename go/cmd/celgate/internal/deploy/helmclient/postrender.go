@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"cmp"
 	"encoding/json"
-	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -13,11 +12,9 @@ import (
 	"k8s.io/apimachinery/pkg/labels"
 	//lint:ignore SA1019 helm-controller uses these transformers, too
 	"sigs.k8s.io/kustomize/api/builtins"
-	"sigs.k8s.io/kustomize/api/krusty"
 	"sigs.k8s.io/kustomize/api/provider"
 	"sigs.k8s.io/kustomize/api/resmap"
 	"sigs.k8s.io/kustomize/api/types"
-	"sigs.k8s.io/kustomize/kyaml/filesys"
 	"sigs.k8s.io/kustomize/kyaml/kio"
 	"sigs.k8s.io/kustomize/kyaml/yaml"
 
@@ -58,13 +55,9 @@ func patch(text []byte, step *helmv2.Kustomize) ([]byte, error) {
 			return nil, err
 		}
 	}
-	kustomization, err := json.Marshal(map[string]any{"resources": []string{input}, "patches": step.Patches, "images": step.Images})
-	memory := filesys.MakeFsInMemory()
-	if err := errors.Join(err, memory.WriteFile(input, text), memory.WriteFile("kustomization.yaml", kustomization)); err != nil {
-		return nil, err
-	}
-	options := &krusty.Options{LoadRestrictions: types.LoadRestrictionsNone, PluginConfig: types.DisabledPluginConfig()}
-	objects, err := krusty.MakeKustomizer(options).Run(memory, ".")
+	fields := map[string]any{"resources": []string{input}, "patches": step.Patches, "images": step.Images}
+	kustomization, _ := json.Marshal(fields) // it is plain data
+	objects, err := kustomize.BuildInMemory(kustomization, input, text)
 	if err != nil {
 		return nil, kustomize.WithoutSecrets(err, text, kustomization)
 	}

@@ -34,10 +34,10 @@ func (k *Deployer) Find(ctx context.Context, w *deployer.Workspace) (plans []dep
 		build := k.builder(ctx, w, overlay.Path)
 		plans = append(plans, func(ctx context.Context, _ deployment.Server) []*deployment.Deployment {
 			built := build(ctx)
-			read, _ := built.output.Read()
 			return []*deployment.Deployment{{
 				Name: filepath.Dir(overlay.File.Name), FoundAt: overlay.Path, Keys: []string{w.Locate(overlay.Path)}, Deployer: Name,
-				Entries: built.entries, Builds: []deployment.Build{{Files: read}}, Remainder: k.asBase(ctx, w, overlay.Path),
+				Entries: built.entries, Builds: []deployment.Build{{Files: built.output.Read}},
+				Remainder: k.asBase(ctx, w, overlay.Path),
 			}}
 		})
 	}

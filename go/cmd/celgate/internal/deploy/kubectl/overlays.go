@@ -51,8 +51,8 @@ func (k *Deployer) unaffected(w *deployer.Workspace, dir string) (current overla
 		return current, false
 	}
 	current = once.(func() overlay)()
-	read, isComplete := current.output.Read()
-	return current, isComplete && !slices.ContainsFunc(read, w.Base.Differs)
+	// A build that fails may have needed more files.
+	return current, current.output.Failure == nil && !slices.ContainsFunc(current.output.Read, w.Base.Differs)
 }
 
 // asBase returns the checked version of an overlay of the base if another kustomization now lists it, and otherwise nil.

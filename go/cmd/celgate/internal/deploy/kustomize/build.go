@@ -3,12 +3,15 @@ package kustomize
 import (
 	"cmp"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"path/filepath"
 
 	"sigs.k8s.io/kustomize/api/krusty"
+	"sigs.k8s.io/kustomize/api/resmap"
 	"sigs.k8s.io/kustomize/api/resource"
 	"sigs.k8s.io/kustomize/api/types"
+	"sigs.k8s.io/kustomize/kyaml/filesys"
 	"sigs.k8s.io/kustomize/kyaml/openapi"
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/deploy/sourcetree"
@@ -53,6 +56,9 @@ type Result struct {
 	Failure *deployment.Failure
 	// ChartUse is set by BuildSource.
 	ChartUse
+
+	// tree keeps the address in the key of sourceBuilds from being reused.
+	tree *sourcetree.FS
 }
 
 // ObjectCount is for the debug log.
@@ -167,22 +173,25 @@ func FileIn(fsys charts.Files, dir string) string {
 	return ""
 }
 
-// sourceBuilds caches successful builds. Clusters often deploy the same directory, with other variables.
-var sourceBuilds = lrucache.New[sourceBuild](16 << 20)
-
-type sourceBuild struct {
-	// tree keeps the address in the key from being reused.
-	tree *sourcetree.FS
-	Result
+// BuildInMemory builds a kustomization whose only file has a name and some objects. It must run in a worker.
+func BuildInMemory(kustomization []byte, name string, objects []byte) (resmap.ResMap, error) {
+	memory := filesys.MakeFsInMemory()
+	if err := errors.Join(memory.WriteFile(name, objects), memory.WriteFile(FileNames[0], kustomization)); err != nil {
+		return nil, err
+	}
+	return krusty.MakeKustomizer(krusty.MakeDefaultOptions()).Run(memory, ".")
 }
+
+// sourceBuilds caches successful builds. Clusters often deploy the same directory, with other variables.
+var sourceBuilds = lrucache.New[*Result](16 << 20)
 
 // BuildSource builds a directory of a source. It must run in a worker. Unless top is nil, it is the text of the directory's
 // kustomization, which need not exist. All paths in the result are canonical paths in the checkout. The caller must
-// not change its slices.
+// not change a result without a failure.
 func BuildSource(tree *sourcetree.FS, dir string, top []byte, options Options) *Result {
 	key, _ := json.Marshal([]any{fmt.Sprintf("%p", tree), []byte(dir), top, options}) // it is plain data
 	if cached, ok := sourceBuilds.Get(key); ok {
-		return &cached.Result
+		return cached
 	}
 	result := buildSource(tree, dir, top, options)
 	if result.Failure == nil && !options.Plugins && !options.Helm && !options.Remote { // other programs have other inputs
@@ -190,7 +199,7 @@ func BuildSource(tree *sourcetree.FS, dir string, top []byte, options Options) *
 		for _, object := range result.Objects {
 			size += len(object.JSON)
 		}
-		sourceBuilds.Add(key, sourceBuild{tree, *result}, size)
+		sourceBuilds.Add(key, result, size)
 	}
 	return result
 }
@@ -208,6 +217,7 @@ func buildSource(tree *sourcetree.FS, dir string, top []byte, options Options) *
 	b := &build{Options: options, Dir: filepath.Join(tree.Root, resolved), Root: tree.Root, tree: tree, top: top}
 	result := b.run()
 	result.ChartUse = b.chartUse
+	result.tree = tree
 	result.Read = tree.Locals(result.Read...)
 	for i, object := range result.Objects {
 		if object.File != "" {

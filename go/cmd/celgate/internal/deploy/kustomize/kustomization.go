@@ -33,16 +33,6 @@ var FileNames = konfig.RecognizedKustomizationFileNames()
 
 func isKustomization(name string) bool { return slices.Contains(FileNames, name) }
 
-// fileIn returns the kustomization file of a directory, or "".
-func fileIn(dir string) string {
-	for _, name := range FileNames {
-		if file := filepath.Join(dir, name); files.Exists(file) {
-			return file
-		}
-	}
-	return ""
-}
-
 // maxKustomization is the size in bytes up to which a kustomization is parsed outside a worker. The files of a larger one
 // count as unlisted until its build reads them.
 const maxKustomization = 1 << 20

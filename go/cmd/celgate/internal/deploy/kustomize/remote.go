@@ -41,18 +41,15 @@ func (f *buildFiles) limitDownloads() error {
 	if f.Remote {
 		return os.Setenv("GIT_ALLOW_PROTOCOL", "https:http:ssh:file")
 	}
-	http.DefaultTransport = cachedFiles{f}
+	http.DefaultTransport = f
 	return os.Setenv("GIT_ALLOW_PROTOCOL", "none")
 }
 
-// cachedFiles answers kustomize's requests from the cache.
-type cachedFiles struct{ build *buildFiles }
-
-// RoundTrip implements http.RoundTripper.
-func (c cachedFiles) RoundTrip(r *http.Request) (*http.Response, error) {
-	content, err := c.build.readURL(r.URL.String())
+// RoundTrip implements http.RoundTripper. It answers kustomize's requests from the cache.
+func (f *buildFiles) RoundTrip(r *http.Request) (*http.Response, error) {
+	content, err := f.readURL(r.URL.String())
 	if err != nil {
-		return nil, c.build.refuse(err)
+		return nil, f.refuse(err)
 	}
 	return &http.Response{StatusCode: http.StatusOK, Body: io.NopCloser(bytes.NewReader(content))}, nil
 }

@@ -11,6 +11,7 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/cause"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/input/charts"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/deployment"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/files"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/manifests"
@@ -89,7 +90,7 @@ func (s *Set) addReferences(k *Kustomization) {
 		if s.byPath[path] != nil || !files.IsDir(path) {
 			continue
 		}
-		file := fileIn(path)
+		file := FileIn(charts.Local{FS: s.settings.Files}, path)
 		if file == "" {
 			continue
 		}
@@ -121,29 +122,23 @@ func (s *Set) Encloses(path string) bool {
 	return false
 }
 
-// visit calls do for a canonical path and for all that it refers to, except for the paths in seen.
-func (s *Set) visit(path string, seen map[string]bool, do func(path string)) {
+// reach marks a canonical path and all that it refers to as seen. It returns the new paths that are no kustomizations.
+func (s *Set) reach(path string, seen map[string]bool) (others []string) {
 	if seen[path] {
-		return
+		return nil
 	}
 	seen[path] = true
-	do(path)
-	if k := s.byPath[path]; k != nil {
-		for _, reference := range k.references {
-			s.visit(reference, seen, do)
-		}
+	if s.byPath[path] == nil {
+		return []string{path}
 	}
+	for _, reference := range s.byPath[path].references {
+		others = append(others, s.reach(reference, seen)...)
+	}
+	return others
 }
 
 // FilesOf returns the canonical paths of the files that a kustomization and its bases list.
-func (s *Set) FilesOf(k *Kustomization) (paths []string) {
-	s.visit(k.Path, map[string]bool{}, func(path string) {
-		if s.byPath[path] == nil {
-			paths = append(paths, path)
-		}
-	})
-	return paths
-}
+func (s *Set) FilesOf(k *Kustomization) []string { return s.reach(k.Path, map[string]bool{}) }
 
 // Unlisted returns the kustomizations that no other one lists, without components.
 func (s *Set) Unlisted() []*Kustomization {
@@ -153,7 +148,7 @@ func (s *Set) Unlisted() []*Kustomization {
 // Reserve says that the caller builds a canonical directory, which is then no overlay. It must precede TakeOverlays.
 func (s *Set) Reserve(dir string) {
 	s.reserved[dir] = true
-	s.visit(dir, s.reached, func(string) {})
+	s.reach(dir, s.reached)
 }
 
 // TakeOverlays returns the kustomizations that nothing else builds, or that the user has named.
@@ -192,44 +187,43 @@ var buildTask = worker.Register("kustomize", func(_ context.Context, b *build) (
 
 // Output is the result of a build, before variables are substituted.
 type Output struct {
-	result *Result
-	// dir is the user's name for the directory at path, and place is for what has no better origin.
-	dir, path string
-	place     manifests.Place
-	exclude   files.Patterns
+	*Result
+	set *Set
+	// path is the canonical directory.
+	path string
 }
 
 // Build builds a canonical directory among the checked paths. loadAnywhere overrides the load restrictor of the settings.
 func (s *Set) Build(ctx context.Context, dir string, loadAnywhere bool) *Output {
 	request := &build{Options: OptionsOf(s.settings), Dir: dir, Root: s.settings.Root, Allowed: s.settings.Files.Allowed()}
-	output := &Output{path: dir, dir: s.repository.DirName(dir), exclude: s.settings.Exclude}
 	request.LoadAnywhere = request.LoadAnywhere || loadAnywhere
-	if k := s.At(dir); k != nil {
-		output.place = manifests.Place{File: k.File.Name, Line: 1}
-	}
-	result, err := buildTask.Run(debuglog.For(ctx, output.dir), s.workers, request)
+	result, err := buildTask.Run(debuglog.For(ctx, s.repository.DirName(dir)), s.workers, request)
 	if err != nil {
 		result = &Result{Failure: &deployment.Failure{Cause: cause.BuildFailed, Text: err.Error()}}
 	}
 	if result.Failure == nil || result.Failure.Needs != "" {
 		s.repository.MarkUsed(result.Read...)
 	}
-	output.result = result
-	return output
+	return &Output{result, s, dir}
 }
 
 // Entries returns the failure, if any, and the objects with the values of variables.
 func (o *Output) Entries(variables manifests.Variables) (entries []deployment.Entry) {
-	if failure := o.result.Failure; failure != nil {
-		failure.Place = o.place
+	dir := o.set.repository.DirName(o.path)
+	var place manifests.Place // for what has no better origin
+	if k := o.set.At(o.path); k != nil {
+		place = manifests.Place{File: k.File.Name, Line: 1}
+	}
+	if failure := o.Failure; failure != nil {
+		failure.Place = place
 		failure.What = "kustomization"
 		entries = append(entries, deployment.Entry{Failure: failure})
 	}
 	reader := manifests.Reader{Variables: variables}
-	for _, object := range o.result.Objects {
-		origin := o.place
+	for _, object := range o.Objects {
+		origin := place
 		if object.File != "" {
-			origin = manifests.Place{File: filepath.Join(o.dir, files.Relative(o.path, object.File)), Line: object.Line}
+			origin = manifests.Place{File: filepath.Join(dir, files.Relative(o.path, object.File)), Line: object.Line}
 		}
 		// Flux substitutes in YAML, where a variable without quotes can become a number.
 		text := []byte(object.JSON)
@@ -242,16 +236,11 @@ func (o *Output) Entries(variables manifests.Variables) (entries []deployment.En
 				entry.Failure.Place = origin
 			} else {
 				document.Place = origin
-				document.BuiltFrom = o.dir
-				entry.Excluded = o.exclude.Match(origin.File)
+				document.BuiltFrom = dir
+				entry.Excluded = o.set.settings.Exclude.Match(origin.File)
 			}
 			entries = append(entries, entry)
 		}
 	}
 	return entries
-}
-
-// Read returns the canonical paths of the files that the build has read. One that fails may have needed more.
-func (o *Output) Read() (paths []string, isComplete bool) {
-	return o.result.Read, o.result.Failure == nil
 }
