@@ -107,16 +107,6 @@ func editCommands(k *api.Kustomize, v variables) (commands [][]string) {
 			commands = append(commands, slices.Concat(strings.Fields(command), []string{"--"}, arguments))
 		}
 	}
-	pairs := func(values map[string]string, expands bool) (arguments []string) {
-		for _, key := range slices.Sorted(maps.Keys(values)) {
-			value := values[key]
-			if expands {
-				value = v.expand(value)
-			}
-			arguments = append(arguments, key+":"+value)
-		}
-		return arguments
-	}
 	var images, replicas []string
 	for _, image := range k.Images {
 		images = append(images, v.expand(image))
@@ -130,11 +120,17 @@ func editCommands(k *api.Kustomize, v variables) (commands [][]string) {
 	run("set image", images...)
 	run("set replicas", replicas...)
 	// With one key in each command, the same conflict is reported in each run.
-	for _, pair := range pairs(k.CommonLabels, true) {
-		run(fmt.Sprintf("add label --force=%t --without-selector=%t --include-templates=%t", k.ForceCommonLabels, k.LabelWithoutSelector, k.LabelIncludeTemplates), pair)
+	addLabel := fmt.Sprintf("add label --force=%t --without-selector=%t --include-templates=%t",
+		k.ForceCommonLabels, k.LabelWithoutSelector, k.LabelIncludeTemplates)
+	for _, key := range slices.Sorted(maps.Keys(k.CommonLabels)) {
+		run(addLabel, key+":"+v.expand(k.CommonLabels[key]))
 	}
-	for _, pair := range pairs(k.CommonAnnotations, k.CommonAnnotationsEnvsubst) {
-		run(fmt.Sprintf("add annotation --force=%t", k.ForceCommonAnnotations), pair)
+	for _, key := range slices.Sorted(maps.Keys(k.CommonAnnotations)) {
+		value := k.CommonAnnotations[key]
+		if k.CommonAnnotationsEnvsubst {
+			value = v.expand(value)
+		}
+		run(fmt.Sprintf("add annotation --force=%t", k.ForceCommonAnnotations), key+":"+value)
 	}
 	return commands
 }

@@ -16,7 +16,6 @@ import (
 	"github.com/celgate/celgate/go/cmd/celgate/internal/deploy/gitops"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/deploy/kustomize"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/cause"
-	"github.com/celgate/celgate/go/cmd/celgate/internal/input/files"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/manifests"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/settings"
 )
@@ -109,11 +108,11 @@ func (r *renderer) discover() string {
 	for _, rule := range r.Discovery {
 		switch {
 		case rule.FileName != "":
-			if r.hasMatch(rule.FileName, path.Match) {
+			if len(findMatches(r.tree, path.Join(r.dir, rule.FileName), path.Match)) > 0 {
 				return rule.Plugin
 			}
 		case rule.Find.Glob != "":
-			if r.hasMatch(rule.Find.Glob, doublestar.Match) {
+			if len(findMatches(r.tree, path.Join(r.dir, rule.Find.Glob), doublestar.Match)) > 0 {
 				return rule.Plugin
 			}
 		case len(rule.Find.Command) > 0:
@@ -121,15 +120,4 @@ func (r *renderer) discover() string {
 		}
 	}
 	return ""
-}
-
-func (r *renderer) hasMatch(pattern string, match func(pattern, name string) (bool, error)) bool {
-	base, rest := doublestar.SplitPattern(path.Join(r.dir, pattern))
-	dir, _ := r.tree.Resolve(base) // Walk finds nothing then
-	for name := range r.tree.Walk(base) {
-		if isMatch, _ := match(rest, files.Relative(dir, name)); isMatch && name != dir {
-			return true
-		}
-	}
-	return false
 }

@@ -117,19 +117,24 @@ func (f valuesFile) expand() (found []valuesFile) {
 	if !strings.ContainsAny(f.name, "*?[") {
 		return nil
 	}
-	base, pattern := doublestar.SplitPattern(f.name)
-	dir, err := f.tree.Resolve(base)
-	if err != nil {
-		return nil
-	}
-	for name := range f.tree.Walk(dir) {
-		if isMatch, _ := doublestar.Match(pattern, files.Relative(dir, name)); isMatch && name != dir {
-			found = append(found, valuesFile{f.tree, name})
-		}
+	for _, name := range findMatches(f.tree, f.name, doublestar.Match) {
+		found = append(found, valuesFile{f.tree, name})
 	}
 	parents := func(f valuesFile) []string { return strings.Split(strings.TrimSuffix(f.name, path.Base(f.name)), "/") }
 	slices.SortStableFunc(found, func(a, b valuesFile) int { return slices.Compare(parents(a), parents(b)) })
 	return found
+}
+
+// findMatches returns the files and directories that a glob matches.
+func findMatches(tree *sourcetree.FS, pattern string, match func(pattern, name string) (bool, error)) (names []string) {
+	base, rest := doublestar.SplitPattern(pattern)
+	dir, _ := tree.Resolve(base) // Walk finds nothing then
+	for name := range tree.Walk(base) {
+		if isMatch, _ := match(rest, files.Relative(dir, name)); isMatch && name != dir {
+			names = append(names, name)
+		}
+	}
+	return names
 }
 
 // resolve mirrors Argo CD's ResolveValueFilePathOrUrl and getResolvedRefValueFile.

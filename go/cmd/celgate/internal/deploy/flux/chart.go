@@ -35,15 +35,17 @@ func (h *helmRelease) findChart() *gitops.Result {
 			ReconcileStrategy: spec.ReconcileStrategy, ValuesFiles: spec.ValuesFiles, IgnoreMissingValuesFiles: spec.IgnoreMissingValuesFiles,
 		})
 	}
-	if end := requireKnown(h.document, "spec.chartRef", ref.Kind, ref.Namespace, ref.Name); end != nil {
-		return end
-	}
 	key := sourceKey(ref.Kind, cmp.Or(ref.Namespace, h.Namespace), ref.Name)
-	if end := h.flags.checkReference(h.Namespace, key); end != nil {
+	unknown := requireKnown(h.document, "spec.chartRef", ref.Kind, ref.Namespace, ref.Name)
+	if end := cmp.Or(unknown, h.flags.checkReference(h.Namespace, key)); end != nil {
 		return end
 	}
-	if ref.Kind != sourcev1.HelmChartKind {
-		return h.useArtifact(key)
+	if ref.Kind != sourcev1.HelmChartKind { // the source is the archive of a chart
+		end := h.useTree(key)
+		if end == nil {
+			h.trackDigest()
+		}
+		return end
 	}
 	var chart sourcev1.HelmChart
 	document, end := h.getSource(key, &chart)
@@ -66,10 +68,8 @@ func (h *helmRelease) getSource(key gitops.Key, into any) (*manifests.Document, 
 // useHelmChart mirrors source-controller's HelmChartReconciler, for the first generation of the object.
 func (h *helmRelease) useHelmChart(document *manifests.Document, namespace string, spec sourcev1.HelmChartSpec) (end *gitops.Result) {
 	key := sourceKey(spec.SourceRef.Kind, namespace, spec.SourceRef.Name)
-	if end := requireKnown(document, "the chart", key.String(), spec.Chart, spec.Version, fmt.Sprint(spec.ValuesFiles)); end != nil {
-		return end
-	}
-	if end := h.flags.checkReference(h.Namespace, key); end != nil {
+	unknown := requireKnown(document, "the chart", key.String(), spec.Chart, spec.Version, fmt.Sprint(spec.ValuesFiles))
+	if end := cmp.Or(unknown, h.flags.checkReference(h.Namespace, key)); end != nil {
 		return end
 	}
 	var metadata []string
@@ -123,15 +123,6 @@ func (h *helmRelease) useTree(key gitops.Key) *gitops.Result {
 	}
 	h.chart.Source = found
 	resolver.addTo(&h.result)
-	return nil
-}
-
-// useArtifact is for a source that is the archive of a chart.
-func (h *helmRelease) useArtifact(key gitops.Key) *gitops.Result {
-	if end := h.useTree(key); end != nil {
-		return end
-	}
-	h.trackDigest()
 	return nil
 }
 

@@ -1,6 +1,7 @@
 package appset
 
 import (
+	"encoding/json"
 	"errors"
 	"fmt"
 	"maps"
@@ -29,8 +30,16 @@ type generator interface {
 
 // generators mirrors GetRelevantGenerators.
 func (e *entry) generators() (found []generator, err error) {
-	if name := e.unimplemented(); name != "" {
-		return nil, uncheckedf(cause.NotRendered, "celgate does not run the %s generator", name)
+	for _, other := range []struct {
+		name    string
+		written *json.RawMessage
+	}{
+		{"scmProvider", e.SCMProvider}, {"clusterDecisionResource", e.ClusterDecisionResource},
+		{"pullRequest", e.PullRequest}, {"plugin", e.Plugin}, {"oci", e.OCI},
+	} {
+		if other.written != nil {
+			return nil, uncheckedf(cause.NotRendered, "celgate does not run the %s generator", other.name)
+		}
 	}
 	for _, candidate := range []generator{e.List, e.Clusters, e.Git, e.Matrix, e.Merge} {
 		if !reflect.ValueOf(candidate).IsNil() {
@@ -38,22 +47,6 @@ func (e *entry) generators() (found []generator, err error) {
 		}
 	}
 	return found, nil
-}
-
-func (e *entry) unimplemented() string {
-	switch {
-	case e.SCMProvider != nil:
-		return "scmProvider"
-	case e.ClusterDecisionResource != nil:
-		return "clusterDecisionResource"
-	case e.PullRequest != nil:
-		return "pullRequest"
-	case e.Plugin != nil:
-		return "plugin"
-	case e.OCI != nil:
-		return "oci"
-	}
-	return ""
 }
 
 // selected runs a generator and applies its post selector, as Transform does.
