@@ -22,6 +22,7 @@ import (
 	"github.com/celgate/celgate/go/cmd/celgate/internal/deploy/kustomize"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/cause"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/manifests"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/support/lists"
 )
 
 // renderKustomization mirrors Argo CD's kustomize.Build. It allows all that the installation may allow, and notes what was needed.
@@ -107,17 +108,11 @@ func editCommands(k *api.Kustomize, v variables) (commands [][]string) {
 			commands = append(commands, slices.Concat(strings.Fields(command), []string{"--"}, arguments))
 		}
 	}
-	var images, replicas []string
-	for _, image := range k.Images {
-		images = append(images, v.expand(image))
-	}
-	for _, replica := range k.Replicas {
-		replicas = append(replicas, replica.Name+"="+replica.Count.String())
-	}
+	replicas := lists.Map(k.Replicas, func(r api.Replica) string { return r.Name + "=" + r.Count.String() })
 	run("set nameprefix", k.NamePrefix)
 	run("set namesuffix", k.NameSuffix)
 	run("set namespace", k.Namespace)
-	run("set image", images...)
+	run("set image", lists.Map(k.Images, v.expand)...)
 	run("set replicas", replicas...)
 	// With one key in each command, the same conflict is reported in each run.
 	addLabel := fmt.Sprintf("add label --force=%t --without-selector=%t --include-templates=%t",

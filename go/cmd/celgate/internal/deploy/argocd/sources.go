@@ -21,6 +21,7 @@ import (
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/files"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/manifests"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/pulled"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/support/lists"
 )
 
 // claim keeps the chart or kustomization of a source from being checked without its Application.
@@ -174,10 +175,7 @@ func isOnlyRef(s *api.Source) bool { return s.Ref != "" && s.Path+s.Chart == "" 
 
 // NotDownloaded says what `celgate pull` has to get.
 func NotDownloaded(missing []pulled.Request) *deployment.Failure {
-	var names []string
-	for _, request := range missing {
-		names = append(names, request.String())
-	}
+	names := lists.Map(missing, pulled.Request.String)
 	return &deployment.Failure{Cause: cause.NeedsDownload, Text: "not downloaded: " + strings.Join(names, "; "), Needs: "`celgate pull`", Downloads: missing}
 }
 

@@ -20,6 +20,7 @@ import (
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/files"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/manifests"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/pulled"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/support/lists"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/support/secrets"
 )
 
@@ -110,19 +111,17 @@ func (r *renderer) findValueFiles(names []string, ignoresMissing bool) (found []
 }
 
 // expand returns the files that exist, in the order of doublestar's Glob: a directory's own come before those below it.
-func (f valuesFile) expand() (found []valuesFile) {
+func (f valuesFile) expand() []valuesFile {
 	if f.tree == nil || f.tree.IsFile(f.name) || f.tree.IsDir(f.name) {
 		return []valuesFile{f}
 	}
 	if !strings.ContainsAny(f.name, "*?[") {
 		return nil
 	}
-	for _, name := range findMatches(f.tree, f.name, doublestar.Match) {
-		found = append(found, valuesFile{f.tree, name})
-	}
-	parents := func(f valuesFile) []string { return strings.Split(strings.TrimSuffix(f.name, path.Base(f.name)), "/") }
-	slices.SortStableFunc(found, func(a, b valuesFile) int { return slices.Compare(parents(a), parents(b)) })
-	return found
+	names := findMatches(f.tree, f.name, doublestar.Match)
+	parents := func(name string) []string { return strings.Split(strings.TrimSuffix(name, path.Base(name)), "/") }
+	slices.SortStableFunc(names, func(a, b string) int { return slices.Compare(parents(a), parents(b)) })
+	return lists.Map(names, func(name string) valuesFile { return valuesFile{f.tree, name} })
 }
 
 // findMatches returns the files and directories that a glob matches.

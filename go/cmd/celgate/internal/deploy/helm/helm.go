@@ -51,10 +51,8 @@ func Releases(w *deployer.Workspace) []settings.Chart {
 
 // warnAboutUnlisted is for the settings of a protected checkout, in which a chart may have another path.
 func warnAboutUnlisted(w *deployer.Workspace) {
-	var unlisted []string
-	for _, release := range lists.Filter(w.Releases, settings.Chart.IsDefault) {
-		unlisted = append(unlisted, release.Path)
-	}
+	defaults := lists.Filter(w.Releases, settings.Chart.IsDefault)
+	unlisted := lists.Map(defaults, func(release settings.Chart) string { return release.Path })
 	if len(unlisted) > 0 && len(w.Settings.Charts) > 0 && w.Settings.HasNamedConfig() && !w.Existing {
 		w.Repository.Warn(fmt.Sprintf("%s does not list these charts, so they get their default values: %s", w.Settings.File, display.Names(unlisted)))
 	}

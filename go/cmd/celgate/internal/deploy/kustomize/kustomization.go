@@ -13,6 +13,7 @@ import (
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/files"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/manifests"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/repository"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/support/lists"
 )
 
 // FluxGroup is the API group of Flux's Kustomizations, whose files are often named like kustomize's.
@@ -102,11 +103,7 @@ func generatorFilesOf(k *types.Kustomization) (paths []string) {
 }
 
 func sourcesOf(generator types.GeneratorArgs) []string {
-	paths := slices.Clone(generator.EnvSources)
-	for _, source := range generator.FileSources {
-		paths = append(paths, pathOfSource(source))
-	}
-	return paths
+	return slices.Concat(generator.EnvSources, lists.Map(generator.FileSources, pathOfSource))
 }
 
 // pathOfSource returns the path in a generator's "path" or "key=path".
