@@ -53,5 +53,5 @@ func (c *Cluster) replay(w *write) error {
 	c.takeOver(w.key)
 	c.oldVersions[w.key] = &oldVersion{deployed: true}
 	c.record(w)
-	return w.session.CommitTo(c.server)
+	return c.server.Commit(w.session)
 }

@@ -203,14 +203,14 @@ func (c *Cluster) deleteFirst(ctx context.Context, document *manifests.Document,
 func (c *Cluster) store(v *Response) error {
 	key, ok := c.keyOfResponse(v)
 	if !ok {
-		return v.session.Commit() // a Scale or an Eviction, which changes another object
+		return c.server.Commit(v.session) // a Scale or an Eviction, which changes another object
 	}
 	group := v.GroupVersionKind().Group
 	configuresServer := group == admissionregistrationv1.GroupName || group == apiextensionsv1.GroupName
 	if configuresServer && c.isDeclared(key) {
 		return nil // Declare has decided which version is in force
 	}
-	if err := v.session.Commit(); err != nil {
+	if err := c.server.Commit(v.session); err != nil {
 		return err
 	}
 	c.record(&write{key: key, operation: v.Operation, session: v.session})

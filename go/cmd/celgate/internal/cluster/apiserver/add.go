@@ -34,7 +34,8 @@ func (s *Server) Add(object *unstructured.Unstructured) error {
 	if object.GetKind() == "Namespace" {
 		delete(s.assumedNamespaces, object.GetName())
 	}
-	return s.table(mapping.Resource.GroupResource()).put(cache.MetaObjectToName(object).String(), stored)
+	s.table(mapping.Resource.GroupResource()).set(cache.MetaObjectToName(object).String(), stored)
+	return nil
 }
 
 // decodedDefinitions caches the CRDs of AddDefinition for all servers.
@@ -56,7 +57,8 @@ func (s *Server) AddDefinition(object *unstructured.Unstructured) error {
 		decodedDefinitions.Add(object, decoded)
 	}
 	stored := *decoded.(*apiextensions.CustomResourceDefinition) // the table sets its resourceVersion
-	return s.table(definitions.GroupResource()).put(stored.Name, &stored)
+	s.table(definitions.GroupResource()).set(stored.Name, &stored)
+	return nil
 }
 
 // complete fills in the server-populated fields and returns the object in the registry's internal form.
@@ -75,7 +77,7 @@ func (s *Server) complete(object *unstructured.Unstructured, mapping *meta.RESTM
 }
 
 // Remove removes an object without a request. Key is "namespace/name" or "name".
-func (s *Server) Remove(resource schema.GroupResource, key string) { s.table(resource).remove(key) }
+func (s *Server) Remove(resource schema.GroupResource, key string) { s.table(resource).set(key, nil) }
 
 // Replace adds an object to the running server, and returns a function that restores the old version.
 func (s *Server) Replace(object *unstructured.Unstructured) (restore func(), err error) {
@@ -138,17 +140,18 @@ func (s *Server) Get(mapping *meta.RESTMapping, key string) (*unstructured.Unstr
 	if stored == nil {
 		return nil, nil
 	}
-	return toUnstructured(stored, mapping.GroupVersionKind)
-}
-
-func toUnstructured(stored runtime.Object, kind schema.GroupVersionKind) (*unstructured.Unstructured, error) {
-	content, err := runtime.DefaultUnstructuredConverter.ToUnstructured(inVersion(stored, kind))
+	content, err := runtime.DefaultUnstructuredConverter.ToUnstructured(inVersion(stored, mapping.GroupVersionKind))
 	if err != nil {
 		return nil, err
 	}
 	object := &unstructured.Unstructured{Object: content}
-	object.SetGroupVersionKind(kind)
+	object.SetGroupVersionKind(mapping.GroupVersionKind)
 	return object, nil
+}
+
+// list returns the objects of a resource that requests see.
+func (s *Server) list(resource schema.GroupResource) []runtime.Object {
+	return s.session.Load().list(s.table(resource), "")
 }
 
 // decode returns the defaulted object in the registry's internal form.

@@ -2,9 +2,9 @@ package apiserver
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"io"
-	"slices"
 	"sync"
 
 	"k8s.io/apiserver/pkg/admission"
@@ -35,82 +35,8 @@ var Engine = sync.OnceValue(func() string {
 	return "celgate"
 })
 
-// The names under which the server registers its own instances of the policy plugins.
-const (
-	tracingMutatingName   = "TracingMutatingAdmissionPolicy"
-	tracingValidatingName = "TracingValidatingAdmissionPolicy"
-)
-
-// plugins returns the registry of all admission plugins.
-func (s *Server) plugins() (plugins *admission.Plugins, err error) {
-	if s.Upstream {
-		// The default registry has celgate's plugins if k8s.io/apiserver is patched.
-		plugins = admission.NewPlugins()
-		lifecycle.Register(plugins)
-		mutatingwebhook.Register(plugins)
-		validatingwebhook.Register(plugins)
-		s.validating = upstream.NewValidating()
-	} else {
-		plugins = celgate.NewPlugins()
-		if s.validating, err = validatingpolicy.NewPlugin(nil); err != nil {
-			return nil, err
-		}
-	}
-	if s.mutating, err = s.newMutating(); err != nil {
-		return nil, err
-	}
-	kubeoptions.RegisterAllAdmissionPlugins(plugins)
-	for _, name := range webhookPlugins {
-		plugins.Register(lazyPrefix+name, func(io.Reader) (admission.Interface, error) { return s.newLazyWebhooks(plugins, name), nil })
-	}
-	plugins.Register(tracingMutatingName, func(io.Reader) (admission.Interface, error) { return s.mutating, nil })
-	plugins.Register(tracingValidatingName, func(io.Reader) (admission.Interface, error) { return s.validating, nil })
-	return plugins, nil
-}
-
-func (s *Server) newMutating() (policyPlugin, error) {
-	if s.Upstream {
-		return upstream.NewMutating(), nil
-	}
-	return mutatingpolicy.NewPlugin(nil)
-}
-
-// restartMutating replaces the mutating plugin, which looks for the schemas of new CRDs only every five seconds.
-func (s *Server) restartMutating() (err error) {
-	if s.stopMutating != nil {
-		s.stopMutating()
-	}
-	if s.mutating, err = s.newMutating(); err != nil {
-		return err
-	}
-	ctx, stop := context.WithCancel(s.ctx)
-	s.stopMutating = stop
-	s.schemasOutdated = false
-	s.initializers(ctx.Done()).Initialize(s.mutating)
-	if err := admission.ValidateInitialization(s.mutating); err != nil {
-		return fmt.Errorf("restarting the mutating plugin: %w", err)
-	}
-	s.mutating.Refresh(ctx)
-	return nil
-}
-
 // newAdmission builds the chain of plugins that kube-apiserver enables by default.
 func (s *Server) newAdmission() (admission.Interface, error) {
-	off := kubeoptions.DefaultOffAdmissionPlugins()
-	var names []string
-	for _, name := range kubeoptions.AllOrderedPlugins {
-		switch {
-		case name == mutatingpolicy.PluginName:
-			names = append(names, tracingMutatingName)
-		case name == validatingpolicy.PluginName:
-			names = append(names, tracingValidatingName)
-		case name == resourcequota.PluginName && !s.Complete: // quota decisions depend on the cluster's current usage
-		case slices.Contains(webhookPlugins, name):
-			names = append(names, lazyPrefix+name)
-		case !off.Has(name):
-			names = append(names, name)
-		}
-	}
 	quota, err := quotainstall.NewQuotaConfigurationForAdmission(s.informers, s.enabled)
 	if err != nil {
 		return nil, err
@@ -120,14 +46,13 @@ func (s *Server) newAdmission() (admission.Interface, error) {
 			initializer.New(s.client, s.dynamic, s.informers, s.authorizer, utilfeature.DefaultFeatureGate, kubeversion.Effective(), stop, s.mapper),
 			controlplaneadmission.NewPluginInitializer(quota, exclusion.Excluded()),
 			webhookinitializer.NewPluginInitializer(webhookAnswers{s}.wrap, webhookAnswers{s}),
-			enableMutating{s},
 		}
 	}
-	config, err := admission.ReadAdmissionConfiguration(names, "", nil)
-	if err != nil {
-		return nil, err
+	if err := errors.Join(s.startMutating(), s.startValidating()); err != nil {
+		return nil, fmt.Errorf("admission plugins: %w", err)
 	}
-	plugins, err := s.plugins()
+	plugins, names := s.plugins()
+	config, err := admission.ReadAdmissionConfiguration(names, "", nil)
 	if err != nil {
 		return nil, err
 	}
@@ -135,18 +60,68 @@ func (s *Server) newAdmission() (admission.Interface, error) {
 	if err != nil {
 		return nil, fmt.Errorf("admission plugins: %w", err)
 	}
-	return admission.NewChainHandler(references{s}, chain{all, s}), nil
+	return chain{all, s}, nil
 }
 
-// enableMutating enables the MutatingAdmissionPolicy plugin regardless of an older version's feature gates. In such a
-// version the server only has mutating policies if they come from a cluster that has enabled them.
-type enableMutating struct{ server *Server }
-
-// Initialize implements admission.PluginInitializer.
-func (e enableMutating) Initialize(plugin admission.Interface) {
-	if plugin == admission.Interface(e.server.mutating) {
-		e.server.mutating.SetEnabled(true)
+// plugins returns the registry of all admission plugins, and the names of those to run.
+func (s *Server) plugins() (plugins *admission.Plugins, names []string) {
+	if s.Upstream {
+		// The default registry has celgate's plugins if k8s.io/apiserver is patched.
+		plugins = admission.NewPlugins()
+		lifecycle.Register(plugins)
+		mutatingwebhook.Register(plugins)
+		validatingwebhook.Register(plugins)
+	} else {
+		plugins = celgate.NewPlugins()
 	}
+	kubeoptions.RegisterAllAdmissionPlugins(plugins)
+	wrappers := map[string]admission.Interface{
+		mutatingpolicy.PluginName:    tracingMutations{s.mutating, s},
+		validatingpolicy.PluginName:  tracingValidations{s.validating, s},
+		mutatingwebhook.PluginName:   s.newLazyWebhooks(plugins, mutatingwebhook.PluginName),
+		validatingwebhook.PluginName: s.newLazyWebhooks(plugins, validatingwebhook.PluginName),
+	}
+	off := kubeoptions.DefaultOffAdmissionPlugins()
+	for _, name := range kubeoptions.AllOrderedPlugins {
+		switch wrapper := wrappers[name]; {
+		case wrapper != nil: // a name can be registered only once
+			plugins.Register("Wrapped"+name, func(io.Reader) (admission.Interface, error) { return wrapper, nil })
+			names = append(names, "Wrapped"+name)
+		case name == resourcequota.PluginName && !s.Complete: // quota decisions depend on the cluster's current usage
+		case !off.Has(name):
+			names = append(names, name)
+		}
+	}
+	return plugins, names
+}
+
+func (s *Server) startValidating() (err error) {
+	if s.Upstream {
+		s.validating = upstream.NewValidating()
+	} else if s.validating, err = validatingpolicy.NewPlugin(nil); err != nil {
+		return err
+	}
+	s.initializers(s.ctx.Done()).Initialize(s.validating)
+	return admission.ValidateInitialization(s.validating)
+}
+
+// startMutating starts or replaces the mutating plugin, which looks for the schemas of new CRDs only every five seconds.
+func (s *Server) startMutating() (err error) {
+	if s.stopMutating != nil {
+		s.stopMutating()
+	}
+	if s.Upstream {
+		s.mutating = upstream.NewMutating()
+	} else if s.mutating, err = mutatingpolicy.NewPlugin(nil); err != nil {
+		return err
+	}
+	ctx, stop := context.WithCancel(s.ctx)
+	s.stopMutating = stop
+	s.schemasVersion = s.table(definitions.GroupResource()).version
+	s.initializers(ctx.Done()).Initialize(s.mutating)
+	// In a version whose feature gate is off, the server only has mutating policies from a cluster that has enabled them.
+	s.mutating.SetEnabled(true)
+	return admission.ValidateInitialization(s.mutating)
 }
 
 // chain wraps kube-apiserver's admission chain.
@@ -162,6 +137,9 @@ var (
 
 // Admit implements admission.MutationInterface.
 func (c chain) Admit(ctx context.Context, a admission.Attributes, o admission.ObjectInterfaces) error {
+	if err := c.server.assumeReferences(a); err != nil {
+		return err
+	}
 	return c.Interface.(admission.MutationInterface).Admit(ctx, a, o)
 }
 

@@ -1,11 +1,10 @@
 package apiserver
 
 import (
-	"bytes"
 	"encoding/json"
 	"fmt"
-	"io"
 	"net/http"
+	"net/http/httptest"
 	"slices"
 	"strings"
 	"sync"
@@ -125,41 +124,12 @@ func (s *Server) withAllWarnings(next http.Handler) http.Handler {
 	})
 }
 
-// response is an http.ResponseWriter that buffers the response.
-type response struct {
-	header http.Header
-	code   int
-	body   bytes.Buffer
-}
-
-// Header implements http.ResponseWriter.
-func (r *response) Header() http.Header { return r.header }
-
-// WriteHeader implements http.ResponseWriter.
-func (r *response) WriteHeader(code int) {
-	if r.code == 0 {
-		r.code = code
-	}
-}
-
-func (r *response) Write(data []byte) (int, error) {
-	r.WriteHeader(http.StatusOK)
-	return r.body.Write(data)
-}
-
-func (r *response) toClient(request *http.Request) *http.Response {
-	return &http.Response{
-		StatusCode: r.code, Header: r.header, Body: io.NopCloser(bytes.NewReader(r.body.Bytes())), Request: request,
-		ProtoMajor: 1, ProtoMinor: 1,
-	}
-}
-
 // finish completes the answer with the response.
-func (e *exchange) finish(r *response) (*Answer, error) {
+func (e *exchange) finish(r *httptest.ResponseRecorder) (*Answer, error) {
 	a := &e.answer
-	a.Code = r.code
+	a.Code = r.Code
 	slices.Sort(a.Webhooks) // validating ones are called concurrently
-	warnings, errs := utilnet.ParseWarningHeaders(r.header["Warning"])
+	warnings, errs := utilnet.ParseWarningHeaders(r.Header()["Warning"])
 	if len(errs) > 0 {
 		return nil, fmt.Errorf("warnings: %w", errs[0])
 	}
@@ -172,8 +142,8 @@ func (e *exchange) finish(r *response) (*Answer, error) {
 			a.TruncatedWarnings++
 		}
 	}
-	if r.code < http.StatusBadRequest {
-		a.Object = r.body.Bytes()
+	if r.Code < http.StatusBadRequest {
+		a.Object = r.Body.Bytes()
 		if e.needsConversion {
 			e.recordWebhook("for the conversion of custom resources")
 		}
@@ -183,8 +153,8 @@ func (e *exchange) finish(r *response) (*Answer, error) {
 		e.recordUnknown(ConversionWebhook)
 	}
 	a.Status = &metav1.Status{}
-	if decoded, _, err := scheme.Codecs.UniversalDeserializer().Decode(r.body.Bytes(), nil, a.Status); err != nil || decoded != runtime.Object(a.Status) {
-		a.Status = &metav1.Status{Status: metav1.StatusFailure, Code: int32(r.code), Message: strings.TrimSpace(r.body.String())}
+	if decoded, _, err := scheme.Codecs.UniversalDeserializer().Decode(r.Body.Bytes(), nil, a.Status); err != nil || decoded != runtime.Object(a.Status) {
+		a.Status = &metav1.Status{Status: metav1.StatusFailure, Code: int32(r.Code), Message: strings.TrimSpace(r.Body.String())}
 	}
 	return a, nil
 }

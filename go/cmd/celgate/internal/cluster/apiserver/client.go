@@ -2,39 +2,53 @@ package apiserver
 
 import (
 	"net/http"
-	"path"
-	"slices"
+	"net/http/httptest"
 	"strings"
 
 	"k8s.io/apimachinery/pkg/util/validation"
 	"k8s.io/apiserver/pkg/authentication/user"
 	"k8s.io/apiserver/pkg/endpoints/handlers/responsewriters"
 	"k8s.io/apiserver/pkg/endpoints/request"
+	"k8s.io/client-go/tools/cache"
 )
 
-// roundTripper sends a client's requests to the in-process server.
-type roundTripper struct{ server *Server }
+// transportFunc adapts a function to http.RoundTripper.
+type transportFunc func(*http.Request) (*http.Response, error)
 
 // RoundTrip implements http.RoundTripper.
-func (t roundTripper) RoundTrip(r *http.Request) (*http.Response, error) {
-	w := &response{header: http.Header{}}
+func (f transportFunc) RoundTrip(r *http.Request) (*http.Response, error) { return f(r) }
+
+// servePlugin answers a request of the server's own client, which its plugins and storages use.
+func (s *Server) servePlugin(r *http.Request) (*http.Response, error) {
+	w := httptest.NewRecorder()
+	switch info, err := requestInfos.NewRequestInfo(r); {
 	// The mutating plugin polls the schemas in the background, so these requests must not read the state of a session.
-	if strings.HasPrefix(r.URL.Path, openAPIPath) {
-		t.server.serveOpenAPI(w, r)
-		return w.toClient(r), nil
+	case strings.HasPrefix(r.URL.Path, openAPIPath):
+		s.serveOpenAPI(w, r)
+	case err == nil && !info.IsResourceRequest:
+		s.serveDiscovery(w, r.URL.Path)
+	default:
+		ctx := request.WithUser(r.Context(), &user.DefaultInfo{Name: user.APIServerUser, Groups: []string{user.SystemPrivilegedGroup}})
+		s.handler.ServeHTTP(w, r.WithContext(ctx))
+		if w.Code == http.StatusNotFound && !s.Complete && r.Method == http.MethodGet {
+			s.noteMissing(info)
+		}
 	}
-	if info, err := ParseRequest(r.Method, r.URL.RequestURI()); err == nil && !info.IsResourceRequest {
-		t.server.serveDiscovery(w, r.URL.Path)
-		return w.toClient(r), nil
+	return w.Result(), nil
+}
+
+// noteMissing records an object that a plugin has not found, unless it cannot exist.
+func (s *Server) noteMissing(info *request.RequestInfo) {
+	object := info.Resource + " " + cache.NewObjectName(info.Namespace, info.Name).String()
+	if info.APIGroup == "" && info.Resource == "namespaces" {
+		if len(validation.IsDNS1123Label(info.Name)) > 0 {
+			return
+		}
+		object = "namespaces " + info.Name
 	}
-	ctx := request.WithUser(r.Context(), &user.DefaultInfo{Name: user.APIServerUser, Groups: []string{user.SystemPrivilegedGroup}})
-	t.server.handler.ServeHTTP(w, r.WithContext(ctx))
-	cannotExist := path.Dir(r.URL.Path) == "/api/v1/namespaces" && len(validation.IsDNS1123Label(path.Base(r.URL.Path))) > 0
-	cannotExist = cannotExist || t.server.session.Load().expects(missing(r.URL.Path))
-	if w.code == http.StatusNotFound && !t.server.Complete && r.Method == http.MethodGet && !cannotExist {
-		t.server.current.Load().recordUnknown(missing(r.URL.Path))
+	if !s.session.Load().expects(object) {
+		s.current.Load().recordUnknown(object)
 	}
-	return w.toClient(r), nil
 }
 
 // serveDiscovery answers the storage of policies and bindings, which checks that their author may read the params. If it
@@ -49,15 +63,4 @@ func (s *Server) serveDiscovery(w http.ResponseWriter, path string) {
 	if session := s.session.Load(); isGroup && !s.Complete && session != nil && session.Administrator == "" {
 		s.current.Load().recordUnknown("the CustomResourceDefinitions of " + version)
 	}
-}
-
-// missing describes the object at a request path such as /api/v1/namespaces/shop/configmaps/limits.
-func missing(path string) string {
-	parts := strings.Split(path, "/")
-	name := parts[len(parts)-1]
-	resource := parts[max(len(parts)-2, 0)]
-	if at := slices.Index(parts, "namespaces"); at >= 0 && at+3 < len(parts) {
-		name = parts[at+1] + "/" + name
-	}
-	return resource + " " + name
 }

@@ -2,6 +2,8 @@ package apiserver
 
 import (
 	"context"
+	"errors"
+	"maps"
 	"net/http"
 	"time"
 
@@ -33,88 +35,65 @@ const (
 	issuer = "https://kubernetes.default.svc.cluster.local"
 )
 
-// coreProvider builds the REST storage of the core group. Upstream's provider would allocate Service IPs in etcd and
-// connect to kubelets.
-type coreProvider struct{ server *Server }
-
-// GroupName implements provider.
-func (coreProvider) GroupName() string { return "" }
-
-// NewRESTStorage implements provider.
-func (p coreProvider) NewRESTStorage(config serverstorage.APIResourceConfigSource, options generic.RESTOptionsGetter) (genericapiserver.APIGroupInfo, error) {
-	s := p.server
+// newCoreStorage is the provider of the core group. Upstream's would allocate Service IPs in etcd and connect to kubelets.
+func (s *Server) newCoreStorage(config serverstorage.APIResourceConfigSource, options generic.RESTOptionsGetter) (genericapiserver.APIGroupInfo, error) {
 	generic := corerest.GenericConfig{EventTTL: eventTTL, ServiceAccountIssuer: noTokens{}, Informers: s.informers}
 	group, err := generic.NewRESTStorage(config, options)
 	if err != nil {
 		return group, err
 	}
 	served := group.VersionedResourcesStorageMap["v1"]
-	var failed error
-	add := func(name string, storage rest.Storage, err error) {
-		if err != nil {
-			failed = err
-			return
-		}
-		served[name] = storage
-	}
-
 	nodes, err := nodestore.NewStorage(options, kubeletclient.KubeletClientConfig{Port: 10250}, http.DefaultTransport)
 	if err != nil {
 		return group, err
 	}
-	add("nodes", nodes.Node, nil)
-	add("nodes/status", nodes.Status, nil)
-	add("nodes/proxy", connected{nodes.Proxy, nodes.Proxy}, nil)
-
 	pods, err := podstore.NewStorage(options, nodes.KubeletConnectionInfo, http.DefaultTransport, s.client.PolicyV1(), s.authorizer)
 	if err != nil {
 		return group, err
 	}
-	add("pods", pods.Pod, nil)
-	add("pods/status", pods.Status, nil)
-	add("pods/binding", pods.Binding, nil)
-	add("pods/eviction", pods.Eviction, nil)
-	add("pods/ephemeralcontainers", pods.EphemeralContainers, nil)
-	add("pods/resize", pods.Resize, nil)
-	add("pods/log", pods.Log, nil)
-	add("pods/attach", connected{pods.Attach, pods.Attach}, nil)
-	add("pods/exec", connected{pods.Exec, pods.Exec}, nil)
-	add("pods/portforward", connected{pods.PortForward, pods.PortForward}, nil)
-	add("pods/proxy", connected{pods.Proxy, pods.Proxy}, nil)
-	add("bindings", pods.LegacyBinding, nil)
-
-	accounts, err := serviceaccountstore.NewREST(options, noTokens{}, authenticator.Audiences{issuer}, s.authorizer, 0,
+	accounts, accountsErr := serviceaccountstore.NewREST(options, noTokens{}, authenticator.Audiences{issuer}, s.authorizer, 0,
 		pods.Pod.Store, served["secrets"].(rest.Getter), nodes.Node.Store,
 		s.client.AdmissionregistrationV1().ValidatingWebhookConfigurations(), s.client.AdmissionregistrationV1().MutatingWebhookConfigurations(), false, 0)
-	add("serviceaccounts", accounts, err)
-	if err == nil {
-		add("serviceaccounts/token", accounts.Token, nil)
-	}
-
-	add("componentstatuses", componentstatus.NewStorage(func() map[string]componentstatus.Server { return nil }), nil)
-	if err := s.addServices(served, nil); err != nil {
+	controllers, controllersErr := controllerstore.NewStorage(options)
+	volumes, volumesStatus, volumesErr := pvstore.NewREST(options)
+	claims, claimsStatus, claimsErr := pvcstore.NewREST(options)
+	templates, templatesErr := podtemplatestore.NewREST(options)
+	limits, limitsErr := limitrangestore.NewREST(options)
+	endpoints, endpointsErr := endpointsstore.NewREST(options)
+	if err := errors.Join(accountsErr, controllersErr, volumesErr, claimsErr, templatesErr, limitsErr, endpointsErr); err != nil {
 		return group, err
 	}
-
-	controllers, err := controllerstore.NewStorage(options)
-	add("replicationcontrollers", controllers.Controller, err)
-	add("replicationcontrollers/status", controllers.Status, err)
-	add("replicationcontrollers/scale", controllers.Scale, err)
-
-	volumes, volumesStatus, err := pvstore.NewREST(options)
-	add("persistentvolumes", volumes, err)
-	add("persistentvolumes/status", volumesStatus, err)
-	claims, claimsStatus, err := pvcstore.NewREST(options)
-	add("persistentvolumeclaims", claims, err)
-	add("persistentvolumeclaims/status", claimsStatus, err)
-
-	templates, err := podtemplatestore.NewREST(options)
-	add("podtemplates", templates, err)
-	limits, err := limitrangestore.NewREST(options)
-	add("limitranges", limits, err)
-	endpoints, err := endpointsstore.NewREST(options)
-	add("endpoints", endpoints, err)
-	return group, failed
+	maps.Copy(served, map[string]rest.Storage{
+		"bindings":                      pods.LegacyBinding,
+		"componentstatuses":             componentstatus.NewStorage(func() map[string]componentstatus.Server { return nil }),
+		"endpoints":                     endpoints,
+		"limitranges":                   limits,
+		"nodes":                         nodes.Node,
+		"nodes/proxy":                   connected{nodes.Proxy, nodes.Proxy},
+		"nodes/status":                  nodes.Status,
+		"persistentvolumeclaims":        claims,
+		"persistentvolumeclaims/status": claimsStatus,
+		"persistentvolumes":             volumes,
+		"persistentvolumes/status":      volumesStatus,
+		"pods":                          pods.Pod,
+		"pods/attach":                   connected{pods.Attach, pods.Attach},
+		"pods/binding":                  pods.Binding,
+		"pods/ephemeralcontainers":      pods.EphemeralContainers,
+		"pods/eviction":                 pods.Eviction,
+		"pods/exec":                     connected{pods.Exec, pods.Exec},
+		"pods/log":                      pods.Log,
+		"pods/portforward":              connected{pods.PortForward, pods.PortForward},
+		"pods/proxy":                    connected{pods.Proxy, pods.Proxy},
+		"pods/resize":                   pods.Resize,
+		"pods/status":                   pods.Status,
+		"podtemplates":                  templates,
+		"replicationcontrollers":        controllers.Controller,
+		"replicationcontrollers/scale":  controllers.Scale,
+		"replicationcontrollers/status": controllers.Status,
+		"serviceaccounts":               accounts,
+		"serviceaccounts/token":         accounts.Token,
+	})
+	return group, s.addServices(served, nil)
 }
 
 // connected stubs a CONNECT subresource: connections succeed and do nothing. Admission runs before that.

@@ -18,6 +18,7 @@ import (
 	"k8s.io/apiextensions-apiserver/pkg/registry/customresourcedefinition"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/types"
@@ -36,14 +37,8 @@ import (
 
 var definitions = apiextensionsv1.SchemeGroupVersion.WithResource("customresourcedefinitions")
 
-// definitionsProvider builds the REST storage of CRDs.
-type definitionsProvider struct{}
-
-// GroupName implements provider.
-func (definitionsProvider) GroupName() string { return definitions.Group }
-
-// NewRESTStorage implements provider.
-func (definitionsProvider) NewRESTStorage(_ serverstorage.APIResourceConfigSource, options generic.RESTOptionsGetter) (genericapiserver.APIGroupInfo, error) {
+// newDefinitionStorage is the provider of CRDs.
+func newDefinitionStorage(_ serverstorage.APIResourceConfigSource, options generic.RESTOptionsGetter) (genericapiserver.APIGroupInfo, error) {
 	group := genericapiserver.NewDefaultAPIGroupInfo(definitions.Group, apiserver.Scheme, metav1.ParameterCodec, apiserver.Codecs)
 	storage, err := customresourcedefinition.NewREST(apiserver.Scheme, options)
 	if err != nil {
@@ -138,20 +133,17 @@ var definitionIndexes = cache.Indexers{
 }
 
 // definitionsBy returns the CRDs with a key in one of the indexes.
-func (s *Server) definitionsBy(index, key string) []*apiextensionsv1.CustomResourceDefinition {
+func (s *Server) definitionsBy(index, key string) (all []*apiextensionsv1.CustomResourceDefinition) {
 	found, _ := s.definitions().indexer.ByIndex(index, key) // New has added the index
-	return asDefinitions(found)
+	for _, object := range found {
+		all = append(all, object.(*apiextensionsv1.CustomResourceDefinition))
+	}
+	return all
 }
 
 // definedKinds returns all CRDs.
 func (s *Server) definedKinds() []*apiextensionsv1.CustomResourceDefinition {
-	return asDefinitions(s.definitions().indexer.List())
-}
-
-func asDefinitions(objects []any) (all []*apiextensionsv1.CustomResourceDefinition) {
-	for _, object := range objects {
-		all = append(all, object.(*apiextensionsv1.CustomResourceDefinition))
-	}
+	all, _ := crdlisters.NewCustomResourceDefinitionLister(s.definitions().indexer).List(labels.Everything()) // each has metadata
 	return all
 }
 
@@ -187,12 +179,18 @@ func (o customOptions) GetRESTOptions(resource schema.GroupResource, _ runtime.O
 
 // definitionInformer implements the informer interface of the apiextensions client.
 type definitionInformer struct {
-	informer *informer
-	version  string
+	*informer
+	version string
 }
 
 // Informer implements CustomResourceDefinitionInformer.
-func (i definitionInformer) Informer() cache.SharedIndexInformer { return withoutEvents{i.informer} }
+func (i definitionInformer) Informer() cache.SharedIndexInformer { return i }
+
+// AddEventHandler implements cache.SharedInformer, and ignores the handler. The custom resource handler would not be ready for
+// events yet, and only needs changes to CRDs that it has already served.
+func (definitionInformer) AddEventHandler(cache.ResourceEventHandler) (cache.ResourceEventHandlerRegistration, error) {
+	return synced{}, nil
+}
 
 // Lister implements CustomResourceDefinitionInformer.
 func (i definitionInformer) Lister() crdlisters.CustomResourceDefinitionLister {
@@ -245,15 +243,6 @@ func servingOnly(name string, all []apiextensionsv1.CustomResourceDefinitionVers
 	return versions
 }
 
-// withoutEvents is an informer that ignores event handlers. The custom resource handler would not be ready for events
-// yet, and only needs changes to CRDs that it has already served.
-type withoutEvents struct{ *informer }
-
-// AddEventHandler implements cache.SharedInformer.
-func (withoutEvents) AddEventHandler(cache.ResourceEventHandler) (cache.ResourceEventHandlerRegistration, error) {
-	return synced{}, nil
-}
-
 // schemaOf returns the schema of a custom resource, which may be nil, and whether the server prunes by it.
 func (s *Server) schemaOf(resource schema.GroupResource, version string) (_ *structuralschema.Structural, prunes bool, err error) {
 	found, ok := s.table(definitions.GroupResource()).get(resource.String()).(*apiextensions.CustomResourceDefinition)
@@ -279,16 +268,6 @@ func (s *Server) setDefaults(object *unstructured.Unstructured, resource schema.
 	}
 	defaulting.Default(object.Object, structural)
 	return nil
-}
-
-// customCreater creates empty custom resources.
-type customCreater struct{}
-
-// New implements runtime.ObjectCreater.
-func (customCreater) New(kind schema.GroupVersionKind) (runtime.Object, error) {
-	object := &unstructured.Unstructured{}
-	object.SetGroupVersionKind(kind)
-	return object, nil
 }
 
 // customConvertor converts custom resources whose versions differ only in their name. The server would call a webhook

@@ -12,10 +12,63 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apiserver/pkg/endpoints"
 	"k8s.io/apiserver/pkg/registry/rest"
+	genericapiserver "k8s.io/apiserver/pkg/server"
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/kube/kubeversion"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/support/lists"
 )
+
+// apiResource is a served resource or subresource, such as deployments or deployments/scale.
+type apiResource struct {
+	schema.GroupVersionResource
+	// kind of a subresource may have another group.
+	kind schema.GroupVersionKind
+	// singular is "" if it is the kind in lower case.
+	singular   string
+	namespaced bool
+}
+
+func (r apiResource) isTopLevel() bool { return !strings.Contains(r.Resource, "/") }
+
+func builtInResources(group *genericapiserver.APIGroupInfo) (all []apiResource, err error) {
+	for _, version := range group.PrioritizedVersions {
+		storages := group.VersionedResourcesStorageMap[version.Version]
+		for _, name := range slices.Sorted(maps.Keys(storages)) {
+			kind, err := endpoints.GetResourceKind(version, storages[name], group.Scheme)
+			if err != nil {
+				return nil, err
+			}
+			parent, _, _ := strings.Cut(name, "/")
+			scoper, isScoped := storages[parent].(rest.Scoper)
+			all = append(all, apiResource{version.WithResource(name), kind, "", isScoped && scoper.NamespaceScoped()})
+		}
+	}
+	return all, nil
+}
+
+func customResources(custom []*apiextensionsv1.CustomResourceDefinition) (all []apiResource) {
+	for _, definition := range custom {
+		names := &definition.Spec.Names
+		namespaced := definition.Spec.Scope == apiextensionsv1.NamespaceScoped
+		for _, served := range definition.Spec.Versions {
+			if !served.Served {
+				continue
+			}
+			version := schema.GroupVersion{Group: definition.Spec.Group, Version: served.Name}
+			kind := version.WithKind(names.Kind)
+			all = append(all, apiResource{version.WithResource(names.Plural), kind, names.Singular, namespaced})
+			if served.Subresources != nil && served.Subresources.Status != nil {
+				all = append(all, apiResource{version.WithResource(names.Plural + "/status"), kind, "", namespaced})
+			}
+			if served.Subresources != nil && served.Subresources.Scale != nil {
+				all = append(all, apiResource{version.WithResource(names.Plural + "/scale"), scaleKind, "", namespaced})
+			}
+		}
+	}
+	return all
+}
+
+var scaleKind = schema.GroupVersionKind{Group: "autoscaling", Version: "v1", Kind: "Scale"}
 
 // Discover returns the discovery document at a path, or nil.
 func (s *Server) Discover(path string) any {
@@ -39,13 +92,18 @@ func (s *Server) Discover(path string) any {
 	return &metav1.APIResourceList{GroupVersion: name, APIResources: resources}
 }
 
-// Resources returns the resources and subresources of a version, with their name, kind and scope. They must not be changed.
-func (s *Server) Resources(version schema.GroupVersion) []metav1.APIResource {
-	resources := s.builtInResources(version)
-	for _, definition := range s.definitionsBy(byGroup, version.Group) {
-		resources = append(resources, customResources(definition, version.Version)...)
+// Resources returns the resources and subresources of a version, with their name, kind and scope.
+func (s *Server) Resources(version schema.GroupVersion) (found []metav1.APIResource) {
+	all := customResources(s.definitionsBy(byGroup, version.Group))
+	if group, _ := s.group(version.Group); group != nil { // requests for the group report its error
+		all = slices.Concat(group.resources, all)
 	}
-	return resources
+	for _, r := range all {
+		if r.Version == version.Version {
+			found = append(found, metav1.APIResource{Name: r.Resource, Kind: r.kind.Kind, Namespaced: r.namespaced})
+		}
+	}
+	return found
 }
 
 // Discovered returns the kinds in all discovery documents. Unlike Served, it has those of subresources.
@@ -76,41 +134,6 @@ func (s *Server) groupList() *metav1.APIGroupList {
 	return list
 }
 
-func (s *Server) builtInResources(version schema.GroupVersion) (resources []metav1.APIResource) {
-	group, err := s.group(version.Group)
-	if err != nil || group == nil {
-		return nil
-	}
-	if cached, ok := s.groups.resources.Load(version); ok {
-		return slices.Clip(cached.([]metav1.APIResource))
-	}
-	storages := group.VersionedResourcesStorageMap[version.Version]
-	for _, name := range slices.Sorted(maps.Keys(storages)) {
-		parent, _, _ := strings.Cut(name, "/")
-		scoper, isScoped := storages[parent].(rest.Scoper)
-		if kind, err := endpoints.GetResourceKind(version, storages[name], group.Scheme); err == nil {
-			resources = append(resources, metav1.APIResource{Name: name, Kind: kind.Kind, Namespaced: isScoped && scoper.NamespaceScoped()})
-		}
-	}
-	s.groups.resources.Store(version, resources)
-	return slices.Clip(resources)
-}
-
-func customResources(definition *apiextensionsv1.CustomResourceDefinition, version string) (resources []metav1.APIResource) {
-	names := definition.Spec.Names
-	namespaced := definition.Spec.Scope == apiextensionsv1.NamespaceScoped
-	for _, served := range definition.Spec.Versions {
-		if served.Name != version || !served.Served {
-			continue
-		}
-		resources = append(resources, metav1.APIResource{Name: names.Plural, Kind: names.Kind, Namespaced: namespaced})
-		if served.Subresources != nil && served.Subresources.Scale != nil {
-			resources = append(resources, metav1.APIResource{Name: names.Plural + "/scale", Kind: "Scale", Namespaced: namespaced})
-		}
-	}
-	return resources
-}
-
 // Served returns all kinds that the server serves.
 func (s *Server) Served() []schema.GroupVersionKind { return s.served(s.definedKinds()) }
 
@@ -121,25 +144,14 @@ func (s *Server) ServedNow() func() []schema.GroupVersionKind {
 }
 
 func (s *Server) served(custom []*apiextensionsv1.CustomResourceDefinition) (all []schema.GroupVersionKind) {
-	for _, provider := range s.providers() {
-		group, err := s.group(provider.GroupName())
-		if err != nil || group == nil {
-			continue
-		}
-		for _, version := range group.PrioritizedVersions {
-			for _, resource := range s.builtInResources(version) {
-				if !strings.Contains(resource.Name, "/") {
-					all = append(all, version.WithKind(resource.Kind))
-				}
-			}
+	resources := customResources(custom)
+	for name := range s.groups.providers {
+		if group, err := s.group(name); err == nil {
+			resources = append(resources, group.resources...)
 		}
 	}
-	for _, definition := range custom {
-		for _, version := range definition.Spec.Versions {
-			if version.Served {
-				all = append(all, schema.GroupVersionKind{Group: definition.Spec.Group, Version: version.Name, Kind: definition.Spec.Names.Kind})
-			}
-		}
+	for _, r := range lists.Filter(resources, apiResource.isTopLevel) {
+		all = append(all, r.GroupVersion().WithKind(r.kind.Kind))
 	}
 	slices.SortFunc(all, func(a, b schema.GroupVersionKind) int {
 		return cmp.Or(cmp.Compare(a.Group, b.Group), cmp.Compare(a.Version, b.Version), cmp.Compare(a.Kind, b.Kind))
@@ -162,30 +174,14 @@ func (s *Server) CustomKinds(group string) (all []string) {
 
 // Subresources returns the names of the subresources of a resource.
 func (s *Server) Subresources(resource schema.GroupVersionResource) (names []string, err error) {
-	if definition := s.definition(resource.GroupResource()); definition != nil {
-		for _, version := range definition.Spec.Versions {
-			if version.Name != resource.Version || version.Subresources == nil {
-				continue
-			}
-			if version.Subresources.Status != nil {
-				names = append(names, "status")
-			}
-			if version.Subresources.Scale != nil {
-				names = append(names, "scale")
-			}
-		}
-		return names, nil
-	}
-	group, err := s.group(resource.Group)
-	if err != nil || group == nil {
+	if _, err := s.group(resource.Group); err != nil {
 		return nil, err
 	}
-	for name := range group.VersionedResourcesStorageMap[resource.Version] {
-		if parent, subresource, ok := strings.Cut(name, "/"); ok && parent == resource.Resource {
-			names = append(names, subresource)
+	for _, r := range s.Resources(resource.GroupVersion()) {
+		if name, ok := strings.CutPrefix(r.Name, resource.Resource+"/"); ok {
+			names = append(names, name)
 		}
 	}
-	slices.Sort(names)
 	return names, nil
 }
 
@@ -207,16 +203,12 @@ func (s *Server) Scaled(key string) []schema.GroupVersionResource {
 		{Group: "apps", Version: "v1", Resource: "replicasets"},
 		{Version: "v1", Resource: "replicationcontrollers"},
 	}
-	for _, definition := range s.definedKinds() {
-		for _, version := range definition.Spec.Versions {
-			if version.Served && version.Subresources != nil && version.Subresources.Scale != nil {
-				candidates = append(candidates, schema.GroupVersionResource{
-					Group: definition.Spec.Group, Version: version.Name, Resource: definition.Spec.Names.Plural,
-				})
-				break
-			}
+	for _, r := range customResources(s.definedKinds()) {
+		if parent, ok := strings.CutSuffix(r.Resource, "/scale"); ok {
+			candidates = append(candidates, r.GroupVersion().WithResource(parent))
 		}
 	}
+	areVersionsOfOne := func(a, b schema.GroupVersionResource) bool { return a.GroupResource() == b.GroupResource() }
 	exists := func(resource schema.GroupVersionResource) bool { return s.Has(resource.GroupResource(), key) }
-	return lists.Filter(candidates, exists)
+	return lists.Filter(slices.CompactFunc(candidates, areVersionsOfOne), exists)
 }

@@ -5,6 +5,7 @@ import (
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured/unstructuredscheme"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apiserver/pkg/admission"
@@ -97,7 +98,7 @@ func interfacesOf(r *Admission) admission.ObjectInterfaces {
 		EquivalentResourceMapper: r.Equivalent,
 	}
 	if !scheme.Recognizes(r.Kind) {
-		o.ObjectCreater = customCreater{}
+		o.ObjectCreater = unstructuredscheme.NewUnstructuredCreator()
 		o.ObjectConvertor = customConvertor{}
 	}
 	return o

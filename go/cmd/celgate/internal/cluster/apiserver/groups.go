@@ -40,87 +40,87 @@ import (
 	svmrest "k8s.io/kubernetes/pkg/registry/storagemigration/rest"
 )
 
-// provider builds the REST storage of an API group. Upstream exports no such interface from a package with few imports.
-type provider interface {
-	GroupName() string
-	NewRESTStorage(serverstorage.APIResourceConfigSource, generic.RESTOptionsGetter) (genericapiserver.APIGroupInfo, error)
-}
+// provider builds the REST storage of an API group.
+type provider func(serverstorage.APIResourceConfigSource, generic.RESTOptionsGetter) (genericapiserver.APIGroupInfo, error)
 
 // providers returns the API groups that kube-apiserver serves by default.
-func (s *Server) providers() []provider {
-	return []provider{
-		coreProvider{s},
-		definitionsProvider{},
-		apiServicesProvider{},
-		admissionregistrationrest.RESTStorageProvider{Authorizer: s.authorizer, DiscoveryClient: s.client.Discovery()},
-		appsrest.StorageProvider{},
-		authenticationrest.RESTStorageProvider{},
-		authorizationrest.RESTStorageProvider{Authorizer: s.authorizer, RuleResolver: s.rules},
-		autoscalingrest.RESTStorageProvider{},
-		batchrest.RESTStorageProvider{},
-		certificatesrest.RESTStorageProvider{Authorizer: s.authorizer},
-		coordinationrest.RESTStorageProvider{},
-		discoveryrest.StorageProvider{},
-		eventsrest.RESTStorageProvider{TTL: eventTTL},
-		flowcontrolrest.RESTStorageProvider{InformerFactory: s.informers},
-		networkingrest.RESTStorageProvider{},
-		noderest.RESTStorageProvider{},
-		policyrest.RESTStorageProvider{},
-		rbacProvider{s},
-		resourcerest.RESTStorageProvider{NamespaceClient: s.client.CoreV1().Namespaces(), Authorizer: s.authorizer},
-		schedulingrest.RESTStorageProvider{},
-		storagerest.RESTStorageProvider{},
-		svmrest.RESTStorageProvider{},
+func (s *Server) providers() map[string]provider {
+	admissionRegistration := admissionregistrationrest.RESTStorageProvider{Authorizer: s.authorizer, DiscoveryClient: s.client.Discovery()}
+	authorization := authorizationrest.RESTStorageProvider{Authorizer: s.authorizer, RuleResolver: s.rules}
+	resource := resourcerest.RESTStorageProvider{NamespaceClient: s.client.CoreV1().Namespaces(), Authorizer: s.authorizer}
+	return map[string]provider{
+		"":                             s.newCoreStorage,
+		"admissionregistration.k8s.io": admissionRegistration.NewRESTStorage,
+		"apiextensions.k8s.io":         newDefinitionStorage,
+		"apiregistration.k8s.io":       newAPIServiceStorage,
+		"apps":                         appsrest.StorageProvider{}.NewRESTStorage,
+		"authentication.k8s.io":        authenticationrest.RESTStorageProvider{}.NewRESTStorage,
+		"authorization.k8s.io":         authorization.NewRESTStorage,
+		"autoscaling":                  autoscalingrest.RESTStorageProvider{}.NewRESTStorage,
+		"batch":                        batchrest.RESTStorageProvider{}.NewRESTStorage,
+		"certificates.k8s.io":          certificatesrest.RESTStorageProvider{Authorizer: s.authorizer}.NewRESTStorage,
+		"coordination.k8s.io":          coordinationrest.RESTStorageProvider{}.NewRESTStorage,
+		"discovery.k8s.io":             discoveryrest.StorageProvider{}.NewRESTStorage,
+		"events.k8s.io":                eventsrest.RESTStorageProvider{TTL: eventTTL}.NewRESTStorage,
+		"flowcontrol.apiserver.k8s.io": flowcontrolrest.RESTStorageProvider{InformerFactory: s.informers}.NewRESTStorage,
+		"networking.k8s.io":            networkingrest.RESTStorageProvider{}.NewRESTStorage,
+		"node.k8s.io":                  noderest.RESTStorageProvider{}.NewRESTStorage,
+		"policy":                       policyrest.RESTStorageProvider{}.NewRESTStorage,
+		"rbac.authorization.k8s.io":    s.newRBACStorage,
+		"resource.k8s.io":              resource.NewRESTStorage,
+		"scheduling.k8s.io":            schedulingrest.RESTStorageProvider{}.NewRESTStorage,
+		"storage.k8s.io":               storagerest.RESTStorageProvider{}.NewRESTStorage,
+		"storagemigration.k8s.io":      svmrest.RESTStorageProvider{}.NewRESTStorage,
 	}
 }
 
-// apiServicesProvider builds the REST storage of APIServices. Requests are never proxied to the aggregated servers.
-type apiServicesProvider struct{}
-
-// GroupName implements provider.
-func (apiServicesProvider) GroupName() string { return apiregistration.GroupName }
-
-// NewRESTStorage implements provider.
-func (apiServicesProvider) NewRESTStorage(_ serverstorage.APIResourceConfigSource, options generic.RESTOptionsGetter) (genericapiserver.APIGroupInfo, error) {
+// newAPIServiceStorage is the provider of APIServices. Requests are never proxied to the aggregated servers.
+func newAPIServiceStorage(_ serverstorage.APIResourceConfigSource, options generic.RESTOptionsGetter) (genericapiserver.APIGroupInfo, error) {
 	enabled := serverstorage.NewResourceConfig()
 	enabled.EnableVersions(schema.GroupVersion{Group: apiregistration.GroupName, Version: "v1"})
 	return apiservicerest.NewRESTStorage(enabled, options, false), nil
 }
 
+// apiGroup is a built-in API group.
+type apiGroup struct {
+	genericapiserver.APIGroupInfo
+	resources []apiResource
+	mapper    meta.RESTMapper
+}
+
 // apiGroups caches the API groups, which are built lazily. Plugins also request them from background goroutines.
 type apiGroups struct {
+	providers map[string]provider
+
 	groupsLock sync.Mutex
-	byName     map[string]*genericapiserver.APIGroupInfo
-	// resources caches builtInResources.
-	resources sync.Map
+	byName     map[string]*apiGroup
 
 	handlersLock sync.Mutex
 	// handlers caches the handler of each resource.
 	handlers map[schema.GroupResource]http.Handler
 }
 
-// group returns the REST storage of an API group, or nil.
-func (s *Server) group(name string) (*genericapiserver.APIGroupInfo, error) {
+// group returns a built-in API group, or nil.
+func (s *Server) group(name string) (*apiGroup, error) {
 	s.groups.groupsLock.Lock()
 	defer s.groups.groupsLock.Unlock()
-	if cached, ok := s.groups.byName[name]; ok {
+	provide := s.groups.providers[name]
+	if cached := s.groups.byName[name]; cached != nil || provide == nil {
 		return cached, nil
 	}
-	for _, provider := range s.providers() {
-		if provider.GroupName() != name {
-			continue
-		}
-		info, err := provider.NewRESTStorage(s.enabled, s)
-		if err == nil {
-			err = s.expiration.RemoveUnavailableKinds(name, info.Scheme, info.VersionedResourcesStorageMap, s.enabled)
-		}
-		if err != nil {
-			return nil, fmt.Errorf("API group %q: %w", name, err)
-		}
-		s.groups.byName[name] = &info
-		return &info, nil
+	info, err := provide(s.enabled, s)
+	if err == nil {
+		err = s.expiration.RemoveUnavailableKinds(name, info.Scheme, info.VersionedResourcesStorageMap, s.enabled)
 	}
-	return nil, nil
+	if err != nil {
+		return nil, fmt.Errorf("API group %q: %w", name, err)
+	}
+	resources, err := builtInResources(&info)
+	if err != nil {
+		return nil, err
+	}
+	s.groups.byName[name] = &apiGroup{info, resources, newMapper(info.PrioritizedVersions, resources)}
+	return s.groups.byName[name], nil
 }
 
 // builtInHandler returns the handler of a resource and its subresources. It installs all versions, because a policy for
@@ -153,13 +153,11 @@ func (s *Server) builtInHandler(resource schema.GroupResource) (http.Handler, er
 }
 
 func (s *Server) install(
-	container *restful.Container, group *genericapiserver.APIGroupInfo, version schema.GroupVersion, storage map[string]rest.Storage,
+	container *restful.Container, group *apiGroup, version schema.GroupVersion, storage map[string]rest.Storage,
 ) error {
 	served := map[string][]string{}
-	for name, resources := range group.VersionedResourcesStorageMap {
-		for resource := range resources {
-			served[resource] = append(served[resource], schema.GroupVersion{Group: version.Group, Version: name}.String())
-		}
+	for _, r := range group.resources {
+		served[r.Resource] = append(served[r.Resource], r.GroupVersion().String())
 	}
 	installer := &endpoints.APIGroupVersion{
 		Root:                        root(version),

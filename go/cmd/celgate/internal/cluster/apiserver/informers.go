@@ -130,37 +130,23 @@ type informer struct {
 
 func newInformer(t *table, kind schema.GroupVersionKind) *informer {
 	i := &informer{kind: kind, indexer: cache.NewIndexer(cache.MetaNamespaceKeyFunc, cache.Indexers{cache.NamespaceIndex: cache.MetaNamespaceIndexFunc})}
-	t.watch(func(old, new runtime.Object) {
-		if new != nil {
-			shown := inVersion(new, kind)
-			nameWebhooks(shown)
-			i.put(shown)
-		} else if shown, found, _ := i.indexer.Get(old); found {
-			i.remove(shown.(runtime.Object))
-		}
-	})
 	t.all.lock.Lock()
 	defer t.all.lock.Unlock()
+	for key, object := range t.byKey {
+		i.set(key, i.view(object))
+	}
 	t.informers = append(t.informers, i)
 	return i
 }
 
-// override replaces the object under key, or hides it if object is nil, until restore is called.
-func (i *informer) override(key string, object runtime.Object) (restore func()) {
-	set := func(object runtime.Object) {
-		if object != nil {
-			i.put(object)
-		} else if shown, found, _ := i.indexer.GetByKey(key); found {
-			i.remove(shown.(runtime.Object))
-		}
+// view returns the plugins' copy of a stored object, or nil for nil.
+func (i *informer) view(stored runtime.Object) runtime.Object {
+	if stored == nil {
+		return nil
 	}
-	shown, _, _ := i.indexer.GetByKey(key)
-	before, _ := shown.(runtime.Object)
-	if object != nil {
-		object = inVersion(object, i.kind)
-	}
-	set(object)
-	return func() { set(before) }
+	shown := inVersion(stored, i.kind)
+	nameWebhooks(shown)
+	return shown
 }
 
 // inVersion converts an internal object to a version. Like kube-apiserver's informers, it drops managedFields.
@@ -188,28 +174,28 @@ func inVersion(object runtime.Object, kind schema.GroupVersionKind) runtime.Obje
 	return converted
 }
 
-func (i *informer) put(object runtime.Object) {
+// set replaces the object under key, or removes it if object is nil. It returns the previous one, or nil.
+func (i *informer) set(key string, object runtime.Object) (old runtime.Object) {
 	i.lock.Lock()
 	defer i.lock.Unlock()
-	old, found, err := i.indexer.Get(object)
-	utilruntime.Must(err)
-	utilruntime.Must(i.indexer.Update(object))
+	shown, _, _ := i.indexer.GetByKey(key)
+	old, _ = shown.(runtime.Object)
+	if object != nil {
+		utilruntime.Must(i.indexer.Update(object))
+	} else if old != nil {
+		utilruntime.Must(i.indexer.Delete(old))
+	}
 	for _, handler := range i.handlers {
-		if found {
+		switch {
+		case object != nil && old != nil:
 			handler.OnUpdate(old, object)
-		} else {
+		case object != nil:
 			handler.OnAdd(object, false)
+		case old != nil:
+			handler.OnDelete(old)
 		}
 	}
-}
-
-func (i *informer) remove(object runtime.Object) {
-	i.lock.Lock()
-	defer i.lock.Unlock()
-	utilruntime.Must(i.indexer.Delete(object))
-	for _, handler := range i.handlers {
-		handler.OnDelete(object)
-	}
+	return old
 }
 
 // AddEventHandler implements cache.SharedInformer.

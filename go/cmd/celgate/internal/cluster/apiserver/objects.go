@@ -2,10 +2,9 @@ package apiserver
 
 import (
 	"fmt"
-	"slices"
 	"sync"
 
-	"k8s.io/apimachinery/pkg/api/meta"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 )
 
@@ -15,14 +14,8 @@ type objects struct {
 	// tables is keyed by the resource's etcd prefix. Equivalent resources share a table.
 	tables  map[string]*table
 	version uint64
-	// undo belongs to the innermost checkpoint, or is nil.
-	undo *undoLog
-}
-
-// undoLog has the objects that have changed since a checkpoint, as they were then.
-type undoLog struct {
-	changed []objectRef
-	before  map[objectRef]runtime.Object
+	// undo has the objects that have changed since the innermost checkpoint, as they were then. It is nil without one.
+	undo map[objectRef]runtime.Object
 }
 
 // table holds the objects of a resource, keyed by namespace/name, or by name if they are cluster-scoped.
@@ -31,8 +24,8 @@ type table struct {
 	prefix string
 	// byKey holds the objects, which must not be modified.
 	byKey map[string]runtime.Object
-	// watchers are called sequentially for each change. old is nil for an addition, and new for a deletion.
-	watchers []func(old, new runtime.Object)
+	// version is that of all objects after the table's last change.
+	version uint64
 	// informers are the informers that serve this table.
 	informers []*informer
 }
@@ -59,7 +52,7 @@ func (o *objects) copyTo(other *objects) {
 	other.version = o.version
 	for prefix, t := range o.tables {
 		for key, object := range t.byKey {
-			other.table(prefix).restore(key, object)
+			other.table(prefix).set(key, object)
 		}
 	}
 }
@@ -71,80 +64,46 @@ func (t *table) get(key string) runtime.Object {
 	return t.byKey[key]
 }
 
-// list returns the objects whose key begins with prefix.
-func (t *table) list(prefix string) []runtime.Object {
+func (t *table) size() int {
 	t.all.lock.RLock()
 	defer t.all.lock.RUnlock()
-	return sortedWithPrefix(t.byKey, prefix)
+	return len(t.byKey)
 }
 
-// put adds or replaces an object. It gets the next resourceVersion unless it has one.
-func (t *table) put(key string, object runtime.Object) error {
-	accessor, err := meta.Accessor(object)
-	if err != nil {
-		return err
-	}
+// set adds or replaces an object, or removes it if it is nil. It gets the next resourceVersion unless it has one.
+func (t *table) set(key string, object runtime.Object) {
 	t.all.lock.Lock()
 	t.all.version++
-	if accessor.GetResourceVersion() == "" {
-		accessor.SetResourceVersion(fmt.Sprint(t.all.version))
+	t.version = t.all.version
+	if _, hasChanged := t.all.undo[objectRef{t, key}]; !hasChanged && t.all.undo != nil {
+		t.all.undo[objectRef{t, key}] = t.byKey[key]
 	}
-	old := t.byKey[key]
-	t.byKey[key] = object
-	t.all.remember(objectRef{t, key}, old)
-	watchers := t.watchers
-	t.all.lock.Unlock()
-	for _, watcher := range watchers {
-		watcher(old, object)
-	}
-	return nil
-}
-
-// restore sets an object that was stored before, or removes it if it is nil.
-func (t *table) restore(key string, object runtime.Object) {
 	if object == nil {
-		t.remove(key)
-	} else if err := t.put(key, object); err != nil {
-		panic(err) // it was stored before
+		delete(t.byKey, key)
+	} else {
+		metadata := object.(metav1.Object)
+		if metadata.GetResourceVersion() == "" {
+			metadata.SetResourceVersion(fmt.Sprint(t.version))
+		}
+		t.byKey[key] = object
+	}
+	informers := t.informers
+	t.all.lock.Unlock()
+	for _, informer := range informers {
+		informer.set(key, informer.view(object))
 	}
 }
 
 // checkpoint returns a function that reverts all later changes. Checkpoints nest.
 func (o *objects) checkpoint() (rollback func()) {
 	outer := o.undo
-	log := &undoLog{before: map[objectRef]runtime.Object{}}
-	o.undo = log
+	undo := map[objectRef]runtime.Object{}
+	o.undo = undo
 	return func() {
-		for _, ref := range slices.Backward(log.changed) {
-			ref.table.restore(ref.key, log.before[ref])
+		for ref, before := range undo {
+			ref.table.set(ref.key, before)
 		}
 		o.undo = outer
-	}
-}
-
-func (o *objects) remember(ref objectRef, old runtime.Object) {
-	if o.undo == nil {
-		return
-	}
-	if _, hasChanged := o.undo.before[ref]; !hasChanged {
-		o.undo.changed = append(o.undo.changed, ref)
-		o.undo.before[ref] = old
-	}
-}
-
-func (t *table) remove(key string) {
-	t.all.lock.Lock()
-	old := t.byKey[key]
-	delete(t.byKey, key)
-	t.all.remember(objectRef{t, key}, old)
-	t.all.version++
-	watchers := t.watchers
-	t.all.lock.Unlock()
-	if old == nil {
-		return
-	}
-	for _, watcher := range watchers {
-		watcher(old, nil)
 	}
 }
 
@@ -152,24 +111,13 @@ func (t *table) remove(key string) {
 func (t *table) override(key string, object runtime.Object) (restore func()) {
 	t.all.lock.RLock()
 	defer t.all.lock.RUnlock()
-	var restores []func()
+	before := map[*informer]runtime.Object{}
 	for _, informer := range t.informers {
-		restores = append(restores, informer.override(key, object))
+		before[informer] = informer.set(key, informer.view(object))
 	}
 	return func() {
-		for _, restore := range restores {
-			restore()
+		for informer, shown := range before {
+			informer.set(key, shown)
 		}
-	}
-}
-
-// watch calls watcher for each object, and for each later change.
-func (t *table) watch(watcher func(old, new runtime.Object)) {
-	t.all.lock.Lock()
-	present := sortedWithPrefix(t.byKey, "")
-	t.watchers = append(t.watchers, watcher)
-	t.all.lock.Unlock()
-	for _, object := range present {
-		watcher(nil, object)
 	}
 }

@@ -14,13 +14,13 @@ import (
 	"k8s.io/apiextensions-apiserver/pkg/controller/openapi/builder"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	utilruntime "k8s.io/apimachinery/pkg/util/runtime"
-	"k8s.io/apiserver/pkg/endpoints"
 	genericapiserver "k8s.io/apiserver/pkg/server"
 	"k8s.io/kube-aggregator/pkg/apis/apiregistration"
 	"k8s.io/kube-openapi/pkg/handler3"
 	"k8s.io/kube-openapi/pkg/spec3"
 	openapiutil "k8s.io/kube-openapi/pkg/util"
 
+	"github.com/celgate/celgate/go/cmd/celgate/internal/support/lists"
 	"github.com/celgate/celgate/go/internal/trace"
 )
 
@@ -83,12 +83,8 @@ func (s *Server) openAPIOf(version schema.GroupVersion) (*spec3.OpenAPI, error) 
 		return nil, errors.Join(errors.New("there is no such group"), err)
 	}
 	var names []string
-	for _, storage := range group.VersionedResourcesStorageMap[version.Version] {
-		kind, err := endpoints.GetResourceKind(version, storage, group.Scheme)
-		if err != nil {
-			return nil, err
-		}
-		object, err := group.Scheme.New(kind)
+	for _, r := range lists.Filter(group.resources, func(r apiResource) bool { return r.Version == version.Version }) {
+		object, err := group.Scheme.New(r.kind)
 		if err != nil {
 			return nil, err
 		}
@@ -104,9 +100,8 @@ func (s *Server) openAPIOf(version schema.GroupVersion) (*spec3.OpenAPI, error) 
 // openAPIOfCustom returns the schemas of all custom resources of a version, nil if there are none.
 func (s *Server) openAPIOfCustom(version schema.GroupVersion) (*spec3.OpenAPI, error) {
 	var specs []*spec3.OpenAPI
-	for _, definition := range s.definedKinds() {
-		if definition.Spec.Group != version.Group ||
-			!slices.ContainsFunc(definition.Spec.Versions, func(v apiextensionsv1.CustomResourceDefinitionVersion) bool { return v.Name == version.Version }) {
+	for _, definition := range s.definitionsBy(byGroup, version.Group) {
+		if !slices.ContainsFunc(definition.Spec.Versions, func(v apiextensionsv1.CustomResourceDefinitionVersion) bool { return v.Name == version.Version }) {
 			continue
 		}
 		built, err := builder.BuildOpenAPIV3(definition, version.Version, builder.Options{})

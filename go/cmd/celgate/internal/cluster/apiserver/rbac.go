@@ -47,7 +47,7 @@ func (s *Server) newAuthorizer() (authorizer.Authorizer, error) {
 		if decision != authorizer.DecisionAllow && !s.Complete {
 			if err != nil {
 				s.current.Load().recordUnknown(fmt.Sprintf("a role: %s", err))
-			} else if !s.hasBindings(bindings, clusterBindings.ClusterRoleBindingLister) {
+			} else if !hasBindings(bindings, clusterBindings) {
 				s.current.Load().recordUnknown(fmt.Sprintf("the permissions of %q: no RoleBinding or ClusterRoleBinding is known", a.GetUser().GetName()))
 			}
 		}
@@ -56,7 +56,7 @@ func (s *Server) newAuthorizer() (authorizer.Authorizer, error) {
 	return union.New(union.NamedAuthorizer{AuthorizerName: "rbac", Authorizer: known})
 }
 
-func (*Server) hasBindings(bindings rbaclisters.RoleBindingLister, clusterBindings rbaclisters.ClusterRoleBindingLister) bool {
+func hasBindings(bindings rbaclisters.RoleBindingLister, clusterBindings rbaclisters.ClusterRoleBindingLister) bool {
 	some, _ := bindings.List(labels.Everything())
 	others, _ := clusterBindings.List(labels.Everything())
 	return len(some)+len(others) > 0
@@ -146,16 +146,9 @@ func (b clusterRoleBindings) ListClusterRoleBindings(context.Context) ([]*rbacv1
 	return bindings, err
 }
 
-// rbacProvider builds upstream's REST storage of RBAC, which keeps users from granting permissions that they lack. For that
+// newRBACStorage builds upstream's REST storage of RBAC, which keeps users from granting permissions that they lack. For that
 // check, it gets the default and aggregated roles that the authorizer has.
-type rbacProvider struct{ server *Server }
-
-// GroupName implements provider.
-func (rbacProvider) GroupName() string { return rbacv1.GroupName }
-
-// NewRESTStorage implements provider.
-func (p rbacProvider) NewRESTStorage(enabled serverstorage.APIResourceConfigSource, options generic.RESTOptionsGetter) (genericapiserver.APIGroupInfo, error) {
-	s := p.server
+func (s *Server) newRBACStorage(enabled serverstorage.APIResourceConfigSource, options generic.RESTOptionsGetter) (genericapiserver.APIGroupInfo, error) {
 	info, err := rbacrest.RESTStorageProvider{Authorizer: s.authorizer}.NewRESTStorage(enabled, options)
 	if err != nil {
 		return info, err

@@ -22,33 +22,25 @@ import (
 // errUnknown aborts a request whose answer depends on unknown objects. Answer.Unknown lists them.
 var errUnknown = errors.New("cannot be decided")
 
-// references is the first admission plugin. It assumes that unknown objects exist, or aborts the request, before other
-// plugins report them as not found.
-type references struct{ server *Server }
-
-var _ admission.MutationInterface = references{}
-
-// Handles implements admission.Interface.
-func (references) Handles(admission.Operation) bool { return true }
-
-// Admit implements admission.MutationInterface.
-func (r references) Admit(_ context.Context, a admission.Attributes, _ admission.ObjectInterfaces) error {
-	current := r.server.current.Load()
-	if current == nil || r.server.Complete {
+// assumeReferences runs before all admission plugins. It assumes that unknown objects exist, or aborts the request, before
+// they report them as not found.
+func (s *Server) assumeReferences(a admission.Attributes) error {
+	current := s.current.Load()
+	if current == nil || s.Complete {
 		return nil
 	}
 	namespace := a.GetNamespace()
 	if a.GetKind().Kind != "Namespace" {
-		if err := r.server.AssumeNamespace(namespace); err != nil {
+		if err := s.AssumeNamespace(namespace); err != nil {
 			return err
 		}
 	}
 	pod, ok := a.GetObject().(*api.Pod)
-	if !ok || !r.server.HasNamespace(namespace) {
+	if !ok || !s.HasNamespace(namespace) {
 		return nil
 	}
 	for _, ref := range referencesOf(pod, namespace) {
-		if err := r.need(current, ref); err != nil {
+		if err := s.need(current, ref); err != nil {
 			return err
 		}
 	}
@@ -58,12 +50,14 @@ func (r references) Admit(_ context.Context, a admission.Attributes, _ admission
 	return nil
 }
 
-// reference is an object that a Pod needs.
+// reference is an object that others need.
 type reference struct {
 	resource, version, kind, namespace, name string
 	// content has the required fields of an object that is assumed.
 	content map[string]any
 }
+
+func (r reference) key() string { return cache.NewObjectName(r.namespace, r.name).String() }
 
 func referencesOf(pod *api.Pod, namespace string) []reference {
 	all := []reference{{"serviceaccounts", "v1", "ServiceAccount", namespace, cmp.Or(pod.Spec.ServiceAccountName, "default"), nil}}
@@ -77,13 +71,12 @@ func referencesOf(pod *api.Pod, namespace string) []reference {
 	return all
 }
 
-func (r references) need(current *exchange, ref reference) error {
-	key := cache.NewObjectName(ref.namespace, ref.name).String()
-	switch {
-	case r.server.objects.table(ref.resource).get(key) != nil, r.server.session.Load().expects(ref.resource + " " + key):
-	case r.server.session.Load().AssumesReferences:
+func (s *Server) need(current *exchange, ref reference) error {
+	switch key := ref.key(); {
+	case s.objects.table(ref.resource).get(key) != nil, s.session.Load().expects(ref.resource + " " + key):
+	case s.session.Load().AssumesReferences:
 		current.recordAssumption(Assumption{Fact: "these objects that Pods need exist, with default values", Subject: ref.kind + " " + key, Advice: addThem})
-		return r.server.addIfAbsent(ref.resource, key, ref.version, ref.kind, ref.namespace, ref.name, ref.content)
+		return s.addIfAbsent(ref)
 	default:
 		current.recordUnknown(ref.kind + " " + key)
 	}
@@ -98,7 +91,7 @@ func (s *Server) AssumeNamespace(name string) error {
 	if s.Complete || s.HasNamespace(name) || s.session.Load().expects("namespaces "+name) || len(validation.IsDNS1123Label(name)) > 0 {
 		return nil
 	}
-	if err := s.addIfAbsent("namespaces", name, "v1", "Namespace", "", name, nil); err != nil {
+	if err := s.addIfAbsent(reference{"namespaces", "v1", "Namespace", "", name, nil}); err != nil {
 		return err
 	}
 	s.assumedNamespaces[name] = true
@@ -111,18 +104,18 @@ func (s *Server) AddDefaults() error {
 		if s.HasNamespace(name) {
 			continue
 		}
-		if err := s.addIfAbsent("namespaces", name, "v1", "Namespace", "", name, nil); err != nil {
+		if err := s.addIfAbsent(reference{"namespaces", "v1", "Namespace", "", name, nil}); err != nil {
 			return err
 		}
 		s.assumedNamespaces[name] = true
 	}
 	for _, class := range schedulingv1.SystemPriorityClasses() {
 		content := map[string]any{"value": int64(class.Value), "description": class.Description}
-		if err := s.addIfAbsent("priorityclasses", class.Name, "scheduling.k8s.io/v1", "PriorityClass", "", class.Name, content); err != nil {
+		if err := s.addIfAbsent(reference{"priorityclasses", "scheduling.k8s.io/v1", "PriorityClass", "", class.Name, content}); err != nil {
 			return err
 		}
 	}
-	for _, namespace := range s.objects.table("namespaces").list("") {
+	for _, namespace := range s.list(api.Resource("namespaces")) {
 		if err := s.AddDefaultAccount(namespace.(*api.Namespace).Name); err != nil {
 			return err
 		}
@@ -132,18 +125,18 @@ func (s *Server) AddDefaults() error {
 
 // AddDefaultAccount adds the ServiceAccount that a controller creates in each namespace, unless it is known already.
 func (s *Server) AddDefaultAccount(namespace string) error {
-	return s.addIfAbsent("serviceaccounts", namespace+"/default", "v1", "ServiceAccount", namespace, "default", nil)
+	return s.addIfAbsent(reference{"serviceaccounts", "v1", "ServiceAccount", namespace, "default", nil})
 }
 
-func (s *Server) addIfAbsent(prefix, key, version, kind, namespace, name string, content map[string]any) error {
-	if s.objects.table(prefix).get(key) != nil {
+func (s *Server) addIfAbsent(ref reference) error {
+	if s.objects.table(ref.resource).get(ref.key()) != nil {
 		return nil
 	}
-	object := &unstructured.Unstructured{Object: maps.Clone(content)}
-	object.SetAPIVersion(version)
-	object.SetKind(kind)
-	object.SetNamespace(namespace)
-	object.SetName(name)
+	object := &unstructured.Unstructured{Object: maps.Clone(ref.content)}
+	object.SetAPIVersion(ref.version)
+	object.SetKind(ref.kind)
+	object.SetNamespace(ref.namespace)
+	object.SetName(ref.name)
 	return s.Add(object)
 }
 

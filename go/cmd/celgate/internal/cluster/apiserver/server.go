@@ -7,7 +7,6 @@ import (
 	"maps"
 	"net/http"
 	"net/netip"
-	"strings"
 	"sync"
 	"sync/atomic"
 
@@ -67,9 +66,9 @@ type Server struct {
 	assumedNamespaces map[string]bool
 	// initializers returns what plugins get, with the channel that stops their goroutines.
 	initializers func(stop <-chan struct{}) admission.PluginInitializers
-	// schemasOutdated is true if CRDs have changed since the mutating plugin has started. stopMutating may be nil.
-	schemasOutdated bool
-	stopMutating    context.CancelFunc
+	// schemasVersion is the version of the table of CRDs when the mutating plugin has started. stopMutating may be nil.
+	schemasVersion uint64
+	stopMutating   context.CancelFunc
 	// serviceRanges are the known ranges of Service IPs.
 	serviceRanges []netip.Prefix
 	// arbitrary has the addresses and ports that the server has picked for stored Services.
@@ -99,7 +98,7 @@ func New() (*Server, error) {
 		Upstream: Engine() == "upstream", objects: newObjects(), enabled: controlplane.DefaultAPIResourceConfigSource(), assumedNamespaces: map[string]bool{},
 		inputs: map[runtime.Object]*inputs{}, arbitrary: map[types.UID][]string{}, acceptsCBOR: enableCBOR(),
 	}
-	s.groups.byName = map[string]*genericapiserver.APIGroupInfo{}
+	s.groups.byName = map[string]*apiGroup{}
 	s.groups.handlers = map[schema.GroupResource]http.Handler{}
 	s.ctx, s.cancel = context.WithCancel(context.Background())
 	etcd := serveroptions.NewEtcdOptions(storagebackend.NewDefaultConfig("/registry", nil))
@@ -118,17 +117,18 @@ func New() (*Server, error) {
 	if err := s.definitions().AddIndexers(definitionIndexes); err != nil {
 		return nil, err
 	}
-	client := &restclient.Config{Host: "http://in-process", Transport: roundTripper{s}, QPS: -1}
+	client := &restclient.Config{Host: "http://in-process", Transport: transportFunc(s.servePlugin), QPS: -1}
 	if s.client, err = kubernetes.NewForConfig(client); err != nil {
 		return nil, err
 	}
 	if s.dynamic, err = dynamic.NewForConfig(client); err != nil {
 		return nil, err
 	}
-	s.mapper = restMapper{server: s, builtIn: &sync.Map{}}
+	s.mapper = restMapper{server: s}
 	if s.authorizer, err = s.newAuthorizer(); err != nil {
 		return nil, err
 	}
+	s.groups.providers = s.providers()
 	impersonating := impersonation.WithImpersonation(s.authorized(), s.authorizer, legacyscheme.Codecs)
 	s.handler = filters.WithRequestInfo(filters.WithWarningRecorder(s.withAllWarnings(impersonating)), requestInfos)
 	return s, nil
@@ -192,10 +192,6 @@ func (s *Server) authorizeCreation(ctx context.Context, a authorizer.Attributes)
 
 func (s *Server) serve(w http.ResponseWriter, r *http.Request) {
 	info, _ := request.RequestInfoFrom(r.Context())
-	if strings.HasPrefix(r.URL.Path, openAPIPath) {
-		s.serveOpenAPI(w, r)
-		return
-	}
 	if !info.IsResourceRequest {
 		http.NotFound(w, r)
 		return
@@ -246,8 +242,6 @@ func (s *Server) Authorizer() authorizer.Authorizer { return s.authorizer }
 
 // Start starts the admission plugins with the objects added so far. The server can then answer requests.
 func (s *Server) Start() (err error) {
-	s.table(definitions.GroupResource()).watch(func(_, _ runtime.Object) { s.schemasOutdated = true })
-	s.schemasOutdated = false
 	if s.admission, err = s.newAdmission(); err != nil {
 		return err
 	}

@@ -7,8 +7,10 @@ import (
 	"encoding/json"
 	"fmt"
 	"io"
+	"maps"
 	"math/rand/v2"
 	"net/http"
+	"net/http/httptest"
 	"os"
 	"regexp"
 	"slices"
@@ -235,8 +237,8 @@ func (r *real) answer(t *testing.T, request *Request) *Answer {
 	if err != nil {
 		t.Fatal(err)
 	}
-	kept := &response{header: received.Header, code: received.StatusCode}
-	kept.body.Write(body)
+	kept := &httptest.ResponseRecorder{Code: received.StatusCode, Body: bytes.NewBuffer(body)}
+	maps.Copy(kept.Header(), received.Header)
 	answer, err := new(exchange).finish(kept)
 	if err != nil {
 		t.Fatal(err)

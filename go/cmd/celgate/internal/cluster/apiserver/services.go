@@ -27,7 +27,7 @@ var anyAddress = Assumption{Fact: "the cluster is dual-stack and allows any Serv
 // useServiceCIDRs allocates Service IPs from the known ServiceCIDRs, if there are any.
 func (s *Server) useServiceCIDRs() error {
 	var ranges []netip.Prefix
-	for _, object := range s.table(networking.Resource("servicecidrs")).list("") {
+	for _, object := range s.list(networking.Resource("servicecidrs")) {
 		var own []netip.Prefix
 		for _, text := range object.(*networking.ServiceCIDR).Spec.CIDRs {
 			if prefix, err := netip.ParsePrefix(text); err == nil {
@@ -87,18 +87,24 @@ func familyOf(prefix netip.Prefix) api.IPFamily {
 	return api.IPv6Protocol
 }
 
-// services returns the Services that exist for the current request.
-func (s *Server) services() (all []*api.Service) {
-	for _, stored := range s.session.Load().list(s.table(api.Resource("services")), "") {
-		all = append(all, stored.(*api.Service))
+// taken has a key for each address and node port that an existing Service or the current request has. The value is false if
+// this server has picked it. A real server would pick another, so a later Service may ask for this one.
+func (s *Server) taken() map[string]bool {
+	taken := map[string]bool{}
+	for _, stored := range s.list(api.Resource("services")) {
+		service := stored.(*api.Service)
+		values := append(slices.Clip(service.Spec.ClusterIPs), strconv.Itoa(int(service.Spec.HealthCheckNodePort)))
+		for _, port := range service.Spec.Ports {
+			values = append(values, strconv.Itoa(int(port.NodePort)))
+		}
+		for _, value := range values {
+			taken[value] = taken[value] || !slices.Contains(s.arbitrary[service.UID], value)
+		}
 	}
-	return all
-}
-
-// isArbitrary reports whether this server has picked an address or port for a Service. A real server would pick another,
-// so a later Service may ask for this one.
-func (s *Server) isArbitrary(service *api.Service, value string) bool {
-	return slices.Contains(s.arbitrary[service.UID], value)
+	for _, port := range s.current.Load().ports {
+		taken[strconv.Itoa(port)] = true
+	}
+	return taken
 }
 
 func (s *Session) notePicked(value string) { s.picked = append(s.picked, value) }
@@ -113,16 +119,6 @@ type addresses struct {
 	known bool
 }
 
-func (a *addresses) taken() map[string]bool {
-	taken := map[string]bool{}
-	for _, service := range a.server.services() {
-		for _, ip := range service.Spec.ClusterIPs {
-			taken[ip] = taken[ip] || !a.server.isArbitrary(service, ip)
-		}
-	}
-	return taken
-}
-
 // Allocate implements ipallocator.Interface, with the errors of upstream's MetaAllocator.
 func (a *addresses) Allocate(ip net.IP) error {
 	if !a.known {
@@ -133,7 +129,7 @@ func (a *addresses) Allocate(ip net.IP) error {
 	if !slices.ContainsFunc(a.ranges, func(prefix netip.Prefix) bool { return isUsable(prefix, address.Unmap()) }) {
 		return ipallocator.ErrMismatchedNetwork
 	}
-	if a.taken()[ip.String()] {
+	if a.server.taken()[ip.String()] {
 		return ipallocator.ErrAllocated
 	}
 	return nil
@@ -149,7 +145,7 @@ func (a *addresses) AllocateNext() (net.IP, error) {
 	if !a.known && a.IPFamily() == api.IPv6Protocol {
 		a.server.current.Load().recordAssumption(anyAddress)
 	}
-	taken := a.taken()
+	taken := a.server.taken()
 	for _, prefix := range a.ranges {
 		// The first address is reserved for the "kubernetes" Service.
 		for address := prefix.Addr().Next().Next(); isUsable(prefix, address); address = address.Next() {
@@ -178,26 +174,8 @@ type nodePorts struct {
 	server *Server
 }
 
-// taken has a key for each port in use. The value is false if a manifest may still ask for the port.
-func (n nodePorts) taken() map[int]bool {
-	taken := map[int]bool{}
-	for _, service := range n.server.services() {
-		ports := []int{int(service.Spec.HealthCheckNodePort)}
-		for _, port := range service.Spec.Ports {
-			ports = append(ports, int(port.NodePort))
-		}
-		for _, port := range ports {
-			taken[port] = taken[port] || !n.server.isArbitrary(service, strconv.Itoa(port))
-		}
-	}
-	for _, port := range n.server.current.Load().ports {
-		taken[port] = true
-	}
-	return taken
-}
-
 // Has implements portallocator.Interface.
-func (n nodePorts) Has(port int) bool { return n.taken()[port] }
+func (n nodePorts) Has(port int) bool { return n.server.taken()[strconv.Itoa(port)] }
 
 // Allocate implements portallocator.Interface.
 func (n nodePorts) Allocate(port int) error {
@@ -215,9 +193,9 @@ func (n nodePorts) Allocate(port int) error {
 // AllocateNext implements portallocator.Interface. A real server picks at random. This one starts near the end of the
 // range, with ports that manifests rarely request.
 func (n nodePorts) AllocateNext() (int, error) {
-	taken := n.taken()
+	taken := n.server.taken()
 	for port := nodePortRange.Base + nodePortRange.Size - 7; nodePortRange.Contains(port); port-- {
-		if _, isUsed := taken[port]; !isUsed { // the updated Service itself may have it
+		if _, isUsed := taken[strconv.Itoa(port)]; !isUsed { // the updated Service itself may have it
 			n.server.session.Load().notePicked(strconv.Itoa(port))
 			return port, n.Allocate(port)
 		}

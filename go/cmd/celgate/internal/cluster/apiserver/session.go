@@ -8,14 +8,17 @@ import (
 	"io"
 	"maps"
 	"net/http"
+	"net/http/httptest"
 	"path"
 	"slices"
+	"strings"
 	"sync"
 	"time"
 
 	admissionregistrationv1 "k8s.io/api/admissionregistration/v1"
 	"k8s.io/apiextensions-apiserver/pkg/apis/apiextensions"
 	"k8s.io/apimachinery/pkg/api/meta"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
@@ -84,24 +87,18 @@ func (s *Session) End() {
 	s.server.busy.Unlock()
 }
 
-// Commit makes the writes of a session that has ended visible to later sessions, until a checkpoint is rolled back. Changes to
-// policies and params need Refresh.
-func (s *Session) Commit() error { return s.CommitTo(s.server) }
-
-// CommitTo is like Commit for any server. An earlier commit must have been rolled back.
-func (s *Session) CommitTo(server *Server) error {
-	for ref, object := range s.written {
-		ref.table = server.objects.table(ref.table.prefix)
-		if object == nil {
-			ref.table.remove(ref.key)
-		} else if err := server.commit(ref, object, s.picked); err != nil {
+// Commit makes the writes of a session that has ended visible to later sessions, until a checkpoint is rolled back. The session
+// may be another server's, but an earlier commit must have been rolled back. Changes to policies and params need Refresh.
+func (s *Server) Commit(session *Session) error {
+	for ref, object := range session.written {
+		if err := s.commit(s.objects.table(ref.table.prefix), ref.key, object, session.picked); err != nil {
 			return fmt.Errorf("storing %s: %w", ref.key, err)
 		}
 	}
 	return nil
 }
 
-func (s *Server) commit(ref objectRef, object runtime.Object, picked []string) error {
+func (s *Server) commit(t *table, key string, object runtime.Object, picked []string) error {
 	switch object := object.(type) {
 	case *api.ResourceQuota:
 		return nil // the plugin caches the latest usage, which would outlive a checkpoint
@@ -115,11 +112,11 @@ func (s *Server) commit(ref objectRef, object runtime.Object, picked []string) e
 	case *apiextensions.CustomResourceDefinition:
 		establish(object)
 	}
-	// Plugins cache by resourceVersion, so the table must assign a new one.
-	if err := meta.NewAccessor().SetResourceVersion(object, ""); err != nil {
-		return err
+	if object != nil { // plugins cache by resourceVersion, so the table must assign a new one
+		object.(metav1.Object).SetResourceVersion("")
 	}
-	return ref.table.put(ref.key, object)
+	t.set(key, object)
+	return nil
 }
 
 // Check answers one request and discards its writes.
@@ -153,7 +150,7 @@ func (s *Session) get(t *table, key string) runtime.Object {
 }
 
 // list returns the objects that requests see, and whose keys begin with prefix. s may be nil.
-func (s *Session) list(t *table, prefix string) []runtime.Object {
+func (s *Session) list(t *table, prefix string) (found []runtime.Object) {
 	t.all.lock.RLock()
 	byKey := maps.Clone(t.byKey)
 	t.all.lock.RUnlock()
@@ -166,7 +163,12 @@ func (s *Session) list(t *table, prefix string) []runtime.Object {
 			}
 		}
 	}
-	return slices.DeleteFunc(sortedWithPrefix(byKey, prefix), func(object runtime.Object) bool { return object == nil })
+	for _, key := range slices.Sorted(maps.Keys(byKey)) {
+		if byKey[key] != nil && strings.HasPrefix(key, prefix) {
+			found = append(found, byKey[key])
+		}
+	}
+	return found
 }
 
 // set writes an object, or deletes it if it is nil. Writes outside of sessions are dropped.
@@ -246,27 +248,18 @@ func (s *Session) Send(ctx context.Context, r *Request) (*Answer, error) {
 
 // Transport returns a client transport for this session. An empty user is an administrator.
 func (s *Session) Transport(user string, groups []string) http.RoundTripper {
-	return sessionTransport{s, user, groups}
+	return transportFunc(func(r *http.Request) (*http.Response, error) {
+		sent := r.Clone(r.Context())
+		impersonate(sent, user, groups)
+		_, received, err := s.do(sent)
+		if err != nil {
+			return nil, err
+		}
+		return received.Result(), nil
+	})
 }
 
-type sessionTransport struct {
-	session *Session
-	user    string
-	groups  []string
-}
-
-// RoundTrip implements http.RoundTripper.
-func (t sessionTransport) RoundTrip(r *http.Request) (*http.Response, error) {
-	sent := r.Clone(r.Context())
-	impersonate(sent, t.user, t.groups)
-	_, received, err := t.session.do(sent)
-	if err != nil {
-		return nil, err
-	}
-	return received.toClient(r), nil
-}
-
-func (s *Session) do(r *http.Request) (answer *Answer, received *response, err error) {
+func (s *Session) do(r *http.Request) (answer *Answer, received *httptest.ResponseRecorder, err error) {
 	var body []byte
 	if r.Body != nil {
 		defer r.Body.Close()
@@ -295,10 +288,10 @@ func (s *Session) do(r *http.Request) (answer *Answer, received *response, err e
 		current := &exchange{preparing: s.preparing, answer: Answer{Method: r.Method, Assumptions: assumed}}
 		s.server.current.Store(current)
 		defer s.server.current.Store(nil)
-		received = &response{header: http.Header{}}
+		received = httptest.NewRecorder()
 		started := time.Now()
 		s.server.handler.ServeHTTP(received, sent)
-		s.log(sent, received.code, started)
+		s.log(sent, received.Code, started)
 		current.answer.Annotations = audit.AuditContextFrom(ctx).GetEventAnnotations()
 		s.server.noteUnknowns(current)
 		answer, err = current.finish(received)

@@ -4,9 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
-	"maps"
 	"reflect"
-	"slices"
 	"strings"
 
 	"k8s.io/apimachinery/pkg/api/meta"
@@ -28,16 +26,6 @@ type tableStorage struct {
 }
 
 var _ storage.Interface = &tableStorage{}
-
-func sortedWithPrefix(byKey map[string]runtime.Object, prefix string) []runtime.Object {
-	var found []runtime.Object
-	for _, key := range slices.Sorted(maps.Keys(byKey)) {
-		if strings.HasPrefix(key, prefix) {
-			found = append(found, byKey[key])
-		}
-	}
-	return found
-}
 
 // keyOf converts a registry key to a table key.
 func (s *tableStorage) keyOf(key string) string {
@@ -207,20 +195,9 @@ func (s *tableStorage) Watch(context.Context, string, storage.ListOptions) (watc
 	return nil, fmt.Errorf("watch is not supported")
 }
 
-// Stats implements storage.Interface.
-func (s *tableStorage) Stats(context.Context) (storage.Stats, error) {
-	return storage.Stats{ObjectCount: int64(len(s.table.list("")))}, nil
-}
-
-// ReadinessCheck implements storage.Interface.
-func (s *tableStorage) ReadinessCheck() error { return nil }
-
 // GetCurrentResourceVersion implements storage.Interface.
 func (s *tableStorage) GetCurrentResourceVersion(context.Context) (uint64, error) {
 	s.table.all.lock.RLock()
 	defer s.table.all.lock.RUnlock()
 	return s.table.all.version, nil
 }
-
-// EnableResourceSizeEstimation implements storage.Interface.
-func (s *tableStorage) EnableResourceSizeEstimation(storage.KeysFunc) error { return nil }

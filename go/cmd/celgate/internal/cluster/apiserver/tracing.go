@@ -2,6 +2,7 @@ package apiserver
 
 import (
 	"context"
+	"fmt"
 	"slices"
 
 	"k8s.io/apimachinery/pkg/api/equality"
@@ -41,10 +42,6 @@ func (t traced) Trace() *trace.Trace { return t.trace }
 // Decorate implements admission.Decorator.
 func (s *Server) Decorate(plugin admission.Interface, name string) admission.Interface {
 	switch name {
-	case tracingMutatingName:
-		return tracingMutations{plugin, s}
-	case tracingValidatingName:
-		return tracingValidations{plugin, s}
 	case resize.PluginName:
 		return assumingResize{plugin.(admission.ValidationInterface), s}
 	case podsecurity.PluginName:
@@ -100,10 +97,11 @@ func (s *Server) mutate(ctx context.Context, e *Evaluated, a admission.Attribute
 	if !s.hasMutatingPolicies() || a.GetObject() == nil {
 		return nil
 	}
-	if s.schemasOutdated && s.definition(a.GetResource().GroupResource()) != nil {
-		if err := s.restartMutating(); err != nil {
-			return err
+	if s.schemasVersion != s.table(definitions.GroupResource()).version && s.definition(a.GetResource().GroupResource()) != nil {
+		if err := s.startMutating(); err != nil {
+			return fmt.Errorf("restarting the mutating plugin: %w", err)
 		}
+		s.mutating.Refresh(s.ctx)
 	}
 	before := a.GetObject().DeepCopyObject()
 	defer noteFallbacks(&e.Trace)

@@ -28,19 +28,16 @@ func HasForeignMutation(e *trace.Evaluation) bool {
 }
 
 // fallbacks has the policies with a mutation that upstream's engine has evaluated, in any server of this process.
-var fallbacks struct {
+var fallbacks = struct {
 	sync.Mutex
 	policies map[string]bool
-}
+}{policies: map[string]bool{}}
 
 func noteFallbacks(t *trace.Trace) {
 	fallbacks.Lock()
 	defer fallbacks.Unlock()
 	for _, e := range t.Evaluations {
 		if HasForeignMutation(e) {
-			if fallbacks.policies == nil {
-				fallbacks.policies = map[string]bool{}
-			}
 			fallbacks.policies[e.Policy] = true
 		}
 	}

@@ -4,8 +4,8 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
-	"io"
 	"net/http"
+	"net/http/httptest"
 	"net/url"
 	"strings"
 	"sync"
@@ -15,23 +15,13 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apiserver/pkg/admission"
-	mutatingwebhook "k8s.io/apiserver/pkg/admission/plugin/webhook/mutating"
-	validatingwebhook "k8s.io/apiserver/pkg/admission/plugin/webhook/validating"
+	"k8s.io/apiserver/pkg/endpoints/handlers/responsewriters"
 	"k8s.io/apiserver/pkg/util/webhook"
 	"k8s.io/client-go/rest"
 )
 
 // webhookAnswers stubs all webhooks. It records which ones a request would call, and allows everything.
 type webhookAnswers struct{ server *Server }
-
-func (s *Server) hasWebhooks() bool {
-	return len(s.objects.table("validatingwebhookconfigurations").list(""))+len(s.objects.table("mutatingwebhookconfigurations").list("")) > 0
-}
-
-var webhookPlugins = []string{mutatingwebhook.PluginName, validatingwebhook.PluginName}
-
-// lazyPrefix precedes the name of a webhook plugin in that of its lazyWebhooks.
-const lazyPrefix = "Lazy"
 
 // lazyWebhooks starts a webhook plugin once there is a webhook. These plugins are slow to start.
 type lazyWebhooks struct {
@@ -46,7 +36,9 @@ func (s *Server) newLazyWebhooks(plugins *admission.Plugins, name string) lazyWe
 }
 
 // Handles implements admission.Interface.
-func (l lazyWebhooks) Handles(admission.Operation) bool { return l.server.hasWebhooks() }
+func (l lazyWebhooks) Handles(admission.Operation) bool {
+	return l.server.objects.table("validatingwebhookconfigurations").size()+l.server.objects.table("mutatingwebhookconfigurations").size() > 0
+}
 
 // Admit implements admission.MutationInterface.
 func (l lazyWebhooks) Admit(ctx context.Context, a admission.Attributes, o admission.ObjectInterfaces) error {
@@ -116,12 +108,7 @@ func (a webhookAnswers) RoundTrip(r *http.Request) (*http.Response, error) {
 	a.server.current.Load().recordWebhook(strings.TrimPrefix(r.URL.Path, "/"))
 	review.Response = &admissionv1.AdmissionResponse{UID: review.Request.UID, Allowed: true}
 	review.Request = nil
-	answer, err := json.Marshal(review)
-	if err != nil {
-		return nil, err
-	}
-	return &http.Response{
-		StatusCode: http.StatusOK, ProtoMajor: 1, ProtoMinor: 1, Request: r,
-		Header: http.Header{"Content-Type": {"application/json"}}, Body: io.NopCloser(strings.NewReader(string(answer))),
-	}, nil
+	w := httptest.NewRecorder()
+	responsewriters.WriteRawJSON(http.StatusOK, review, w)
+	return w.Result(), nil
 }
