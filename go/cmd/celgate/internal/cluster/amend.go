@@ -8,6 +8,7 @@ import (
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/cause"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/deployment"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/settings"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/support/lists"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/support/secrets"
 )
 
@@ -76,10 +77,8 @@ func (v *Response) AddDeletion(deletion *Response) {
 	v.Secrets.AddAll(deletion.Secrets)
 	v.Assumptions = append(v.Assumptions, deletion.Assumptions...)
 	v.addExceptions(deletion.Applied)
-	for _, warning := range deletion.Warnings {
-		if !deletion.Excepted && !slices.Contains(v.Warnings, warning) {
-			v.Warnings = append(v.Warnings, warning)
-		}
+	if !deletion.Excepted {
+		v.Warnings = lists.AppendNew(v.Warnings, deletion.Warnings...)
 	}
 }
 

@@ -17,6 +17,7 @@ import (
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/deployment"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/manifests"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/kube/live"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/support/lists"
 )
 
 // Cluster has objects and decides requests. It is not safe for concurrent use, but can be cloned.
@@ -25,8 +26,6 @@ type Cluster struct {
 	server      *apiserver.Server
 	// live is the real cluster that is read, or nil.
 	live *live.Cluster
-	// namespace is the default namespace.
-	namespace string
 	state
 }
 
@@ -89,7 +88,7 @@ func (c *Cluster) Clone() (*Cluster, error) {
 	if err != nil {
 		return nil, fmt.Errorf("copying the cluster: %w", err)
 	}
-	return &Cluster{description: c.description, server: server, live: c.live, namespace: c.namespace, state: c.state.clone()}, nil
+	return &Cluster{description: c.description, server: server, live: c.live, state: c.state.clone()}, nil
 }
 
 // Close frees the server.
@@ -99,7 +98,7 @@ func (c *Cluster) Close() { c.server.Close() }
 func (c *Cluster) Live() *live.Cluster { return c.live }
 
 // Namespace returns the namespace for objects that specify none.
-func (c *Cluster) Namespace() string { return c.namespace }
+func (c *Cluster) Namespace() string { return c.description.DefaultNamespace() }
 
 // Server returns the server that decides.
 func (c *Cluster) Server() *apiserver.Server { return c.server }
@@ -135,7 +134,7 @@ func (c *Cluster) setNamespace(mapping *meta.RESTMapping, object *unstructured.U
 	if mapping.Scope.Name() == meta.RESTScopeNameRoot {
 		object.SetNamespace("")
 	} else if object.GetNamespace() == "" {
-		object.SetNamespace(c.namespace)
+		object.SetNamespace(c.Namespace())
 	}
 }
 
@@ -143,13 +142,7 @@ func (c *Cluster) setNamespace(mapping *meta.RESTMapping, object *unstructured.U
 func (c *Cluster) Warnf(format string, args ...any) { c.Warn(fmt.Sprintf(format, args...)) }
 
 // Warn adds warnings for the summary.
-func (c *Cluster) Warn(warnings ...string) {
-	for _, warning := range warnings {
-		if !slices.Contains(c.warnings, warning) {
-			c.warnings = append(c.warnings, warning)
-		}
-	}
-}
+func (c *Cluster) Warn(warnings ...string) { c.warnings = lists.AppendNew(c.warnings, warnings...) }
 
 // Warnings returns why the cluster has less than the user may expect. Those about bindings are in package policyset.
 func (c *Cluster) Warnings() []string {

@@ -14,6 +14,7 @@ import (
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/manifests"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/settings"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/kube/policyset"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/support/lists"
 	"github.com/celgate/celgate/go/internal/trace"
 )
 
@@ -104,9 +105,9 @@ func (c *Cluster) checkEncryptedInputs(v *Response) {
 		if v.Decision == Denied && !e.Mutating && (!byPolicy || e.Policy != denial.Policy) {
 			continue
 		}
-		read := slices.Concat(inputs, c.encryptedParams(e))
-		read = slices.DeleteFunc(read, func(u unknownValue) bool { return !c.server.ReadsOf(e).Includes(u.path) })
-		read = append(read, c.encryptedParamLabels(e)...)
+		params, labels := c.encryptedParams(e)
+		read := lists.Filter(slices.Concat(inputs, params), func(u unknownValue) bool { return c.server.ReadsOf(e).Includes(u.path) })
+		read = append(read, labels...)
 		if len(read) > 0 {
 			v.setUnknownValues(read, "policy "+e.Policy+" reads")
 			return
@@ -128,39 +129,34 @@ func (c *Cluster) labelReader(v *Response, u unknownValue) string {
 	return ""
 }
 
-func (c *Cluster) encryptedParams(e *trace.Evaluation) []unknownValue {
-	param, ok := e.Param.(metav1.Object)
-	policy := c.server.Policies().Of(e)
-	if !ok || policy == nil || policy.Spec.ParamKind == nil {
-		return nil
-	}
-	return c.encryptedAs("params", encryptedKey{policy.Spec.ParamKind.Kind, param.GetNamespace(), param.GetName()})
-}
-
-// encryptedParamLabels returns the encrypted labels by which an evaluation's binding selects its params.
-func (c *Cluster) encryptedParamLabels(e *trace.Evaluation) (values []unknownValue) {
+// encryptedParams returns the encrypted values of an evaluation's param, and the encrypted labels by which its binding
+// selects params.
+func (c *Cluster) encryptedParams(e *trace.Evaluation) (values, labels []unknownValue) {
 	policy := c.server.Policies().Of(e)
 	if policy == nil || policy.Spec.ParamKind == nil {
-		return nil
+		return nil, nil
+	}
+	if param, ok := e.Param.(metav1.Object); ok {
+		values = c.encryptedAs("params", encryptedKey{policy.Spec.ParamKind.Kind, param.GetNamespace(), param.GetName()})
 	}
 	binding := policy.Binding(e.Binding)
 	if binding == nil || binding.Spec.ParamRef == nil {
-		return nil
+		return values, nil
 	}
 	selector, err := metav1.LabelSelectorAsSelector(binding.Spec.ParamRef.Selector)
 	if err != nil {
-		return nil
+		return values, nil
 	}
 	requirements, _ := selector.Requirements()
 	for _, requirement := range requirements {
 		isSelected := func(u unknownValue) bool { return u.isIn("labels") && u.path[3] == requirement.Key() }
 		for key, encrypted := range c.encrypted {
 			if key.kind == policy.Spec.ParamKind.Kind && slices.ContainsFunc(encrypted, isSelected) {
-				values = append(values, unknownValue{path: policyset.Path{"params", "metadata", "labels", requirement.Key()}})
+				labels = append(labels, unknownValue{path: policyset.Path{"params", "metadata", "labels", requirement.Key()}})
 			}
 		}
 	}
-	return values
+	return values, labels
 }
 
 // encryptedAs returns the encrypted values of an existing object, as a policy reaches them through a variable.

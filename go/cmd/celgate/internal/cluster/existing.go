@@ -5,7 +5,6 @@ import (
 	"context"
 	"slices"
 
-	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/manifests"
@@ -21,21 +20,13 @@ func (c *Cluster) Existing(ctx context.Context, kind schema.GroupKind, namespace
 	if at < 0 {
 		return nil, nil
 	}
-	wanted := &unstructured.Unstructured{}
-	wanted.SetGroupVersionKind(served[at])
-	wanted.SetNamespace(namespace)
-	wanted.SetName(name)
-	mapping, err := c.locate(wanted)
-	if err != nil {
-		return nil, err
-	}
-	found, err := c.oldVersionOf(ctx, mapping, wanted, manifests.Place{})
+	mapping, found, err := c.lookUp(ctx, served[at], namespace, name, manifests.Place{})
 	if err != nil || found.object == nil {
 		return nil, err
 	}
 	object := found.object.DeepCopy()
-	isEncrypted := len(c.encrypted[encryptedKey{kind.Kind, wanted.GetNamespace(), name}]) > 0
-	if isEncrypted || c.isRealSecret(keyOf(mapping, wanted)) {
+	isEncrypted := len(c.encrypted[encryptedKey{kind.Kind, object.GetNamespace(), name}]) > 0
+	if isEncrypted || c.isRealSecret(keyOf(mapping, object)) {
 		object.Object["sops"] = map[string]any{"version": ""}
 	}
 	if object.Object["sops"] != nil && secrets.IsSecret(object.Object) {

@@ -40,15 +40,15 @@ func (c *Cluster) Forward(ctx context.Context, document *manifests.Document, f F
 	}
 	r.verbatim = len(document.Unresolved) == 0 || f.Method == http.MethodGet || f.Method == http.MethodDelete
 	send := func(a *attempt) error {
-		if a.isProbe {
-			return a.probe(f)
+		mapping, err := a.locate(a.object)
+		switch {
+		case err != nil: // its CRD is gone
+			response = kubeclient.RawResponse{Code: http.StatusNotFound}
+			return undecidablef("%s", err)
+		case a.isProbe:
+			return a.probe(mapping, f)
 		}
 		response = kubeclient.RawResponse{Code: http.StatusInternalServerError}
-		mapping, err := a.locate(a.object)
-		if err != nil { // its CRD is gone
-			response.Code = http.StatusNotFound
-			return undecidablef("%s", err)
-		}
 		key = keyOf(mapping, a.object)
 		return a.forward(mapping, f, &response)
 	}
@@ -79,11 +79,7 @@ func (c *Cluster) Forward(ctx context.Context, document *manifests.Document, f F
 }
 
 // probe repeats a request with the attempt's object. The tool does not get the response.
-func (a *attempt) probe(f Forwarded) error {
-	mapping, err := a.locate(a.object)
-	if err != nil {
-		return err
-	}
+func (a *attempt) probe(mapping *meta.RESTMapping, f Forwarded) (err error) {
 	if f.Body, err = json.Marshal(a.object.Object); err != nil {
 		return err
 	}

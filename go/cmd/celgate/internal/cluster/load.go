@@ -69,7 +69,7 @@ func New(ctx context.Context, d Description) (c *Cluster, err error) {
 		return nil, fmt.Errorf("creating the API server: %w", err)
 	}
 	server.Complete = d.Complete
-	c = &Cluster{description: &d, server: server, live: d.Connected, namespace: d.DefaultNamespace(), state: state{
+	c = &Cluster{description: &d, server: server, live: d.Connected, state: state{
 		oldVersions: map[objectKey]*oldVersion{}, declared: map[objectKey]declaration{}, encrypted: map[encryptedKey][]unknownValue{},
 		exported: map[objectKey]bool{}, unmutated: map[objectKey]*unstructured.Unstructured{},
 		expected: map[string]bool{}, borrowed: map[schema.GroupKind]*manifests.Document{}, warnings: slices.Clip(d.Warnings),
@@ -114,7 +114,7 @@ func (c *Cluster) load(ctx context.Context) error {
 	if d.Stored {
 		return nil
 	}
-	return c.validatePolicies(slices.Concat(d.Policies, d.With))
+	return c.validatePolicies(ctx, slices.Concat(d.Policies, d.With))
 }
 
 // definitionsFirst orders CRDs before other objects, so that custom kinds are known when their objects are added.

@@ -6,6 +6,7 @@ import (
 
 	"k8s.io/apimachinery/pkg/api/meta"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster/apiserver"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/files"
@@ -59,18 +60,26 @@ func (c *Cluster) oldVersionOf(ctx context.Context, mapping *meta.RESTMapping, o
 	return &oldVersion{object: existing}, err
 }
 
+// lookUp is oldVersionOf for an object of which only the kind and the name are known. The namespace may be empty.
+func (c *Cluster) lookUp(
+	ctx context.Context, kind schema.GroupVersionKind, namespace, name string, place manifests.Place,
+) (*meta.RESTMapping, *oldVersion, error) {
+	identity := &unstructured.Unstructured{}
+	identity.SetGroupVersionKind(kind)
+	identity.SetNamespace(namespace)
+	identity.SetName(name)
+	mapping, err := c.locate(identity)
+	if err != nil {
+		return nil, nil, err
+	}
+	old, err := c.oldVersionOf(ctx, mapping, identity, place)
+	return mapping, old, err
+}
+
 // OldVersion returns the object that a request is known to update, or nil. The request itself reports any error.
 func (c *Cluster) OldVersion(ctx context.Context, document *manifests.Document) *unstructured.Unstructured {
-	mapping, err := c.server.Find(document.Object.GroupVersionKind())
-	if err != nil {
-		return nil
-	}
-	identity := &unstructured.Unstructured{}
-	identity.SetGroupVersionKind(mapping.GroupVersionKind)
-	identity.SetNamespace(document.Object.GetNamespace())
-	identity.SetName(document.Object.GetName())
-	c.setNamespace(mapping, identity)
-	before, err := c.oldVersionOf(ctx, mapping, identity, document.Place)
+	object := document.Object
+	_, before, err := c.lookUp(ctx, object.GroupVersionKind(), object.GetNamespace(), object.GetName(), document.Place)
 	if err != nil {
 		return nil
 	}

@@ -246,12 +246,8 @@ func (c *Cluster) sendKnown(ctx context.Context, document *manifests.Document, r
 		probe.isProbe = true
 		return c.attempt(ctx, document, object, &probe, send)
 	}
-	retry := func(omitted []unknownValue) (*Response, error) {
-		object, _ := withPlaceholders(document)
-		return resend(without(object, omitted))
-	}
 	if len(unknown) > 0 {
-		if err := c.checkUnknownValues(v, unknown, retry); err != nil {
+		if err := c.checkUnknownValues(v, unknown, resend); err != nil {
 			return nil, err
 		}
 	}

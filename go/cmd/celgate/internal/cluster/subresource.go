@@ -43,9 +43,7 @@ func (a *attempt) sendAction(action action) error {
 
 // sendScale sends a Scale to the object that it scales.
 func (a *attempt) sendScale() error {
-	if a.object.GetNamespace() == "" {
-		a.object.SetNamespace(a.namespace)
-	}
+	a.object.SetNamespace(cmp.Or(a.object.GetNamespace(), a.Namespace()))
 	key := cache.MetaObjectToName(a.object).String()
 	scaled := a.server.Scaled(key)
 	switch {
@@ -65,20 +63,16 @@ func (a *attempt) sendScale() error {
 	return a.sendRaw(&apiserver.Request{Method: http.MethodPut, Resource: scaled[0], Subresource: "scale"}, a.object)
 }
 
-// establishParent sets up the old version of the object of the given kind that has the checked object's name.
+// establishParent sets up the old version of the namespaced object of the given kind that has the checked object's name.
 func (a *attempt) establishParent(kind schema.GroupVersionKind) (mapping *meta.RESTMapping, exists bool, err error) {
-	parent := &unstructured.Unstructured{}
-	parent.SetGroupVersionKind(kind)
-	parent.SetName(a.object.GetName())
-	parent.SetNamespace(a.object.GetNamespace())
-	if mapping, err = a.locate(parent); err != nil {
+	a.object.SetNamespace(cmp.Or(a.object.GetNamespace(), a.Namespace()))
+	mapping, before, err := a.lookUp(a.ctx, kind, a.object.GetNamespace(), a.object.GetName(), manifests.Place{})
+	if err != nil {
 		return nil, false, err
 	}
-	a.object.SetNamespace(parent.GetNamespace())
-	key := keyOf(mapping, parent)
-	before, err := a.oldVersionOf(a.ctx, mapping, parent, manifests.Place{})
-	if err != nil || before.object == nil && a.isDeclared(key) { // the same files create it
-		return mapping, true, err
+	key := keyOf(mapping, a.object)
+	if before.object == nil && a.isDeclared(key) { // the same files create it
+		return mapping, true, nil
 	}
 	return mapping, before.object != nil, a.establish(a.session, before, mapping, key, &Request{})
 }

@@ -18,6 +18,7 @@ import (
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/settings"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/kube/policyset"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/support/display"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/support/lists"
 )
 
 // unknownValue is a string that is replaced before an object is deployed: SOPS has encrypted it, or it has variables.
@@ -124,17 +125,14 @@ func replaceStrings(value any, path policyset.Path, replace func(policyset.Path,
 	return value
 }
 
-// resend sends an object again without some of its values.
-type resend func(omitted []unknownValue) (*Response, error)
-
 // checkUnknownValues makes a response undecided if it depends on unknown values of its object.
-func (c *Cluster) checkUnknownValues(v *Response, unknown []unknownValue, retry resend) error {
+func (c *Cluster) checkUnknownValues(v *Response, unknown []unknownValue, resend resendObject) error {
 	if slices.ContainsFunc(unknown, func(u unknownValue) bool { return u.field() == "data.tls.crt" || u.field() == "data.tls.key" }) {
 		v.Warnings = slices.DeleteFunc(v.Warnings, func(warning string) bool { return strings.HasPrefix(warning, "tls: ") }) // about a placeholder
 	}
 	denial, byPolicy := v.Denial()
 	if v.Decision == Denied && !byPolicy {
-		causes, err := rejectedValues(v, unknown, retry)
+		causes, err := rejectedValues(v, unknown, resend)
 		if len(causes) > 0 {
 			v.setUnknownValues(causes, "the server validates")
 		}
@@ -174,14 +172,14 @@ var listIndex = regexp.MustCompile(`\[\d+\]`)
 const maxRetries = 16
 
 // rejectedValues returns the unknown values for which the server itself may have rejected an object.
-func rejectedValues(v *Response, unknown []unknownValue, retry resend) (rejected []unknownValue, err error) {
-	for _, u := range unknown {
-		if u.isNamedBy(v) {
-			rejected = append(rejected, u)
-		}
-	}
+func rejectedValues(v *Response, unknown []unknownValue, resend resendObject) (rejected []unknownValue, err error) {
+	rejected = lists.Filter(unknown, func(u unknownValue) bool { return u.isNamedBy(v) })
 	if len(rejected) > 0 || !isUndecodable(v) {
 		return rejected, nil
+	}
+	retry := func(omitted []unknownValue) (*Response, error) {
+		object, _ := withPlaceholders(v.Entry.Document)
+		return resend(without(object, omitted))
 	}
 	// Errors of decoding have no causes. A value is to blame if the answer changes when it is the only unknown one.
 	withoutAll, err := retry(unknown)

@@ -2,15 +2,16 @@ package cluster
 
 import (
 	"cmp"
+	"context"
 	"runtime"
 	"slices"
-	"sync"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster/apiserver"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/manifests"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/kube/kubeclient"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/support/parallel"
 )
 
 // documentsPerServer is the number of policies and bindings that justifies the startup cost of another server.
@@ -20,10 +21,12 @@ const documentsPerServer = 32
 //
 // Upstream's validation compiles each expression with cel-go, which dominates the load time. It reads no other objects,
 // so empty servers can share the work.
-func (c *Cluster) validatePolicies(documents []*manifests.Document) error {
+func (c *Cluster) validatePolicies(ctx context.Context, documents []*manifests.Document) error {
 	documents = slices.DeleteFunc(documents, func(d *manifests.Document) bool { return d.Object.GetUID() != "" || !IsPolicyOrBinding(d.Object) })
-	servers := []*apiserver.Server{c.server}
-	for len(servers) < min(runtime.GOMAXPROCS(0), len(documents)/documentsPerServer) {
+	width := max(min(runtime.GOMAXPROCS(0), len(documents)/documentsPerServer), 1)
+	idle := make(chan *apiserver.Server, width)
+	idle <- c.server
+	for len(idle) < width {
 		server, err := apiserver.New()
 		if err != nil {
 			return err
@@ -32,27 +35,18 @@ func (c *Cluster) validatePolicies(documents []*manifests.Document) error {
 		if err := server.Start(); err != nil {
 			return err
 		}
-		servers = append(servers, server)
+		idle <- server
 	}
-	pending := make(chan int, len(documents))
-	errs := make([]error, len(documents))
-	for i := range documents {
-		pending <- i
+	validate := func(_ context.Context, document *manifests.Document) error {
+		server := <-idle
+		defer func() { idle <- server }()
+		object, _ := withPlaceholders(document)
+		if err := TryCreate(server, object); err != nil {
+			return &manifests.Error{Place: document.Place, Err: err}
+		}
+		return nil
 	}
-	close(pending)
-	var workers sync.WaitGroup
-	for _, server := range servers {
-		workers.Go(func() {
-			for i := range pending {
-				object, _ := withPlaceholders(documents[i])
-				if err := TryCreate(server, object); err != nil {
-					errs[i] = &manifests.Error{Place: documents[i].Place, Err: err}
-				}
-			}
-		})
-	}
-	workers.Wait()
-	return cmp.Or(errs...)
+	return cmp.Or(slices.Collect(parallel.Map(ctx, slices.Values(documents), width, validate))...)
 }
 
 // TryCreate creates a cluster-scoped object, and returns the error if the server rejects it.

@@ -14,6 +14,7 @@ import (
 	plugincel "k8s.io/apiserver/pkg/admission/plugin/cel"
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster/apiserver"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster/diagnosis"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/kube/objectdiff"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/kube/policyset"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/support/secrets"
@@ -176,13 +177,7 @@ func (r *Redactor) addMutation(mutation trace.Mutation, tainted bool) error {
 }
 
 func fieldOf(change objectdiff.Change) policyset.Path {
-	path := policyset.Path{plugincel.ObjectVarName}
-	for _, step := range change.Path {
-		if key, ok := step.(string); ok {
-			path = append(path, key)
-		}
-	}
-	return path
+	return append(policyset.Path{plugincel.ObjectVarName}, diagnosis.Path(change.Path).Keys()...)
 }
 
 // visitScalars visits the scalars of a decoded JSON value. An empty map is visited as nil.

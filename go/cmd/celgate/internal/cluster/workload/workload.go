@@ -18,6 +18,7 @@ import (
 	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apimachinery/pkg/runtime/serializer/protobuf"
 	"k8s.io/apimachinery/pkg/util/validation"
 	"k8s.io/apiserver/pkg/authentication/serviceaccount"
 	"k8s.io/apiserver/pkg/storage/names"
@@ -94,23 +95,13 @@ func Children(stored []byte) (metav1.Object, []*unstructured.Unstructured, error
 // decode returns a workload as a controller has it after reading protobuf. The hash of a template tells nil from empty.
 func decode(stored []byte) (runtime.Object, *schema.GroupVersionKind, error) {
 	object, kind, err := scheme.Codecs.UniversalDeserializer().Decode(stored, nil, nil)
-	if err != nil {
+	if err != nil || stored[0] != '{' {
+		return object, kind, err
+	}
+	if stored, err = runtime.Encode(protobuf.NewSerializer(scheme.Scheme, scheme.Scheme), object); err != nil {
 		return nil, nil, err
 	}
-	if stored[0] != '{' {
-		return object, kind, nil
-	}
-	message := object.(interface {
-		Marshal() ([]byte, error)
-		Unmarshal([]byte) error
-		Reset()
-	})
-	data, err := message.Marshal()
-	if err != nil {
-		return nil, nil, err
-	}
-	message.Reset()
-	return object, kind, message.Unmarshal(data)
+	return decode(stored)
 }
 
 func toUnstructured(objects []runtime.Object, namespace string) (all []*unstructured.Unstructured, err error) {
