@@ -13,6 +13,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/kubernetes/pkg/api/legacyscheme"
+	"k8s.io/utils/ptr"
 )
 
 // The page size adapts to the object size, so that a page takes similar memory whether it holds Leases or Helm's Secrets.
@@ -30,11 +31,7 @@ type Page struct {
 	Objects []runtime.Object
 	// Remaining is the number of objects on later pages, if the server reports it.
 	Remaining int64
-}
 
-// list is a page as the server sends it.
-type list struct {
-	Page
 	continueToken string
 	bytes         int
 }
@@ -73,7 +70,7 @@ func (c *Cluster) Pages(ctx context.Context, resource Resource, selection Select
 			if len(page.Objects) > 0 {
 				last = keyOf(page.Objects[len(page.Objects)-1])
 			}
-			if !yield(page.Page, nil) || page.continueToken == "" {
+			if !yield(*page, nil) || page.continueToken == "" {
 				return
 			}
 			token = page.continueToken
@@ -106,7 +103,7 @@ func after(objects []runtime.Object, key string) []runtime.Object {
 	return objects
 }
 
-func (c *Cluster) page(ctx context.Context, resource Resource, selection Selection, typed bool, limit int, token string) (*list, error) {
+func (c *Cluster) page(ctx context.Context, resource Resource, selection Selection, typed bool, limit int, token string) (*Page, error) {
 	request := c.client.Get().AbsPath(pathOf(resource, selection.Namespace)...).Param("limit", strconv.Itoa(limit))
 	for name, value := range map[string]string{"continue": token, "fieldSelector": selection.Fields, "labelSelector": selection.Labels} {
 		if value != "" {
@@ -122,10 +119,7 @@ func (c *Cluster) page(ctx context.Context, resource Resource, selection Selecti
 	if err := result.Error(); err != nil {
 		return nil, err
 	}
-	data, err := result.Raw()
-	if err != nil {
-		return nil, err
-	}
+	data, _ := result.Raw() // it has no error beyond that of Error
 	return decode(data, resource.Kind, typed)
 }
 
@@ -140,7 +134,7 @@ func pathOf(resource Resource, namespace string) []string {
 	return append(path, resource.Resource)
 }
 
-func decode(data []byte, kind schema.GroupVersionKind, typed bool) (*list, error) {
+func decode(data []byte, kind schema.GroupVersionKind, typed bool) (*Page, error) {
 	var decoder runtime.Decoder = unstructured.UnstructuredJSONScheme
 	if typed {
 		decoder = legacyscheme.Codecs.UniversalDecoder(schema.GroupVersion{Group: kind.Group, Version: runtime.APIVersionInternal})
@@ -153,10 +147,7 @@ func decode(data []byte, kind schema.GroupVersionKind, typed bool) (*list, error
 	if err != nil {
 		return nil, fmt.Errorf("expected a list from the server, got %T", decoded)
 	}
-	page := &list{continueToken: about.GetContinue(), bytes: len(data)}
-	if remaining := about.GetRemainingItemCount(); remaining != nil {
-		page.Remaining = *remaining
-	}
+	page := &Page{Remaining: ptr.Deref(about.GetRemainingItemCount(), 0), continueToken: about.GetContinue(), bytes: len(data)}
 	page.Objects, err = meta.ExtractList(decoded)
 	return page, err
 }

@@ -20,8 +20,6 @@ type Resource struct {
 	schema.GroupVersionResource
 	Kind       schema.GroupVersionKind
 	Namespaced bool
-	// Preferred is true for the server's preferred version.
-	Preferred bool
 	// Writable is true if the resource supports create or update, which policies can match.
 	Writable bool
 	// names are the aliases that kubectl accepts: the singular and the short names.
@@ -30,6 +28,7 @@ type Resource struct {
 
 // Resources are those that the cluster can list.
 type Resources struct {
+	// All has the server's preferred versions first.
 	All []Resource
 	// Equivalent maps resources that serve the same objects.
 	Equivalent runtime.EquivalentResourceRegistry
@@ -83,12 +82,11 @@ func newResources(discovered []*metav1.APIResourceList, preferred map[string]str
 			}
 			resource := Resource{
 				GroupVersionResource: version.WithResource(found.Name), Kind: version.WithKind(found.Kind), Namespaced: found.Namespaced,
-				Preferred: preferred[version.Group] == version.Version,
-				Writable:  slices.Contains(found.Verbs, "update") || slices.Contains(found.Verbs, "create"),
-				names:     append(found.ShortNames, found.SingularName, strings.ToLower(found.Kind)),
+				Writable: slices.Contains(found.Verbs, "update") || slices.Contains(found.Verbs, "create"),
+				names:    append(found.ShortNames, found.SingularName, strings.ToLower(found.Kind)),
 			}
 			r.Equivalent.RegisterKindFor(resource.GroupVersionResource, "", resource.Kind)
-			if resource.Preferred {
+			if preferred[version.Group] == version.Version {
 				r.All = append(r.All, resource)
 			} else {
 				others = append(others, resource)

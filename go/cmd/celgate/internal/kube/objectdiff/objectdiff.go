@@ -3,10 +3,10 @@ package objectdiff
 
 import (
 	"encoding/json"
+	"fmt"
 	"maps"
 	"reflect"
 	"slices"
-	"strconv"
 	"strings"
 )
 
@@ -28,17 +28,11 @@ type Change struct {
 
 // MarshalJSON implements json.Marshaler.
 func (c Change) MarshalJSON() ([]byte, error) {
-	if c.Op == Remove {
-		return json.Marshal(struct {
-			Op   string `json:"op"`
-			Path string `json:"path"`
-		}{c.Op, c.pointer()})
+	operation := map[string]any{"op": c.Op, "path": c.pointer()}
+	if c.Op != Remove {
+		operation["value"] = c.New
 	}
-	return json.Marshal(struct {
-		Op    string `json:"op"`
-		Path  string `json:"path"`
-		Value any    `json:"value"`
-	}{c.Op, c.pointer(), c.New})
+	return json.Marshal(operation)
 }
 
 var escape = strings.NewReplacer("~", "~0", "/", "~1")
@@ -47,12 +41,7 @@ var escape = strings.NewReplacer("~", "~0", "/", "~1")
 func (c Change) pointer() string {
 	var b strings.Builder
 	for _, step := range c.Path {
-		b.WriteByte('/')
-		if name, ok := step.(string); ok {
-			b.WriteString(escape.Replace(name))
-		} else {
-			b.WriteString(strconv.Itoa(step.(int)))
-		}
+		b.WriteString("/" + escape.Replace(fmt.Sprint(step)))
 	}
 	return b.String()
 }

@@ -38,7 +38,7 @@ func lines(sign string, path []any, value any, inElement bool) (found []string) 
 		if len(value) == 0 || inElement && len(text) <= maxText {
 			break
 		}
-		for _, name := range slices.SortedFunc(maps.Keys(value), nameFirst) {
+		for _, name := range sortedNames(value) {
 			found = append(found, lines(sign, append(slices.Clip(path), name), value[name], inElement)...)
 		}
 		return found
@@ -86,7 +86,7 @@ func Text(value any) string {
 		}
 	case map[string]any:
 		var fields []string
-		for _, name := range slices.SortedFunc(maps.Keys(value), nameFirst) {
+		for _, name := range sortedNames(value) {
 			fields = append(fields, Text(name)+": "+Text(value[name]))
 		}
 		return "{" + strings.Join(fields, ", ") + "}"
@@ -106,12 +106,11 @@ func Text(value any) string {
 	return strings.TrimSuffix(text.String(), "\n")
 }
 
-func nameFirst(a, b string) int {
-	if (a == "name") != (b == "name") {
-		if a == "name" {
-			return -1
-		}
-		return 1
+// sortedNames returns the names of fields in order, but "name" first.
+func sortedNames(fields map[string]any) []string {
+	names := slices.Sorted(maps.Keys(fields))
+	if at := slices.Index(names, "name"); at > 0 {
+		return slices.Concat(names[at:at+1], names[:at], names[at+1:])
 	}
-	return strings.Compare(a, b)
+	return names
 }

@@ -8,6 +8,7 @@ import (
 	celast "github.com/google/cel-go/common/ast"
 	"github.com/google/cel-go/common/operators"
 	"github.com/google/cel-go/common/types"
+	v1 "k8s.io/api/admissionregistration/v1"
 )
 
 // Path leads to a value: a variable such as "object", then fields and keys. It has no steps for the elements of lists.
@@ -88,12 +89,7 @@ func (p *Policy) ReadsOfValidation(index int) *Reads {
 
 // ReadsOf returns what expressions read, also through the policy's variables. One with a syntax error reads nothing.
 func (p *Policy) ReadsOf(texts ...string) *Reads {
-	a := &readAnalysis{variables: map[string][]Path{}}
-	for _, v := range p.Spec.Variables {
-		if tree := Parse(v.Expression); tree != nil {
-			a.pending = append(a.pending, variable{v.Name, tree.Expr()})
-		}
-	}
+	a := &readAnalysis{declared: p.Spec.Variables, variables: map[string][]Path{}}
 	for _, text := range texts {
 		if tree := Parse(text); tree != nil {
 			a.use(tree.Expr(), nil)
@@ -106,15 +102,10 @@ func (p *Policy) ReadsOf(texts ...string) *Reads {
 	return &a.Reads
 }
 
-type variable struct {
-	name string
-	expr celast.Expr
-}
-
 type readAnalysis struct {
 	Reads
-	// pending are the policy's variables, and variables the results for those that were read.
-	pending   []variable
+	// declared are the policy's variables, and variables the results for those that were read.
+	declared  []v1.Variable
 	variables map[string][]Path
 }
 
@@ -177,15 +168,17 @@ func (a *readAnalysis) step(parents []Path, key string) (paths []Path) {
 			paths = append(paths, append(slices.Clip(parent), key))
 			continue
 		}
-		for _, v := range a.pending {
-			if v.name != key && key != anyKey {
+		for _, v := range a.declared {
+			if v.Name != key && key != anyKey {
 				continue
 			}
-			if _, known := a.variables[v.name]; !known {
-				a.variables[v.name] = nil // a variable may name itself
-				a.variables[v.name] = a.origins(v.expr, nil)
+			if _, known := a.variables[v.Name]; !known {
+				a.variables[v.Name] = nil // a variable may name itself
+				if tree := Parse(v.Expression); tree != nil {
+					a.variables[v.Name] = a.origins(tree.Expr(), nil)
+				}
 			}
-			paths = append(paths, a.variables[v.name]...)
+			paths = append(paths, a.variables[v.Name]...)
 		}
 	}
 	return paths
