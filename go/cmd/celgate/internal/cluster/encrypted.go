@@ -106,8 +106,8 @@ func (c *Cluster) checkEncryptedInputs(v *Response) {
 			continue
 		}
 		params, labels := c.encryptedParams(e)
-		read := lists.Filter(slices.Concat(inputs, params), func(u unknownValue) bool { return c.server.ReadsOf(e).Includes(u.path) })
-		read = append(read, labels...)
+		isRead := func(u unknownValue) bool { return c.server.ReadsOf(e).Includes(u.path) }
+		read := append(lists.Filter(slices.Concat(inputs, params), isRead), labels...)
 		if len(read) > 0 {
 			v.setUnknownValues(read, "policy "+e.Policy+" reads")
 			return

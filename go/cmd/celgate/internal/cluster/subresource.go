@@ -63,7 +63,7 @@ func (a *attempt) sendScale() error {
 	return a.sendRaw(&apiserver.Request{Method: http.MethodPut, Resource: scaled[0], Subresource: "scale"}, a.object)
 }
 
-// establishParent sets up the old version of the namespaced object of the given kind that has the checked object's name.
+// establishParent sets up the old version of the namespaced object of a kind that has the checked object's name.
 func (a *attempt) establishParent(kind schema.GroupVersionKind) (mapping *meta.RESTMapping, exists bool, err error) {
 	a.object.SetNamespace(cmp.Or(a.object.GetNamespace(), a.Namespace()))
 	mapping, before, err := a.lookUp(a.ctx, kind, a.object.GetNamespace(), a.object.GetName(), manifests.Place{})

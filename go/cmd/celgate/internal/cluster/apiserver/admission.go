@@ -105,7 +105,7 @@ func (s *Server) startValidating() (err error) {
 	return admission.ValidateInitialization(s.validating)
 }
 
-// startMutating starts or replaces the mutating plugin, which looks for the schemas of new CRDs only every five seconds.
+// startMutating starts or replaces the mutating plugin, which looks for new CRDs' schemas only every five seconds.
 func (s *Server) startMutating() (err error) {
 	if s.stopMutating != nil {
 		s.stopMutating()
@@ -119,7 +119,7 @@ func (s *Server) startMutating() (err error) {
 	s.stopMutating = stop
 	s.schemasVersion = s.table(definitions.GroupResource()).version
 	s.initializers(ctx.Done()).Initialize(s.mutating)
-	// In a version whose feature gate is off, the server only has mutating policies from a cluster that has enabled them.
+	// If the feature gate is off, the server only has mutating policies from a cluster that has enabled them.
 	s.mutating.SetEnabled(true)
 	return admission.ValidateInitialization(s.mutating)
 }

@@ -35,7 +35,7 @@ const (
 	issuer = "https://kubernetes.default.svc.cluster.local"
 )
 
-// newCoreStorage is the provider of the core group. Upstream's would allocate Service IPs in etcd and connect to kubelets.
+// newCoreStorage provides the core group. Upstream's would allocate Service IPs in etcd and connect to kubelets.
 func (s *Server) newCoreStorage(config serverstorage.APIResourceConfigSource, options generic.RESTOptionsGetter) (genericapiserver.APIGroupInfo, error) {
 	generic := corerest.GenericConfig{EventTTL: eventTTL, ServiceAccountIssuer: noTokens{}, Informers: s.informers}
 	group, err := generic.NewRESTStorage(config, options)
@@ -60,12 +60,14 @@ func (s *Server) newCoreStorage(config serverstorage.APIResourceConfigSource, op
 	templates, templatesErr := podtemplatestore.NewREST(options)
 	limits, limitsErr := limitrangestore.NewREST(options)
 	endpoints, endpointsErr := endpointsstore.NewREST(options)
-	if err := errors.Join(accountsErr, controllersErr, volumesErr, claimsErr, templatesErr, limitsErr, endpointsErr); err != nil {
+	err = errors.Join(accountsErr, controllersErr, volumesErr, claimsErr, templatesErr, limitsErr, endpointsErr)
+	if err != nil {
 		return group, err
 	}
+	noComponents := func() map[string]componentstatus.Server { return nil }
 	maps.Copy(served, map[string]rest.Storage{
 		"bindings":                      pods.LegacyBinding,
-		"componentstatuses":             componentstatus.NewStorage(func() map[string]componentstatus.Server { return nil }),
+		"componentstatuses":             componentstatus.NewStorage(noComponents),
 		"endpoints":                     endpoints,
 		"limitranges":                   limits,
 		"nodes":                         nodes.Node,

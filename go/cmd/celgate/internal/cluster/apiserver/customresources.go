@@ -143,7 +143,8 @@ func (s *Server) definitionsBy(index, key string) (all []*apiextensionsv1.Custom
 
 // definedKinds returns all CRDs.
 func (s *Server) definedKinds() []*apiextensionsv1.CustomResourceDefinition {
-	all, _ := crdlisters.NewCustomResourceDefinitionLister(s.definitions().indexer).List(labels.Everything()) // each has metadata
+	lister := crdlisters.NewCustomResourceDefinitionLister(s.definitions().indexer)
+	all, _ := lister.List(labels.Everything()) // each has metadata
 	return all
 }
 
@@ -186,8 +187,8 @@ type definitionInformer struct {
 // Informer implements CustomResourceDefinitionInformer.
 func (i definitionInformer) Informer() cache.SharedIndexInformer { return i }
 
-// AddEventHandler implements cache.SharedInformer, and ignores the handler. The custom resource handler would not be ready for
-// events yet, and only needs changes to CRDs that it has already served.
+// AddEventHandler implements cache.SharedInformer, and ignores the handler. The custom resource handler would not be
+// ready for events yet, and only needs changes to CRDs that it has already served.
 func (definitionInformer) AddEventHandler(cache.ResourceEventHandler) (cache.ResourceEventHandlerRegistration, error) {
 	return synced{}, nil
 }

@@ -45,12 +45,12 @@ type provider func(serverstorage.APIResourceConfigSource, generic.RESTOptionsGet
 
 // providers returns the API groups that kube-apiserver serves by default.
 func (s *Server) providers() map[string]provider {
-	admissionRegistration := admissionregistrationrest.RESTStorageProvider{Authorizer: s.authorizer, DiscoveryClient: s.client.Discovery()}
+	policies := admissionregistrationrest.RESTStorageProvider{Authorizer: s.authorizer, DiscoveryClient: s.client.Discovery()}
 	authorization := authorizationrest.RESTStorageProvider{Authorizer: s.authorizer, RuleResolver: s.rules}
 	resource := resourcerest.RESTStorageProvider{NamespaceClient: s.client.CoreV1().Namespaces(), Authorizer: s.authorizer}
 	return map[string]provider{
 		"":                             s.newCoreStorage,
-		"admissionregistration.k8s.io": admissionRegistration.NewRESTStorage,
+		"admissionregistration.k8s.io": policies.NewRESTStorage,
 		"apiextensions.k8s.io":         newDefinitionStorage,
 		"apiregistration.k8s.io":       newAPIServiceStorage,
 		"apps":                         appsrest.StorageProvider{}.NewRESTStorage,

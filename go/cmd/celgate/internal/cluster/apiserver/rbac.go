@@ -146,8 +146,8 @@ func (b clusterRoleBindings) ListClusterRoleBindings(context.Context) ([]*rbacv1
 	return bindings, err
 }
 
-// newRBACStorage builds upstream's REST storage of RBAC, which keeps users from granting permissions that they lack. For that
-// check, it gets the default and aggregated roles that the authorizer has.
+// newRBACStorage builds upstream's REST storage of RBAC, which keeps users from granting permissions that they lack.
+// For that check, it gets the default and aggregated roles that the authorizer has.
 func (s *Server) newRBACStorage(enabled serverstorage.APIResourceConfigSource, options generic.RESTOptionsGetter) (genericapiserver.APIGroupInfo, error) {
 	info, err := rbacrest.RESTStorageProvider{Authorizer: s.authorizer}.NewRESTStorage(enabled, options)
 	if err != nil {

@@ -22,8 +22,8 @@ import (
 // errUnknown aborts a request whose answer depends on unknown objects. Answer.Unknown lists them.
 var errUnknown = errors.New("cannot be decided")
 
-// assumeReferences runs before all admission plugins. It assumes that unknown objects exist, or aborts the request, before
-// they report them as not found.
+// assumeReferences runs before all admission plugins. It assumes that unknown objects exist, or aborts the request,
+// before they report them as not found.
 func (s *Server) assumeReferences(a admission.Attributes) error {
 	current := s.current.Load()
 	if current == nil || s.Complete {
@@ -111,7 +111,8 @@ func (s *Server) AddDefaults() error {
 	}
 	for _, class := range schedulingv1.SystemPriorityClasses() {
 		content := map[string]any{"value": int64(class.Value), "description": class.Description}
-		if err := s.addIfAbsent(reference{"priorityclasses", "scheduling.k8s.io/v1", "PriorityClass", "", class.Name, content}); err != nil {
+		ref := reference{"priorityclasses", "scheduling.k8s.io/v1", "PriorityClass", "", class.Name, content}
+		if err := s.addIfAbsent(ref); err != nil {
 			return err
 		}
 	}

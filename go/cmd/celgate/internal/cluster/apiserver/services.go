@@ -87,8 +87,8 @@ func familyOf(prefix netip.Prefix) api.IPFamily {
 	return api.IPv6Protocol
 }
 
-// taken has a key for each address and node port that an existing Service or the current request has. The value is false if
-// this server has picked it. A real server would pick another, so a later Service may ask for this one.
+// taken has a key for each address and node port that an existing Service or the current request has. The value is
+// false if this server has picked it. A real server would pick another, so a later Service may ask for this one.
 func (s *Server) taken() map[string]bool {
 	taken := map[string]bool{}
 	for _, stored := range s.list(api.Resource("services")) {

@@ -87,8 +87,9 @@ func (s *Session) End() {
 	s.server.busy.Unlock()
 }
 
-// Commit makes the writes of a session that has ended visible to later sessions, until a checkpoint is rolled back. The session
-// may be another server's, but an earlier commit must have been rolled back. Changes to policies and params need Refresh.
+// Commit makes the writes of a session that has ended visible to later sessions, until a checkpoint is rolled back. The
+// session may be another server's, but an earlier commit must have been rolled back. Changes to policies and params
+// need Refresh.
 func (s *Server) Commit(session *Session) error {
 	for ref, object := range session.written {
 		if err := s.commit(s.objects.table(ref.table.prefix), ref.key, object, session.picked); err != nil {

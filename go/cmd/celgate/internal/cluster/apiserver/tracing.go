@@ -97,7 +97,8 @@ func (s *Server) mutate(ctx context.Context, e *Evaluated, a admission.Attribute
 	if !s.hasMutatingPolicies() || a.GetObject() == nil {
 		return nil
 	}
-	if s.schemasVersion != s.table(definitions.GroupResource()).version && s.definition(a.GetResource().GroupResource()) != nil {
+	schemasOutdated := s.schemasVersion != s.table(definitions.GroupResource()).version
+	if schemasOutdated && s.definition(a.GetResource().GroupResource()) != nil {
 		if err := s.startMutating(); err != nil {
 			return fmt.Errorf("restarting the mutating plugin: %w", err)
 		}

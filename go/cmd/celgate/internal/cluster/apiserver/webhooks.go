@@ -37,7 +37,8 @@ func (s *Server) newLazyWebhooks(plugins *admission.Plugins, name string) lazyWe
 
 // Handles implements admission.Interface.
 func (l lazyWebhooks) Handles(admission.Operation) bool {
-	return l.server.objects.table("validatingwebhookconfigurations").size()+l.server.objects.table("mutatingwebhookconfigurations").size() > 0
+	table := l.server.objects.table
+	return table("validatingwebhookconfigurations").size()+table("mutatingwebhookconfigurations").size() > 0
 }
 
 // Admit implements admission.MutationInterface.

@@ -147,7 +147,8 @@ func decode(data []byte, kind schema.GroupVersionKind, typed bool) (*Page, error
 	if err != nil {
 		return nil, fmt.Errorf("expected a list from the server, got %T", decoded)
 	}
-	page := &Page{Remaining: ptr.Deref(about.GetRemainingItemCount(), 0), continueToken: about.GetContinue(), bytes: len(data)}
+	page := &Page{continueToken: about.GetContinue(), bytes: len(data)}
+	page.Remaining = ptr.Deref(about.GetRemainingItemCount(), 0)
 	page.Objects, err = meta.ExtractList(decoded)
 	return page, err
 }
