@@ -9,7 +9,7 @@ inputs:
     description: Further flags of `celgate check`, separated by spaces
     default: ""
   base:
-    description: Whether to check a pull request as an update of its base, so that only new findings fail
+    description: Whether to check a pull request, merge group or push as an update of its base, so that only new findings fail
     default: "true"
   summary:
     description: Whether to write the report to the job's summary
@@ -83,26 +83,6 @@ runs:
       BASE: ${{ github.event.pull_request.base.sha || github.event.merge_group.base_sha }}
       HEAD: ${{ github.event.pull_request.head.sha }}
       QUEUE: ${{ github.event.merge_group.base_ref }}
-    run: |
-      set -f
-      [ -z "$QUEUE" ] || export GITHUB_BASE_REF=$QUEUE
-      paths=()
-      while IFS= read -r path; do [ -z "$path" ] || paths+=("$path"); done <<<"$PATHS"
-      excludes_base='(^|[[:space:]])--(base|old|operation|subresource|dry-run)'
-      if [ "$USE_BASE" = true ] && [ -n "$BASE" ] && ! [[ $ARGS =~ $excludes_base ]]; then
-        if base=$("$GITHUB_ACTION_PATH/packaging/base" "${paths[0]:-.}" "$BASE" "$HEAD"); then
-          ARGS="--base $base $ARGS"
-        else
-          echo "::warning::All objects are checked as new, as there is no base to compare with. Check out the pull request with fetch-depth: 0"
-        fi
-      fi
-      report=$(mktemp "$RUNNER_TEMP/celgate-report.XXXXXX")
-      flags=(--output github)
-      [ "$SUMMARY" != true ] || flags+=(--report "$report")
-      status=0
-      # shellcheck disable=SC2086 # both have several words
-      [ "$PULL" != true ] || celgate pull $ARGS $PULL_ARGS -- "${paths[@]}" || status=$?
-      # shellcheck disable=SC2086 # ARGS has several words
-      celgate check "${flags[@]}" $ARGS -- "${paths[@]}" || status=$?
-      cat "$report" >>"${GITHUB_STEP_SUMMARY:-/dev/null}"
-      exit "$status"
+      BEFORE: ${{ github.event.before }}
+      DEFAULT_BRANCH: ${{ github.event.repository.default_branch }}
+    run: '"$GITHUB_ACTION_PATH/packaging/action"'

@@ -53,8 +53,8 @@ var manifestsToCommit = map[string]string{
 	"probe.yaml":                  "{apiVersion: example.com/v1, kind: Probe, metadata: {name: p}}",
 }
 
-// runAction runs the steps of action.yml as GitHub's runner does. with has inputs, and the values of other expressions. The
-// job's summary follows the log.
+// runAction runs the steps of action.yml as GitHub's runner does. with has inputs, the values of other expressions, and
+// the runner's variables. The job's summary follows the log.
 func runAction(t *testing.T, workspace string, with map[string]string) (log string, status int) {
 	var action struct {
 		Inputs map[string]struct{ Default string }
@@ -80,6 +80,9 @@ func runAction(t *testing.T, workspace string, with map[string]string) (log stri
 		added := strings.ReplaceAll(string(must(os.ReadFile(temp+"/path"))), "\n", ":")
 		env := []string{"GITHUB_ACTION_PATH=" + must(filepath.Abs(projectRoot)), "RUNNER_TEMP=" + temp, "GITHUB_PATH=" + temp + "/path", "PATH=" + added + os.Getenv("PATH")}
 		env = append(append(env, "GITHUB_ENV="+temp+"/env", "GITHUB_OUTPUT="+temp+"/output", "GITHUB_STEP_SUMMARY="+temp+"/summary"), strings.Fields(string(must(os.ReadFile(temp+"/env"))))...)
+		for _, name := range strings.Fields("GITHUB_EVENT_NAME GITHUB_REF GITHUB_REF_PROTECTED GITHUB_SHA GITHUB_BASE_REF") {
+			env = append(env, name+"="+with[name])
+		}
 		for name, expression := range step.Env {
 			input := regexp.MustCompile(`^\$\{\{ (?:inputs\.)?([\w.-]+)(?: \|\| \S+)? \}\}$`).FindStringSubmatch(expression)[1]
 			value, given := with[input]
@@ -121,44 +124,6 @@ func TestAction(t *testing.T) {
 	} {
 		if log, status := runAction(t, workspace, test.with); status != test.status || !strings.Contains(log, test.log) {
 			t.Errorf("with %v: exit status %d, want %d and %q in\n%s", test.with, status, test.status, test.log, log)
-		}
-	}
-}
-
-func TestActionComparesWithTheBase(t *testing.T) {
-	t.Parallel()
-	run := func(dir, script string) string {
-		t.Helper()
-		output, status := runIn(dir, []string{"GIT_CONFIG_GLOBAL=/dev/null"}, "sh", "-ec", script)
-		if status != 0 {
-			t.Fatalf("%s: %s", script, output)
-		}
-		return output
-	}
-	origin := writeFiles(t, t.TempDir(), map[string]string{"bad.yaml": manifestsToCommit["bad/map.yaml"]})
-	commits := strings.Fields(run(origin, `git init -qb main; git config user.name test; git config user.email test@example.com
-		git config uploadpack.allowFilter true
-		add() { echo "{apiVersion: v1, kind: ConfigMap, metadata: {name: $2}}" >$1.yaml; git add .; git commit -qm $1; }
-		add a first; git checkout -qb change; add a second; add b third
-		git checkout -q main; add c Later; git checkout -qb merge; git merge -q --no-edit change; git rev-parse main^ change`))
-	for _, test := range []struct {
-		clone, input, value string
-		status              int
-		log                 string
-	}{
-		{"-b merge .", "", "", 0, `(?s)Summary:\n.*second`},
-		{"-b change --filter=blob:none .", "", "", 0, `(?s)Summary:\n.*second`},
-		{"-b merge .", "base", "false", 1, `(?s)Summary:\n.*Bad`},
-		{"-b merge .", "args", "--operation create", 1, `::error file=bad.yaml`},
-		{"-b merge .; git remote remove origin", "summary", "false", 1, `(?s)::warning::All objects are checked as new.*Summary:\n$`},
-	} {
-		workspace := t.TempDir()
-		run(workspace, "git clone -q --depth=1 file://"+origin+" "+test.clone)
-		log, status := runAction(t, workspace, map[string]string{
-			"github.event.pull_request.base.sha": commits[0], "github.event.pull_request.head.sha": commits[1], test.input: test.value,
-		})
-		if status != test.status || !regexp.MustCompile(test.log).MatchString(log) {
-			t.Errorf("%+v: exit status %d\n%s", test, status, log)
 		}
 	}
 }

@@ -41,6 +41,9 @@ type Base struct {
 
 // OpenBase sets Base if the flags name one. The caller must call close unless there is an error.
 func (s *Settings) OpenBase() (close func(), err error) {
+	if advice := os.Getenv("CELGATE_MISSING_BASE"); advice != "" && s.Strict { // set by packaging/action
+		return nil, errors.New("--strict needs the base, which could not be fetched. " + advice)
+	}
 	if s.BaseRef == "" {
 		s.Base = s.openOld()
 		return func() {}, nil
