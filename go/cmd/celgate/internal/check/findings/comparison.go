@@ -22,6 +22,8 @@ type Comparison struct {
 	ExistingFindings int `json:"existingFindings"`
 	// Unaffected counts the objects and releases that are not checked again.
 	Unaffected int `json:"unaffected"`
+	// Unread has the changed files that no checked deployment reads.
+	Unread []string `json:"unread,omitempty"`
 
 	// blocked counts the changes that an existing finding keeps from being deployed.
 	blocked int
@@ -34,10 +36,11 @@ type Comparison struct {
 func (c Comparison) IsZero() bool { return c.Base == "" }
 
 // CompareWith names the base. It must precede Finish. skippedInBase has the names of the files that the base skips, too.
-func (s *Summary) CompareWith(name string, unaffected int, skippedInBase map[string]bool) {
+func (s *Summary) CompareWith(name string, unaffected int, skippedInBase map[string]bool, unread []string) {
 	s.Comparison.Base = name
 	s.Comparison.Unaffected = unaffected
 	s.Comparison.skippedInBase = skippedInBase
+	s.Comparison.Unread = unread
 }
 
 func (c *Comparison) add(v *assessment.Verdict) {
@@ -54,7 +57,7 @@ func (c *Comparison) add(v *assessment.Verdict) {
 // hasObjects reports whether either version has objects, even if no request is sent.
 func (c *Comparison) hasObjects() bool { return c.Unaffected+len(c.Effects) > 0 }
 
-// sentences continues "Compared with main: ".
+// sentences continues "Compared with main: ". Markdown does not escape them, so they have no text of the user.
 func (c *Comparison) sentences() string {
 	var effects []string
 	for _, effect := range report.Effects {
@@ -67,6 +70,9 @@ func (c *Comparison) sentences() string {
 		none = "no changes among the objects that could be compared"
 	}
 	text := cmp.Or(strings.Join(effects, ", "), none) + "."
+	if len(effects) == 0 && len(c.Unread) > 0 {
+		text += " No checked deployment reads " + display.Count(len(c.Unread), "changed file.", "changed files.")
+	}
 	if c.Restarts > 0 {
 		text += " " + display.Count(c.Restarts, "workload restarts.", "workloads restart.")
 	}
@@ -82,6 +88,9 @@ func (c *Comparison) line() string {
 		return ""
 	}
 	line := "Compared with " + display.Printable(c.Base) + ": " + c.sentences()
+	if len(c.Effects) == 0 && len(c.Unread) > 0 {
+		line += " Unread: " + display.Printable(display.FirstNames(c.Unread, maxFiles)) + "."
+	}
 	if c.Unaffected > 0 {
 		line += " --full also checks " + display.Count(c.Unaffected, "unaffected object or release.", "unaffected objects and releases.")
 	}

@@ -98,7 +98,7 @@ func isUnfollowed(v *assessment.Verdict) bool {
 // addSkipped records a skipped file if it may have objects.
 func (s *Summary) addSkipped(skipped repository.SkippedFile) {
 	u := &Unchecked{Place: manifests.Place{File: skipped.File}, Cause: skipped.Reason.Cause(), What: "path"}
-	u.Existing = s.Comparison.skippedInBase[skipped.File]
+	u.Existing = s.Comparison.skippedInBase[skipped.File] && !slices.Contains(s.Comparison.Unread, skipped.File)
 	if u.Cause != "" {
 		s.record(u, s.settings.Exceptions.About(settings.Subject{File: u.File}).OfCause(u.Cause))
 	}

@@ -70,7 +70,7 @@ func (r *run) compare(ctx context.Context) (isDone bool, err error) {
 	// The charts that the change cannot affect are not built.
 	account.Skipped = slices.DeleteFunc(account.Skipped, func(file repository.SkippedFile) bool { return file.Reason == repository.NotBuilt })
 	account.Warnings = append(account.Warnings, base.Warnings...)
-	r.summary.CompareWith(base.Name, comparing.Unaffected, skippedIn(oldContent, base))
+	r.summary.CompareWith(base.Name, comparing.Unaffected, skippedIn(oldContent, base), changedIn(account, base))
 	r.finish(account, existing)
 	return true, nil
 }
@@ -179,6 +179,17 @@ func skippedIn(old *Content, base *settings.Base) map[string]bool {
 	for _, skipped := range old.Repository.Account().Skipped {
 		if skipped.Reason.Cause() != "" {
 			names[base.Rename(skipped.File)] = true
+		}
+	}
+	return names
+}
+
+// changedIn returns the skipped files that differ from those of a commit.
+func changedIn(account repository.Account, base *settings.Base) (names []string) {
+	for _, skipped := range account.Skipped {
+		isSettings := slices.Contains(settings.FileNames, filepath.Base(skipped.File))
+		if !base.IsDirectory && skipped.Reason != repository.Ignored && !isSettings && base.Differs(files.Canonical(skipped.File)) {
+			names = append(names, skipped.File)
 		}
 	}
 	return names
