@@ -5,6 +5,7 @@ import (
 	"context"
 	"slices"
 
+	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/manifests"
@@ -39,4 +40,15 @@ func (c *Cluster) Existing(ctx context.Context, kind schema.GroupKind, namespace
 		}
 	}
 	return &manifests.Document{Place: cmp.Or(found.place, manifests.Place{File: live.Path}), Object: object}, nil
+}
+
+// HasAnnotated reports whether an existing object from a file has all of some annotations.
+func (c *Cluster) HasAnnotated(annotations labels.Set) bool {
+	selector := annotations.AsSelectorPreValidated()
+	for _, old := range c.oldVersions {
+		if old != nil && old.object != nil && selector.Matches(labels.Set(old.object.GetAnnotations())) {
+			return true
+		}
+	}
+	return false
 }

@@ -217,7 +217,7 @@ func (in *installation) serve(r helmclient.Request) (response kubeclient.RawResp
 func (in *installation) forward(r helmclient.Request) (response kubeclient.RawResponse, err error) {
 	o := in.object(r.Subject)
 	request := in.request
-	request.Store = in.storesAtOnce(o.Document, r.Method)
+	request.Store = in.storesAtOnce(o.Document, r.Method) && !in.keepsOldDefinition(o.Document)
 	if in.isOver || o == in.record && r.Method == http.MethodPost { // the user may not be allowed to read Secrets
 		request.Operation = settings.Create
 	}
@@ -226,6 +226,13 @@ func (in *installation) forward(r helmclient.Request) (response kubeclient.RawRe
 	o.last, response, err = in.target.Cluster.Forward(in.ctx, o.Document, forwarded, request)
 	o.code = response.Code
 	return r.Shorten(response), err
+}
+
+// keepsOldDefinition is true for an existing CRD in crds/ if the install stands for an upgrade, which would not replace it.
+func (in *installation) keepsOldDefinition(d *manifests.Document) bool {
+	c := in.target.Cluster
+	isInCRDs := d.Object.GetKind() == deployment.DefinitionKind && !in.isRecorded
+	return isInCRDs && in.managed == nil && c.Has(d.Object) && c.HasAnnotated(ownerAnnotations(in.Release, in.Namespace))
 }
 
 // storesAtOnce is false for the policies that wait puts in force, and for those that were in force before the release. A chart

@@ -135,8 +135,11 @@ func (r *release) addOwnership(d *manifests.Document) { AddOwnership(d, r.Releas
 
 // AddOwnership adds what Helm adds to the objects of a release.
 func AddOwnership(d *manifests.Document, name, namespace string) {
-	d.AddMetadata(map[string]string{"app.kubernetes.io/managed-by": "Helm"},
-		map[string]string{"meta.helm.sh/release-name": name, "meta.helm.sh/release-namespace": namespace})
+	d.AddMetadata(map[string]string{"app.kubernetes.io/managed-by": "Helm"}, ownerAnnotations(name, namespace))
+}
+
+func ownerAnnotations(name, namespace string) map[string]string {
+	return map[string]string{"meta.helm.sh/release-name": name, "meta.helm.sh/release-namespace": namespace}
 }
 
 // Helm has the errors of templates only as text.
