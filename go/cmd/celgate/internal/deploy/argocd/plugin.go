@@ -16,6 +16,7 @@ import (
 	"github.com/celgate/celgate/go/cmd/celgate/internal/deploy/gitops"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/deploy/kustomize"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/cause"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/input/files"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/manifests"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/settings"
 )
@@ -108,11 +109,11 @@ func (r *renderer) discover() string {
 	for _, rule := range r.Discovery {
 		switch {
 		case rule.FileName != "":
-			if len(findMatches(r.tree, path.Join(r.dir, rule.FileName), path.Match)) > 0 {
+			if r.hasMatch(rule.FileName, path.Match) {
 				return rule.Plugin
 			}
 		case rule.Find.Glob != "":
-			if len(findMatches(r.tree, path.Join(r.dir, rule.Find.Glob), doublestar.Match)) > 0 {
+			if r.hasMatch(rule.Find.Glob, doublestar.Match) {
 				return rule.Plugin
 			}
 		case len(rule.Find.Command) > 0:
@@ -120,4 +121,15 @@ func (r *renderer) discover() string {
 		}
 	}
 	return ""
+}
+
+func (r *renderer) hasMatch(pattern string, match func(pattern, name string) (bool, error)) bool {
+	base, rest := doublestar.SplitPattern(path.Join(r.dir, pattern))
+	dir, _ := r.tree.Resolve(base) // Walk finds nothing then
+	for name := range r.tree.Walk(base) {
+		if isMatch, _ := match(rest, files.Relative(dir, name)); isMatch && name != dir {
+			return true
+		}
+	}
+	return false
 }
