@@ -64,6 +64,7 @@ func TestActionComparesWithTheBase(t *testing.T) {
 		{"no fetch with strict settings", noOrigin + "; echo 'strict: true' >celgate.yaml", pull, nil, 2, `--strict needs the base`},
 		{"a merge group", "-b merge .", queue, nil, 0, `(?s)Summary:\n.*second`},
 		{"a target without the pull request", "-b main .", pull, target, 2, `::error::The checkout lacks the pull request`},
+		{"a target without a base", "-b main .", target, with{"base": "false"}, 2, `::error::The checkout lacks`},
 		{"a target with it", "-b merge .", pull, target, 0, `(?s)Summary:\n.*second`},
 		{"a push to main", "-b main .", push("refs/heads/main", commits[0]), nil, 1, `\A[^:]*::error file=c.yaml[^\n]*\n[^:]`},
 		{"a second push to a branch", "-b wrong .", push("refs/heads/wrong", commits[3]), nil, 1, `::error file=d.yaml`},
@@ -99,13 +100,19 @@ func TestActionAcceptsAnExceptedDownload(t *testing.T) {
 	if _, err := exec.LookPath("jq"); err != nil {
 		t.Skip("skipped: it needs jq")
 	}
-	const chart = "{apiVersion: v2, name: c, version: 1.0.0, dependencies: [{name: d, version: 1.0.0, repository: 'https://example.com'}]}"
+	const remote = "resources: ['https://example.com/map.yaml']"
 	workspace := writeFiles(t, t.TempDir(), map[string]string{
-		"private/Chart.yaml": chart, "public/Chart.yaml": chart, "map.yaml": manifestsToCommit["good app/map.yaml"],
+		"private/kustomization.yaml": remote, "public/kustomization.yaml": remote,
 		"celgate.yaml": "exceptions: [{path: private, cause: needs-download, reason: needs a login}]",
 	})
-	const refuse = "--allow-host none.example.com"
-	expectAction(t, workspace, map[string]string{"paths": "private\nmap.yaml", "pull-args": refuse}, 0, "have exceptions")
-	expectAction(t, workspace, map[string]string{"pull-args": refuse}, 2, "Cannot pull")
-	expectAction(t, workspace, map[string]string{"paths": "map.yaml", "pull-args": "--wrong"}, 2, "unknown flag")
+	base := runGit(t, workspace, "git init -q; add map first; git rev-parse HEAD; add map second")[0]
+	with := map[string]string{
+		"github.event.pull_request.base.sha": base, "paths": "private\nmap.yaml", "pull-args": "--allow-host none.example.com",
+	}
+	expectAction(t, workspace, with, 0, "have exceptions")
+	with["paths"] = "."
+	expectAction(t, workspace, with, 2, "Cannot pull")
+	with["paths"] = "private"
+	with["pull-args"] = "--wrong"
+	expectAction(t, workspace, with, 2, "unknown flag")
 }

@@ -70,7 +70,7 @@ func (r *run) compare(ctx context.Context) (isDone bool, err error) {
 	// The charts that the change cannot affect are not built.
 	account.Skipped = slices.DeleteFunc(account.Skipped, func(file repository.SkippedFile) bool { return file.Reason == repository.NotBuilt })
 	account.Warnings = append(account.Warnings, base.Warnings...)
-	r.summary.CompareWith(base.Name, comparing.Unaffected, skippedIn(oldContent, base), changedIn(account, base))
+	r.summary.CompareWith(base.Name, comparing.Unaffected, skippedIn(oldContent, base), changedIn(account, r.Settings))
 	r.finish(account, existing)
 	return true, nil
 }
@@ -184,11 +184,15 @@ func skippedIn(old *Content, base *settings.Base) map[string]bool {
 	return names
 }
 
-// changedIn returns the skipped files that differ from those of a commit.
-func changedIn(account repository.Account, base *settings.Base) (names []string) {
+// changedIn returns the files that differ from those of the base, and are skipped although the user has not asked for that.
+func changedIn(account repository.Account, s *settings.Settings) (names []string) {
+	if s.Base.IsDirectory || s.NoIgnore { // it is not known which files differ
+		return nil
+	}
 	for _, skipped := range account.Skipped {
-		isSettings := slices.Contains(settings.FileNames, filepath.Base(skipped.File))
-		if !base.IsDirectory && skipped.Reason != repository.Ignored && !isSettings && base.Differs(files.Canonical(skipped.File)) {
+		isIntended := skipped.Reason == repository.Ignored || skipped.Reason == repository.Excluded ||
+			slices.Contains(settings.FileNames, filepath.Base(skipped.File))
+		if !isIntended && s.Base.Differs(files.Canonical(skipped.File)) {
 			names = append(names, skipped.File)
 		}
 	}
