@@ -3,6 +3,7 @@ package findings
 import (
 	"cmp"
 	"fmt"
+	"maps"
 	"regexp"
 	"slices"
 	"strconv"
@@ -111,9 +112,7 @@ func withoutObject(v *cluster.Response, message string) string {
 func addWords(words map[string]bool, value any) {
 	switch value := value.(type) {
 	case map[string]any:
-		for _, inner := range value {
-			addWords(words, inner)
-		}
+		addWords(words, slices.Collect(maps.Values(value)))
 	case []any:
 		for _, element := range value {
 			addWords(words, element)

@@ -97,19 +97,16 @@ const (
 func (s *Summary) String() string { return s.text(s.allLines()) }
 
 func (s *Summary) text(shown lineCounts) string {
-	var text strings.Builder
-	text.WriteString(s.notes(shown))
+	text := s.notes(shown)
 	if shown.causes > 0 {
-		text.WriteString("Findings by cause:\n" + s.Causes.table(shown.causes))
+		text += "Findings by cause:\n" + s.Causes.table(shown.causes)
 	}
-	text.WriteString(s.podsLine())
-	text.WriteString(s.Comparison.line())
-	text.WriteString(s.objectCounts())
-	fmt.Fprintf(&text, ". %s in force%s", display.Count(s.Policies, "policy", "policies"), s.skippedText())
+	text += s.podsLine() + s.Comparison.line() + s.objectCounts()
+	text += fmt.Sprintf(". %s in force%s", display.Count(s.Policies, "policy", "policies"), s.skippedText())
 	if len(s.Webhooks) > 0 {
-		return text.String() + ". Not simulated: the answers of the webhooks " + display.Printable(display.FirstNames(s.Webhooks, 3)) + "."
+		return text + ". Not simulated: the answers of the webhooks " + display.Printable(display.FirstNames(s.Webhooks, 3)) + "."
 	}
-	return text.String() + ". Not simulated: webhooks that are not in the files, and resource quotas."
+	return text + ". Not simulated: webhooks that are not in the files, and resource quotas."
 }
 
 func (s *Summary) objectCounts() string {

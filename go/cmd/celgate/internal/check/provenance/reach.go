@@ -1,68 +1,101 @@
 package provenance
 
 import (
-	"encoding/json"
 	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
+	"sync"
 
-	"sigs.k8s.io/kustomize/api/types"
-
-	"github.com/celgate/celgate/go/cmd/celgate/internal/check/assessment"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/deploy/kustomize"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/deployment"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/files"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/manifests"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/kube/objectdiff"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/support/lists"
 )
 
-// reach has the canonical paths of the files that shape an object.
-type reach struct {
-	*Inputs
-	// paths begins with the object's own file, and goes on towards the entry point.
-	paths []string
-	// above are the kustomizations and units on that way, which can set names, labels and images for many objects.
-	above []string
-	// all has each file that the innermost build has read.
-	all   []string
-	unset []string
+// file is an input of a build.
+type file struct {
+	text      string
+	documents []*node
+	// edits returns the lines that differ from the base. A new file has none, as all its lines are alike.
+	edits func() []int
 }
 
-// subject is an object that a build makes: that of a finding, or a unit or ConfigMap with its values.
-type subject = deployment.Unit
+// maxFile is the size in bytes of the largest file whose lines are looked up.
+const maxFile = 16 << 20
 
-// reach follows an object through its builds, as long as each unit passes something on.
-func (in *Inputs) reach(v *assessment.Verdict, builds []deployment.Build) *reach {
-	r := &reach{Inputs: in, paths: []string{files.Canonical(v.File)}}
-	if v.Entry.Failure != nil {
-		r.unset = slices.Clone(v.Entry.Failure.Unset)
-	} else if v.Entry.Document != nil {
-		r.unset = slices.Clone(v.Entry.Document.Unset)
+// read has no documents for the objects of a real cluster.
+func (in *Inputs) read(path string) *file {
+	if in.byPath[path] == nil {
+		f := &file{}
+		if manifests.HasExtension(path) || isKustomization(path) || isTemplate(path) {
+			text, _ := manifests.ReadText(in.settings.Files, path) // its build reports the error
+			f.text = string(text[:min(len(text), maxFile)])
+		}
+		if files.Exists(path) {
+			f.documents = outline(path, f.text)
+		}
+		f.edits = sync.OnceValue(func() []int {
+			if old, err := in.settings.Base.ReadOld(path); err == nil && len(old) > 0 && f.text != "" {
+				return objectdiff.EditedLines(string(old), f.text)
+			}
+			return nil
+		})
+		in.byPath[path] = f
 	}
-	subjects := []subject{{Place: v.Place, Kind: v.Kind, Name: v.Name}}
+	return in.byPath[path]
+}
+
+func (in *Inputs) documents(paths ...string) (all []*node) {
+	for _, path := range paths {
+		all = append(all, in.read(path).documents...)
+	}
+	return all
+}
+
+// documentAt returns the document with a line. In a template, any document may be the one.
+func (in *Inputs) documentAt(place manifests.Place) []*node {
+	all := in.read(files.Canonical(place.File)).documents
+	if isTemplate(place.File) && place.Line <= 1 || len(all) == 0 {
+		return all
+	}
+	at, _ := slices.BinarySearchFunc(all[1:], place.Line+1, func(n *node, line int) int { return n.line - line })
+	if items := lists.Filter(all[at].get("items").children, func(n *node) bool { return n.line == place.Line }); len(items) == 1 {
+		return items
+	}
+	return all[at : at+1]
+}
+
+func (t *tracer) add(inputs ...*node) { t.inputs = lists.AppendNew(t.inputs, inputs...) }
+
+// reach follows the object through its builds, as long as each unit passes something on.
+func (t *tracer) reach(builds []deployment.Build) {
+	t.add(t.documentAt(t.Place)...)
+	if t.chart != "" {
+		t.add(t.documents(filepath.Join(t.chart, "values.yaml"))...)
+	}
+	subjects := []deployment.Unit{{Place: t.Place, Kind: t.Kind, Name: t.Name}}
 	for i, b := range builds {
-		if i == 0 {
-			r.all = b.Files
+		t.subjects = append(t.subjects, subjects...)
+		paths := lists.Filter(b.Files, func(path string) bool { return !isOtherValues(path, b) })
+		if t.Builds == nil { // these begin with the file that counts most
+			slices.Reverse(paths)
 		}
 		for _, s := range subjects {
-			r.addFiles(lists.Filter(b.Files, func(path string) bool { return !isOtherValues(path, b) }), s)
+			t.addFiles(paths, s)
 		}
-		if b.Unit.Kind == "" {
+		t.above = append(t.above, t.documentAt(b.Unit.Place)...)
+		if hasFailed := i == 0 && t.Entry.Failure != nil; b.Unit.Kind == "" || !hasFailed && !t.isShapedBy(b, subjects[0]) {
 			break
 		}
-		r.above = lists.AppendNew(r.above, files.Canonical(b.Unit.File))
-		hasFailed := i == 0 && v.Entry.Failure != nil
-		if !hasFailed && !r.isShapedBy(b, subjects[0]) {
-			break
-		}
-		r.unset = append(r.unset, b.Unset...)
-		subjects = append([]subject{b.Unit}, b.ConfigMaps...)
+		t.leads.Unset = append(t.leads.Unset, b.Unset...)
+		subjects = append([]deployment.Unit{b.Unit}, b.ConfigMaps...)
 		for _, s := range subjects {
-			r.add(files.Canonical(s.File))
+			t.add(t.documentAt(s.Place)...)
 		}
 	}
-	return r
 }
 
 // isOtherValues reports whether a file beside a chart has values that the unit does not name. Helm loads it anyway.
@@ -72,125 +105,86 @@ func isOtherValues(path string, b deployment.Build) bool {
 		slices.Contains(b.Files, filepath.Join(strings.TrimSuffix(filepath.Dir(path), "/ci"), "Chart.yaml"))
 }
 
-// chart returns the directory of the chart that has the object or the failure, or "".
-func (r *reach) chart() string {
-	if at := strings.LastIndex(r.paths[0], "/templates/"); at >= 0 {
-		return r.paths[0][:at]
-	}
-	for _, path := range append(r.paths[:1:1], r.all...) {
-		if filepath.Base(path) == "Chart.yaml" {
-			return filepath.Dir(path)
-		}
-	}
-	return ""
-}
-
-// add leaves out the objects of a real cluster.
-func (r *reach) add(path string) {
-	if files.Exists(path) {
-		r.paths = lists.AppendNew(r.paths, path)
-	}
-}
-
-// toolOptions matches the JSON of an Application that has values or overrides.
-var toolOptions = regexp.MustCompile(`"(helm|kustomize|jsonnet)":\{`)
+var (
+	// toolOptions matches the JSON of an Application that has values or overrides.
+	toolOptions = regexp.MustCompile(`"(helm|kustomize|jsonnet)":\{`)
+	// chartPart matches the files of a chart that have no values, and apiVersion a manifest.
+	chartPart  = regexp.MustCompile(`/(templates|crds)/|/(Chart\.yaml|values\.schema\.json)$`)
+	apiVersion = regexp.MustCompile(`(?m)^(\{\s*)?"?apiVersion"?:`)
+)
 
 // isShapedBy reports whether the spec of a unit has values, patches or variables for an object.
-func (r *reach) isShapedBy(b deployment.Build, s subject) bool {
-	switch {
-	case s.Place == b.Unit.Place:
-		return true
-	case b.Unit.Kind == "Application":
-		return toolOptions.MatchString(b.JSON)
-	case b.Unit.Kind != "Kustomization":
-		return true
+func (t *tracer) isShapedBy(b deployment.Build, s deployment.Unit) bool {
+	if s.Place == b.Unit.Place || b.Unit.Kind != "Kustomization" {
+		return s.Place == b.Unit.Place || b.Unit.Kind != "Application" || toolOptions.MatchString(b.JSON)
 	}
-	var unit struct {
-		Spec struct {
-			Patches   []types.Patch
-			PostBuild any
-		}
-	}
-	_ = json.Unmarshal([]byte(b.JSON), &unit) // it has the fields that are valid
-	hasVariables := func(path string) bool { return strings.Contains(r.read(path).text, "${") }
-	return unit.Spec.PostBuild != nil && slices.ContainsFunc(r.paths, hasVariables) ||
-		slices.ContainsFunc(unit.Spec.Patches, func(p types.Patch) bool { return selects(p, s) })
+	spec := outline("", b.JSON)[0].get("spec")
+	hasVariables := func(n *node) bool { return strings.Contains(t.read(n.file).text, "${") }
+	return spec.get("postBuild").line > 0 && slices.ContainsFunc(t.inputs, hasVariables) ||
+		slices.ContainsFunc(spec.get("patches").children, func(patch *node) bool { return patch.isFor(s) })
 }
 
-// addFiles adds the files of one build that concern an object.
-func (r *reach) addFiles(paths []string, s subject) {
-	own := files.Canonical(s.File)
-	isRendered := isTemplate(own) || !slices.ContainsFunc(paths, isKustomization)
+// addFiles adds what concerns an object in the files of one build.
+func (t *tracer) addFiles(paths []string, s deployment.Unit) {
+	isRendered := isTemplate(s.File) || !slices.ContainsFunc(paths, isKustomization)
 	for _, path := range paths {
 		switch {
 		case isKustomization(path):
-			r.above = lists.AppendNew(r.above, path)
-			for _, k := range r.read(path).documents() {
-				r.addKustomization(path, &k, s, paths)
+			t.above = append(t.above, t.documents(path)...)
+			for _, document := range t.documents(path) {
+				for _, entry := range document.all(func(n *node) bool { return n.depth > 2 })[1:] {
+					t.addEntry(entry, s, paths)
+				}
 			}
-		case isRendered && r.hasValues(path), filepath.Ext(own) == ".jsonnet" && filepath.Ext(path) == ".libsonnet":
-			r.add(path)
+		case filepath.Ext(s.File) == ".jsonnet" && filepath.Ext(path) == ".libsonnet",
+			isRendered && !chartPart.MatchString("/"+filepath.ToSlash(files.Relative(t.settings.Root, path))) &&
+				t.read(path).text != "" && !apiVersion.MatchString(t.read(path).text):
+			t.add(t.read(path).documents...)
 		}
 	}
 }
 
-// addKustomization adds the patches for an object, and the files from which the object is generated. It opens only
-// what the build has read, as a kustomization may name any path.
-func (r *reach) addKustomization(path string, k *types.Kustomization, s subject, read []string) {
-	resolve := func(name string) string { return files.Canonical(filepath.Join(filepath.Dir(path), name)) }
-	for _, p := range kustomize.PatchesOf(k) {
-		file := path
-		if p.Path != "" {
-			file = resolve(p.Path)
+// addEntry adds a patch for an object, or the files from which it is generated. It opens only what the build has read,
+// as a kustomization may name any path.
+func (t *tracer) addEntry(entry *node, s deployment.Unit, read []string) {
+	named := func() (documents []*node) {
+		for _, n := range entry.all(func(n *node) bool { return n.key == "patch" }) {
+			if path := files.Canonical(filepath.Join(filepath.Dir(n.file), n.value[strings.Index(n.value, "=")+1:])); slices.Contains(read, path) {
+				documents = append(documents, t.read(path).documents...)
+			}
 		}
-		if slices.Contains(read, file) && (selects(p, s) || p.Target == nil && p.Path != "" && r.isPatchFor(file, s)) {
-			r.add(file)
-		}
+		return documents
 	}
-	for _, name := range sourcesOf(k, s, path == files.Canonical(s.File)) {
-		if file := resolve(name); slices.Contains(read, file) {
-			r.add(file)
-		}
+	switch section := entry.parent.key; {
+	case section == "transformers", section == "replacements", entry.isPatch() && slices.Contains(t.built, entry.file):
+		t.above = append(t.above, named()...)
+	case entry.isPatch() && entry.isFor(s) && entry.get("path").value == "":
+		t.add(entry)
+	case entry.isPatch() && entry.isFor(s), section == "helmCharts" && entry.file == files.Canonical(s.File),
+		section == "configMapGenerator" && s.Kind == "ConfigMap" && manifests.MayBecome(entry.get("name").value, s.Name):
+		t.add(named()...)
+	case entry.isPatch() && entry.get("target").line == 0:
+		t.add(lists.Filter(named(), func(document *node) bool { return document.isFor(s) })...)
 	}
 }
 
-func (r *reach) isPatchFor(path string, s subject) bool {
-	f := r.read(path)
-	return strings.Contains(f.text, s.Kind) && hasObject(f.documents(), s)
-}
+func (n *node) isPatch() bool { return n.key == element && strings.HasPrefix(n.parent.key, "patches") }
 
-// sourcesOf returns the files of the generators of an object. isOwn is true if the kustomization is the object's file.
-func sourcesOf(k *types.Kustomization, s subject, isOwn bool) (names []string) {
-	for _, g := range k.ConfigMapGenerator {
-		if s.Kind != "ConfigMap" || !manifests.MayBecome(g.Name, s.Name) {
-			continue
+// isFor reports whether a patch, or its entry in a kustomization, may apply to an object. It takes labels to match.
+func (n *node) isFor(s deployment.Unit) bool {
+	if target := n.get("target"); target.line > 0 {
+		matches := func(key, text string) bool {
+			isMatch, _ := regexp.MatchString("^(?:"+target.get(key).value+")$", text) // the build reports the error
+			return isMatch || target.get(key).value == ""
 		}
-		for _, source := range slices.Concat(g.FileSources, g.EnvSources) {
-			names = append(names, source[strings.Index(source, "=")+1:])
-		}
+		return matches("kind", s.Kind) && (matches("name", s.Name) || manifests.MayBecome(target.get("name").value, s.Name))
 	}
-	for i := 0; isOwn && i < len(k.HelmCharts); i++ {
-		names = append(names, k.HelmCharts[i].ValuesFile)
-		names = append(names, k.HelmCharts[i].AdditionalValuesFiles...)
+	if patch := n.get("patch"); patch.line > 0 {
+		return patch.isFor(s) || strings.Contains(patch.value, s.Kind) // it is a quoted text
 	}
-	return names
+	return n.get("kind").value == s.Kind && manifests.MayBecome(n.get("metadata").get("name").value, s.Name)
 }
 
-// selects reports whether a patch may apply to an object. It takes labels and annotations to match.
-func selects(p types.Patch, s subject) bool {
-	if p.Target == nil {
-		return hasObject(parse(p.Patch), s)
-	}
-	return matches(p.Target.Kind, s.Kind) && (matches(p.Target.Name, s.Name) || manifests.MayBecome(p.Target.Name, s.Name))
-}
+func isKustomization(p string) bool { return slices.Contains(kustomize.FileNames, filepath.Base(p)) }
 
-func matches(pattern, text string) bool {
-	isMatch, _ := regexp.MatchString("^(?:"+pattern+")$", text) // the build reports the error
-	return isMatch || pattern == ""
-}
-
-func hasObject(documents []types.Kustomization, s subject) bool {
-	return slices.ContainsFunc(documents, func(d types.Kustomization) bool {
-		return d.Kind == s.Kind && d.MetaData != nil && manifests.MayBecome(d.MetaData.Name, s.Name)
-	})
-}
+func isTemplate(path string) bool { return strings.Contains("/"+filepath.ToSlash(path), "/templates/") }

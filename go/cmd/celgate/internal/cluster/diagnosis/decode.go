@@ -1,6 +1,7 @@
 package diagnosis
 
 import (
+	"cmp"
 	"encoding/base64"
 	"encoding/json"
 	"errors"
@@ -111,14 +112,14 @@ func describe(object map[string]any, path Path, err error) Finding {
 
 // Unknown returns the finding on a field that the schema lacks. Its value is not shown, as a misplaced one may be secret.
 func Unknown(object map[string]any, path Path) Finding {
-	f := at(object, path, "", UnknownField, scalar(path.In(object)))
+	f := at(object, path, "", UnknownField, Scalar(path.In(object)))
 	f.Message = fmt.Sprintf("unknown field %q", f.Field)
 	return f
 }
 
 // withValue returns a finding on the value of a field.
 func withValue(object map[string]any, path Path, rule string) Finding {
-	value := scalar(path.In(object))
+	value := Scalar(path.In(object))
 	f := at(object, path, "", rule, value)
 	if !mayBeSecret(path) {
 		f.Value = value
@@ -134,43 +135,26 @@ func mayBeSecret(path Path) bool {
 func wrongType(object map[string]any, path Path, wanted string) Finding {
 	f := withValue(object, path, WrongType)
 	f.Message = fmt.Sprintf("%s is %s, but must be %s", f.Field, typeOf(path.In(object)), wanted)
-	if scalar(path.In(object)) != nil && wanted == "a string" {
+	if Scalar(path.In(object)) != nil && wanted == "a string" {
 		f.Message += ". Put the value in quotes"
 	}
 	return f
 }
 
-func typeOf(value any) string {
-	switch value.(type) {
-	case nil:
-		return "null"
-	case map[string]any:
-		return "a map"
-	case []any:
-		return "a list"
-	case string:
-		return "a string"
-	case bool:
-		return "a boolean"
-	}
-	return "a number"
+// kindNames has the types of JSON, except for numbers.
+var kindNames = map[reflect.Kind]string{
+	reflect.Struct: "a map", reflect.Map: "a map", reflect.Slice: "a list", reflect.Bool: "a boolean", reflect.String: "a string",
+	reflect.Invalid: "null",
 }
 
+func typeOf(value any) string { return cmp.Or(kindNames[reflect.ValueOf(value).Kind()], "a number") }
+
 func wantedType(t reflect.Type) string {
-	switch t.Kind() {
-	case reflect.Struct, reflect.Map:
-		return "a map"
-	case reflect.Slice:
-		if t.Elem().Kind() == reflect.Uint8 {
-			return "a string in base64"
-		}
-		return "a list"
-	case reflect.Bool:
-		return "a boolean"
-	case reflect.String:
-		return "a string"
-	case reflect.Int32, reflect.Int64:
+	switch kind := t.Kind(); {
+	case kind == reflect.Slice && t.Elem().Kind() == reflect.Uint8:
+		return "a string in base64"
+	case kind == reflect.Int32 || kind == reflect.Int64:
 		return fmt.Sprintf("an integer of %d bits", t.Bits())
 	}
-	return "a number"
+	return cmp.Or(kindNames[t.Kind()], "a number")
 }

@@ -71,8 +71,8 @@ func at(object map[string]any, path Path, missing, rule string, detail any) Find
 	}
 }
 
-// scalar returns nil for a map or a list.
-func scalar(value any) any {
+// Scalar returns nil for a map or a list.
+func Scalar(value any) any {
 	switch value.(type) {
 	case map[string]any, []any:
 		return nil

@@ -14,25 +14,20 @@ import (
 type Path []any
 
 // String returns a text such as spec.containers[0].image.
-func (p Path) String() string {
-	return p.format(nil, func(index int, _ any) string { return strconv.Itoa(index) })
-}
+func (p Path) String() string { return p.named(nil) }
 
-// named is like String, but has no indexes. The elements of an object's lists have their names, if any.
+// named is like String, but if there is an object, the elements of its lists have their names instead of indexes.
 func (p Path) named(object map[string]any) string {
-	return p.format(object, func(_ int, element any) string {
-		return strconv.Quote(objectdiff.Name(element))
-	})
-}
-
-func (p Path) format(value any, subscript func(index int, element any) string) string {
+	value := any(object)
 	var text strings.Builder
 	for _, step := range p {
 		value = child(value, step)
-		if index, isIndex := step.(int); isIndex {
-			text.WriteString("[" + subscript(index, value) + "]")
+		if key, isKey := step.(string); isKey {
+			text.WriteString("." + key)
+		} else if object == nil {
+			fmt.Fprintf(&text, "[%d]", step)
 		} else {
-			text.WriteString("." + step.(string))
+			fmt.Fprintf(&text, "[%q]", objectdiff.Name(value))
 		}
 	}
 	return strings.TrimPrefix(text.String(), ".")
@@ -58,10 +53,8 @@ func (p Path) Keys() (keys policyset.Path) {
 
 // LastKey returns the name of the field, or of the list that has the element. It is "" for an empty path.
 func (p Path) LastKey() string {
-	for _, step := range slices.Backward(p) {
-		if key, isKey := step.(string); isKey {
-			return key
-		}
+	if keys := p.Keys(); len(keys) > 0 {
+		return keys[len(keys)-1]
 	}
 	return ""
 }

@@ -1,6 +1,7 @@
 package diagnosis
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"regexp"
@@ -180,19 +181,23 @@ func (b *blame) reduce(path Path, value any, keeps func(Path) bool) any {
 // selectors are the fields that policies mostly read to choose what they check. The last ones can also be the mistake.
 var selectors = []string{"apiVersion", "kind", "namespace", "name", "image"}
 
-// suspects returns the scalars at or below a path whose values the validation reads, or else the maps that it tests
-// for. isSole is true if it reads nothing but one of them.
+// suspects returns the scalars at or below a path whose values the validation reads, or else the innermost map that lacks
+// a field that it reads, or else the fields that it tests for. isSole is true if it reads nothing but one scalar.
 func (b *blame) suspects(scope Path) (found []Path, isSole bool) {
-	var scalars, tested []Path
+	var scalars, tested, lacking []Path
 	add := func(path Path, value any) bool {
-		_, isMap := value.(map[string]any)
-		isEqual := func(read policyset.Path) bool { return slices.Equal(read, path.Keys()) }
-		if scalar(value) != nil && slices.ContainsFunc(b.values, isEqual) {
-			scalars = append(scalars, path)
-		} else if isMap && len(path) > len(scope) && len(b.readsBelow(path)) == 0 {
-			tested = append(tested, path)
-		}
+		fields, isMap := value.(map[string]any)
 		_, isList := value.([]any)
+		isEqual := func(read policyset.Path) bool { return slices.Equal(read, path.Keys()) }
+		isAbsent := func(read policyset.Path) bool { return fields[read[len(path.Keys())]] == nil }
+		switch below := b.readsBelow(path); {
+		case Scalar(value) != nil && slices.ContainsFunc(b.values, isEqual):
+			scalars = append(scalars, path)
+		case !isList && len(path) > len(scope) && len(below) == 0 && !slices.Contains(selectors, path.LastKey()):
+			tested = append(tested, path)
+		case isMap && slices.ContainsFunc(below, isAbsent) && (lacking == nil || len(path) > len(lacking[0])):
+			lacking = []Path{path}
+		}
 		return !isList
 	}
 	add(scope, scope.In(b.Object))
@@ -209,10 +214,13 @@ func (b *blame) suspects(scope Path) (found []Path, isSole bool) {
 			break
 		}
 	}
-	if len(found) == 0 {
-		return tested, false
+	switch {
+	case len(found) > 0:
+		return found, isSole
+	case lacking != nil && (tested == nil || len(lacking[0]) >= len(tested[0])-1):
+		return lacking, false
 	}
-	return found, isSole
+	return tested, false
 }
 
 func (b *blame) readsBelow(path Path) []policyset.Path {
@@ -245,6 +253,10 @@ func (b *blame) finding(scope Path, failure *trace.Failure, extent extent) []Fin
 	}
 	if len(suspects) == 1 {
 		f = f.Suspects[0]
+		f.Suspects = []Finding{f}
+	}
+	if image := append(slices.Clip(scope), "image"); image.In(b.Object) != nil && b.isRead(image) && strings.Contains(failure.Message, "image") {
+		f.Suspects = append(f.Suspects, inManifest(image))
 	}
 	if isSole && f.Path.LastKey() != "name" { // a name may have a hash or a revision
 		breach.value = fmt.Sprintf("%v %#v", f.Path.Keys(), f.Path.In(b.Manifest))
@@ -259,8 +271,5 @@ func (b *blame) finding(scope Path, failure *trace.Failure, extent extent) []Fin
 // withoutName puts a placeholder for the object's name, which may be generated. Removing the name would make different
 // messages equal, as a short one also occurs within words and numbers.
 func (b *blame) withoutName(message string) string {
-	if b.Name == "" {
-		return message
-	}
-	return strings.ReplaceAll(message, b.Name, "\x00")
+	return strings.ReplaceAll(message, cmp.Or(b.Name, "\x00"), "\x00")
 }

@@ -47,6 +47,8 @@ func OfStatus(status *metav1.Status, object map[string]any) (found []Finding) {
 // quotedValue matches the scalar that a cause objects to, which the status has only in its text.
 var quotedValue = regexp.MustCompile(`^(?:Invalid value|Unsupported value|Duplicate value|Not found): ("(?:[^"\\]|\\.)*"|[\w.+-]+)(?::|$)`)
 
+var aboveLimit = regexp.MustCompile(`equal to (\S+) limit of`)
+
 func ofCause(cause metav1.StatusCause, object map[string]any) Finding {
 	rule := cmp.Or(string(cause.Type), rejected)
 	if cause.Field == "" || cause.Field == "<nil>" {
@@ -62,7 +64,7 @@ func ofCause(cause metav1.StatusCause, object map[string]any) Finding {
 		path, value = narrow(object, path, text)
 	}
 	if cause.Type == metav1.CauseTypeTypeInvalid && missing == "" { // it quotes the name of the type
-		value = scalar(path.In(object))
+		value = Scalar(path.In(object))
 	}
 	// The messages about custom resources repeat the field, with the indexes of its lists.
 	f := at(object, path, missing, rule, fmt.Sprint(value, " ", strings.ReplaceAll(cause.Message, cause.Field, "")))
@@ -73,6 +75,9 @@ func ofCause(cause metav1.StatusCause, object map[string]any) Finding {
 	}
 	if _, isMap := path.In(object).(map[string]any); isMap && missing == "" {
 		f.Suspects = suspectsIn(object, path, cause.Message)
+	} else if match := aboveLimit.FindStringSubmatch(cause.Message); match != nil && len(path) > 2 {
+		resources := slices.Clip(path[:len(path)-2])
+		f.Suspects = []Finding{withValue(object, append(resources, "requests", match[1]), rule), withValue(object, append(resources, "limits", match[1]), rule)}
 	}
 	return f
 }
@@ -89,9 +94,9 @@ func suspectsIn(object map[string]any, path Path, message string) (suspects []Fi
 	for _, key := range slices.Sorted(maps.Keys(entries)) {
 		own := append(slices.Clip(path), key)
 		switch {
-		case isAboutSelector && scalar(own.In(object)) != scalar(entries[key]):
+		case isAboutSelector && Scalar(own.In(object)) != Scalar(entries[key]):
 			suspects = append(suspects, withValue(object, own, rejected), withValue(object, append(selector, key), rejected))
-		case !isAboutSelector && scalar(entries[key]) != nil && (len(entries) == 1 || strings.Contains(message, "`"+key+"`")):
+		case !isAboutSelector && Scalar(entries[key]) != nil && (len(entries) == 1 || strings.Contains(message, "`"+key+"`")):
 			suspects = append(suspects, withValue(object, own, rejected))
 		}
 	}
@@ -116,7 +121,7 @@ const maxNarrowed = 256
 
 // narrow returns the field with a rejected text, and its value if that is the text. For a label, the server names the whole map.
 func narrow(object map[string]any, path Path, text string) (Path, any) {
-	hasText := func(value any) bool { return scalar(value) != nil && fmt.Sprint(value) == text }
+	hasText := func(value any) bool { return Scalar(value) != nil && fmt.Sprint(value) == text }
 	entries, isMap := path.In(object).(map[string]any)
 	if _, isKey := entries[text]; isKey {
 		return append(path, text), nil
@@ -203,7 +208,7 @@ func OfWarning(warning string, object map[string]any) Finding {
 	if len(path) == 0 {
 		return Finding{Message: warning, ID: warning}
 	}
-	return at(object, path, missing, "Warning", fmt.Sprint(scalar(path.In(object)), " ", problem))
+	return at(object, path, missing, "Warning", fmt.Sprint(Scalar(path.In(object)), " ", problem))
 }
 
 // InOrder returns the message of a server's error, with the causes sorted that the server finds in random order: those

@@ -10,7 +10,6 @@ import (
 	"sigs.k8s.io/kustomize/api/resource"
 	"sigs.k8s.io/kustomize/api/types"
 
-	"github.com/celgate/celgate/go/cmd/celgate/internal/deploy/sourcetree"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/manifests"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/support/lists"
 )
@@ -115,17 +114,12 @@ func (f *buildFiles) noteSources(file string, k *types.Kustomization) {
 	}
 }
 
-// writtenObjects caches the objects of files for the builds of a worker, which often share bases.
-var writtenObjects = map[sourceFile][]writtenObject{}
-
-type sourceFile struct {
-	tree *sourcetree.FS
-	path string
-}
+// writtenObjects caches the objects of files, by their tree and path, for the builds of a worker, which often share bases.
+var writtenObjects = map[[2]any][]writtenObject{}
 
 // objectsIn returns nothing for a directory or a URL.
 func (f *buildFiles) objectsIn(file string) []writtenObject {
-	objects, known := writtenObjects[sourceFile{f.tree, file}]
+	objects, known := writtenObjects[[2]any{f.tree, file}]
 	if known {
 		return objects
 	}
@@ -134,7 +128,7 @@ func (f *buildFiles) objectsIn(file string) []writtenObject {
 	for _, document := range documents {
 		objects = appendObjects(objects, file, document)
 	}
-	writtenObjects[sourceFile{f.tree, file}] = objects
+	writtenObjects[[2]any{f.tree, file}] = objects
 	return objects
 }
 

@@ -3,7 +3,10 @@ package report
 import (
 	"fmt"
 	"io"
+	"os"
 	"strings"
+
+	"golang.org/x/term"
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/output/redact"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/support/display"
@@ -21,6 +24,9 @@ type text struct {
 // Add implements Writer.
 func (t *text) Add(safe redact.Safe[Result]) error {
 	r := safe.Value()
+	if r.Change != nil {
+		r.Change = new(*r.Change) // write changes it
+	}
 	t.plan.add(r.Change)
 	if r.Level == OK {
 		return nil
@@ -50,8 +56,39 @@ func (t *text) write(r *Result) error {
 	if t.colour {
 		outcome = colours[r.Level] + outcome + "\x1b[0m"
 	}
-	_, err := fmt.Fprintf(t.out, "%s  %s  %s\n%s", display.Printable(r.Place.String()), display.Printable(r.Title), outcome, indented(r.Text.String()))
+	body := r.Text.String()
+	if r.Change != nil && strings.HasSuffix(body, "\n"+strings.Join(printable(r.Change.Fields), "\n")) {
+		r.Change.Fields = nil // the list of changes would repeat them
+	}
+	return t.print(fmt.Sprintf("%s  %s  %s\n%s", display.Printable(r.Place.String()), display.Printable(r.Title), outcome, indented(body)))
+}
+
+// print wraps lines only for a terminal. In a pipe they stay whole, for programs such as grep.
+func (t *text) print(lines string) error {
+	terminal, _ := t.out.(*os.File) // nil has an invalid descriptor
+	if width, _, err := term.GetSize(int(terminal.Fd())); err == nil && width >= 60 {
+		lines = fitted(lines, width)
+	}
+	_, err := io.WriteString(t.out, lines)
 	return err
+}
+
+// fitted breaks long lines between words, and indents their rest. It leaves the excerpts of files whole.
+func fitted(lines string, width int) string {
+	var text strings.Builder
+	for line := range strings.Lines(lines) {
+		indent := "    " + line[:len(line)-len(strings.TrimLeft(line, " "))]
+		column := 0
+		for word := range strings.SplitAfterSeq(line, " ") {
+			if column+len(word) > width && column > len(indent)+4 && !strings.HasPrefix(line, "     |") {
+				text.WriteString("\n" + indent)
+				column = len(indent)
+			}
+			text.WriteString(word)
+			column += len(word)
+		}
+	}
+	return text.String()
 }
 
 // Close implements Writer.
@@ -64,8 +101,7 @@ func (t *text) Close(summary redact.Safe[Summary]) error {
 	if changes != "" && t.hasFindings {
 		changes = "\n" + changes
 	}
-	_, err := fmt.Fprintln(t.out, changes+display.Lines(summary.Value().Brief))
-	return err
+	return t.print(changes + display.Lines(summary.Value().Brief) + "\n")
 }
 
 func indented(text string) string {

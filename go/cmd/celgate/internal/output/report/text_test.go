@@ -29,3 +29,16 @@ f:4  few  denied
 		t.Errorf("got %v and\n%s", err, &output)
 	}
 }
+
+func TestLongLinesAreFitted(t *testing.T) {
+	for line, want := range map[string]string{
+		"  a short line\n":                       "  a short line\n",
+		"  a line that has too many words\n":     "  a line that has \n      too many \n      words\n",
+		"    --> a/path/that/is/too/long.yaml\n": "    --> a/path/that/is/too/long.yaml\n",
+		"     |  key: a value with words\n":      "     |  key: a value with words\n",
+	} {
+		if got := fitted(line, 20); got != want {
+			t.Errorf("got %q, want %q", got, want)
+		}
+	}
+}
