@@ -1,14 +1,13 @@
 package provenance
 
 import (
+	"cmp"
 	"fmt"
 	"path/filepath"
 	"regexp"
 	"slices"
-	"strconv"
 	"strings"
 
-	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster/diagnosis"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/support/lists"
 )
@@ -31,7 +30,9 @@ func pathOf(text string) (path diagnosis.Path) {
 var (
 	// placeholder matches what a template or Flux replaces, and captures the name of a variable.
 	placeholder = regexp.MustCompile(`\{\{.*?\}\}|\$\{(\w+)[^}]*\}`)
-	valuesPath  = regexp.MustCompile(`\.Values\.([\w.]+)`)
+	// valuesPath captures what an action reads. indirect matches a dot, or captures a variable.
+	valuesPath = regexp.MustCompile(`\.Values\.([\w.]+)`)
+	indirect   = regexp.MustCompile(`\s\.\s|(\$\w+ )`)
 	// suspicious matches what names must not have, and the tag that policies object to.
 	suspicious = regexp.MustCompile(`[^a-z0-9./:@-]|latest`)
 	notString  = regexp.MustCompile(`^(-?[\d.]+|true|false)$`)
@@ -121,6 +122,9 @@ func (t *tracer) isValues(n *node) bool {
 // follow returns the lines that write a field: in the object, in a patch, or in the values that a template inserts on the
 // way. isSure is false for a line that only has the field's key.
 func (t *tracer) follow(c clue) (lines []*node, isSure bool) {
+	if unindented := t.unindented(c); len(unindented) > 0 {
+		return unindented, true
+	}
 	isLiteral := func(n *node) bool { return c.value == "" || strings.EqualFold(n.value, c.value) || t.isPlain() }
 	reached := t.at(c.Path, c.object, t.isObject, func(n *node) bool {
 		isSpeltOtherwise := c.value != c.Path.In(c.object) || strings.IndexAny(n.written, "|>*") == 0
@@ -152,11 +156,39 @@ func (t *tracer) follow(c clue) (lines []*node, isSure bool) {
 // isRoute reports whether a node is a key whose content a template inserts.
 func (n *node) isRoute() bool { return len(n.children) > 0 && n.children[0].isAction() }
 
+// unindented returns the action that has put an unknown field beside its key, which has stayed empty, and not below it.
+func (t *tracer) unindented(c clue) []*node {
+	parent := c.Path[:len(c.Path)-1]
+	return lists.Filter(t.nodes, func(n *node) bool {
+		if c.Rule != diagnosis.UnknownField || !n.isAction() || n.column != n.parent.column {
+			return false
+		}
+		steps, _, top := fit(n.parent.parent, parent, c.object)
+		fields, _ := parent.In(c.object).(map[string]any)
+		value, exists := fields[n.parent.key]
+		return exists && value == nil && (steps == len(parent) || top.parent == nil)
+	})
+}
+
 // sourcesOf returns the values and variables that a node inserts, with the node itself if it may be to blame. The rest
 // of the path is within the values.
 func (t *tracer) sourcesOf(n *node, rest diagnosis.Path, c clue) (found []*node) {
-	for _, match := range valuesPath.FindAllStringSubmatch(n.written, maxMentions) {
-		found = append(found, t.at(append(pathOf(match[1]), rest...), nil, t.isValues, c.hasPart)...)
+	pipeline := n.written
+	if match := indirect.FindStringSubmatch(n.written); match != nil {
+		before := strings.Join(strings.SplitN(t.read(n.file).text, "\n", n.line+1)[:n.line-1], "\n")
+		assignment, _, _ := strings.Cut(before[strings.LastIndex(before, cmp.Or(strings.ReplaceAll(match[1], " ", " :="), "with "))+1:], "}}")
+		pipeline += assignment
+	}
+	isEmpty := len(rest) == 0 && slices.Contains([]any{nil, ""}, c.Path.In(c.object))
+	for _, match := range valuesPath.FindAllStringSubmatch(pipeline, maxMentions) {
+		lines := t.at(append(pathOf(match[1]), rest...), nil, t.isValues, c.hasPart)
+		if isEmpty && len(lines) == 0 {
+			lines = t.innermostValues(pathOf(match[1]))
+		}
+		found = append(found, lines...)
+	}
+	if last := len(c.Path) - 1; isEmpty && len(found) == 0 && last > 1 && c.Path[:last].EndsWithIndex() && isComputed(n.value) { // as in a range
+		found = t.at(c.Path[last-2:last], nil, func(*node) bool { return true }, func(n *node) bool { return !isTemplate(n.file) && n.get(c.Path.LastKey()).line == 0 })
 	}
 	for _, user := range append(slices.Clone(found), n) {
 		for _, match := range placeholder.FindAllStringSubmatch(user.value, maxMentions) {
@@ -165,11 +197,24 @@ func (t *tracer) sourcesOf(n *node, rest diagnosis.Path, c clue) (found []*node)
 		}
 	}
 	// Quotes can be wrong on either side.
-	mayBeWrong := len(rest) == 0 && c.value != "" && (c.Rule != diagnosis.WrongType || notString.MatchString(c.value))
+	mayBeWrong := len(rest) == 0 && (isEmpty || c.value != "" && (c.Rule != diagnosis.WrongType || notString.MatchString(c.value)))
 	if len(found) > 0 && (mayBeWrong || t.isEdit(n)) {
 		return append(found, n)
 	}
 	return found
+}
+
+// innermostValues returns the line of a path of values. If it ends too early, that is a key like the next one, or the map.
+func (t *tracer) innermostValues(path diagnosis.Path) (found []*node) {
+	for end := len(path); end > 0 && len(found) == 0; end-- {
+		key := path[end-1].(string)
+		found = best(t.nodes, func(n *node) int {
+			steps, _, top := fit(cmp.Or(n.parent, n), path[:end-1], nil)
+			isSimilar := len(n.key) >= len(key)-1 && len(n.key) <= len(key)+1 && strings.HasPrefix(n.key, key[:len(key)/2+1])
+			return rankOf(n.key == key, true) * rankOf(isSimilar && steps == end-1 && t.isValues(top))
+		})
+	}
+	return found[:min(len(found), 1)]
 }
 
 // innermost chooses among the lines that contribute to a field: those with its whole value, or else with a suspicious
@@ -209,55 +254,4 @@ func (t *tracer) search(c clue, minSteps int) []*node {
 		}
 		return 1 + rankOf(t.isEdit(n), steps > 3, steps > 2, steps > 1, steps > 0, filepath.Base(n.file) != "values.yaml")
 	}), c)
-}
-
-// Pod Security and builds have fields and values only in their texts. Each pattern captures a path and then a value, and
-// either may be empty.
-var (
-	ofPodSecurity = []string{`(privileged|host[A-Z]\w+|runAsUser)=(\w+)`, `\b(hostPath|hostPort)()`, `must not include ()("\w+")`}
-	ofBuild       = []string{
-		`(?:additional properties '|unknown field "|Go struct field \S*\.)([\w.-]+)()`,
-		`at '/([^']*[^/'\d])(?:/\d+)*': (?:got|value must|minimum|maximum|minLength|maxLength|')()`,
-		`^(\S+) has a \w+ where it needs()`,
-		`[^\[](path):? (?:not found: )?("[^"]+"|\S+:)`,
-		`(?:there is no file|not a valid directory:|Unexpected kind:|variable not set [^"]*) ()("[^"]+"|\S+)`,
-		`()'([^']+)': .*: no such file`,
-		`(chart) cannot be loaded: (\S+:)`,
-		`it waits for \w+ [^/\s]+/()([^,\s]+)`,
-		`with (name) (\S+) does not match a config`,
-		`no matches for Id \S+/()([\w-]+)\.`,
-	}
-	// namedFile captures the end of a file's path and its line.
-	namedFile = regexp.MustCompile(`((?:[\w.-]+/)?[\w.-]+\.(?:ya?ml|tpl|txt))(?::(\d+)|: cannot unmarshal .*? line (\d+))`)
-)
-
-// followText mentions the lines for a response whose message is all that tells its cause.
-func (t *tracer) followText(v *cluster.Response) {
-	patterns := ofPodSecurity
-	if v.Entry.Failure != nil {
-		patterns = ofBuild
-		t.followFailure(v.Message)
-	} else if !v.Evaluated.DeniedByPodSecurity {
-		return
-	}
-	for _, pattern := range patterns {
-		for _, match := range regexp.MustCompile(pattern).FindAllStringSubmatch(strings.ReplaceAll(v.Message, `\"`, `"`), maxMentions) {
-			c := clue{Finding: diagnosis.Finding{Path: pathOf(match[1]), Value: match[2]}, value: strings.Trim(strings.TrimSuffix(match[2], ":"), `"`)}
-			if len(match[0]) <= maxClue && t.hidden.IsPublic(match[1]+" "+c.value) {
-				t.mention(t.marked(t.search(c, 0), c)...)
-			}
-		}
-	}
-}
-
-// followFailure mentions the line that an error names last, which for Helm is in the innermost template.
-func (t *tracer) followFailure(message string) {
-	var lines []*node
-	for _, match := range namedFile.FindAllStringSubmatch(message, -1) {
-		if paths := lists.Filter(t.built, func(path string) bool { return strings.HasSuffix(path, "/"+match[1]) }); len(paths) == 1 {
-			line, _ := strconv.Atoi(match[2] + match[3]) // it has only digits
-			lines = []*node{{file: paths[0], line: line}}
-		}
-	}
-	t.mention(t.marked(lines, clue{})...)
 }

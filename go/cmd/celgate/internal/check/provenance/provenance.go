@@ -1,6 +1,6 @@
 // Package provenance leads from a finding to the line to edit. Neither Helm nor kustomize tells where a value comes
 // from. So it outlines the files (outline.go), selects the documents that reach the object (reach.go), and
-// follows the field's path in them, or else searches them (follow.go).
+// follows the field's path in them, or else searches them (follow.go). Failures have only a text (failure.go).
 package provenance
 
 import (
