@@ -96,11 +96,7 @@ func (c *Comparison) Run(ctx context.Context) error {
 	}
 	c.collectOrphans()
 	c.collectSecrets()
-	compare := func(ctx context.Context, p *pair) *pair {
-		p.err = c.compare(ctx, p)
-		return p
-	}
-	for p := range c.each(ctx, c.pairs, compare) {
+	for p := range c.each(ctx, c.pairs, c.compare) {
 		if err := c.report(p); err != nil {
 			return err
 		}
@@ -112,7 +108,7 @@ func (c *Comparison) compare(ctx context.Context, p *pair) error {
 	if err := c.try(ctx, p); err != nil || len(p.selected) == 0 {
 		return err
 	}
-	if !p.hasNewContext && p.dropsPrerequisite() {
+	if !p.hasNewContext && (p.dropsPrerequisite() || len(p.mendedStops()) > 0) {
 		p.hasNewContext = true
 		return c.compare(ctx, p)
 	}
@@ -173,7 +169,12 @@ func (c *Comparison) isSequential() bool {
 	return c.NeedsServer || c.Old.Target.Cluster.Live() != nil || c.New.Target.Cluster.Live() != nil
 }
 
-func (c *Comparison) each(ctx context.Context, pairs []*pair, do func(context.Context, *pair) *pair) iter.Seq[*pair] {
+// each yields the pairs with the errors of a step.
+func (c *Comparison) each(ctx context.Context, pairs []*pair, step func(context.Context, *pair) error) iter.Seq[*pair] {
+	do := func(ctx context.Context, p *pair) *pair {
+		p.err = step(ctx, p)
+		return p
+	}
 	if !c.isSequential() {
 		return parallel.Map(ctx, slices.Values(pairs), parallel.Width(), do)
 	}

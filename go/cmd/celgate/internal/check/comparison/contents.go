@@ -21,18 +21,16 @@ import (
 func (o versions) objects() field {
 	base := storedContent(o.base)
 	update := storedContent(o.update)
-	areStored := base != nil && update != nil
-	if !areStored {
-		base = manifestContent(o.base)
-		update = manifestContent(o.update)
-	}
 	content := func(v *verdict) map[string]any {
-		if areStored {
-			if stored := storedContent(v); stored != nil {
-				return stored
-			}
+		if stored := storedContent(v); stored != nil {
+			return stored
 		}
 		return manifestContent(v) // it has the random values, too
+	}
+	if base == nil || update == nil {
+		base = manifestContent(o.base)
+		update = manifestContent(o.update)
+		content = manifestContent
 	}
 	repeat := content(o.repeat)
 	return field{base: base, repeat: repeat, fresh: content(o.fresh), update: update, isRepeated: repeat != nil}

@@ -12,10 +12,8 @@ import (
 
 // findingsOf returns all findings on an object, without its Pod. Their IDs are the same for a creation and an update.
 func (c *Comparison) findingsOf(v *cluster.Response) []diagnosis.Finding {
-	found := slices.Clone(v.Violations)
-	for _, warning := range v.ServerWarnings() {
-		found = append(found, diagnosis.OfWarning(warning, v.Entry.Document.Object.Object))
-	}
+	ofWarning := func(text string) diagnosis.Finding { return diagnosis.OfWarning(text, v.Entry.Document.Object.Object) }
+	found := slices.Concat(v.Violations, lists.Map(v.ServerWarnings(), ofWarning))
 	diagnosis.Number(found)
 	// A failed build, and a refusal by the tool, have only a text.
 	switch _, byPolicy := v.Denial(); {
@@ -61,15 +59,12 @@ func (c *Comparison) markExisting(v *verdict, old ...*verdict) {
 }
 
 // confirmed returns the IDs of new findings. Doubtful ones count if only the change can have caused them.
-func confirmed(added []diagnosis.Finding) (ids []string) {
+func confirmed(added []diagnosis.Finding) []string {
 	isCertain := func(f diagnosis.Finding) bool { return !f.IsDoubtful }
 	if slices.ContainsFunc(added, isCertain) {
 		added = lists.Filter(added, isCertain)
 	}
-	for _, f := range added {
-		ids = append(ids, f.ID)
-	}
-	return ids
+	return lists.Map(added, func(f diagnosis.Finding) string { return f.ID })
 }
 
 // isNewlyRejected reports whether an object is denied or undecided, and was not in the base.

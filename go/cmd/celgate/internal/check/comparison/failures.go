@@ -9,6 +9,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/sets"
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/check/assessment"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/cause"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/deployment"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/manifests"
@@ -23,6 +24,20 @@ func (c *Comparison) ownFailures(own, others []*verdict) []*verdict {
 	describe := func(v *verdict) string { return cmp.Or(unitOf(v), c.origin(v)) + v.Fingerprint }
 	shared := groupBy(lists.Filter(others, isFailure), describe)
 	return lists.Filter(own, func(v *verdict) bool { return isFailure(v) && shared[describe(v)] == nil })
+}
+
+// mended returns the verdicts of the base with a fault that their parts no longer have.
+func (p *pair) mended(hasFault func(*verdict) bool) []*verdict {
+	remaining := groupBy(lists.Filter(p.fresh, hasFault), partOf)
+	return lists.Filter(p.base, func(v *verdict) bool { return hasFault(v) && remaining[v.Part] == nil })
+}
+
+// mendedStops returns the mended objects at which a unit of the base has stopped, before its further steps.
+func (p *pair) mendedStops() []*verdict {
+	isRefused := func(v *verdict) bool {
+		return (v.Decision == cluster.Denied || v.Cause == cause.UnknownKind) && !v.IsDormant
+	}
+	return lists.Filter(p.mended(isRefused), func(v *verdict) bool { return !p.journals[v.Part].Has(v.Response) && v.Step != 0 })
 }
 
 // hiddenBy returns a failure of the other version because of which that may lack an object, or nil.
@@ -58,6 +73,13 @@ func (c *Comparison) matchUnknown(p *pair, taken sets.Set[*verdict]) {
 		isUnknown := v.Entry.Failure.Cause == cause.UnknownVariable || v.Entry.Failure.Cause == cause.NeedsDownload
 		if isUnknown && p.isRelease(v.Part) && slices.ContainsFunc(p.base, isItsObject) && slices.ContainsFunc(p.fresh, isItsObject) {
 			p.unknownParts[v.Part] = "a version of its release is not fully known: " + c.firstLine(v)
+		}
+	}
+	for _, stop := range p.mendedStops() {
+		for _, old := range p.base {
+			if unitOf(old) == unitOf(stop) && old.Step > stop.Step && p.journals[old.Part].Has(old.Response) {
+				p.unknownParts[old.Part] = "the sync of the base fails before it, at " + stop.Object()
+			}
 		}
 	}
 	p.unknownNames = sets.New[identity]()
@@ -109,15 +131,10 @@ func (s *settlement) reportUnbuiltBase() {
 
 // warnAboutUnseen names the objects whose deletion would be a loss first.
 func (s *settlement) warnAboutUnseen() {
-	var precious, others []string
-	for _, old := range s.unseen {
-		if losses[old.GroupVersionKind().GroupKind().String()] != "" {
-			precious = append(precious, old.Object())
-		} else {
-			others = append(others, old.Object())
-		}
-	}
+	isPrecious := func(old *verdict) bool { return losses[old.GroupVersionKind().GroupKind().String()] != "" }
+	groups := groupBy(s.unseen, isPrecious)
+	names := lists.Map(append(groups[true], groups[false]...), (*verdict).Object)
 	if len(s.unseen) > 0 {
-		s.warnings = append(s.warnings, "these objects may be deleted, as what deploys them is not fully known after this change: "+display.Names(append(precious, others...)))
+		s.warnings = append(s.warnings, "these objects may be deleted, as what deploys them is not fully known after this change: "+display.Names(names))
 	}
 }

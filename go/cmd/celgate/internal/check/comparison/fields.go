@@ -1,18 +1,19 @@
 package comparison
 
 import (
-	"maps"
 	"reflect"
 	"regexp"
 	"slices"
 	"strings"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/util/sets"
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/check/assessment"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/deployment"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/kube/objectdiff"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/support/lists"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/support/secrets"
 )
 
@@ -32,17 +33,13 @@ func (o versions) describe() *assessment.Effect {
 	}
 	effect.Type = deployment.Updated
 	hidden := o.newHider()
-	var others []assessment.FieldChange
-	for _, f := range differing {
+	changes := lists.Map(differing, func(f field) assessment.FieldChange {
 		change := hidden.change(f)
 		change.Refused = slices.ContainsFunc(o.update.Causes(), f.isRefusedBy)
-		if change.Refused {
-			effect.Fields = append(effect.Fields, change)
-		} else {
-			others = append(others, change)
-		}
-	}
-	effect.Fields = append(effect.Fields, others...)
+		return change
+	})
+	byRefusal := groupBy(changes, func(change assessment.FieldChange) bool { return change.Refused })
+	effect.Fields = append(byRefusal[true], byRefusal[false]...)
 	if o.update.Decision != cluster.Denied || o.update.Excepted {
 		effect.Restarts, effect.Reason = restarts(o.update.GroupVersionKind().GroupKind(), objects, differing)
 	}
@@ -85,9 +82,7 @@ func (f field) entries() (inner []field) {
 	if !wasMap && f.base != nil || !isMap && f.update != nil || wasMap != isMap && f.isElement() {
 		return nil
 	}
-	keys := slices.AppendSeq(slices.Collect(maps.Keys(before)), maps.Keys(after))
-	slices.Sort(keys)
-	for _, key := range slices.Compact(keys) {
+	for _, key := range sets.List(sets.KeySet(before).Union(sets.KeySet(after))) {
 		inner = append(inner, field{
 			path: append(slices.Clip(f.path), key), base: before[key], repeat: at(f.repeat, key), fresh: at(f.fresh, key), update: after[key],
 			isRepeated: f.isRepeated, isSecret: f.isSecret || secrets.HoldsValues(before, key) || secrets.HoldsValues(after, key),

@@ -7,7 +7,6 @@ import (
 	"slices"
 	"strings"
 
-	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/util/sets"
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster"
@@ -20,22 +19,19 @@ import (
 )
 
 // identity identifies an object in a cluster. All failures have the zero value.
-type identity struct {
-	kind            schema.GroupKind
-	namespace, name string
-}
+type identity = cluster.ObjectID
 
 func identityOf(v *verdict) identity {
 	if v.Entry.Document == nil {
 		return identity{}
 	}
 	object := v.Entry.Document.Object
-	id := identity{v.GroupVersionKind().GroupKind(), v.Namespace, cmp.Or(object.GetName(), object.GetGenerateName())} // v.Name may be hidden
-	if strings.Contains(id.namespace, secrets.Hidden) {
-		id.namespace = cmp.Or(object.GetNamespace(), id.namespace)
+	id := identity{GroupKind: v.GroupVersionKind().GroupKind(), Namespace: v.Namespace, Name: cmp.Or(object.GetName(), object.GetGenerateName())} // v.Name may be hidden
+	if strings.Contains(id.Namespace, secrets.Hidden) {
+		id.Namespace = cmp.Or(object.GetNamespace(), id.Namespace)
 	}
 	if v.Role == deployment.Record {
-		id.name = "" // it has the revision
+		id.Name = "" // it has the revision
 	}
 	return id
 }
@@ -69,22 +65,14 @@ func (c *Comparison) origin(v *verdict) string {
 // counterparts returns for verdicts those of another pass that have the same key, preferring the same origin. Each is used once.
 func counterparts[Key comparable](c *Comparison, own, others []*verdict, keyOf func(*verdict) Key) map[*verdict]*verdict {
 	found := map[*verdict]*verdict{}
-	free := groupBy(others, keyOf)
-	for _, fits := range []func(a, b *verdict) bool{
-		func(a, b *verdict) bool {
-			return a.Fingerprint == b.Fingerprint && c.locate(a.File) == c.locate(b.File) && c.origin(a) == c.origin(b)
-		},
-		func(a, b *verdict) bool { return c.origin(a) == c.origin(b) },
-		func(a, b *verdict) bool { return a.Fingerprint == b.Fingerprint },
-		func(_, _ *verdict) bool { return true },
-	} {
-		for _, v := range lists.Filter(own, func(v *verdict) bool { return found[v] == nil }) {
-			key := keyOf(v)
-			if at := slices.IndexFunc(free[key], func(other *verdict) bool { return fits(v, other) }); at >= 0 {
-				found[v] = free[key][at]
-				free[key] = slices.Delete(free[key], at, at+1)
-			}
-		}
+	candidates := groupBy(others, keyOf)
+	hasSameManifest := func(a, b *verdict) bool { return a.Fingerprint == b.Fingerprint }
+	hasSameOrigin := func(a, b *verdict) bool { return c.origin(a) == c.origin(b) }
+	isSame := func(a, b *verdict) bool {
+		return hasSameManifest(a, b) && c.locate(a.File) == c.locate(b.File) && hasSameOrigin(a, b)
+	}
+	for key, group := range groupBy(own, keyOf) {
+		maps.Copy(found, deployer.Match(group, candidates[key], isSame, hasSameOrigin, hasSameManifest, func(_, _ *verdict) bool { return true }))
 	}
 	return found
 }
@@ -156,7 +144,7 @@ func (c *Comparison) matchUnknownScopes(p *pair) {
 	taken := sets.New(slices.Collect(maps.Values(p.predecessors))...)
 	withoutNamespace := func(v *verdict) partIdentity {
 		id := partIdentityOf(v)
-		id.namespace = ""
+		id.Namespace = ""
 		return id
 	}
 	own := lists.Filter(p.fresh, func(v *verdict) bool { return p.predecessors[v] == nil })

@@ -45,6 +45,17 @@ func (p *pair) matchReleased() {
 	p.gone = slices.DeleteFunc(p.gone, kept.Has)
 }
 
+// abandonedParts returns the value for Pass.Abandoned.
+func (p *pair) abandonedParts() sets.Set[string] {
+	ids := sets.New[string]()
+	for v, old := range p.predecessors {
+		if p.transition != nil && !isFailure(old) && unitOf(v) != unitOf(old) && p.transition.Deletes(old.Delivery) {
+			ids.Insert(v.Part)
+		}
+	}
+	return ids
+}
+
 // keptParts returns the applied objects that leave the repository, but are not pruned. A policy among them stays in force.
 func (p *pair) keptParts() (ids []string) {
 	for _, old := range p.gone {

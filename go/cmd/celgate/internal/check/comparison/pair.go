@@ -23,6 +23,9 @@ type version struct {
 	parts map[string]*deployment.Part
 }
 
+// part returns an empty part if the version lacks it.
+func (v version) part(id string) *deployment.Part { return cmp.Or(v.parts[id], &deployment.Part{}) }
+
 // pair has both versions of a deployment.
 type pair struct {
 	old, current version
@@ -73,9 +76,7 @@ func (c *Comparison) findPairs(ctx context.Context) error {
 	if err := cmp.Or(err, oldErr); err != nil {
 		return err
 	}
-	for _, v := range current {
-		c.pairs = append(c.pairs, &pair{current: v})
-	}
+	c.pairs = lists.Map(current, func(v version) *pair { return &pair{current: v} })
 	c.pairs[0].old = old[0]
 	old = old[1:]
 	for level := 0; slices.ContainsFunc(old, func(v version) bool { return level < len(v.Keys) }); level++ {
@@ -159,10 +160,7 @@ func (c *Comparison) pairByKey(old []version, level int) (rest []version) {
 		}
 		return v.Deployer + " " + v.Keys[level]
 	}
-	waiting := map[string][]*pair{}
-	for _, p := range c.unpaired() {
-		waiting[keyOf(p.current)] = append(waiting[keyOf(p.current)], p)
-	}
+	waiting := groupBy(c.unpaired(), func(p *pair) string { return keyOf(p.current) })
 	for _, v := range old {
 		if key := keyOf(v); key != "" && len(waiting[key]) > 0 {
 			waiting[key][0].old = v

@@ -25,7 +25,8 @@ type verdicts struct {
 	// journals has the state that the pass base leaves, by part.
 	journals map[string]*cluster.Journal
 	// differing has the parts whose manifests differ between base and fresh. updated has those of the pass update.
-	differing, updated sets.Set[string]
+	// diagnosed is the value of Pass.Changed.
+	differing, updated, diagnosed sets.Set[string]
 	matches
 	// results are to be reported.
 	results []*verdict
@@ -39,11 +40,13 @@ func (c *Comparison) try(ctx context.Context, p *pair) error {
 		for id := range p.selected {
 			p.journals[id] = &cluster.Journal{}
 		}
-		base := &deployer.Pass{Selected: p.selected, Changed: c.changedParts(p), Records: true, Journals: p.journals}
+		base := &deployer.Pass{Selected: p.selected, Changed: p.changed, Records: true, Journals: p.journals}
 		fresh := &deployer.Pass{Selected: p.selected}
-		if c.HasNewContext || p.hasNewContext { // otherwise only the update has new findings on old objects
+		if c.affectsAll(p) { // otherwise only the update has new findings on old objects
+			base.Changed = p.selected
 			fresh.Changed = p.selected
 		}
+		p.diagnosed = base.Changed
 
 		var old *deployer.Outcome
 		var running sync.WaitGroup
@@ -61,10 +64,10 @@ func (c *Comparison) try(ctx context.Context, p *pair) error {
 		if current.Err != nil {
 			return current.Err
 		}
-		p.base = c.assessAll(old)
-		p.fresh = c.assessAll(current)
-		for id := range uninstallable(p.base).Difference(uninstallable(p.fresh)) { // the change mends a first install
-			p.journals[id] = &cluster.Journal{}
+		p.base = lists.Map(old.Deliveries, c.assess)
+		p.fresh = lists.Map(current.Deliveries, c.assess)
+		for _, v := range p.mended(func(v *verdict) bool { return v.PreventsInstall }) {
+			p.journals[v.Part] = &cluster.Journal{}
 		}
 		p.policies = current.Policies
 		p.warnings = append(p.warnings, current.Warnings...)
@@ -72,25 +75,6 @@ func (c *Comparison) try(ctx context.Context, p *pair) error {
 		wanted.Insert(requested...).Insert(p.releasesBefore(requested)...)
 	}
 	return nil
-}
-
-// uninstallable returns the parts whose releases cannot be installed.
-func uninstallable(all []*verdict) sets.Set[string] {
-	ids := sets.New[string]()
-	for _, v := range all {
-		if v.PreventsInstall {
-			ids.Insert(v.Part)
-		}
-	}
-	return ids
-}
-
-// changedParts returns the value for Pass.Changed. Another policy or param can reject more in any part.
-func (c *Comparison) changedParts(p *pair) sets.Set[string] {
-	if c.HasNewContext || p.hasNewContext {
-		return p.selected
-	}
-	return p.changed
 }
 
 // run calls do with a copy of a side's cluster.
@@ -119,13 +103,6 @@ func (c *Comparison) assess(d *deployer.Delivery) *verdict {
 		v.Effect = &assessment.Effect{Type: deployment.Recreated, Reason: d.Recreation}
 	}
 	return v
-}
-
-func (c *Comparison) assessAll(outcome *deployer.Outcome) (all []*verdict) {
-	for _, d := range outcome.Deliveries {
-		all = append(all, c.assess(d))
-	}
-	return all
 }
 
 func (c *Comparison) deploy(ctx context.Context, v version, target *deployer.Target) error {
@@ -171,14 +148,10 @@ func (c *Comparison) update(ctx context.Context, p *pair) error {
 		return nil
 	}
 	recreated := sets.New(slices.Collect(maps.Values(p.predecessors))...)
-	pass := &deployer.Pass{Selected: p.updated, Changed: c.changedParts(p), Journals: p.journals, Old: p.oldPlainObjects(p.predecessors)}
-	for _, old := range p.gone {
-		if !recreated.Has(old) {
-			pass.Gone = append(pass.Gone, old.Delivery)
-		}
-	}
+	pass := &deployer.Pass{Selected: p.updated, Changed: p.diagnosed, Journals: p.journals, Old: p.oldPlainObjects(p.predecessors), Abandoned: p.abandonedParts()}
+	pass.Gone = lists.Map(slices.DeleteFunc(slices.Clone(p.gone), recreated.Has), func(old *verdict) *deployer.Delivery { return old.Delivery })
 	outcome := c.run(ctx, c.New, pass, func(target *deployer.Target) error { return c.deployAndRemove(ctx, p, target) })
-	p.update = c.assessAll(outcome)
+	p.update = lists.Map(outcome.Deliveries, c.assess)
 	p.warnings = append(p.warnings, outcome.Warnings...)
 	repeated := lists.Filter(sets.List(p.updated), func(id string) bool {
 		old := p.old.parts[id]
@@ -194,7 +167,7 @@ func (c *Comparison) update(ctx context.Context, p *pair) error {
 	}
 	pass = &deployer.Pass{Selected: sets.New(repeated...), Journals: p.journals, Old: p.oldPlainObjects(themselves)}
 	outcome = c.run(ctx, c.Old, pass, func(target *deployer.Target) error { return c.deploy(ctx, p.old, target) })
-	p.repeat = c.assessAll(outcome)
+	p.repeat = lists.Map(outcome.Deliveries, c.assess)
 	return outcome.Err
 }
 
@@ -219,7 +192,7 @@ func (c *Comparison) needsUpdate(p *pair, id string) bool {
 		return c.upgradesAlways(p)
 	}
 	// Server-side apply sends unchanged objects, too, and a policy may then mutate or deny them.
-	return (c.HasNewContext || p.hasNewContext) && len(p.policies.Policies) > 0
+	return c.affectsAll(p) && len(p.policies.Policies) > 0
 }
 
 // changesMethod reports whether only one version uses server-side apply. Even unchanged objects can then have conflicts.
@@ -240,18 +213,14 @@ func (c *Comparison) upgradesAlways(p *pair) bool {
 
 func (c *Comparison) deployAndRemove(ctx context.Context, p *pair, target *deployer.Target) error {
 	sent := sets.New[partIdentity]()
-	failed := sets.New[string]()
-	installed := sets.New[string]()
+	failed := map[string]bool{}
+	installed := map[string]bool{}
 	keep := target.Report
 	target.Report = func(d *deployer.Delivery) error {
 		v := c.assess(d)
 		sent.Insert(partIdentityOf(v))
-		if v.Entry.Failure != nil && !v.Entry.Failure.IsUnchecked {
-			failed.Insert(v.Part)
-		}
-		if v.IsFirstInstall {
-			installed.Insert(v.Part)
-		}
+		failed[v.Part] = failed[v.Part] || isFailure(v) && !v.Entry.Failure.IsUnchecked
+		installed[v.Part] = installed[v.Part] || v.IsFirstInstall
 		if !c.NeedsServer {
 			return keep(d)
 		}
@@ -276,8 +245,8 @@ func (c *Comparison) deployAndRemove(ctx context.Context, p *pair, target *deplo
 	var gone []*deployer.Delivery
 	for _, old := range p.gone {
 		switch {
-		case p.isRelease(old.Part) && (sent.Has(partIdentityOf(old)) || failed.Has(old.Part)):
-		case p.isMissedByUpgrade(old) && !installed.Has(old.Part):
+		case p.isRelease(old.Part) && (sent.Has(partIdentityOf(old)) || failed[old.Part]):
+		case p.isMissedByUpgrade(old) && !installed[old.Part]:
 			if err := target.Delete(ctx, old.Delivery, target.Request, leftRelease); err != nil {
 				return err
 			}
@@ -314,7 +283,6 @@ func (p *pair) oldPlainObjects(predecessors map[*verdict]*verdict) map[deployer.
 
 // differingParts returns the parts for which two passes have sent different manifests.
 func differingParts(a, b []*verdict) sets.Set[string] {
-	partOf := func(v *verdict) string { return v.Part }
 	first := groupBy(a, partOf)
 	second := groupBy(b, partOf)
 	ids := sets.KeySet(first).Union(sets.KeySet(second))
@@ -325,19 +293,16 @@ func differingParts(a, b []*verdict) sets.Set[string] {
 // haveSameManifests ignores Helm's record, which has the time.
 func haveSameManifests(a, b []*verdict) bool {
 	digests := func(all []*verdict) sets.Set[string] {
-		found := sets.New[string]()
-		for _, v := range all {
-			if v.Role != deployment.Record {
-				found.Insert(fmt.Sprint(v.Fingerprint, v.Phase, isRemoval(v)))
-			}
-		}
-		return found
+		all = lists.Filter(all, func(v *verdict) bool { return v.Role != deployment.Record })
+		return sets.KeySet(groupBy(all, func(v *verdict) string { return fmt.Sprint(v.Fingerprint, v.Phase, isRemoval(v)) }))
 	}
 	return digests(a).Equal(digests(b))
 }
 
-func groupBy[Key comparable](all []*verdict, keyOf func(*verdict) Key) map[Key][]*verdict {
-	groups := map[Key][]*verdict{}
+func partOf(v *verdict) string { return v.Part }
+
+func groupBy[T any, Key comparable](all []T, keyOf func(T) Key) map[Key][]T {
+	groups := map[Key][]T{}
 	for _, v := range all {
 		groups[keyOf(v)] = append(groups[keyOf(v)], v)
 	}

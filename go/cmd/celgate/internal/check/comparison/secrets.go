@@ -29,7 +29,7 @@ const minSecretLength = 6
 // collectSecrets covers all deployments, as an Application may be in another than the Secret that it makes.
 func (c *Comparison) collectSecrets() {
 	of := func(part *deployment.Part) (found []map[string]any) {
-		for _, m := range lists.Filter(objectsOf(part), func(m deployment.Manifest) bool { return m.Kind.Kind == "Secret" }) {
+		for _, m := range lists.Filter(part.Objects, func(m deployment.Manifest) bool { return m.Kind.Kind == "Secret" }) {
 			secret := decode(m)
 			decodeData(secret)
 			found = append(found, secret)
@@ -41,8 +41,8 @@ func (c *Comparison) collectSecrets() {
 			continue
 		}
 		for id := range p.ids() {
-			old := of(p.old.parts[id])
-			current := of(p.current.parts[id])
+			old := of(p.old.part(id))
+			current := of(p.current.part(id))
 			addDiffering(&c.changedSecrets, old, current)
 			addDiffering(&c.allSecrets, nil, slices.Concat(old, current))
 		}
@@ -51,15 +51,12 @@ func (c *Comparison) collectSecrets() {
 
 // hideSecrets also covers the Secrets that only installing a release shows.
 func (c *Comparison) hideSecrets(p *pair) {
-	of := func(all []*verdict) (found []map[string]any) {
-		for _, v := range lists.Filter(all, func(v *verdict) bool { return v.Kind == "Secret" && v.Template != "" }) {
-			found = append(found, manifestContent(v))
-		}
-		return found
-	}
+	isRendered := func(v *verdict) bool { return v.Kind == "Secret" && v.Template != "" }
+	old := lists.Map(lists.Filter(p.base, isRendered), manifestContent)
+	current := lists.Map(lists.Filter(p.fresh, isRendered), manifestContent)
 	var changed, all secrets.Values
-	addDiffering(&changed, of(p.base), of(p.fresh))
-	addDiffering(&all, nil, slices.Concat(of(p.base), of(p.fresh)))
+	addDiffering(&changed, old, current)
+	addDiffering(&all, nil, slices.Concat(old, current))
 	for _, v := range p.results {
 		hidden := []*secrets.Values{&c.changedSecrets, &changed}
 		// These objects can have the values from which Secrets are made. In others, an unchanged value is mostly a name.

@@ -3,7 +3,6 @@ package comparison
 import (
 	"context"
 	"reflect"
-	"regexp"
 	"slices"
 	"strings"
 
@@ -30,12 +29,8 @@ func (c *Comparison) tryChanged(ctx context.Context) error {
 		c.HasNewContext = c.HasNewContext || p.changesAny(func(kind string) bool { return kind == deployment.DefinitionKind }, params)
 	}
 	c.HasNewContext = c.HasNewContext || c.pairs[0].hasNewContext
-	try := func(ctx context.Context, p *pair) *pair {
-		p.err = c.try(ctx, p)
-		return p
-	}
 	early := lists.Filter(c.pairs, func(p *pair) bool { return len(p.changed) > 0 && p.scope() != deployer.Cluster })
-	for _, p := range slices.Collect(c.each(ctx, early, try)) {
+	for _, p := range slices.Collect(c.each(ctx, early, c.try)) {
 		if p.err != nil {
 			return p.err
 		}
@@ -82,9 +77,9 @@ func (p *pair) changesAny(counts func(kind string) bool, params sets.Set[string]
 		return reflect.DeepEqual(withoutVersionLabels(decode(a)), withoutVersionLabels(decode(b)))
 	}
 	of := func(part *deployment.Part) []deployment.Manifest {
-		return lists.Filter(objectsOf(part), func(m deployment.Manifest) bool { return counts(m.Kind.Kind) })
+		return lists.Filter(part.Objects, func(m deployment.Manifest) bool { return counts(m.Kind.Kind) })
 	}
-	return slices.ContainsFunc(sets.List(p.changed), func(id string) bool { return !slices.EqualFunc(of(p.old.parts[id]), of(p.current.parts[id]), isEqual) })
+	return slices.ContainsFunc(sets.List(p.changed), func(id string) bool { return !slices.EqualFunc(of(p.old.part(id)), of(p.current.part(id)), isEqual) })
 }
 
 func withoutVersionLabels(object map[string]any) map[string]any {
@@ -94,33 +89,26 @@ func withoutVersionLabels(object map[string]any) map[string]any {
 	return object
 }
 
-// objectsOf accepts nil.
-func objectsOf(part *deployment.Part) []deployment.Manifest {
-	if part == nil {
-		return nil
-	}
-	return part.Objects
-}
-
 // having returns the IDs of the parts that have a certain object in either version.
 func (p *pair) having(holds func(deployment.Manifest) bool) []string {
 	return lists.Filter(p.ids().UnsortedList(), func(id string) bool {
-		return slices.ContainsFunc(objectsOf(p.old.parts[id]), holds) || slices.ContainsFunc(objectsOf(p.current.parts[id]), holds)
+		return slices.ContainsFunc(p.old.part(id).Objects, holds) || slices.ContainsFunc(p.current.part(id).Objects, holds)
 	})
 }
 
+// affectsAll reports whether another policy, param or the like can reject more in any part.
+func (c *Comparison) affectsAll(p *pair) bool { return c.HasNewContext || p.hasNewContext }
+
 // selection returns the IDs of the parts that the change can affect, as far as that is known without deploying.
 func (c *Comparison) selection(p *pair) sets.Set[string] {
-	if c.IsFull || c.HasNewContext || p.hasNewContext {
+	if c.IsFull || c.affectsAll(p) {
 		return p.ids()
 	}
 	selected := p.changed.Clone()
 	// A new object may have the name of one that only installing a release shows.
 	withNewObjects := sets.New[string]()
 	for id := range p.changed.Difference(sets.KeySet(p.old.parts)) {
-		for _, m := range objectsOf(p.current.parts[id]) {
-			withNewObjects.Insert(m.Namespace)
-		}
+		withNewObjects.Insert(lists.Map(p.current.part(id).Objects, func(m deployment.Manifest) string { return m.Namespace })...)
 	}
 	for id, part := range p.current.parts {
 		isCheap := len(p.changed) > 0 && len(p.current.parts) <= fewObjects && !part.IsRelease
@@ -144,20 +132,14 @@ func (c *Comparison) selection(p *pair) sets.Set[string] {
 // only once they are installed.
 func (p *pair) releasesBefore(ids []string) (found []string) {
 	for _, id := range ids {
-		for _, part := range []*deployment.Part{p.old.parts[id], p.current.parts[id]} {
-			if part != nil {
-				found = append(found, part.After...)
-			}
-		}
+		found = append(append(found, p.old.part(id).After...), p.current.part(id).After...)
 	}
 	return found
 }
 
-var fixedAddress = regexp.MustCompile(`odePort":\d|"clusterIPs?":\[?"[^N"]`)
-
 // claimsAddress reports whether an object is a Service that can conflict with others.
 func claimsAddress(m deployment.Manifest) bool {
-	return m.Kind.Kind == "Service" && fixedAddress.MatchString(m.JSON)
+	return m.Kind.Kind == "Service" && deployer.FixedAddresses(m.JSON) != nil
 }
 
 // requestedBy returns the IDs of the parts whose objects Helm has looked up or taken over.

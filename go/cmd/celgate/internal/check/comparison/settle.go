@@ -29,19 +29,14 @@ func (c *Comparison) settle(p *pair) {
 	s := &settlement{c, p, c.ownFailures(p.base, p.fresh)}
 	// A release whose inputs differ only in what no template reads is not upgraded, unless that is a trigger.
 	upgraded := differingParts(p.repeat, p.update).Union(p.differing)
-	for id, part := range p.current.parts {
-		if old := p.old.parts[id]; old != nil && old.Trigger != part.Trigger {
-			upgraded.Insert(id)
-		}
-	}
 	maps.DeleteFunc(p.updated, func(id string, _ sets.Empty) bool {
-		return p.isRelease(id) && !upgraded.Has(id) && !c.upgradesAlways(p) && !c.changesMethod(p)
+		return p.isRelease(id) && !upgraded.Has(id) && p.old.part(id).Trigger == p.current.part(id).Trigger && !c.upgradesAlways(p) && !c.changesMethod(p)
 	})
 
 	updates := lists.Filter(p.update, func(v *verdict) bool { return p.updated.Has(v.Part) && !isRemoval(v) })
 	fresh := counterparts(c, updates, p.fresh, partIdentityOf)
 	repeat := counterparts(c, updates, p.repeat, partIdentityOf)
-	waiting := groupBy(updates, func(v *verdict) string { return v.Part })
+	waiting := groupBy(updates, partOf)
 	for _, v := range slices.Concat(p.fresh, updates) {
 		if !p.updated.Has(v.Part) {
 			p.results = append(p.results, s.withoutUpdate(v))
@@ -86,7 +81,7 @@ func (p *pair) dropBlocked() {
 // isRemoval is false for the deletion with which a tool begins to recreate an object.
 func isRemoval(v *verdict) bool {
 	if v.Effect != nil {
-		return v.HasEffect(deployment.Deleted, deployment.Orphaned)
+		return v.HasEffect(deployment.Deleted) || v.Removal.Effect != ""
 	}
 	return v.Operation == settings.Delete && v.Release != "" && !isHook(v)
 }
@@ -215,6 +210,10 @@ func (s *settlement) effectOf(o versions) *assessment.Effect {
 		return &assessment.Effect{Type: deployment.Created, Reason: hookReason(v)}
 	}
 	effect := o.describe()
+	removed := len(lists.Filter(effect.Fields, func(f assessment.FieldChange) bool { return f.New == nil }))
+	if v.MayKeepFields && removed > 0 && (v.Decision == cluster.Admitted || removed == len(effect.Fields)) {
+		return &assessment.Effect{Type: deployment.UnknownEffect, Reason: "with its sync options, the fields that this change removes may stay"}
+	}
 	if isCreation && exists {
 		effect.Type = deployment.Recreated
 		effect.Reason = hookReason(v)

@@ -1,10 +1,12 @@
 package argocd
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"slices"
+	"sort"
 	"strings"
 
 	rbacv1 "k8s.io/api/rbac/v1"
@@ -16,6 +18,7 @@ import (
 	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster/apiserver"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/deploy/deployer"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/deploy/gitops"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/input/cause"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/charts"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/deployment"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/settings"
@@ -35,79 +38,189 @@ func (a *application) sync(ctx context.Context, target *deployer.Target) error {
 	for _, warning := range a.warnings {
 		target.Cluster.Warnf("%s: %s", a.key, warning)
 	}
-	for _, t := range a.tasks {
-		if err := target.DeployPart(t.Part(target), func(target *deployer.Target) error { return a.runTask(ctx, target, &t) }); err != nil {
+	refused := map[gitops.Key]*cluster.Response{}
+	for _, t := range a.tasks { // when Argo CD compares a Service, all others still have their old ports
+		if t.Key.Kind == "Service" && target.Pass.IsUpdate() && target.Pass.Sends(t.Part(target)) {
+			refused[t.Key] = a.newSubmission(ctx, target, &t).compareOnServer() // an error recurs below
+		}
+	}
+	for due := slices.Clone(a.tasks); len(due) > 0; due = due[1:] {
+		t := due[0]
+		if t.IsImplied && isDefinedElsewhere(target.Cluster.Server(), t.Key.Name) {
+			continue
+		}
+		err := target.DeployPart(t.Part(target), func(target *deployer.Target) error {
+			s := a.newSubmission(ctx, target, &t)
+			v := s.submit(refused[t.Key])
+			switch {
+			case s.err != nil, t.isDestination && !isWorthReporting(&t, v):
+				return s.err
+			case strings.Contains(v.Message, "already allocated") && !t.isRetry && a.retries():
+				t.isRetry = true // another Service of its wave may give up the port
+				due = slices.Insert(due, sort.Search(len(due), func(i int) bool { return due[i].step() > t.step() }), t)
+				return nil
+			}
+			return target.Deliver(v, s.originOf(v))
+		})
+		if err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-func (a *application) runTask(ctx context.Context, target *deployer.Target, t *task) error {
-	if t.IsImplied && isDefinedElsewhere(target.Cluster.Server(), t.Key.Name) {
-		return nil
-	}
-	v, err := a.send(ctx, target, t)
-	if err != nil || t.isDestination && !isWorthReporting(t, v) {
-		return err
-	}
-	if !t.IsHook {
-		return target.Deliver(v, deployer.Origin{})
-	}
-	lifecycle := deployment.Lifecycle{Role: deployment.Hook, IsDormant: t.Phase >= syncFail}
-	return target.Deliver(v, deployer.Origin{Phase: phases[t.Phase].name, Lifecycle: lifecycle})
+// retries reports whether a failed sync is repeated. By default, only automated syncs are.
+func (a *application) retries() bool {
+	return a.SyncPolicy.Retry == nil && a.isAutomated() || a.SyncPolicy.Retry != nil && a.SyncPolicy.Retry.Limit != 0
 }
 
-func (a *application) send(ctx context.Context, target *deployer.Target, t *task) (*cluster.Response, error) {
+// submission sends the requests for one task. After an error, it sends no more.
+type submission struct {
+	*application
+	*task
+	ctx     context.Context
+	target  *deployer.Target
+	entry   deployment.Entry
+	request cluster.Request
+	// old is nil if the object does not exist.
+	old *unstructured.Unstructured
+	err error
+}
+
+func (a *application) newSubmission(ctx context.Context, target *deployer.Target, t *task) *submission {
 	entry := deployment.Entry{Document: t.Document(), Excluded: a.settings.Exclude.Match(t.Origin.File)}
-	object := entry.Document.Object
-	request := a.requestFor(target.Request, t, object)
-	if target.Cluster.Skips(entry) {
-		return target.Cluster.SendEntry(ctx, entry, request)
+	s := &submission{application: a, task: t, ctx: ctx, target: target, entry: entry, request: a.requestFor(target.Request, t, entry.Document.Object)}
+	if !target.Cluster.Skips(entry) {
+		target.Borrow(entry.Document.Object.GroupVersionKind(), t.Origin.File)
+		s.old = target.Cluster.OldVersion(ctx, entry.Document)
 	}
-	target.Borrow(object.GroupVersionKind(), t.Origin.File)
-	if err := a.permit(target.Cluster.Server(), t, object); err != nil {
-		return cluster.Refused(entry.Document, err.Error(), request), nil
+	return s
+}
+
+func (s *submission) send(r cluster.Request) (v *cluster.Response) {
+	if s.err == nil {
+		v, s.err = s.target.Cluster.SendEntry(s.ctx, s.entry, r)
 	}
-	options := a.optionsOf(object, target.Cluster.OldVersion(ctx, entry.Document))
-	if options.replace && t.Phase < preDelete {
-		request.Operation = ""
-		request.ServerSide = false
-		request.ForceConflicts = false
-		request.Replace = true
-		volume, _, _ := unstructured.NestedString(object.Object, "spec", "volumeName")
-		request.LacksVolume = volume == "" && !a.keepsIgnoredFields()
-		request.Recreate = request.Recreate || options.recreates(t.Key)
+	return cmp.Or(v, &cluster.Response{})
+}
+
+// dryRun returns the denial of a request, or nil.
+func (s *submission) dryRun(r cluster.Request) *cluster.Response {
+	r.DryRun = true
+	r.IsTransient = true
+	if v := s.send(r); v.Decision == cluster.Denied && !v.Excepted {
+		return v
 	}
-	if t.IsHook && t.Phase < preDelete {
-		a.prepareHook(t, object)
+	return nil
+}
+
+// has reports whether the manifest or the live object has a sync option.
+func (s *submission) has(option string) bool {
+	return hasOwnOption(s.entry.Document.Object, option) || s.old != nil && hasOwnOption(s.old, option)
+}
+
+func (s *submission) replaces() bool { return s.hasOption("Replace=true") || s.has("Replace=true") }
+
+// submit returns the verdict on the object. v is a denial from an earlier comparison, or nil.
+func (s *submission) submit(v *cluster.Response) *cluster.Response {
+	object := s.entry.Document.Object
+	if s.target.Cluster.Skips(s.entry) {
+		return s.send(s.request)
 	}
-	v, err := target.Cluster.SendEntry(ctx, entry, request)
-	if err != nil {
-		return nil, err
+	if err := s.permit(s.target.Cluster.Server(), s.task, object); err != nil {
+		return cluster.Refused(s.entry.Document, err.Error(), s.request)
 	}
-	if target.Pass != nil && hasUnknownField(v) { // Argo CD applies it anyway, so an existing finding must not hide what follows
-		request.FieldValidation = metav1.FieldValidationWarn
-		applied, err := target.Cluster.SendEntry(ctx, entry, request)
-		if err != nil {
-			return nil, err
-		}
-		v.StandFor(applied)
-		if applied.Decision == cluster.Denied && !applied.Excepted {
-			v = applied
-		}
+	if s.IsHook && s.Phase < preDelete {
+		s.prepareHook(s.task, object)
 	}
-	if refused := v; recreatesAfter(refused, request, options) {
-		request.Recreate = true
-		if v, err = target.Cluster.SendEntry(ctx, entry, request); err != nil {
-			return nil, err
-		}
+	r := s.request
+	if s.IsDeletedAfter && r.Store && s.Key.Name != "" && s.target.Pass != nil && s.target.Pass.Records { // a hook stays if its deletion is denied
+		r.IsTransient = s.dryRun(deployer.Deletion(r)) == nil
+	}
+	if s.replaces() && s.Phase < preDelete {
+		r = s.asReplacement(r)
+	}
+	if v == nil && !r.ServerSide { // otherwise the write fails in the same way
+		v = s.compareOnServer()
+	}
+	recreates := false
+	if v == nil {
+		v = s.write(r)
+		recreates = recreatesAfter(v, r, s.has("Force=true"))
+	}
+	isDeletedForRetry := s.old != nil && (s.target.IsAbandoned() || s.IsDeletedOnFailure && s.retries())
+	switch refused := v; {
+	case recreates, v.Decision == cluster.Denied && !v.Excepted && isDeletedForRetry:
+		r.Recreate = true
+		v = s.write(r)
 		v.MarkReplaced("Argo CD", refused)
-	} else if request.Recreate && !t.IsHook {
+	case r.Recreate && !s.IsHook && v.Operation != settings.Update:
 		v.MarkRecreated("it has the sync options Replace=true and Force=true, in the manifest or in the cluster")
+	case s.RunsAgain && v.Decision == cluster.Admitted && (r.Recreate || r.Replace):
+		v = cmp.Or(s.dryRun(r), v)
 	}
-	a.explain(v)
-	return v, nil
+	s.explain(v)
+	return v
+}
+
+func (s *submission) originOf(v *cluster.Response) deployer.Origin {
+	step := s.step()
+	if v.Cause == cause.UnknownKind { // getSyncTasks fails before the first wave
+		step = -1
+	}
+	if s.IsHook {
+		lifecycle := deployment.Lifecycle{Role: deployment.Hook, Stays: true, IsDormant: s.Phase >= syncFail || s.refusesEmptySync()}
+		return deployer.Origin{Step: step, Phase: phases[s.Phase].name, Lifecycle: lifecycle}
+	}
+	// `kubectl auth reconcile` has become another owner of the fields.
+	hasOtherOwner := s.Key.Group == rbacv1.GroupName && s.request.ServerSide && s.old != nil && kubeclient.WasApplied(s.old)
+	// Argo CD's comparison misses the removals in an object that was never applied.
+	return deployer.Origin{Step: step, MayKeepFields: hasOtherOwner || s.result.SendsOnlyChanges && s.replaces()}
+}
+
+// compareOnServer mirrors Argo CD's shouldUseServerSideDiff and serverSideDiff. It returns a denial that keeps the
+// Application from syncing, or nil.
+func (s *submission) compareOnServer() *cluster.Response {
+	options := splitList(s.target.UnitAnnotations[compareAnnotation])
+	isUsed := s.hasOption("ServerSideApply=true") || slices.Contains(options, "ServerSideDiff=true")
+	if !isUsed || slices.Contains(options, "ServerSideDiff=false") || s.old == nil || s.IsHook {
+		return nil
+	}
+	r := s.request
+	r.ServerSide = true
+	r.ForceConflicts = true
+	v := s.dryRun(r)
+	if v != nil && (s.has("Force=true") || strings.Contains(v.Message, "already allocated")) {
+		v.Advise("Argo CD syncs only after a dry run of server-side apply, unless the Application has the annotation " + compareAnnotation + ": ServerSideDiff=false")
+	}
+	return v
+}
+
+// asReplacement mirrors Argo CD's applyObject for Replace=true.
+func (s *submission) asReplacement(r cluster.Request) cluster.Request {
+	r.Operation = ""
+	r.ServerSide = false
+	r.ForceConflicts = false
+	r.Replace = true
+	volume, _, _ := unstructured.NestedString(s.entry.Document.Object.Object, "spec", "volumeName")
+	r.LacksVolume = volume == "" && !s.keepsIgnoredFields()
+	r.Recreate = r.Recreate || s.has("Force=true") && s.Key.GroupKind != namespaceKind && s.Key.Kind != deployment.DefinitionKind
+	return r
+}
+
+// write sends an object with an unknown field twice. Argo CD applies it anyway, so an existing finding must not hide what follows.
+func (s *submission) write(r cluster.Request) *cluster.Response {
+	v := s.send(r)
+	if s.target.Pass == nil || !hasUnknownField(v) {
+		return v
+	}
+	r.FieldValidation = metav1.FieldValidationWarn
+	applied := s.send(r)
+	if applied.Decision == cluster.Denied && !applied.Excepted {
+		return applied
+	}
+	v.StandFor(applied)
+	return v
 }
 
 // permit returns why Argo CD refuses an object by itself, and removes the namespace from one that is cluster-scoped.
@@ -141,39 +254,28 @@ func hasOwnOption(object *unstructured.Unstructured, option string) bool {
 	return slices.Contains(splitList(object.GetAnnotations()[optionsAnnotation]), option)
 }
 
-// replacement has the sync options that Argo CD also reads from the object in the cluster.
-type replacement struct{ replace, force bool }
-
-// optionsOf mirrors Argo CD's applyObject. old is nil if the object does not exist.
-func (a *application) optionsOf(object, old *unstructured.Unstructured) replacement {
-	has := func(option string) bool {
-		return hasOwnOption(object, option) || old != nil && hasOwnOption(old, option)
-	}
-	return replacement{replace: a.hasOption("Replace=true") || has("Replace=true"), force: has("Force=true")}
-}
-
-func (r replacement) recreates(key gitops.Key) bool {
-	return r.replace && r.force && key.GroupKind != namespaceKind && key.Kind != deployment.DefinitionKind
+// hasOptionFor reports whether the Application or an object has a sync option.
+func (a *application) hasOptionFor(object *unstructured.Unstructured, option string) bool {
+	return a.hasOption(option) || hasOwnOption(object, option)
 }
 
 // requestFor mirrors Argo CD's applyObject for an object that is not replaced.
 func (a *application) requestFor(r cluster.Request, t *task, object *unstructured.Unstructured) cluster.Request {
-	has := func(option string) bool { return a.hasOption(option) || hasOwnOption(object, option) }
 	r = a.AsUser(r)
 	r.Store = !t.IsImplied && t.Phase < syncFail
 	r.Pending = a.pendingFor(t, object, r.Pending)
-	r.Recreate = slices.Contains(t.DeletedWhen, beforeCreation)
+	r.Recreate = t.IsDeletedBefore
 	_, expires, _ := unstructured.NestedInt64(object.Object, "spec", "ttlSecondsAfterFinished")
-	r.IsTransient = slices.Contains(t.DeletedWhen, afterSuccess) || t.IsHook && expires && !r.Recreate
+	r.IsTransient = t.IsDeletedAfter || t.Phase >= syncFail || t.IsHook && (expires && !r.Recreate || t.Key.Name == "") // the next sync generates another name
 	r.Operation = settings.Apply
 	r.Options = kubeclient.Options{DryRun: r.DryRun, FieldManager: fieldManager, FieldValidation: a.validationOf(t)}
-	if has("Validate=false") {
+	if a.hasOptionFor(object, "Validate=false") {
 		r.FieldValidation = metav1.FieldValidationIgnore
 	}
 	switch {
 	case t.Phase >= preDelete:
 		r.Operation = ""
-	case has("ServerSideApply=true") && !hasOwnOption(object, "ServerSideApply=false"):
+	case a.hasOptionFor(object, "ServerSideApply=true") && !hasOwnOption(object, "ServerSideApply=false"):
 		r.ServerSide = true
 		r.ForceConflicts = true
 	}
@@ -195,7 +297,7 @@ func hasUnknownField(v *cluster.Response) bool {
 
 // recreatesAfter reports whether client-side apply deletes and creates an object that it cannot update. `kubectl apply --force`
 // does, and so does `kubectl auth reconcile` for a binding with another role.
-func recreatesAfter(v *cluster.Response, r cluster.Request, options replacement) bool {
+func recreatesAfter(v *cluster.Response, r cluster.Request, force bool) bool {
 	if v.Status == nil || v.Operation != settings.Update || r.ServerSide || r.Replace {
 		return false
 	}
@@ -203,7 +305,7 @@ func recreatesAfter(v *cluster.Response, r cluster.Request, options replacement)
 		slices.ContainsFunc(v.Causes(), func(c metav1.StatusCause) bool { return c.Field == "roleRef" }) {
 		return true
 	}
-	return options.force && (v.Status.Reason == metav1.StatusReasonInvalid || v.Status.Reason == metav1.StatusReasonConflict)
+	return force && (v.Status.Reason == metav1.StatusReasonInvalid || v.Status.Reason == metav1.StatusReasonConflict)
 }
 
 func (a *application) keepsIgnoredFields() bool {

@@ -12,12 +12,14 @@ import (
 	"github.com/celgate/celgate/go/cmd/celgate/internal/deploy/gitops"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/deployment"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/manifests"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/support/lists"
 )
 
 const (
 	hookAnnotation     = "argocd.argoproj.io/hook"
 	helmHookAnnotation = "helm.sh/hook"
 	optionsAnnotation  = "argocd.argoproj.io/sync-options"
+	compareAnnotation  = "argocd.argoproj.io/compare-options"
 	hookFinalizer      = "argocd.argoproj.io/hook-finalizer"
 )
 
@@ -54,11 +56,12 @@ type task struct {
 	Wave  int
 	// IsDownloaded is true if the object comes from a source other than the checkout.
 	IsDownloaded bool
-	// IsSkipped is true for the hook Skip. DeletedWhen has the policies for deleting a hook.
-	IsSkipped   bool
-	DeletedWhen []string
-	// isDestination is true for the Namespace of CreateNamespace=true.
-	isDestination bool
+	// IsSkipped is true for the hook Skip. RunsAgain is true if a later phase has a hook of the same name.
+	IsSkipped, RunsAgain bool
+	// These are the policies BeforeHookCreation, HookSucceeded and HookFailed.
+	IsDeletedBefore, IsDeletedAfter, IsDeletedOnFailure bool
+	// isDestination is true for the Namespace of CreateNamespace=true. isRetry is true if the task has failed before.
+	isDestination, isRetry bool
 }
 
 func newTask(document *manifests.Document) task {
@@ -69,9 +72,11 @@ func newTask(document *manifests.Document) task {
 	event, isHelmHook := annotations[helmHookAnnotation]
 	t.IsHook = isOwnHook || isHelmHook && event != "crd-install"
 	if t.IsHook {
-		t.Phase = firstPhase(splitList(annotations[hookAnnotation]), splitList(event))
+		all := append(phasesOf(splitList(annotations[hookAnnotation]), splitList(event)), never, never)
+		t.Phase = all[0]
+		t.RunsAgain = all[1] < syncFail && t.Key.Name != ""
 		t.IsSkipped = slices.Contains(splitList(annotations[hookAnnotation]), "Skip")
-		t.DeletedWhen = deletePolicies(annotations)
+		t.setDeletePolicies(annotations)
 	}
 	return t
 }
@@ -85,31 +90,19 @@ func waveOf(annotations map[string]string) int {
 	return 0
 }
 
-// The policies for deleting a hook.
-const (
-	beforeCreation = "BeforeHookCreation"
-	afterSuccess   = "HookSucceeded"
-)
-
-// deletePolicies mirrors Argo CD's hook.DeletePolicies.
-func deletePolicies(annotations map[string]string) (policies []string) {
-	own := splitList(annotations[hookAnnotation+"-delete-policy"])
-	ofHelm := splitList(annotations[helmHookAnnotation+"-delete-policy"])
-	for _, names := range [][2]string{
-		{beforeCreation, "before-hook-creation"}, {afterSuccess, "hook-succeeded"}, {"HookFailed", "hook-failed"},
-	} {
-		if slices.Contains(own, names[0]) || slices.Contains(ofHelm, names[1]) {
-			policies = append(policies, names[0])
-		}
+// setDeletePolicies mirrors Argo CD's hook.DeletePolicies.
+func (t *task) setDeletePolicies(annotations map[string]string) {
+	has := func(own, ofHelm string) bool {
+		return slices.Contains(splitList(annotations[hookAnnotation+"-delete-policy"]), own) ||
+			slices.Contains(splitList(annotations[helmHookAnnotation+"-delete-policy"]), ofHelm)
 	}
-	if policies == nil {
-		return []string{beforeCreation}
-	}
-	return policies
+	t.IsDeletedAfter = has("HookSucceeded", "hook-succeeded")
+	t.IsDeletedOnFailure = has("HookFailed", "hook-failed")
+	t.IsDeletedBefore = has("BeforeHookCreation", "before-hook-creation") || !t.IsDeletedAfter && !t.IsDeletedOnFailure
 }
 
-// firstPhase mirrors Argo CD's hook.Types and isHookOfType. Helm's events count for a sync only if Argo CD's own do not decide.
-func firstPhase(own, helm []string) phase {
+// phasesOf mirrors Argo CD's hook.Types and isHookOfType. Helm's events count for a sync only if Argo CD's own do not decide.
+func phasesOf(own, helm []string) (all []phase) {
 	isDecided := slices.Contains(own, "Skip")
 	for p := range preDelete {
 		isDecided = isDecided || slices.Contains(own, phases[p].name)
@@ -117,18 +110,13 @@ func firstPhase(own, helm []string) phase {
 	for p := range never {
 		hasEvent := slices.ContainsFunc(helm, func(event string) bool { return slices.Contains(phases[p].helm, event) })
 		if slices.Contains(own, phases[p].name) || hasEvent && (!isDecided || p >= preDelete) {
-			return p
+			all = append(all, p)
 		}
 	}
-	return never
+	return all
 }
 
-func splitList(annotation string) (items []string) {
-	for item := range strings.SplitSeq(annotation, ",") {
-		items = append(items, strings.TrimSpace(item))
-	}
-	return items
-}
+func splitList(text string) []string { return lists.Map(strings.Split(text, ","), strings.TrimSpace) }
 
 // kindOrder has the kinds that come before all others in a wave.
 var kindOrder = []string{
@@ -137,6 +125,9 @@ var kindOrder = []string{
 	"RoleBinding", "Service", "DaemonSet", "Pod", "ReplicationController", "ReplicaSet", "Deployment", "HorizontalPodAutoscaler",
 	"StatefulSet", "Job", "CronJob", "IngressClass", "Ingress", "APIService",
 }
+
+// step orders the waves of all phases. It is positive.
+func (t *task) step() int { return int(t.Phase+1)<<32 + t.Wave }
 
 func (t *task) rank() int {
 	if i := slices.Index(kindOrder, t.Key.Kind); i >= 0 {
@@ -148,13 +139,15 @@ func (t *task) rank() int {
 // sortTasks mirrors Argo CD's syncTasks.Sort. A Namespace or CRD moves before the first object that needs it.
 func sortTasks(tasks []task) {
 	slices.SortStableFunc(tasks, func(a, b task) int {
-		return cmp.Or(cmp.Compare(a.Phase, b.Phase), cmp.Compare(a.Wave, b.Wave), a.rank()-b.rank(), cmp.Compare(a.Key.Name, b.Key.Name))
+		return cmp.Or(cmp.Compare(a.step(), b.step()), a.rank()-b.rank(), cmp.Compare(a.Key.Name, b.Key.Name))
 	})
 	for i, t := range tasks {
 		if t.Key.GroupKind != namespaceKind && len(t.Defines) == 0 {
 			continue
 		}
 		if first := slices.IndexFunc(tasks[:i], t.isNeededBy); first >= 0 {
+			t.Phase = tasks[first].Phase
+			t.Wave = tasks[first].Wave
 			copy(tasks[first+1:], tasks[first:i])
 			tasks[first] = t
 		}
@@ -177,12 +170,12 @@ func (a *application) pendingFor(t *task, object *unstructured.Unstructured, all
 	if t.Phase >= syncFail {
 		return nil
 	}
-	needsKind := !a.hasOption(skipDryRun) && !hasOwnOption(object, skipDryRun)
 	for _, p := range all {
+		isLater := slices.ContainsFunc(a.tasks, func(other task) bool { return other.Key == p.Via && other.step() > t.step() })
 		switch {
-		case p.Kind == deployment.DefinitionKind && (needsKind || a.isAfter(p, t)):
+		case p.Kind == deployment.DefinitionKind && (!a.hasOptionFor(object, skipDryRun) || isLater):
 			p.Advice = "Give a custom resource a later sync wave than the Application with its CRD, and the sync option " + skipDryRun
-		case p.Kind == "ServiceAccount" && awaitsPods(object) && a.isAfter(p, t):
+		case p.Kind == "ServiceAccount" && awaitsPods(object) && isLater:
 			p.Advice = "Argo CD waits for the Pods of each phase and wave. Move a ServiceAccount to the phase and wave of its first Pod"
 		default:
 			continue
@@ -190,12 +183,6 @@ func (a *application) pendingFor(t *task, object *unstructured.Unstructured, all
 		pending = append(pending, p)
 	}
 	return pending
-}
-
-func (a *application) isAfter(p cluster.Pending, t *task) bool {
-	return slices.ContainsFunc(a.tasks, func(other task) bool {
-		return other.Key == p.Via && (other.Phase > t.Phase || other.Phase == t.Phase && other.Wave > t.Wave)
-	})
 }
 
 // awaitsPods reports whether an object is progressing until it has a Pod, by the checks of Argo CD's GetHealthCheckFunc.

@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/labels"
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/deploy/gitops"
 )
@@ -73,16 +74,13 @@ func addMetadata(object *unstructured.Unstructured, field string, added map[stri
 	if found != nil && !isMap {
 		return fmt.Errorf("metadata.%s must be a mapping", field)
 	}
-	merged := map[string]string{}
 	for _, key := range slices.Sorted(maps.Keys(existing)) {
-		text, isString := existing[key].(string)
-		if !isString {
+		if _, isString := existing[key].(string); !isString {
 			return fmt.Errorf("metadata.%s: the value of %q must be a string. Put it in quotes", field, key)
 		}
-		merged[key] = text
 	}
-	maps.Copy(merged, added)
-	if unstructured.SetNestedStringMap(object.Object, merged, "metadata", field) != nil {
+	texts, _, _ := unstructured.NestedStringMap(object.Object, "metadata", field)
+	if unstructured.SetNestedStringMap(object.Object, labels.Merge(texts, added), "metadata", field) != nil {
 		return errors.New("metadata must be a mapping")
 	}
 	return nil

@@ -26,6 +26,10 @@ type Origin struct {
 	// Release, Phase and Template tell where in a Helm release the object is sent. A hook of Argo CD has a phase, too.
 	Release, Phase, Template string
 	deployment.Lifecycle
+	// Step orders the objects of a unit: the tool stops at the end of a step in which it has failed. It is 0 if there is no order.
+	Step int
+	// MayKeepFields is true if it is not known whether the tool removes the fields that leave the manifest.
+	MayKeepFields bool
 	// Removal is the zero value unless only the base has the object.
 	Removal Removal
 	// IsFollowed is as Followed in deployment.Entry.

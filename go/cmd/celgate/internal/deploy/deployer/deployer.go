@@ -103,6 +103,8 @@ type Target struct {
 	// Route is the zero value unless a unit deploys the objects. Followed may be nil.
 	Route    deployment.Route
 	Followed deployment.Followed
+	// UnitAnnotations are those of the last unit in Route.
+	UnitAnnotations map[string]string
 	// Report gets each delivery while the cluster has the deployment's objects. Deployers call Deliver.
 	Report func(*Delivery) error
 	// MayCopy is true if Report does not need the cluster, so that a deployer may use OnCopy.
@@ -170,24 +172,14 @@ func (t *Target) AllowForUnknown() (restore func()) {
 
 // States has what a deployer keeps for the deployments whose objects it makes only while it deploys them. It is safe
 // for concurrent use, and the zero value is empty.
-type States[T any] struct {
-	lock sync.Mutex
-	all  map[*deployment.Deployment]*T
-}
+type States[T any] struct{ all sync.Map }
 
 // Set keeps the state of a deployment.
-func (s *States[T]) Set(d *deployment.Deployment, state *T) {
-	s.lock.Lock()
-	defer s.lock.Unlock()
-	if s.all == nil {
-		s.all = map[*deployment.Deployment]*T{}
-	}
-	s.all[d] = state
-}
+func (s *States[T]) Set(d *deployment.Deployment, state *T) { s.all.Store(d, state) }
 
 // Of returns nil for nil, and for a deployment that was built for another goal than Deploying.
 func (s *States[T]) Of(d *deployment.Deployment) *T {
-	s.lock.Lock()
-	defer s.lock.Unlock()
-	return s.all[d]
+	found, _ := s.all.Load(d)
+	state, _ := found.(*T)
+	return state
 }

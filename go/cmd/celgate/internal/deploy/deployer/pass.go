@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"net/http"
+	"regexp"
 	"sync"
 
 	"k8s.io/apimachinery/pkg/api/meta"
@@ -29,6 +30,8 @@ type Pass struct {
 	Old map[Position]*cluster.Response
 	// Gone are the objects of the base that this version lacks.
 	Gone []*Delivery
+	// Abandoned has the parts that move to another unit, and that the old unit deletes unless the new one takes them over.
+	Abandoned sets.Set[string]
 	// Requested collects a cluster.ObjectID for each object that Helm asks for. A list has no name.
 	Requested sync.Map
 
@@ -54,6 +57,11 @@ func (p *Pass) IsUpdate() bool { return p != nil && !p.Records && p.Journals != 
 
 // Needs reports whether DeployPart does anything for a part. The pass may be nil.
 func (p *Pass) Needs(id string) bool { return p.Sends(id) || p.Journals[id] != nil }
+
+var fixedAddress = regexp.MustCompile(`odePort":\d+|"clusterIPs?":\[?"[^N"][^"]*`)
+
+// FixedAddresses returns the ports and addresses in the JSON of a Service that no other Service can have.
+func FixedAddresses(service string) []string { return fixedAddress.FindAllString(service, -1) }
 
 // PartOf returns the ID of the part for an applied object. It has no namespace unless the kind is known to have one.
 func (t *Target) PartOf(kind schema.GroupVersionKind, namespace, name string) string {
@@ -121,11 +129,20 @@ func (t *Target) NoteRequest(uri string) {
 	}
 }
 
-// Delete sends and reports the deletion of an object of the base.
-func (t *Target) Delete(ctx context.Context, old *Delivery, request cluster.Request, reason string) error {
+// IsAbandoned reports whether the part that is being deployed is in Pass.Abandoned.
+func (t *Target) IsAbandoned() bool { return t.Pass != nil && t.Pass.Abandoned.Has(t.part) }
+
+// Deletion adapts a request to the deletion of an object that exists.
+func Deletion(request cluster.Request) cluster.Request {
 	request.Operation = settings.Delete
 	request.Options = kubeclient.Options{}
 	request.Exists = true
+	return request
+}
+
+// Delete sends and reports the deletion of an object of the base.
+func (t *Target) Delete(ctx context.Context, old *Delivery, request cluster.Request, reason string) error {
+	request = Deletion(request)
 	request.Inherited = old.Secrets
 	t.Borrow(old.GroupVersionKind(), old.File)
 	if restore := t.Cluster.InheritObject(old.Response); !request.Store {

@@ -8,6 +8,22 @@ import (
 
 // This file lets deployers describe a deployment in terms that are the same in the base and in the checked version.
 
+// Match returns a counterpart for each element that has one, by the first test that fits. Each counterpart is used once.
+func Match[T comparable](own, others []T, tests ...func(a, b T) bool) map[T]T {
+	found := map[T]T{}
+	free := slices.Clone(others)
+	for _, fits := range tests {
+		for _, a := range own {
+			_, isDone := found[a]
+			if at := slices.IndexFunc(free, func(b T) bool { return !isDone && fits(a, b) }); at >= 0 {
+				found[a] = free[at]
+				free = slices.Delete(free, at, at+1)
+			}
+		}
+	}
+	return found
+}
+
 // IsBase reports whether the workspace has the base.
 func (w *Workspace) IsBase() bool { return w.Successor != nil }
 

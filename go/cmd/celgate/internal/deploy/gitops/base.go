@@ -60,20 +60,15 @@ func (f *finder) reuse(u *unit, s *state) *build {
 
 // moved returns a copy of a build with its paths below another root. Deploy still reads the original files, which are equal.
 func (f *finder) moved(original *build, root string) *build {
-	move := func(paths ...string) (moved []string) {
-		for _, path := range paths {
-			moved = append(moved, filepath.Join(root, files.Relative(original.root, path)))
-		}
-		return moved
-	}
+	move := func(path string) string { return filepath.Join(root, files.Relative(original.root, path)) }
 	b := *original
 	b.checks = []func(*state) bool{func(s *state) bool { return s.root == root && original.holdsInBase(s) }}
 	b.Result = new(*b.Result)
-	b.Claimed = move(b.Claimed...)
-	b.Used = move(b.Used...)
+	b.Claimed = lists.Map(b.Claimed, move)
+	b.Used = lists.Map(b.Used, move)
 	b.Objects = slices.Clone(b.Objects)
 	for i, o := range b.Objects {
-		b.Objects[i].Origin.File = f.Settings.NameOf(move(o.path())[0])
+		b.Objects[i].Origin.File = f.Settings.NameOf(move(o.path()))
 	}
 	return &b
 }
@@ -88,11 +83,7 @@ func (f *finder) keys(e *entry, destination string) []string {
 	for _, values := range cmp.Or(p.release, &settings.Chart{}).Values {
 		location += " " + f.Locate(values)
 	}
-	name := location
-	if e.isConfigured {
-		name = e.name
-	}
-	return []string{name + " to " + destination, location + " to " + destination}
+	return []string{cmp.Or(e.listedName, location) + " to " + destination, location + " to " + destination}
 }
 
 // emptied returns the checked version of a rollout in case that it has no units there, or nil if its entry is gone.
@@ -122,9 +113,7 @@ func (f *finder) withPredecessors(o *order, selected []*unit) []*unit {
 		}
 		for _, u := range r.selected {
 			units.Insert(u.Key)
-			for _, object := range u.Objects {
-				objects.Insert(object.Key)
-			}
+			objects.Insert(lists.Map(u.Objects, func(o Object) Key { return o.Key })...)
 		}
 	}
 	return lists.Filter(o.sorted, func(u *unit) bool {

@@ -9,7 +9,6 @@ import (
 	"strings"
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/repository"
-	"github.com/celgate/celgate/go/cmd/celgate/internal/input/settings"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/support/display"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/support/lists"
 )
@@ -27,26 +26,21 @@ type checkout struct {
 // location is a path in the repository with an ID.
 type location struct{ repository, path string }
 
-func newCheckout(s *settings.Settings, root string) *checkout {
+func (f *finder) checkoutAt(root string) *checkout {
+	if c := f.checkouts[root]; c != nil {
+		return c
+	}
+	s := f.Settings
 	current := s.CurrentDir(root) // a base goes by the names of the working tree
 	c := &checkout{root: root, dirName: strings.ToLower(filepath.Base(current))}
 	c.branches = slices.Concat([]string{"", "HEAD", "main", "master"}, s.Checkout.Branches,
 		s.TargetBranches(), repository.Branches(current))
-	for _, url := range slices.Concat(s.Checkout.URLs, repository.RemoteURLs(current)) {
-		if strings.ContainsAny(url, ":@") && !strings.HasPrefix(url, "file:") {
-			c.ids = append(c.ids, repositoryID(url))
-		}
-	}
+	isRemote := func(url string) bool { return strings.ContainsAny(url, ":@") && !strings.HasPrefix(url, "file:") }
+	c.ids = lists.Map(lists.Filter(slices.Concat(s.Checkout.URLs, repository.RemoteURLs(current)), isRemote), repositoryID)
 	c.submodules = repository.Submodules(current)
 	c.isListed = len(s.Checkout.URLs) > 0
+	f.checkouts[root] = c
 	return c
-}
-
-func (f *finder) checkoutAt(root string) *checkout {
-	if f.checkouts[root] == nil {
-		f.checkouts[root] = newCheckout(f.Settings, root)
-	}
-	return f.checkouts[root]
 }
 
 var urlHost = regexp.MustCompile(`^(\w+://[^/]*|[^/:]*)[/:]+`)
@@ -66,12 +60,7 @@ func (s *state) isCheckout(url, branch string) bool {
 }
 
 func (s *state) resembles(id string) bool {
-	evidence := 0
-	for found := range s.all.found {
-		if found.repository == id {
-			evidence++
-		}
-	}
+	evidence := len(lists.Filter(s.all.found.UnsortedList(), func(found location) bool { return found.repository == id }))
 	hasName := func(own string) bool { return path.Base(own) == path.Base(id) }
 	if len(s.ids) == 0 {
 		return evidence > 0 || hasName(s.dirName)

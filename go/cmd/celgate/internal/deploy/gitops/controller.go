@@ -134,14 +134,18 @@ type Leftover struct {
 	Phase string
 	// IsReinstalled is true if the unit stays, with another release.
 	IsReinstalled bool
+	// Others are the objects that leave the unit with it. They are set only if Fate.IsEarly is needed.
+	Others []Leftover
 }
 
 // Fate is what happens to a leftover. The zero value means that there is nothing to report.
 type Fate struct {
 	IsDeleted bool
-	// IsEarly is true if it is deleted before the unit applies the other objects of its kind.
+	// IsEarly is true if a Service is deleted before its successors are applied.
 	IsEarly bool
-	Reason  string
+	// Effect is set for a kept object that is more than orphaned.
+	Effect deployment.EffectType
+	Reason string
 }
 
 // Deleted returns the fate of an object that the tool deletes.

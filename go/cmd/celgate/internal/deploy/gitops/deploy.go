@@ -23,8 +23,7 @@ const memoryBudget = 320 << 20
 func (g *Deployer) Deploy(ctx context.Context, d *deployment.Deployment, outer *deployer.Target) error {
 	target := *outer
 	if slices.ContainsFunc(d.Entries, func(entry deployment.Entry) bool { return entry.Failure != nil }) {
-		restore := target.AllowForUnknown() // what is not built may have the namespaces of other objects
-		defer restore()
+		defer target.AllowForUnknown()() // what is not built may have the namespaces of other objects
 	}
 	r := g.byDeployment.Of(d)
 	if r == nil {
@@ -32,8 +31,7 @@ func (g *Deployer) Deploy(ctx context.Context, d *deployment.Deployment, outer *
 	}
 	startup.Economize(memoryBudget)
 	target.Definitions = outer.Definitions.WithOwn(r.definitions(), r.states.byDestination[r.destination].toolKinds())
-	r.useOldDefinitions(&target, "Flux updates the CRDs in crds/ only with `upgrade: {crds: CreateReplace}`",
-		r.isNeverUpdated)
+	r.useOldDefinitions(&target, "Flux updates the CRDs in crds/ only with `upgrade: {crds: CreateReplace}`", r.isNeverUpdated)
 	explainMissingAPIs(&target)
 	if err := r.sendFailures(ctx, &target); err != nil {
 		return err
@@ -95,6 +93,13 @@ func (r *rollout) declare(ctx context.Context, target *deployer.Target) error {
 			d.Entries = append(d.Entries, deployment.Entry{Document: document})
 		}
 	}
+	if target.Pass.IsUpdate() && r.before != nil {
+		for o := range r.before.all { // no tool deletes an implied namespace
+			if o.IsImplied && r.objectAt(o.Key) == nil && r.before.objectAt(o.Key) == o && !target.Cluster.Has(o.Document().Object) {
+				d.Entries = append(d.Entries, deployment.Entry{Document: o.Document()})
+			}
+		}
+	}
 	return target.Cluster.Declare(ctx, d, ServerSide(target.Request, ""))
 }
 
@@ -104,13 +109,14 @@ func updatesDefinition(crd *Object, u *unit, c *cluster.Cluster) bool {
 	return len(crd.Defines) > 0 && (u == nil || !u.controller.IsLate) && !c.NeedsDefinition(crd.Defines[0])
 }
 
-func (r *rollout) deploy(ctx context.Context, u *unit, target deployer.Target) error {
+func (r *rollout) deploy(ctx context.Context, u *unit, target deployer.Target) (err error) {
 	target.Request.Inherited = u.secrets()
 	if err := target.Inherit(r.partIDs(u, target)...); err != nil {
 		return fmt.Errorf("the old version of %s: %w", u.Key, err)
 	}
 	target.PartPrefix = r.prefixOf(u)
 	target.Route = r.routeOf(u)
+	target.UnitAnnotations = u.Document().Object.GetAnnotations()
 	report := target.Report
 	target.Report = func(v *deployer.Delivery) error {
 		r.warnIfShared(u, v)
@@ -128,18 +134,15 @@ func (r *rollout) deploy(ctx context.Context, u *unit, target deployer.Target) e
 		own[o.Key.String()] = u.controller.IsLate || target.Pass.Sends(o.Part(&target))
 	}
 	target.Cluster.MarkSentExcept(own) // a later or unselected unit may give this one its permissions
-	if err := r.deployParts(ctx, u, &target); err != nil {
+	if u.controller.IsLate {           // a release is one part, and other units make a part of each object
+		err = target.DeployPart(r.partOf(u), func(target *deployer.Target) error { return u.Deploy(ctx, target) })
+	} else {
+		err = u.Deploy(ctx, &target)
+	}
+	if err != nil {
 		return fmt.Errorf("%s: %s: %w", u.Origin.Place, u.Key, err)
 	}
 	return nil
-}
-
-// deployParts sends a release as one part. Other units make a part of each object.
-func (r *rollout) deployParts(ctx context.Context, u *unit, target *deployer.Target) error {
-	if !u.controller.IsLate {
-		return u.Deploy(ctx, target)
-	}
-	return target.DeployPart(r.partOf(u), func(target *deployer.Target) error { return u.Deploy(ctx, target) })
 }
 
 // namedAPI captures the API group in a chart's own error message. Helm does not tell why a template calls fail.

@@ -10,6 +10,7 @@ import (
 	"slices"
 
 	"k8s.io/apimachinery/pkg/labels"
+	"k8s.io/utils/ptr"
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/deploy/deployer"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/deploy/helm"
@@ -24,10 +25,10 @@ import (
 // entry has the entry points of a cluster, and what follows from them.
 type entry struct {
 	*checkout
-	name         string
-	isConfigured bool
-	points       []point
-	variables    manifests.Variables
+	// listedName is "" unless the settings list the entry.
+	name, listedName string
+	points           []point
+	variables        manifests.Variables
 
 	// objects are those of the points. nearby are others that are applied by hand, perhaps to this cluster.
 	objects  []Object
@@ -77,7 +78,7 @@ type search struct {
 func (f *finder) findEntries(ctx context.Context, whole *deployer.Workspace, candidates []point) (entries []*entry, unreached []point) {
 	s := &search{finder: f, whole: whole, takers: map[string][]*entry{}, inner: map[string]bool{}}
 	for _, c := range f.Settings.Clusters {
-		e := &entry{name: c.Name, isConfigured: true, points: configuredPoints(whole, c), variables: f.Settings.Variables}
+		e := &entry{name: c.Name, listedName: c.Name, points: configuredPoints(whole, c), variables: f.Settings.Variables}
 		if len(c.Variables) > 0 {
 			e.variables = manifests.Variables(labels.Merge(labels.Set(e.variables), c.Variables))
 		}
@@ -98,10 +99,7 @@ func (f *finder) findEntries(ctx context.Context, whole *deployer.Workspace, can
 
 // warnAboutUnlisted is for the settings of a protected checkout, in which an entry point may have another path.
 func (s *search) warnAboutUnlisted() {
-	var unlisted []string
-	for _, e := range lists.Filter(s.entries, func(e *entry) bool { return !e.isConfigured }) {
-		unlisted = append(unlisted, e.name)
-	}
+	unlisted := lists.Map(lists.Filter(s.entries, func(e *entry) bool { return e.listedName == "" }), func(e *entry) string { return e.name })
 	hasInputs := func(c settings.ManagedCluster) bool { return len(c.Variables)+len(c.Values) > 0 }
 	if len(unlisted) > 0 && slices.ContainsFunc(s.Settings.Clusters, hasInputs) && s.Settings.HasNamedConfig() && !s.Existing {
 		s.Repository.Warn(fmt.Sprintf("%s does not list these entry points, so they get no cluster's variables or values: %s", s.Settings.File, display.Names(unlisted)))
@@ -209,13 +207,8 @@ func (s *search) isFragment(p point) bool {
 
 // unreached returns the fragments among the checked paths that nothing deploys, unless the user has named them.
 func (s *search) unreached() []point {
-	var all []point
-	for _, k := range s.Kustomizations().Unlisted() {
-		all = append(all, point{path: k.Path, file: k.File.Path})
-	}
-	for _, file := range s.Repository.Unclaimed() {
-		all = append(all, point{path: file.Path, file: file.Path})
-	}
+	all := lists.Map(s.Kustomizations().Unlisted(), func(k *kustomize.Kustomization) point { return point{path: k.Path, file: k.File.Path} })
+	all = append(all, lists.Map(s.Repository.Unclaimed(), filePoint)...)
 	return lists.Filter(all, func(p point) bool {
 		return !s.isTaken(p, nil) && !slices.Contains(s.checked, p.path) && s.isFragment(p)
 	})
@@ -225,7 +218,7 @@ func (s *search) unreached() []point {
 func (s *search) dropTaken(ctx context.Context) {
 	for _, e := range slices.Clone(s.entries) {
 		rest := lists.Filter(e.points, func(p point) bool { return !s.isTaken(p, e) })
-		if e.isConfigured || len(rest) == len(e.points) {
+		if e.listedName != "" || len(rest) == len(e.points) {
 			continue
 		}
 		e.points = rest
@@ -238,19 +231,16 @@ func (s *search) dropTaken(ctx context.Context) {
 // addNearby lets units refer to objects in the remaining plain files, and to those of the entries that may be for the same
 // cluster. An object counts only if all these agree on it.
 func (s *search) addNearby(ctx context.Context) {
-	var plain []Object
+	var plain []*Object
 	for _, file := range s.whole.Repository.Unclaimed() {
-		p := point{path: file.Path, file: file.Path}
+		p := filePoint(file)
 		if len(s.entries) > 0 && !s.Settings.Files.IsPipe(file.Name) && !s.isTaken(p, nil) && !s.isEntryPoint(p) && !s.isAside(p) {
-			plain = append(plain, s.read(ctx, s.whole, p, s.Settings.Variables)...)
+			plain = append(plain, lists.Map(s.read(ctx, s.whole, p, s.Settings.Variables), ptr.To)...)
 		}
 	}
 	nearby := map[*entry]map[Key]*Object{}
 	for _, e := range s.entries {
-		var objects []*Object
-		for i := range plain {
-			objects = append(objects, &plain[i])
-		}
+		objects := slices.Clone(plain)
 		for _, other := range lists.Filter(s.entries, e.mayShareCluster) {
 			objects = slices.AppendSeq(objects, maps.Values(other.states.byDestination[""].objects))
 		}
@@ -294,11 +284,4 @@ func (e *entry) setting(s *settings.Settings) settings.ManagedCluster {
 		c.Values = p.release.Values
 	}
 	return c
-}
-
-func (e *entry) settingsName() string {
-	if !e.isConfigured {
-		return ""
-	}
-	return e.name
 }

@@ -16,6 +16,7 @@ import (
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/deployment"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/files"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/manifests"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/support/lists"
 )
 
 // Environment is what one build knows about its cluster. It records the answers.
@@ -34,7 +35,7 @@ func (e *Environment) Get(key Key) *manifests.Document {
 	if found := ask(e, func(s *state) *Object { return s.get(key) }); found != nil {
 		return found.Document()
 	}
-	if err := e.state.existing.refusal(key); err != nil {
+	if err := e.state.existing.get(key).refusal; err != nil {
 		e.refusals = append(e.refusals, err.Error())
 	}
 	return nil
@@ -53,24 +54,18 @@ func (e *Environment) Require(key Key) { e.required = append(e.required, key) }
 
 // IsHidden reports whether Get returns nil only because a real cluster has not shown the object.
 func (e *Environment) IsHidden(key Key) bool {
-	return e.Get(key) == nil && e.state.existing.refusal(key) != nil
+	return e.Get(key) == nil && e.state.existing.get(key).refusal != nil
 }
 
 // InstalledSettings returns the objects that a Controller.IsSetting selects. Each stays once it is seen, as it may make the
 // unit that deploys it unchecked.
-func (e *Environment) InstalledSettings() (documents []*manifests.Document) {
-	for _, o := range ask(e, func(s *state) []*Object { return slices.SortedFunc(maps.Values(s.settings), byKey) }) {
-		documents = append(documents, o.Document())
-	}
-	return documents
+func (e *Environment) InstalledSettings() []*manifests.Document {
+	return lists.Map(ask(e, func(s *state) []*Object { return slices.SortedFunc(maps.Values(s.settings), byKey) }), (*Object).Document)
 }
 
 // List returns the objects of a kind that the repository deploys to the cluster, if they have some labels.
-func (e *Environment) List(kind schema.GroupKind, required labels.Set) (documents []*manifests.Document) {
-	for _, found := range ask(e, func(s *state) []*Object { return s.list(kind, required) }) {
-		documents = append(documents, found.Document())
-	}
-	return documents
+func (e *Environment) List(kind schema.GroupKind, required labels.Set) []*manifests.Document {
+	return lists.Map(ask(e, func(s *state) []*Object { return s.list(kind, required) }), (*Object).Document)
 }
 
 // Kinds returns the kinds that a Result.Destination serves, with the CRDs of all units so far. As these change often, the
@@ -87,7 +82,7 @@ func (e *Environment) Variables() manifests.Variables {
 
 // Name returns the name of the cluster whose entry points lead to the unit, or "" if the settings do not list it.
 func (e *Environment) Name() string {
-	return ask(e, func(s *state) string { return s.settingsName() })
+	return ask(e, func(s *state) string { return s.listedName })
 }
 
 // Root returns the canonical root of the checkout.

@@ -9,6 +9,7 @@ import (
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/deploy/deployer"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/deployment"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/support/lists"
 )
 
 // Transition finds out which unit's rules decide on an object of the old version.
@@ -65,30 +66,13 @@ func (t *Transition) successor(u *unit) *unit {
 	if t.current == nil {
 		return nil
 	}
-	old := t.old.byKey[homeKey{u.home, u.Key}]
-	free := slices.Clone(t.current.byKey[homeKey{u.home, u.Key}])
-	for _, fits := range []func(a, b *unit) bool{
+	hasSameDestination := func(a, b *unit) bool { return a.destination() == b.destination() }
+	return deployer.Match(t.old.byKey[homeKey{u.home, u.Key}], t.current.byKey[homeKey{u.home, u.Key}],
 		func(a, b *unit) bool { return a.JSON == b.JSON },
-		func(a, b *unit) bool {
-			return a.destination() == b.destination() && t.old.fileOf(a) == t.current.fileOf(b)
-		},
-		func(a, b *unit) bool { return a.destination() == b.destination() },
+		func(a, b *unit) bool { return hasSameDestination(a, b) && t.old.fileOf(a) == t.current.fileOf(b) },
+		hasSameDestination,
 		func(_, _ *unit) bool { return true },
-	} {
-		var unpaired []*unit
-		for _, before := range old {
-			switch at := slices.IndexFunc(free, func(next *unit) bool { return fits(before, next) }); {
-			case at < 0:
-				unpaired = append(unpaired, before)
-			case before == u:
-				return free[at]
-			default:
-				free = slices.Delete(free, at, at+1)
-			}
-		}
-		old = unpaired
-	}
-	return nil
+	)[u]
 }
 
 // FateOf returns what happens to an object of the base if its unit no longer deploys it.
@@ -193,12 +177,7 @@ func (u *unit) has(key Key) bool {
 
 // ownerOf returns an old unit that deploys an object to a destination, or nil. The objects of an entry point may have one, too.
 func (t *Transition) ownerOf(key Key, destination string, except *unit) *unit {
-	for _, u := range t.old.units {
-		if u != except && u.destination() == destination && u.has(key) {
-			return u
-		}
-	}
-	return nil
+	return cmp.Or(lists.Filter(t.old.units, func(u *unit) bool { return u != except && u.destination() == destination && u.has(key) })...)
 }
 
 // RiskOf returns a warning if an object moves to another unit, but the old unit deletes it first, or loses data if it does. Otherwise it returns "".

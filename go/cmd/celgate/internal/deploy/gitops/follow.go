@@ -158,9 +158,7 @@ func (w *follower) walk() (size int) {
 			continue
 		}
 		w.latest[u.input()] = u.build
-		for _, found := range u.found {
-			next.found[found] = true
-		}
+		next.found.Insert(u.found...)
 		next.add(w.entry, u.destination(), u.Objects)
 		addUnits(u, u.destination(), u.Objects)
 	}

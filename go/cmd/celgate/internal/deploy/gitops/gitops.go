@@ -139,9 +139,7 @@ func (d *Deployer) newFinder(w *deployer.Workspace, base *existing) *finder {
 	if w.IsBase() && w.Goal == deployer.Deploying {
 		f.readSuccessor()
 	}
-	for _, path := range w.Settings.Paths {
-		f.checked = append(f.checked, files.Canonical(path))
-	}
+	f.checked = lists.Map(w.Settings.Paths, files.Canonical)
 	return f
 }
 

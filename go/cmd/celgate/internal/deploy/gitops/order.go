@@ -131,8 +131,8 @@ func (o *order) checkReferences(u *unit, doubt string) {
 	for _, key := range slices.Concat(u.DependsOn, needs) {
 		switch {
 		case s.get(key) != nil || len(manifests.VariablesIn(key.String())) > 0:
-		case s.existing.refusal(key) != nil:
-			o.leaveOpen(u, fmt.Sprintf("it waits for %s, which is unknown: %s", key, s.existing.refusal(key)))
+		case s.existing.get(key).refusal != nil:
+			o.leaveOpen(u, fmt.Sprintf("it waits for %s, which is unknown: %s", key, s.existing.get(key).refusal))
 		case doubt == "":
 			o.fail(u, fmt.Sprintf("it waits for %s, which nothing deploys. If the cluster has it, add it with --with FILE", key))
 		default:

@@ -27,7 +27,7 @@ func keyNamed(name string) Key { return Key{GroupKind: schema.GroupKind{Kind: "U
 // rolloutOf reads units such as "app parent=root after=db release", which are separated by commas.
 func rolloutOf(text string) *rollout {
 	e := &entry{checkout: &checkout{}, states: newStates(), existing: &existing{
-		read: func(Key) (*manifests.Document, error) { return nil, nil }, cache: map[Key]*Object{}, refusals: map[Key]error{},
+		read: func(Key) (*manifests.Document, error) { return nil, nil }, cache: map[Key]lookup{},
 	}}
 	byName := map[string]*unit{}
 	for description := range strings.SplitSeq(text, ", ") {
@@ -158,7 +158,7 @@ func TestWhichSourceIsTheCheckout(t *testing.T) {
 		own := &checkout{ids: []string{"team/repo"}, branches: []string{"", "main"}, isListed: c.isListed}
 		s := &state{entry: &entry{checkout: own}, all: newStates()}
 		for i := range c.found {
-			s.all.found[location{repositoryID(c.url), fmt.Sprint(i)}] = true
+			s.all.found.Insert(location{repositoryID(c.url), fmt.Sprint(i)})
 		}
 		if got := s.isCheckout(c.url, c.branch); got != c.want {
 			t.Errorf("%+v: got %t", c, got)

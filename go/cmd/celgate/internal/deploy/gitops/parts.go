@@ -19,12 +19,8 @@ func (g *Deployer) Parts(_ context.Context, w *deployer.Workspace, d *deployment
 	r := g.byDeployment.Of(d)
 	selected := sets.New(r.selected...)
 	for _, u := range r.selected {
-		var after []string
-		for earlier := range r.earlierUnits(u) {
-			if earlier != u && earlier.controller.IsLate && selected.Has(earlier) {
-				after = append(after, r.partOf(earlier))
-			}
-		}
+		isRelease := func(earlier *unit) bool { return earlier != u && earlier.controller.IsLate }
+		after := lists.Map(lists.Filter(r.earlierUnits(u).Intersection(selected).UnsortedList(), isRelease), r.partOf)
 		for _, part := range r.partsOf(w, u, *target) {
 			part.After = after
 			parts = append(parts, part)
@@ -50,9 +46,7 @@ func (r *rollout) partsOf(w *deployer.Workspace, u *unit, target deployer.Target
 		own.LooksUp = u.LooksUp
 		own.Namespace = u.Result.Namespace
 		own.Inputs += w.VersionOf(u.Claimed...)
-		for _, o := range u.Objects {
-			own.Objects = append(own.Objects, o.manifest())
-		}
+		own.Objects = lists.Map(u.Objects, Object.manifest)
 		return []deployment.Part{own}
 	}
 	target.PartPrefix = r.prefixOf(u)
@@ -63,13 +57,13 @@ func (r *rollout) partsOf(w *deployer.Workspace, u *unit, target deployer.Target
 			part.RunsWith = all.ID
 		}
 		part.IsSparedIfEqual = o.IsReplaced && u.SendsOnlyChanges
-		all.Inputs += deployment.Digest(o.JSON)
+		all.Inputs += deployment.Digest(o.JSON, part.RunsWith)
 		parts = append(parts, part)
 	}
 	return append(parts, own, all)
 }
 
-func (o *Object) manifest() deployment.Manifest {
+func (o Object) manifest() deployment.Manifest {
 	return deployment.Manifest{Kind: o.Key.GroupKind, Namespace: o.Key.Namespace, Name: o.Key.Name, File: o.Origin.File, JSON: o.JSON}
 }
 
@@ -99,15 +93,12 @@ func (r *rollout) prefixOf(u *unit) string {
 func (r *rollout) fileOf(u *unit) string { return files.Relative(r.root, u.path()) }
 
 // partIDs returns the IDs of the parts that a unit's Deploy sends.
-func (r *rollout) partIDs(u *unit, target deployer.Target) (ids []string) {
+func (r *rollout) partIDs(u *unit, target deployer.Target) []string {
 	if u.controller.IsLate || target.Pass == nil {
 		return []string{r.partOf(u)}
 	}
 	target.PartPrefix = r.prefixOf(u)
-	for i := range u.Objects {
-		ids = append(ids, u.Objects[i].Part(&target))
-	}
-	return ids
+	return lists.Map(u.Objects, func(o Object) string { return o.Part(&target) })
 }
 
 // inherit puts the applied objects of the base into the cluster. Of those that are gone, only Services count: a unit
@@ -118,11 +109,10 @@ func (r *rollout) inherit(target *deployer.Target) error {
 	}
 	var ids []string
 	for _, u := range lists.Filter(r.selected, func(u *unit) bool { return !u.controller.IsLate && r.stays(u) }) {
-		own := r.partIDs(u, *target)
-		ids = append(ids, own...)
-		for _, old := range target.Pass.Gone {
-			isOwn := old.Kind == "Service" && old.Chain[len(old.Chain)-1].String() == u.Key.String()
-			if isOwn && (u.Remover == nil || !u.Remover.Prune(leftoverOf(old)).IsEarly) {
+		ids = append(ids, r.partIDs(u, *target)...)
+		gone := lists.Filter(target.Pass.Gone, func(old *deployer.Delivery) bool { return old.Chain[len(old.Chain)-1].String() == u.Key.String() })
+		for _, old := range lists.Filter(gone, func(old *deployer.Delivery) bool { return old.Kind == "Service" }) {
+			if u.Remover == nil || !u.Remover.Prune(Leftover{Unstructured: old.Entry.Document.Object, Phase: old.Phase, Others: lists.Map(gone, leftoverOf)}).IsEarly {
 				ids = append(ids, old.Part)
 			}
 		}

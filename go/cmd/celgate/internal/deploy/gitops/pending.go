@@ -58,11 +58,8 @@ func (r *rollout) awaitsParent(child *unit) bool {
 
 // isNeverUpdated reports whether all units that have a CRD only install it.
 func (r *rollout) isNeverUpdated(crd *Object, _ *unit) bool {
-	if !crd.IsInstalledOnce {
-		return false
-	}
 	for o := range r.all {
-		if o.Key == crd.Key && !o.IsInstalledOnce {
+		if !crd.IsInstalledOnce || o.Key == crd.Key && !o.IsInstalledOnce {
 			return false
 		}
 	}

@@ -87,7 +87,7 @@ func (f *finder) deploymentOf(r *rollout) *deployment.Deployment {
 	if r.destination != "" {
 		d.Name += " to " + r.destination
 	}
-	if !r.isConfigured {
+	if r.listedName == "" {
 		d.FoundAt = r.points[0].path
 	}
 	switch f.Goal {
@@ -122,20 +122,19 @@ func (r *rollout) routeOf(u *unit) deployment.Route {
 var passesValues = regexp.MustCompile(`"(helm|kustomize|jsonnet|values|valuesFrom|postBuild|patches)":`)
 
 // mayCause reports whether the unit's own spec may be the cause of a failure, and not only the files that it builds.
-func (r *rollout) mayCause(u *unit, failure *deployment.Failure) bool {
-	builds := r.buildsOf(u)
-	return cmp.Or(failure.Place, u.Origin.Place) == u.Origin.Place || len(builds) > 0 && passesValues.MatchString(builds[0].JSON)
+func (u *unit) mayCause(failure *deployment.Failure) bool {
+	return failure.Place == u.Origin.Place || passesValues.MatchString(u.JSON)
 }
 
 func (r *rollout) failuresOf(u *unit) (entries []deployment.Entry) {
 	for _, shared := range slices.Concat(r.failures[u], u.Failures, u.Unchecked) {
 		failure := *shared
 		failure.IsUnchecked = failure.IsUnchecked || slices.Contains(u.Unchecked, shared)
+		failure.Place = cmp.Or(failure.Place, u.Origin.Place)
 		failure.Text = u.parent.secrets().Hide(failure.Text)
-		if release := r.points[0].release; release != nil && release.IsDefault() && !failure.IsUnchecked && r.mayCause(u, &failure) {
+		if release := r.points[0].release; release != nil && release.IsDefault() && !failure.IsUnchecked && u.mayCause(&failure) {
 			failure.Text += "\nThe entry point " + release.Path + " has only its default values. If it needs others, give it `values` under `clusters` in celgate.yaml, or exclude it"
 		}
-		failure.Place = cmp.Or(failure.Place, u.Origin.Place)
 		if failure.What == "" || failure.IsUnchecked {
 			failure.What = deployment.Contents
 		}

@@ -16,6 +16,7 @@ import (
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/deployment"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/files"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/manifests"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/input/repository"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/settings"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/kube/kubeversion"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/support/lists"
@@ -91,6 +92,8 @@ func (d *Deployer) candidates(w *deployer.Workspace) (found []point) {
 	return found
 }
 
+func filePoint(f *repository.File) point { return point{path: f.Path, file: f.Path} }
+
 func chartPoint(release settings.Chart) point {
 	dir := files.Canonical(release.Path)
 	return point{path: dir, file: filepath.Join(dir, helm.ChartFile), release: &release}
@@ -134,13 +137,8 @@ func configuredPoints(w *deployer.Workspace, c settings.ManagedCluster) (points 
 	return points
 }
 
-func filesIn(w *deployer.Workspace, dir string) (points []point) {
-	for _, file := range w.Repository.Unclaimed() {
-		if filepath.Dir(file.Path) == dir {
-			points = append(points, point{path: file.Path, file: file.Path})
-		}
-	}
-	return points
+func filesIn(w *deployer.Workspace, dir string) []point {
+	return lists.Filter(lists.Map(w.Repository.Unclaimed(), filePoint), func(p point) bool { return p.dir() == dir })
 }
 
 // read returns the objects of a point that units may depend on. Whoever deploys the point reports its failures.

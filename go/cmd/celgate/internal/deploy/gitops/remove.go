@@ -142,7 +142,7 @@ func (r *removal) report(old *deployer.Delivery) (Fate, error) {
 func (r *removal) reportKept(old *deployer.Delivery, fate Fate) (Fate, error) {
 	key := sentKey(old)
 	response := cluster.Unchanged(old.Entry.Document)
-	effect := deployment.Orphaned
+	effect := cmp.Or(fate.Effect, deployment.Orphaned)
 	for _, container := range []Key{{GroupKind: schema.GroupKind{Kind: "Namespace"}, Name: key.Namespace}, r.definitions[key.GroupKind]} {
 		if r.settle(container, Fate{}).IsDeleted {
 			fate = Deleted("its %s is deleted", container.Kind)

@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"slices"
 
+	"k8s.io/apimachinery/pkg/util/sets"
+
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/files"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/support/lists"
 )
@@ -36,30 +38,23 @@ func (f *finder) mayChangeChildren(u *unit, children []*unit, path string) bool 
 	if len(u.Claimed) > 0 && isInside(u.Claimed[0]) {
 		return true
 	}
-	sealed := map[string]bool{}
-	for _, child := range children {
-		sealed[child.path()] = true
-	}
+	childPaths := lists.Map(children, (*unit).path)
+	sealed := sets.New(childPaths...)
 	set := f.Kustomizations()
 	for _, k := range set.All {
-		for _, own := range append(set.FilesOf(k), k.Path, k.File.Path) {
-			sealed[own] = sealed[own] || !k.IsComponent
+		if !k.IsComponent {
+			sealed.Insert(k.Path, k.File.Path).Insert(set.FilesOf(k)...)
 		}
 	}
-	hasChildren := slices.ContainsFunc(children, func(child *unit) bool { return isInside(child.path()) })
-	return slices.ContainsFunc(u.inputs(), func(input string) bool { return isInside(input) && (!hasChildren || !sealed[input]) })
+	hasChildren := slices.ContainsFunc(childPaths, isInside)
+	return slices.ContainsFunc(u.inputs(), func(input string) bool { return isInside(input) && (!hasChildren || !sealed.Has(input)) })
 }
 
 // firstVersionOf returns the object of an entry point that starts a unit, which may then have replaced it, or nil.
-func (e *entry) firstVersionOf(u *unit) (first *Object) {
-	for i := range e.objects {
-		if u.parent != nil || e.objects[i].Key != u.Key {
-			continue
-		}
-		if first != nil { // they are for different clusters
-			return nil
-		}
-		first = &e.objects[i]
+func (e *entry) firstVersionOf(u *unit) *Object {
+	namesakes := lists.Filter(e.objects, func(o Object) bool { return u.parent == nil && o.Key == u.Key })
+	if len(namesakes) != 1 { // several are for different clusters
+		return nil
 	}
-	return first
+	return &namesakes[0]
 }

@@ -59,14 +59,11 @@ func (r *rollout) deployStage(ctx context.Context, s stage, target deployer.Targ
 			return err
 		}
 	}
-	if len(s.atOnce) > 0 {
-		target.Cluster.Shrink()
+	if len(s.atOnce) == 0 {
+		return nil
 	}
-	deployAtOnce := r.deployInTurn
-	if target.MayCopy && min(r.width(), len(s.atOnce)) > 1 {
-		deployAtOnce = r.deployConcurrently
-	}
-	effects, err := deployAtOnce(ctx, s.atOnce, target)
+	target.Cluster.Shrink()
+	effects, err := r.deployAtOnce(ctx, s.atOnce, target)
 	if err != nil {
 		return err
 	}
@@ -81,8 +78,6 @@ func (r *rollout) deployStage(ctx context.Context, s stage, target deployer.Targ
 	}
 	return nil
 }
-
-func (r *rollout) width() int { return int(math.Ceil(r.share * float64(parallel.Width()))) }
 
 // effect is what is left of a unit once its changes are undone. The journal is nil unless the unit stays.
 type effect struct {
@@ -101,21 +96,19 @@ func (r *rollout) deployAndUndo(ctx context.Context, u *unit, target deployer.Ta
 	return e, err
 }
 
-func (r *rollout) deployInTurn(ctx context.Context, units []*unit, target deployer.Target) (effects []effect, err error) {
-	for _, u := range units {
-		e, err := r.deployAndUndo(ctx, u, target)
-		if err != nil {
-			return nil, err
+// deployAtOnce uses copies of the cluster if it may, and if the rollout's share of the cores is more than one.
+func (r *rollout) deployAtOnce(ctx context.Context, units []*unit, target deployer.Target) (effects []effect, err error) {
+	width := min(int(math.Ceil(r.share*float64(parallel.Width()))), len(units))
+	if !target.MayCopy || width <= 1 {
+		effects = make([]effect, len(units))
+		for i := 0; i < len(units) && err == nil; i++ {
+			effects[i], err = r.deployAndUndo(ctx, units[i], target)
 		}
-		effects = append(effects, e)
+		return effects, err
 	}
-	return effects, nil
-}
-
-func (r *rollout) deployConcurrently(ctx context.Context, units []*unit, target deployer.Target) (effects []effect, err error) {
 	pool := &cluster.Pool{Original: target.Cluster}
 	defer pool.Close()
-	if err := pool.Fill(min(r.width(), len(units))); err != nil {
+	if err := pool.Fill(width); err != nil {
 		return nil, err
 	}
 	type result struct {
@@ -129,7 +122,7 @@ func (r *rollout) deployConcurrently(ctx context.Context, units []*unit, target 
 		})
 		return done
 	}
-	for done := range parallel.Map(ctx, slices.Values(units), r.width(), deploy) {
+	for done := range parallel.Map(ctx, slices.Values(units), width, deploy) {
 		if err := done.Replay(target.Report); err != nil {
 			return nil, err
 		}

@@ -8,11 +8,13 @@ import (
 
 	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apimachinery/pkg/util/sets"
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster/bundled"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/deployment"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/manifests"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/support/lists"
 )
 
 // state has the objects of a cluster as far as its units are built. It does not change while builds read it.
@@ -30,11 +32,11 @@ type state struct {
 type states struct {
 	byDestination map[string]*state
 	// found is the union of Environment.found.
-	found map[location]bool
+	found sets.Set[location]
 }
 
 func newStates() *states {
-	return &states{byDestination: map[string]*state{}, found: map[location]bool{}}
+	return &states{byDestination: map[string]*state{}, found: sets.New[location]()}
 }
 
 // add puts objects into a cluster. Later ones replace earlier ones.
@@ -56,7 +58,7 @@ func (s *state) get(key Key) *Object {
 	if found := cmp.Or(s.objects[key], s.nearby[key]); found != nil {
 		return found
 	}
-	return s.existing.get(key)
+	return s.existing.get(key).object
 }
 
 func (s *state) list(kind schema.GroupKind, required labels.Set) (found []*Object) {
@@ -99,19 +101,15 @@ func (s *state) collectKinds() []schema.GroupVersionKind {
 
 // toolKinds returns the kinds of Flux or Argo CD if the cluster has units, but no known CRDs for them.
 func (s *state) toolKinds() (kinds []schema.GroupVersionKind) {
-	units := map[schema.GroupKind]bool{}
+	present := sets.New[schema.GroupKind]()
 	defined := slices.Clone(s.existing.kinds())
 	for key, o := range s.objects {
-		units[key.GroupKind] = deployment.IsUnit(key.GroupKind)
+		present.Insert(key.GroupKind)
 		defined = append(defined, o.Defines...)
 	}
-	for _, kind := range defined {
-		delete(units, kind.GroupKind())
-	}
-	for kind, isUnit := range units {
-		if isUnit {
-			kinds = append(kinds, bundled.InstalledWith(kind)...)
-		}
+	present.Delete(lists.Map(defined, schema.GroupVersionKind.GroupKind)...)
+	for _, kind := range lists.Filter(present.UnsortedList(), deployment.IsUnit) {
+		kinds = append(kinds, bundled.InstalledWith(kind)...)
 	}
 	slices.SortFunc(kinds, func(a, b schema.GroupVersionKind) int { return cmp.Compare(a.String(), b.String()) })
 	return slices.Compact(kinds)
@@ -122,37 +120,34 @@ type existing struct {
 	kinds func() []schema.GroupVersionKind
 	read  func(Key) (*manifests.Document, error)
 
-	lock     sync.Mutex
-	cache    map[Key]*Object
-	refusals map[Key]error
+	lock  sync.Mutex
+	cache map[Key]lookup
+}
+
+// lookup has an object, which may be nil, or why a real cluster has not shown it.
+type lookup struct {
+	object  *Object
+	refusal error
 }
 
 func newExisting(ctx context.Context, c *cluster.Cluster) *existing {
 	read := func(key Key) (*manifests.Document, error) {
 		return c.Existing(ctx, key.GroupKind, key.Namespace, key.Name)
 	}
-	return &existing{kinds: sync.OnceValue(c.Server().ServedNow()), read: read, cache: map[Key]*Object{}, refusals: map[Key]error{}}
+	return &existing{kinds: sync.OnceValue(c.Server().ServedNow()), read: read, cache: map[Key]lookup{}}
 }
 
-func (e *existing) get(key Key) *Object {
+func (e *existing) get(key Key) lookup {
 	e.lock.Lock()
 	defer e.lock.Unlock()
 	found, isKnown := e.cache[key]
-	if isKnown {
-		return found
+	if !isKnown {
+		document, err := e.read(key)
+		found.refusal = err
+		if document != nil {
+			found.object = new(NewObject(document))
+		}
+		e.cache[key] = found
 	}
-	document, err := e.read(key)
-	e.refusals[key] = err
-	if document != nil {
-		found = new(NewObject(document))
-	}
-	e.cache[key] = found
 	return found
-}
-
-// refusal returns why a real cluster has not shown an object that get has asked for, or nil.
-func (e *existing) refusal(key Key) error {
-	e.lock.Lock()
-	defer e.lock.Unlock()
-	return e.refusals[key]
 }
