@@ -8,6 +8,7 @@
 #   make test-base       compares `check --base` with bin/kubectl and bin/helm on generated commits; ARGS adds flags of go test
 #   make test-charts     compares it with bin/helm on the charts of CELGATE_CHARTS; ARGS adds flags of go test
 #   make test-flux       compares it with Flux's controllers; ARGS=-update records their results for test-celgate
+#   make test-argo       compares `check --base` with Argo CD's controller on generated commits; ARGS adds flags of the test
 #   make helm            bin/helm, in the version of the command's Helm libraries
 
 celgate_dir := go/cmd/celgate
@@ -99,11 +100,11 @@ test-celgate-long: server etcd kubectl celgate-module
 test-celgate: server etcd kubectl helm celgate-program test-celgate-long
 	@$(call celgate_test,$(with_kubectl)) ./...
 	$(call helm_test) -run='TestSameResultsAsHelm|TestSameChangesAsTools'
-	cd $(celgate_dir) && CELGATE_COMMAND="$(CURDIR)/bin/celgate" $(GO) test -vet=off -count=1 $(celgate_build_flags) ./internal/e2e/fluxtest
+	cd $(celgate_dir) && CELGATE_COMMAND="$(CURDIR)/bin/celgate" $(GO) test -vet=off -count=1 $(celgate_build_flags) ./internal/e2e/fluxtest ./internal/e2e/argotest
 
 # CELGATE_COMMITS pairs of commits are deployed by both the tools and the command. Without it, test-celgate has one for each theme.
 .PHONY: test-base
-test-base: CELGATE_COMMITS ?= 500
+test-base test-argo: CELGATE_COMMITS ?= 500
 test-base: server etcd kubectl helm celgate-program
 	$(call helm_test) -v -run=TestSameChangesAsTools $(ARGS)
 
@@ -115,16 +116,22 @@ test-charts: server etcd helm celgate-program
 	$(need_charts)
 	$(call helm_test,$(without_network)) -v -run=TestPublicCharts $(ARGS)
 
+# Flux and Argo CD need a newer Go. They run only briefly, so they are compiled without optimizations.
+in_tool_module = cd $(@D) && export GOFLAGS=-mod=mod GOTOOLCHAIN=go$$(sed -n 's/^go //p' go.mod) CGO_ENABLED=0
+build_tool = $(GO) build -buildvcs=false -gcflags='all=-N -l -dwarf=false' -ldflags='-s -w' -o .
 flux_controllers := $(foreach name,helm kustomize source,github.com/fluxcd/$(name)-controller)
-# The controllers need a newer Go. They run only briefly, so they are compiled without optimizations.
 build/flux/crds.yaml: $(celgate_dir)/internal/e2e/fluxtest/controllers.mod
 	mkdir -p $(@D) && cp $< $(@D)/go.mod
-	cd $(@D) && export GOFLAGS=-mod=mod GOTOOLCHAIN=go$$(sed -n 's/^go //p' go.mod) CGO_ENABLED=0 && \
-	$(GO) build -buildvcs=false -gcflags='all=-N -l -dwarf=false' -ldflags='-s -w' -o . $(flux_controllers) && \
-	cat $$($(GO) list -f '{{.Dir}}/config/crd/bases/*.yaml' $(flux_controllers)) >$(@F)
+	$(in_tool_module) && $(build_tool) $(flux_controllers) && cat $$($(GO) list -f '{{.Dir}}/config/crd/bases/*.yaml' $(flux_controllers)) >$(@F)
 
-.PHONY: test-flux
-test-flux: server etcd celgate-program build/flux/crds.yaml
-	cd $(celgate_dir) && $(GO) test -vet=off $(celgate_build_flags) -c -o "$(CURDIR)/build/flux/test" ./internal/e2e/fluxtest
-	cd $(celgate_dir)/internal/e2e/fluxtest && CELGATE_COMMAND="$(CURDIR)/bin/celgate" CELGATE_FLUX="$(CURDIR)/build/flux" CELGATE_ETCD="$(CURDIR)/bin/etcd" \
-	CELGATE_KUBE_APISERVER="$(CURDIR)/bin/kube-apiserver" $(without_network) "$(CURDIR)/build/flux/test" -test.v -test.run=AsControllers $(ARGS)
+build/argo/crds.yaml: $(wildcard $(celgate_dir)/internal/e2e/argotest/driver/*)
+	mkdir -p $(@D) && cp $^ $(@D)
+	$(in_tool_module) && $(build_tool) . && crds=$$($(GO) list -m -f '{{.Dir}}/manifests/crds' github.com/argoproj/argo-cd/v3) && \
+	{ cat $$crds/application-crd.yaml && echo --- && cat $$crds/appproject-crd.yaml; } >$(@F)
+
+.PHONY: test-flux test-argo
+test-flux test-argo: test-%: server etcd celgate-program build/%/crds.yaml
+	cd $(celgate_dir) && $(GO) test -vet=off $(celgate_build_flags) -c -o "$(CURDIR)/build/$*/test" ./internal/e2e/$*test
+	cd $(celgate_dir)/internal/e2e/$*test && CELGATE_COMMAND="$(CURDIR)/bin/celgate" CELGATE_FLUX="$(CURDIR)/build/flux" CELGATE_ARGO="$(CURDIR)/build/argo" \
+	CELGATE_ETCD="$(CURDIR)/bin/etcd" CELGATE_KUBE_APISERVER="$(CURDIR)/bin/kube-apiserver" CELGATE_COMMITS=$(CELGATE_COMMITS) CELGATE_SEED=$(SEED) \
+	$(without_network) "$(CURDIR)/build/$*/test" -test.v -test.run='AsControllers|AsArgoCD' $(ARGS)

@@ -3,7 +3,6 @@ package helmtest
 import (
 	"math/rand/v2"
 	"slices"
-	"strings"
 )
 
 // pair is two commits of a repository.
@@ -53,23 +52,6 @@ func (r *repository) addFillers(s *source) {
 	}
 }
 
-// choose selects a choice in the first place that has it.
-func (it *item) choose(choice string) {
-	place := slices.IndexFunc(choices.FindAllStringSubmatch(it.pattern, -1), func(match []string) bool {
-		return slices.Contains(strings.Split(match[1], "|"), choice)
-	})
-	it.chosen[place] = choice
-}
-
-// chooseAgain changes one choice.
-func (r *repository) chooseAgain(it *item) {
-	if len(it.chosen) > 0 {
-		place := r.IntN(len(it.chosen))
-		all := strings.Split(choices.FindAllStringSubmatch(it.pattern, -1)[place][1], "|")
-		it.chosen[place] = oneOf(r, slices.DeleteFunc(all, func(choice string) bool { return choice == it.chosen[place] })...)
-	}
-}
-
 // remove leaves the last object, as kubectl refuses an empty directory.
 func (s *source) remove(it *item) {
 	if len(s.items) > 1 {
@@ -82,12 +64,12 @@ var edits = []struct {
 	name  string
 	apply func(*repository, *source, *item)
 }{
-	{"field", func(r *repository, _ *source, it *item) { r.chooseAgain(it) }},
+	{"field", func(r *repository, _ *source, it *item) { it.ChooseAgain(r.Rand) }},
 	{"object added", func(r *repository, s *source, _ *item) { r.addAny(s) }},
 	{"object removed", func(_ *repository, s *source, it *item) { s.remove(it) }},
 	{"object renamed", func(r *repository, _ *source, it *item) { it.name = r.newName() }},
 	{"object moved to a new file", func(r *repository, _ *source, it *item) { it.file = r.newName() + ".yaml" }},
-	{"values or overlay", func(r *repository, s *source, _ *item) { r.chooseAgain(oneOf(r, s.targets...).item) }},
+	{"values or overlay", func(r *repository, s *source, _ *item) { oneOf(r, s.targets...).ChooseAgain(r.Rand) }},
 	{"files moved", func(_ *repository, s *source, _ *item) {
 		for _, it := range s.items {
 			it.file = "moved/" + it.file
@@ -120,7 +102,7 @@ var themes = []struct {
 	{"hook", byHelm, func(r *repository, s *source) func() {
 		r.add(s, randomPattern)
 		it := r.add(s, oneOf(r, hookPatterns...), before, "before-hook-creation", "1")
-		return func() { it.choose("2") }
+		return func() { it.Choose("2") }
 	}},
 	{"old-self", formats, func(r *repository, s *source) func() {
 		r.addCRD()
@@ -128,7 +110,7 @@ var themes = []struct {
 	}},
 	{"crd", formats, func(r *repository, _ *source) func() {
 		r.addCRD()
-		return func() { r.chooseAgain(r.crd) }
+		return func() { r.crd.ChooseAgain(r.Rand) }
 	}},
 	{"node-port", formats, func(r *repository, s *source) func() {
 		s.targets = s.targets[:1]
@@ -146,7 +128,7 @@ var themes = []struct {
 	{"old-finding", byKubectl, func(r *repository, s *source) func() {
 		it := r.add(s, deploymentPattern, "!replica: 2,", "1")
 		r.addFillers(s)
-		return func() { it.choose("2") }
+		return func() { it.Choose("2") }
 	}},
 	{"apply-method", formats, func(r *repository, s *source) func() {
 		return func() {
@@ -180,15 +162,15 @@ var themes = []struct {
 	}},
 	{"values", byHelm, func(r *repository, s *source) func() {
 		r.add(s, deploymentPattern, "VALUE")
-		s.targets[0].choose("3")
-		return func() { s.targets[0].choose("4") }
+		s.targets[0].Choose("3")
+		return func() { s.targets[0].Choose("4") }
 	}},
 }
 
 func changing(pattern, from, to string) preparation {
 	return func(r *repository, s *source) func() {
 		it := r.add(s, pattern, from)
-		return func() { it.choose(to) }
+		return func() { it.Choose(to) }
 	}
 }
 

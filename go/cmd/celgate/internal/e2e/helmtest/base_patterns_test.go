@@ -5,7 +5,7 @@ import (
 	"strings"
 )
 
-// A pattern is a text with choices, as in «a|b|!c». A choice with ! is invalid. In a chart, VALUE comes from the values.
+// The patterns are those of pairtest.Text. In a chart, VALUE comes from the values.
 // No pattern says what a change of its choices does: the server decides.
 
 const (

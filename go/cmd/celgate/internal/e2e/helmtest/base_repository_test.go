@@ -5,11 +5,12 @@ import (
 	"maps"
 	"math/rand/v2"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strings"
 
 	"sigs.k8s.io/yaml"
+
+	"github.com/celgate/celgate/go/cmd/celgate/internal/e2e/pairtest"
 )
 
 // The formats of sources.
@@ -51,15 +52,13 @@ type target struct {
 	clientSide bool
 }
 
-// item is a pattern with a choice for each place.
+// item is a text in a file.
 type item struct {
-	name, file, pattern string
-	chosen              []string
+	*pairtest.Text
+	name, file string
 }
 
-var choices = regexp.MustCompile(`«(.*?)»`)
-
-func oneOf[T any](r *repository, all ...T) T { return all[r.IntN(len(all))] }
+func oneOf[T any](r *repository, all ...T) T { return pairtest.OneOf(r.Rand, all...) }
 
 func (r *repository) oneIn(n int) bool { return r.IntN(n) == 0 }
 
@@ -77,21 +76,12 @@ func (r *repository) newItem(pattern string) *item {
 		r.ports++
 	}
 	it := &item{name: r.newName(), file: oneOf(r, "b.yaml", "c.yaml", "d/e.yaml")}
-	it.pattern = strings.ReplaceAll(pattern, "GROUP", r.group())
-	for _, match := range choices.FindAllStringSubmatch(pattern, -1) {
-		valid, _, _ := strings.Cut(match[1], "|!")
-		it.chosen = append(it.chosen, oneOf(r, strings.Split(valid, "|")...))
-	}
+	it.Text = pairtest.NewText(r.Rand, strings.ReplaceAll(pattern, "GROUP", r.group()))
 	return it
 }
 
 func (it *item) text(value string) string {
-	place := -1
-	text := choices.ReplaceAllStringFunc(it.pattern, func(string) string {
-		place++
-		return strings.TrimPrefix(it.chosen[place], "!")
-	})
-	return strings.NewReplacer("NAME", it.name, "VALUE", value).Replace(text)
+	return strings.NewReplacer("NAME", it.name, "VALUE", value).Replace(it.String())
 }
 
 // newRepository returns a repository whose first source has the given format.
@@ -125,9 +115,7 @@ func (r *repository) addSource(format string) *source {
 // add adds an object with some given choices.
 func (r *repository) add(s *source, pattern string, chosen ...string) *item {
 	it := r.newItem(pattern)
-	for _, choice := range chosen {
-		it.choose(choice)
-	}
+	it.Choose(chosen...)
 	s.items = append(s.items, it)
 	return it
 }

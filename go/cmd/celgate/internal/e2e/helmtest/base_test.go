@@ -8,6 +8,8 @@ import (
 	"runtime/debug"
 	"sync"
 	"testing"
+
+	"github.com/celgate/celgate/go/cmd/celgate/internal/e2e/pairtest"
 )
 
 // pairWorkers is the number of pairs that use the server at once.
@@ -37,7 +39,7 @@ func TestSameChangesAsTools(t *testing.T) {
 		})
 	}
 	workers.Wait()
-	counts := logSums(t, all)
+	counts := pairtest.LogSums(t, all)
 	if counts["pairs"] < len(all) || seed != 1 && len(all) < 3*len(themes) {
 		return // -run has selected some, or a class may be missing by chance
 	}

@@ -15,6 +15,8 @@ import (
 	"strings"
 	"sync"
 	"testing"
+
+	"github.com/celgate/celgate/go/cmd/celgate/internal/e2e/pairtest"
 )
 
 // TestSameResultsAsHelm compares installs and upgrades of CELGATE_RELEASES generated charts.
@@ -160,20 +162,7 @@ func compareAll(t *testing.T, cases []*testCase) map[string]int {
 	}
 	close(queue)
 	workers.Wait()
-	return logSums(t, all)
-}
-
-func logSums(t *testing.T, all []map[string]int) map[string]int {
-	sums := map[string]int{}
-	for _, counts := range all {
-		for what, count := range counts {
-			sums[what] += count
-		}
-	}
-	for _, what := range slices.Sorted(maps.Keys(sums)) {
-		t.Logf("%8d %s", sums[what], what)
-	}
-	return sums
+	return pairtest.LogSums(t, all)
 }
 
 // record returns the result of Helm's nth run of the case.
