@@ -8,6 +8,7 @@ import (
 	kustomizev1 "github.com/fluxcd/kustomize-controller/api/v1"
 	"github.com/fluxcd/pkg/ssa"
 	"github.com/fluxcd/pkg/ssa/jsondiff"
+	ssautils "github.com/fluxcd/pkg/ssa/utils"
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -59,6 +60,7 @@ func (a *applier) deploy(ctx context.Context, target *deployer.Target) error {
 }
 
 // tryServices returns the Services that fail in Flux's dry run, in which all others still have their old ports and addresses.
+// Force does not help: Flux deletes the Service, and tries it again at once.
 func (a *applier) tryServices(ctx context.Context, target *deployer.Target, request cluster.Request,
 ) (map[*preparedObject]*cluster.Response, error) {
 	refused := map[*preparedObject]*cluster.Response{}
@@ -69,12 +71,15 @@ func (a *applier) tryServices(ctx context.Context, target *deployer.Target, requ
 		if !isService || !target.Pass.IsUpdate() || !target.Pass.Sends(object.Part(target)) {
 			continue
 		}
-		v, err := target.Cluster.SendEntry(ctx, deployment.Entry{Document: object.Document()}, request)
+		d := object.Document()
+		v, err := target.Cluster.SendEntry(ctx, deployment.Entry{Document: d}, request)
 		if err != nil {
 			return nil, fmt.Errorf("the dry run of %s: %w", object.Key, err)
 		}
-		isExempt := a.Spec.Force || object.IsIgnored || a.exclude.Match(object.Origin.File)
+		isKept := ssautils.AnyInMetadata(d.Object, a.options().IfNotPresentSelector) && target.Cluster.OldVersion(ctx, d) != nil
+		isExempt := isKept || object.IsIgnored || a.exclude.Match(object.Origin.File)
 		if strings.Contains(v.Message, "already allocated") && !isExempt {
+			v.Advise("Flux first tries each Service while the others still have their old ports, even with force. Free the port in an earlier change")
 			refused[object] = v
 		}
 	}

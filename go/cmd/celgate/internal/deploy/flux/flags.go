@@ -3,6 +3,7 @@ package flux
 import (
 	"cmp"
 	"io"
+	"regexp"
 	"strconv"
 
 	ssautils "github.com/fluxcd/pkg/ssa/utils"
@@ -23,9 +24,12 @@ type controllerFlags struct {
 	controller, defaultServiceAccount        string
 	noCrossNamespaceRefs, strictSubstitution bool
 	helm3Defaults, noDigestTracking          bool
-	noRemoteBases                            bool
+	noRemoteBases, updatesCRDs               bool
 	customStage                              map[schema.GroupKind]struct{}
 }
+
+// imageThatUpdatesCRDs matches 1.5.0 to 1.6.4, whose server-side apply also updates CRDs under the policy Create.
+var imageThatUpdatesCRDs = regexp.MustCompile(`helm-controller:v?1\.(5\.\d+|6\.[0-4])\b`)
 
 // flagsOf returns the flags in a controller's Deployment, if the cluster has one. The settings override them.
 func flagsOf(env *gitops.Environment, controller string) controllerFlags {
@@ -57,6 +61,7 @@ func (f *controllerFlags) read(installed *appsv1.Deployment) {
 	gates := flags.StringToString("feature-gates", nil, "")
 	for _, container := range installed.Spec.Template.Spec.Containers {
 		_ = flags.Parse(container.Args) // it has the flags that are valid
+		f.updatesCRDs = f.updatesCRDs || imageThatUpdatesCRDs.MatchString(container.Image)
 	}
 	f.customStage, _ = ssautils.ParseGroupKindSet(*customStage) // the controller does not start with an invalid list
 	if isStrict, err := strconv.ParseBool((*gates)["StrictPostBuildSubstitutions"]); err == nil {

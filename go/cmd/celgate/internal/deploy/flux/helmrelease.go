@@ -223,7 +223,17 @@ func (h *helmRelease) decode() *gitops.Result {
 	if isBeta || h.flags.helm3Defaults {
 		h.Spec.PostRenderStrategy = cmp.Or(h.Spec.PostRenderStrategy, "nohooks")
 	}
+	if upgrade := h.GetUpgrade(); h.flags.updatesCRDs && upgrade.CRDs != helmv2.Skip && h.upgradesServerSide() {
+		upgrade.CRDs = helmv2.CreateReplace
+		h.Spec.Upgrade = &upgrade
+	}
 	return nil
+}
+
+// upgradesServerSide assumes that the release was installed with the same spec.
+func (h *helmRelease) upgradesServerSide() bool {
+	mode := h.GetUpgrade().ServerSideApply
+	return mode == helmv2.ServerSideApplyEnabled || mode != helmv2.ServerSideApplyDisabled && !h.arguments().ClientSide
 }
 
 // mapAt returns a map inside a value, or nil.

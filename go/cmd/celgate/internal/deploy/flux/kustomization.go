@@ -36,6 +36,7 @@ func buildKustomization(ctx context.Context, env *gitops.Environment, d *manifes
 	result := k.build(ctx)
 	result.Failures = append(result.Failures, checkExpressions(ctx, env, d)...)
 	result.Destination = destinationOf(k.Namespace, k.Spec.KubeConfig)
+	result.Path = sourcetree.Clean(k.Spec.Path)
 	for _, dependency := range k.Spec.DependsOn {
 		key := gitops.Key{GroupKind: kustomizationKind, Namespace: cmp.Or(dependency.Namespace, k.Namespace), Name: dependency.Name}
 		if len(unknownIn(d, key.String())) == 0 {

@@ -80,6 +80,8 @@ type Result struct {
 	ReinstallsOtherChart bool
 	// ChartChoice is a digest of the fields that select the chart.
 	ChartChoice string
+	// Path is the directory of a Kustomization in its source.
+	Path string
 	// Trigger is a digest of all that makes the controller upgrade the release, even if no template reads it.
 	Trigger string
 	// ChartCacheKey, unless it is empty, must change for the controller to package the chart again. ChartContent is a digest of its files.

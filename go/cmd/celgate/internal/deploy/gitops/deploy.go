@@ -1,6 +1,7 @@
 package gitops
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"regexp"
@@ -109,6 +110,23 @@ func updatesDefinition(crd *Object, u *unit, c *cluster.Cluster) bool {
 	return len(crd.Defines) > 0 && (u == nil || !u.controller.IsLate) && !c.NeedsDefinition(crd.Defines[0])
 }
 
+// redeclare replaces some of the changed CRDs that declare has updated with those of a version.
+func (r *rollout) redeclare(ctx context.Context, target *deployer.Target, version *rollout, isSelected func(*Object, *unit) bool) error {
+	d := &deployment.Deployment{Name: r.name}
+	for o, owner := range r.all {
+		if !updatesDefinition(o, owner, target.Cluster) || r.objectAt(o.Key) != o || !isSelected(o, owner) {
+			continue
+		}
+		if old := r.before.objectAt(o.Key); old != nil && old.JSON != o.JSON {
+			d.Entries = append(d.Entries, deployment.Entry{Document: version.objectAt(o.Key).Document()})
+		}
+	}
+	if d.Entries == nil {
+		return nil
+	}
+	return target.Cluster.Declare(ctx, d, ServerSide(target.Request, ""))
+}
+
 func (r *rollout) deploy(ctx context.Context, u *unit, target deployer.Target) (err error) {
 	target.Request.Inherited = u.secrets()
 	if err := target.Inherit(r.partIDs(u, target)...); err != nil {
@@ -124,9 +142,13 @@ func (r *rollout) deploy(ctx context.Context, u *unit, target deployer.Target) (
 		v.HideInNames(u.secretValues(), v.Chain)
 		return report(v)
 	}
-	if u.controller.TriesFirst {
-		r.useOldDefinitions(&target, "Flux tries this object before it applies what updates the CRD. Change the object later",
-			func(_ *Object, owner *unit) bool { return r.awaitsParent(u.childAbove(owner)) })
+	if u.controller.TriesFirst && r.before != nil {
+		isLate := func(crd *Object, owner *unit) bool { return r.awaitsParent(u, crd, owner) }
+		r.useOldDefinitions(&target, "Flux tries this object before it applies what updates the CRD. Change the object later", isLate)
+		if err := r.redeclare(ctx, &target, r.before, isLate); err != nil {
+			return err
+		}
+		defer func() { err = cmp.Or(err, r.redeclare(ctx, &target, r, isLate)) }()
 	}
 	target.Request.Pending = r.pendingOf(u, target.Cluster)
 	own := map[string]bool{}

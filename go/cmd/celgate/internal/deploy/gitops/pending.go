@@ -2,6 +2,7 @@ package gitops
 
 import (
 	"cmp"
+	"path/filepath"
 	"slices"
 	"strconv"
 	"strings"
@@ -28,7 +29,7 @@ func (r *rollout) pendingOf(u *unit, c *cluster.Cluster) (pending []cluster.Pend
 		case owner == u && !isNamespace && c.IsNewPrerequisite(o.Key):
 			pending = append(pending, cluster.Pending{ObjectID: o.Key, Via: o.Key, IsNew: r.before.lacks(o)})
 		case child != nil && (len(o.Defines) > 0 && !isOfTool(o) || isNamespace && c.IsNewPrerequisite(o.Key)):
-			isNew := r.awaitsParent(child) && r.before.lacks(o)
+			isNew := r.awaitsParent(u, o, owner) && r.before.lacks(o)
 			pending = append(pending, cluster.Pending{ObjectID: o.Key, Via: child.Key, IsNew: isNew})
 		}
 	}
@@ -41,9 +42,10 @@ func (r *rollout) pendingOf(u *unit, c *cluster.Cluster) (pending []cluster.Pend
 	return pending
 }
 
-// awaitsParent reports whether a unit, which may be nil, is known to deploy its new objects only once its parent has
-// applied the change: it is new, or gets another chart. Any other unit may follow its source by itself.
-func (r *rollout) awaitsParent(child *unit) bool {
+// awaitsParent reports whether an object below a unit is known to be deployed only once that unit has applied the change: the
+// child that leads to its owner is new, or gets another chart or path. Any other child may follow its source by itself.
+func (r *rollout) awaitsParent(parent *unit, object *Object, owner *unit) bool {
+	child := parent.childAbove(owner)
 	if child == nil || r.before == nil {
 		return false
 	}
@@ -51,9 +53,12 @@ func (r *rollout) awaitsParent(child *unit) bool {
 		old := r.before.objectAt(o.Key)
 		return child.controller.IsLate && slices.Contains(child.Needs, o.Key) && (old == nil || old.JSON != o.JSON)
 	}
-	hasSameChart := func(old *unit) bool { return old.ChartChoice == child.ChartChoice }
-	return !slices.ContainsFunc(r.before.byKey[homeKey{child.home, child.Key}], hasSameChart) ||
-		slices.ContainsFunc(child.parent.Objects, isNewSource)
+	isBeside := func(o Object) bool { return filepath.Dir(o.Origin.File) == filepath.Dir(object.Origin.File) }
+	mayFindIt := func(old *unit) bool { // two overlays may share the object's directory
+		return old.ChartChoice == child.ChartChoice && (old.Path == child.Path || slices.ContainsFunc(old.Objects, isBeside))
+	}
+	return !slices.ContainsFunc(r.before.byKey[homeKey{child.home, child.Key}], mayFindIt) ||
+		slices.ContainsFunc(parent.Objects, isNewSource)
 }
 
 // isNeverUpdated reports whether all units that have a CRD only install it.
@@ -131,10 +136,22 @@ func (r *rollout) useOldDefinitions(target *deployer.Target, reason string, isOl
 
 // childAbove returns the child of a unit that is or leads to another unit, or nil. The other unit may be nil.
 func (u *unit) childAbove(other *unit) *unit {
-	for other != nil && other.parent != u {
+	for other != nil && other.parent != u && !u.bootstraps(other) {
 		other = other.parent
 	}
 	return other
+}
+
+// bootstraps reports whether a Kustomization of the entry point deploys both itself and another unit of the entry point.
+func (u *unit) bootstraps(other *unit) bool {
+	return u.parent == nil && other.parent == nil && other != u && u.controller.TriesFirst && u.has(u.Key) && u.has(other.Key)
+}
+
+// bootstrapsPrerequisite reports whether a unit must come before the other units of the entry point, so that it misses a
+// namespace or CRD that one of these brings.
+func (r *rollout) bootstrapsPrerequisite(u *unit, c *cluster.Cluster) bool {
+	isFromChild := func(p cluster.Pending) bool { return p.IsNew && p.Via != p.ObjectID }
+	return u.parent == nil && u.has(u.Key) && slices.ContainsFunc(r.pendingOf(u, c), isFromChild)
 }
 
 // isOfTool reports whether a CRD belongs to Flux or Argo CD. A tool that deploys itself was first installed in another way.

@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"os"
+	"path/filepath"
 	"slices"
 	"strconv"
 	"strings"
@@ -16,6 +18,7 @@ import (
 	"github.com/celgate/celgate/go/cmd/celgate/internal/deploy/deployer"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/cause"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/deployment"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/input/files"
 )
 
 // removal is the state of Deployer.Remove.
@@ -121,6 +124,8 @@ func (r *removal) report(old *deployer.Delivery) (Fate, error) {
 		remains = false
 	}
 	switch {
+	case fate == Fate{} && !remains && u.controller.TriesFirst && r.deletedContainer(sentKey(old)) != "": // Flux skips it
+		return r.reportKept(old, fate)
 	case fate == Fate{}, remains && fate.IsKept(), isApplied && !u.controller.IsLate: // Helm uninstalls it anyway
 		return Fate{}, nil
 	case fate.IsKept():
@@ -143,14 +148,33 @@ func (r *removal) reportKept(old *deployer.Delivery, fate Fate) (Fate, error) {
 	key := sentKey(old)
 	response := cluster.Unchanged(old.Entry.Document)
 	effect := cmp.Or(fate.Effect, deployment.Orphaned)
-	for _, container := range []Key{{GroupKind: schema.GroupKind{Kind: "Namespace"}, Name: key.Namespace}, r.definitions[key.GroupKind]} {
-		if r.settle(container, Fate{}).IsDeleted {
-			fate = Deleted("its %s is deleted", container.Kind)
-			response = cluster.Collected(old.Entry.Document)
-			effect = deployment.Deleted
-		}
+	if kind := r.deletedContainer(key); kind != "" {
+		fate = Deleted("its %s is deleted", kind)
+		response = cluster.Collected(old.Entry.Document)
+		effect = deployment.Deleted
+	} else if slices.ContainsFunc(r.old.byKey[homeKey{r.old.destination, key}], r.losesDirectory) {
+		response.Warn("it stays in the cluster, and fails from now on, as its directory is gone")
 	}
 	return fate, r.target.DeliverRemoval(response, old, deployer.Removal{Effect: effect, Reason: fate.Reason})
+}
+
+// deletedContainer returns the kind of an object's Namespace or CRD if that is deleted, or "".
+func (r *removal) deletedContainer(key Key) (kind string) {
+	for _, container := range []Key{{GroupKind: schema.GroupKind{Kind: "Namespace"}, Name: key.Namespace}, r.definitions[key.GroupKind]} {
+		if r.settle(container, Fate{}).IsDeleted {
+			kind = container.Kind
+		}
+	}
+	return kind
+}
+
+// losesDirectory reports whether the new version lacks the path or chart of an old unit of Flux.
+func (r *removal) losesDirectory(u *unit) bool {
+	if r.current == nil || !isOfFlux(u.Key.GroupKind) || len(u.Claimed) == 0 || !files.Within(r.old.root, u.Claimed[0]) {
+		return false
+	}
+	_, err := os.Stat(filepath.Join(r.current.root, files.Relative(r.old.root, u.Claimed[0])))
+	return err != nil
 }
 
 // reportUsers reports the units of the new version that require a deleted object.

@@ -41,6 +41,8 @@ func (r *rollout) stages(target deployer.Target) (stages []stage) {
 			last.atOnce = append(last.atOnce, u)
 		case u.controller.IsLate:
 			own.atOnce = append(own.atOnce, u)
+		case r.bootstrapsPrerequisite(u, target.Cluster):
+			own.inOrder = slices.Insert(own.inOrder, 0, u)
 		default:
 			own.inOrder = append(own.inOrder, u)
 		}
