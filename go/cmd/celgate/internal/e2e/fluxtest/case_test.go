@@ -128,18 +128,22 @@ func (tc *testCase) commit() {
 		if dir == tc.repository {
 			trees = []string{dir}
 		}
-		git(dir, "init", "--initial-branch=main", "--object-format=sha1")
-		git(dir, "remote", "add", "origin", "http://"+originHost+"/git/"+filepath.Base(dir))
+		initRepository(dir)
 		for _, tree := range trees {
 			commitTree(dir, tree, filepath.Base(tree))
 		}
 	}
 }
 
+func initRepository(dir string) {
+	git(dir, "init", "--initial-branch=main", "--object-format=sha1")
+	git(dir, "remote", "add", "origin", "http://"+originHost+"/git/"+filepath.Base(dir))
+}
+
 func commitTree(dir, tree, tag string) {
 	git(dir, "read-tree", "--empty")
 	git(dir, "--work-tree="+tree, "add", "--all", "--force")
-	git(dir, "-c", "user.name=test", "-c", "user.email=test@example.com", "commit", "--message=test")
+	git(dir, "-c", "user.name=test", "-c", "user.email=test@example.com", "commit", "--allow-empty", "--message=test")
 	git(dir, "tag", tag)
 }
 

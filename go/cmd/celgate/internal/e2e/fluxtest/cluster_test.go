@@ -58,6 +58,7 @@ func startCluster(t *testing.T, flags map[string][]string) *cluster {
 	c.server = must(testserver.StartIsolated(t.Context(), os.Getenv("CELGATE_KUBE_APISERVER"), os.Getenv("CELGATE_ETCD"), t.TempDir()))
 	t.Cleanup(c.server.Stop)
 	config := must(c.server.Config(""))
+	config.QPS = -1
 	config.WarningHandler = rest.NoWarnings{}
 	c.client = must(dynamic.NewForConfig(config))
 	c.discovery = must(discovery.NewDiscoveryClientForConfig(config))
@@ -80,7 +81,7 @@ func (c *cluster) startController(name string, flags ...string) {
 	home := c.TempDir()
 	check(clientcmd.WriteToFile(*kubeconfig, filepath.Join(home, "kubeconfig")))
 
-	flags = append(flags, "--metrics-addr=0", "--health-addr=0", "--requeue-dependency=3s", "--min-retry-delay=5s", "--log-level=error")
+	flags = append([]string{"--metrics-addr=0", "--health-addr=0", "--requeue-dependency=3s", "--min-retry-delay=5s", "--log-level=error"}, flags...)
 	command := exec.CommandContext(c.Context(), filepath.Join(os.Getenv("CELGATE_FLUX"), name), flags...)
 	command.Env = []string{"HOME=" + home, "TMPDIR=" + home, "KUBECONFIG=" + filepath.Join(home, "kubeconfig"), "RUNTIME_NAMESPACE=flux-system", "GOGC=400"}
 	log := must(os.Create(command.Path + ".log"))

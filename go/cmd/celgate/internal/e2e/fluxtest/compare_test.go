@@ -21,7 +21,9 @@ import (
 type finding struct {
 	Kind, Namespace, Name, Decision, Cause, Message, What string
 	Chain                                                 []struct{ Kind, Namespace, Name string }
-	Effect                                                struct{ Type string }
+	Warnings                                              []any
+	Excepted                                              bool
+	Effect                                                struct{ Type, Reason string }
 }
 
 func (f finding) unit() string {

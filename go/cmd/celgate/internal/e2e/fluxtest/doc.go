@@ -14,4 +14,12 @@
 //	/differences.yaml         the units for which celgate is known to differ, with the reasons
 //
 // The .jsonl file beside an archive has the controllers' results. `make test-flux ARGS=-update` writes it.
+//
+// The files pair_*.go generate pairs of commits, of which many share one server. These parts are unlike a real cluster:
+//
+//   - The controllers retry only when the test asks, which it does until nothing changes any more.
+//   - Releases have the strategy RetryOnFailure, and do not wait. Otherwise races would decide whether they stall.
+//   - A unit gets another directory if both its spec and its contents change, as it may see the commit before its new spec.
+//   - A changed chart gets a new version. Hooks are ConfigMaps, as no Pod runs.
+//   - The test empties deleted namespaces. There is no garbage collector.
 package fluxtest
