@@ -23,6 +23,7 @@ jobs:
         - check-addresses
         - tools test-celgate-without-core
         - test-flux
+        - test-argo
         - test-base
         - test-shortcuts
         - test-upstream
