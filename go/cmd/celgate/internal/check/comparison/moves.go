@@ -48,8 +48,11 @@ func (p *pair) matchReleased() {
 // abandonedParts returns the value for Pass.Abandoned.
 func (p *pair) abandonedParts() sets.Set[string] {
 	ids := sets.New[string]()
+	current := groupBy(p.fresh, identityOf)
 	for v, old := range p.predecessors {
-		if p.transition != nil && !isFailure(old) && unitOf(v) != unitOf(old) && p.transition.Deletes(old.Delivery) {
+		isInOldUnit := func(other *verdict) bool { return unitOf(other) == unitOf(old) }
+		hasLeft := !isInOldUnit(v) && !slices.ContainsFunc(current[identityOf(old)], isInOldUnit)
+		if p.transition != nil && !isFailure(old) && hasLeft && p.transition.Deletes(old.Delivery) {
 			ids.Insert(v.Part)
 		}
 	}

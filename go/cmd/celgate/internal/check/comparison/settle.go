@@ -211,7 +211,8 @@ func (s *settlement) effectOf(o versions) *assessment.Effect {
 	}
 	effect := o.describe()
 	removed := len(lists.Filter(effect.Fields, func(f assessment.FieldChange) bool { return f.New == nil }))
-	if v.MayKeepFields && removed > 0 && (v.Decision == cluster.Admitted || removed == len(effect.Fields)) {
+	onlyRemoves := removed > 0 && removed == len(effect.Fields)
+	if onlyRemoves && (v.MayKeepFields || v.MayMissRemovals) || removed > 0 && v.MayKeepFields && v.Decision == cluster.Admitted {
 		return &assessment.Effect{Type: deployment.UnknownEffect, Reason: "with its sync options, the fields that this change removes may stay"}
 	}
 	if isCreation && exists {

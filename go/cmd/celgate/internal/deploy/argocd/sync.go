@@ -55,8 +55,8 @@ func (a *application) sync(ctx context.Context, target *deployer.Target) error {
 			switch {
 			case s.err != nil, t.isDestination && !isWorthReporting(&t, v):
 				return s.err
-			case strings.Contains(v.Message, "already allocated") && !t.isRetry && a.retries():
-				t.isRetry = true // another Service of its wave may give up the port
+			case strings.Contains(v.Message, "already allocated") && t.retries < a.retryLimit():
+				t.retries++ // another Service of its wave may give up the port
 				due = slices.Insert(due, sort.Search(len(due), func(i int) bool { return due[i].step() > t.step() }), t)
 				return nil
 			}
@@ -69,9 +69,19 @@ func (a *application) sync(ctx context.Context, target *deployer.Target) error {
 	return nil
 }
 
-// retries reports whether a failed sync is repeated. By default, only automated syncs are.
-func (a *application) retries() bool {
-	return a.SyncPolicy.Retry == nil && a.isAutomated() || a.SyncPolicy.Retry != nil && a.SyncPolicy.Retry.Limit != 0
+// retryLimit returns how often a failed sync is repeated, as far as that can help. By default, only automated syncs are.
+func (a *application) retryLimit() int64 {
+	const ofAutoSync, most = 5, 20
+	switch retry := a.SyncPolicy.Retry; {
+	case retry == nil && a.isAutomated():
+		return ofAutoSync
+	case retry == nil:
+		return 0
+	case retry.Limit < 0: // no limit
+		return most
+	default:
+		return min(retry.Limit, most)
+	}
 }
 
 // submission sends the requests for one task. After an error, it sends no more.
@@ -148,9 +158,9 @@ func (s *submission) submit(v *cluster.Response) *cluster.Response {
 		v = s.write(r)
 		recreates = recreatesAfter(v, r, s.has("Force=true"))
 	}
-	isDeletedForRetry := s.old != nil && (s.target.IsAbandoned() || s.IsDeletedOnFailure && s.retries())
+	isDeletedForRetry := s.old != nil && (s.target.IsAbandoned() || s.IsDeletedOnFailure && s.retryLimit() > 0)
 	switch refused := v; {
-	case recreates, v.Decision == cluster.Denied && !v.Excepted && isDeletedForRetry:
+	case recreates, v.Decision == cluster.Denied && !v.Excepted && !hasUnknownField(v) && isDeletedForRetry:
 		r.Recreate = true
 		v = s.write(r)
 		v.MarkReplaced("Argo CD", refused)
@@ -168,6 +178,10 @@ func (s *submission) originOf(v *cluster.Response) deployer.Origin {
 	if v.Cause == cause.UnknownKind { // getSyncTasks fails before the first wave
 		step = -1
 	}
+	// These findings need not have stopped a base. For other objects, its journal tells that.
+	if s.request.IsTransient && (v.Evaluated.DeniedByPolicy || hasUnknownField(v)) {
+		step = 0
+	}
 	if s.IsHook {
 		lifecycle := deployment.Lifecycle{Role: deployment.Hook, Stays: true, IsDormant: s.Phase >= syncFail || s.refusesEmptySync()}
 		return deployer.Origin{Step: step, Phase: phases[s.Phase].name, Lifecycle: lifecycle}
@@ -175,7 +189,7 @@ func (s *submission) originOf(v *cluster.Response) deployer.Origin {
 	// `kubectl auth reconcile` has become another owner of the fields.
 	hasOtherOwner := s.Key.Group == rbacv1.GroupName && s.request.ServerSide && s.old != nil && kubeclient.WasApplied(s.old)
 	// Argo CD's comparison misses the removals in an object that was never applied.
-	return deployer.Origin{Step: step, MayKeepFields: hasOtherOwner || s.result.SendsOnlyChanges && s.replaces()}
+	return deployer.Origin{Step: step, MayKeepFields: hasOtherOwner, MayMissRemovals: s.result.SendsOnlyChanges && s.replaces()}
 }
 
 // compareOnServer mirrors Argo CD's shouldUseServerSideDiff and serverSideDiff. It returns a denial that keeps the

@@ -60,8 +60,10 @@ type task struct {
 	IsSkipped, RunsAgain bool
 	// These are the policies BeforeHookCreation, HookSucceeded and HookFailed.
 	IsDeletedBefore, IsDeletedAfter, IsDeletedOnFailure bool
-	// isDestination is true for the Namespace of CreateNamespace=true. isRetry is true if the task has failed before.
-	isDestination, isRetry bool
+	// isDestination is true for the Namespace of CreateNamespace=true.
+	isDestination bool
+	// retries counts the attempts after the first.
+	retries int64
 }
 
 func newTask(document *manifests.Document) task {

@@ -30,6 +30,8 @@ type Origin struct {
 	Step int
 	// MayKeepFields is true if it is not known whether the tool removes the fields that leave the manifest.
 	MayKeepFields bool
+	// MayMissRemovals is true if the tool may take the object for unchanged if it only loses fields.
+	MayMissRemovals bool
 	// Removal is the zero value unless only the base has the object.
 	Removal Removal
 	// IsFollowed is as Followed in deployment.Entry.
