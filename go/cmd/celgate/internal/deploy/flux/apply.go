@@ -23,8 +23,9 @@ import (
 )
 
 var (
-	owner             = ssa.Owner{Field: "kustomize-controller", Group: kustomize.FluxGroup}
-	exclusionSelector = map[string]string{kustomize.FluxGroup + "/reconcile": kustomizev1.DisabledValue, ssaAnnotation: kustomizev1.IgnoreValue}
+	owner                = ssa.Owner{Field: "kustomize-controller", Group: kustomize.FluxGroup}
+	exclusionSelector    = map[string]string{kustomize.FluxGroup + "/reconcile": kustomizev1.DisabledValue, ssaAnnotation: kustomizev1.IgnoreValue}
+	ifNotPresentSelector = map[string]string{ssaAnnotation: kustomizev1.IfNotPresentValue}
 )
 
 const ssaAnnotation = kustomize.FluxGroup + "/ssa"
@@ -76,7 +77,7 @@ func (a *applier) tryServices(ctx context.Context, target *deployer.Target, requ
 		if err != nil {
 			return nil, fmt.Errorf("the dry run of %s: %w", object.Key, err)
 		}
-		isKept := ssautils.AnyInMetadata(d.Object, a.options().IfNotPresentSelector) && target.Cluster.OldVersion(ctx, d) != nil
+		isKept := ssautils.AnyInMetadata(d.Object, ifNotPresentSelector) && target.Cluster.OldVersion(ctx, d) != nil
 		isExempt := isKept || object.IsIgnored || a.exclude.Match(object.Origin.File)
 		if strings.Contains(v.Message, "already allocated") && !isExempt {
 			v.Advise("Flux first tries each Service while the others still have their old ports, even with force. Free the port in an earlier change")
@@ -137,7 +138,7 @@ func (a *applier) options() ssa.ApplyOptions {
 	options := ssa.DefaultApplyOptions()
 	options.Force = a.Spec.Force
 	options.ExclusionSelector = exclusionSelector
-	options.IfNotPresentSelector = map[string]string{ssaAnnotation: kustomizev1.IfNotPresentValue}
+	options.IfNotPresentSelector = ifNotPresentSelector
 	options.ForceSelector = map[string]string{kustomize.FluxGroup + "/force": kustomizev1.EnabledValue}
 	options.Cleanup = ssa.ApplyCleanupOptions{
 		Exclusions:    map[string]string{ssaAnnotation: kustomizev1.MergeValue},

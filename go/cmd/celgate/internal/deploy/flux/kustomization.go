@@ -5,6 +5,7 @@ import (
 	"context"
 
 	kustomizev1 "github.com/fluxcd/kustomize-controller/api/v1"
+	ssautils "github.com/fluxcd/pkg/ssa/utils"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/util/sets"
@@ -105,6 +106,7 @@ func (k *kustomization) resultOf(built *buildReply) *gitops.Result {
 		object.Origin.Rendered = object.Origin.File == ""
 		object.Origin.Place = k.placeOf(object.Origin.Place)
 		object.Origin.BuiltFrom = dir
+		object.IsInstalledOnce = len(object.Defines) > 0 && ssautils.AnyInMetadata(object.Document().Object, ifNotPresentSelector)
 		if !object.IsIgnored {
 			result.Objects = append(result.Objects, object.Object)
 		}

@@ -32,7 +32,8 @@ func (g *Deployer) Deploy(ctx context.Context, d *deployment.Deployment, outer *
 	}
 	startup.Economize(memoryBudget)
 	target.Definitions = outer.Definitions.WithOwn(r.definitions(), r.states.byDestination[r.destination].toolKinds())
-	r.useOldDefinitions(&target, "Flux updates the CRDs in crds/ only with `upgrade: {crds: CreateReplace}`", r.isNeverUpdated)
+	r.useOldDefinitions(&target, "Flux updates the CRDs in crds/ only with `upgrade: {crds: CreateReplace}`, and none with `ssa: IfNotPresent`",
+		r.isNeverUpdated)
 	explainMissingAPIs(&target)
 	if err := r.sendFailures(ctx, &target); err != nil {
 		return err
@@ -107,7 +108,7 @@ func (r *rollout) declare(ctx context.Context, target *deployer.Target) error {
 // updatesDefinition reports whether a unit, which may be nil, applies a CRD that the cluster has. New CRDs are borrowed
 // instead. Helm decides by itself whether it updates one.
 func updatesDefinition(crd *Object, u *unit, c *cluster.Cluster) bool {
-	return len(crd.Defines) > 0 && (u == nil || !u.controller.IsLate) && !c.NeedsDefinition(crd.Defines[0])
+	return len(crd.Defines) > 0 && !crd.IsInstalledOnce && (u == nil || !u.controller.IsLate) && !c.NeedsDefinition(crd.Defines[0])
 }
 
 // redeclare replaces some of the changed CRDs that declare has updated with those of a version.

@@ -38,7 +38,7 @@ type Object struct {
 	IsHook bool
 	// IsReplaced is true if its unit sends it whole, or deletes and creates it, even if it has not changed.
 	IsReplaced bool
-	// IsInstalledOnce is true for a CRD that its release does not update.
+	// IsInstalledOnce is true for a CRD that its unit does not update.
 	IsInstalledOnce bool
 	// Defines has the kinds that a CRD serves.
 	Defines []schema.GroupVersionKind

@@ -107,7 +107,7 @@ func (c *pairComparison) check(flag string) *report {
 	for _, f := range output.Results {
 		id := f.Kind + " " + f.Namespace + "/" + f.Name
 		if f.Effect.Type != "" && !isUnit(f.Kind) && cmp.Or(c.old.owners[id], c.new.owners[id]) != "" {
-			r.effects[id] = f.Effect.Type
+			r.addEffect(id, f.Effect.Type)
 		}
 		switch {
 		case isUnit(f.Kind) && f.Effect.Type == "orphaned" && f.Warnings != nil && c.New.Errors[id] != "":
@@ -127,6 +127,14 @@ func (c *pairComparison) check(flag string) *report {
 		}
 	}
 	return r
+}
+
+// addEffect joins the two effects on an object that a release deletes, and another unit creates.
+func (r *report) addEffect(id, effect string) {
+	if sets.New(r.effects[id], effect).Equal(sets.New("deleted", "created")) {
+		effect = "recreated"
+	}
+	r.effects[id] = effect
 }
 
 func hasFailure(s state) bool { return cmp.Or(slices.Collect(maps.Values(s.Errors))...) != "" }
