@@ -3,7 +3,6 @@ package manifests
 import (
 	"bytes"
 	"cmp"
-	"math"
 	"slices"
 	"sort"
 	"strconv"
@@ -13,7 +12,6 @@ import (
 	yamlv3 "go.yaml.in/yaml/v3"
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/files"
-	"github.com/celgate/celgate/go/cmd/celgate/internal/kube/objectdiff"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/support/lists"
 )
 
@@ -66,29 +64,8 @@ func objectsIn(nodes []*yamlv3.Node, before int) (objects []Fields) {
 	return objects
 }
 
-// All returns the objects of the file.
-func (l *Locator) All() (objects []Fields) {
-	for _, p := range l.parts {
-		objects = append(objects, p.objects()...)
-	}
-	return objects
-}
-
 func (l *Locator) after(line int) int {
 	return sort.Search(len(l.parts), func(i int) bool { return l.parts[i].line > line })
-}
-
-// DocumentAt returns the first and the last line of the document with a line. The last document has no end.
-func (l *Locator) DocumentAt(line int) (first, last int) {
-	first = 1
-	next := l.after(line)
-	if next > 0 {
-		first = l.parts[next-1].line
-	}
-	if next == len(l.parts) {
-		return first, math.MaxInt
-	}
-	return first, l.parts[next].line - 1
 }
 
 // Locate returns the fields of a document that was read from the file, even if a build has renamed it.
@@ -135,7 +112,7 @@ func (f Fields) Place(place Place, field string, line int) Place {
 	for _, step := range strings.FieldsFunc(field, func(r rune) bool { return r == '.' || r == '[' || r == ']' }) {
 		start, value := entry(node, step)
 		if index, err := strconv.Atoi(step); err == nil && value == nil {
-			start, value = element(node, index, "")
+			start, value = element(node, index)
 		}
 		if value == nil {
 			return place
@@ -151,31 +128,6 @@ func (f Fields) Place(place Place, field string, line int) Place {
 	return place
 }
 
-// Find returns the line and the scalar of the field at a path of keys and indexes. The line is 0 if there is no such
-// field.
-//
-// A patch or a mutation can move the elements of a list. So one that has a name in the object is found by that name.
-func (f Fields) Find(path []any, object any) (line int, text string) {
-	node := f.node
-	for _, step := range path {
-		var start *yamlv3.Node
-		if key, isKey := step.(string); isKey {
-			fields, _ := object.(map[string]any)
-			object = fields[key]
-			start, node = entry(node, key)
-		} else if list, _ := object.([]any); step.(int) < len(list) {
-			object = list[step.(int)]
-			start, node = element(node, step.(int), objectdiff.Name(object))
-		}
-		if start == nil {
-			return 0, ""
-		}
-		line = f.before + start.Line
-		text = node.Value
-	}
-	return line, text
-}
-
 // LinesOf returns the 1-based lines on which the items of the list in field begin, or nil if the text cannot be parsed.
 func LinesOf(text []byte, field string) []int {
 	var root yamlv3.Node
@@ -188,16 +140,9 @@ func LinesOf(text []byte, field string) []int {
 	return nil
 }
 
-// element returns the element of a sequence that has a name, or else that at an index, and the node at which it begins.
-func element(sequence *yamlv3.Node, index int, name string) (start, value *yamlv3.Node) {
-	if sequence == nil || sequence.Kind != yamlv3.SequenceNode {
-		return nil, nil
-	}
-	hasName := func(node *yamlv3.Node) bool { return name == "" || scalarAt(node, "name") == name }
-	if name != "" && (index >= len(sequence.Content) || !hasName(sequence.Content[index])) {
-		index = slices.IndexFunc(sequence.Content, hasName)
-	}
-	if index < 0 || index >= len(sequence.Content) {
+// element returns the element of a sequence at an index, and the node at which it begins.
+func element(sequence *yamlv3.Node, index int) (start, value *yamlv3.Node) {
+	if sequence.Kind != yamlv3.SequenceNode || index < 0 || index >= len(sequence.Content) {
 		return nil, nil
 	}
 	return sequence.Content[index], resolved(sequence.Content[index])
