@@ -3,82 +3,49 @@ package provenance
 import (
 	"cmp"
 	"regexp"
-	"slices"
 	"strconv"
 	"strings"
+
+	"github.com/celgate/celgate/go/cmd/celgate/internal/support/lists"
 )
 
-// node is a document, an entry of a map, an element of a list, or a line without a key.
-type node struct {
-	file                string
-	line, column, depth int
-	// lead is the line up to the value, and written is the value with its quotes.
-	key, value, lead, written string
-	parent                    *node
-	children                  []*node
-	// namedBy is set for a key that is part of a path, as in a JSON patch.
-	namedBy *node
-	isFlow  bool
-}
-
-// element is the key of a list's elements.
-const element = "-"
-
-func (n *node) add(child node) *node {
-	child.parent = n
-	child.depth = n.depth + 1
-	if child.depth < 200 { // this bounds recursion
-		n.children = append(n.children, &child)
-	}
-	return &child
-}
-
-// get returns an empty node if the key is missing.
-func (n *node) get(key string) *node {
-	if at := slices.IndexFunc(n.children, func(child *node) bool { return child.key == key }); at >= 0 {
-		return n.children[at]
-	}
-	return &node{}
-}
-
-// all returns a node and its descendants, without those that are skipped. skips may be nil.
-func (n *node) all(skips func(*node) bool) []*node {
-	found := []*node{n}
-	for _, child := range n.children {
-		if skips == nil || !skips(child) {
-			found = append(found, child.all(skips)...)
-		}
-	}
-	return found
-}
-
-func (n *node) isAction() bool { return n.key == "" && strings.HasPrefix(n.written, "{{") }
+// A word is a key or a scalar. It has quotes, or ends at the first delimiter outside an action or a variable.
+const (
+	actionPattern   = `\{\{[^{}]*\}\}`
+	variablePattern = `\$\{[^{}]*\}`
+	quotedPattern   = `"(?:` + actionPattern + `|[^"\\]|\\.)*"|'(?:[^']|'')*'`
+	blockPattern    = `((?:` + actionPattern + `|.)+?)\s*(?::\s|:$|\s#|$)`
+	flowPattern     = `((?:` + actionPattern + `|` + variablePattern + `|.)+?)\s*(?::\s|:$|\s#|[,}\]]|$)`
+)
 
 var (
-	// silent matches the actions of a template that have no output.
-	silent = regexp.MustCompile(`(?s)\{\{-?\s*(/\*.*?\*/|(if|else|with|range|end|define)\b|\$\w+ *:?=).*?\}\}`)
+	blockWord = regexp.MustCompile(`^(?:(` + quotedPattern + `)|` + blockPattern + `)`)
+	flowWord  = regexp.MustCompile(`^(?:(` + quotedPattern + `)|` + flowPattern + `)`)
+	// indent captures the column at which an action inserts its text.
 	indent = regexp.MustCompile(`^\{\{[^}]*indent +(\d{1,3})`)
-	// A word is a key or a scalar.
-	blockWord = regexp.MustCompile(quotedOr + `.)+?)\s*(?::\s|:$|\s#|$))`)
-	flowWord  = regexp.MustCompile(quotedOr + `\$\{[^}]*\}|.)+?)\s*(?::\s|:$|\s#|[,}\]]|$))`)
 )
 
-const quotedOr = `^(?:("(?:\{\{[^}]*\}\}|[^"\\]|\\.)*"|'(?:[^']|'')*')|((?:\{\{[^}]*\}\}|`
+// maxTokens limits the time and memory for one file. It is enough for about 10 MB of ordinary manifests.
+const maxTokens = 2_000_000
 
-// outline returns the documents of a text, of which each named template is one. Unlike a YAML parser it accepts anything:
-// it reads templates and files with syntax errors, and takes block scalars for YAML, as inline patches and values are.
+// outline returns the documents of a text, of which each named template is one. Unlike a YAML parser it accepts
+// anything: it reads templates and files with syntax errors, and takes block scalars for YAML, as inline patches and
+// values are. A text that is too large has one empty document.
 func outline(file, text string) (documents []*node) {
-	text = silent.ReplaceAllStringFunc(text, func(action string) string {
-		return strings.Repeat("---", strings.Count(action, `define "`)) + strings.Repeat("\n", strings.Count(action, "\n"))
-	})
 	var s scanner
-	for i, line := range strings.Split(text, "\n") {
-		if i == 0 || strings.HasPrefix(line, "---") {
+	tokens := 0
+	for i, line := range strings.Split(withoutSilentActions(text), "\n") {
+		isSeparator := strings.HasPrefix(line, "---")
+		if i == 0 || isSeparator {
 			s = scanner{current: &node{file: file, line: i + 1, column: -2}}
 			documents = append(documents, s.current)
+			tokens++
 		}
-		for at := 0; at < len(line) && !strings.HasPrefix(line, "---"); {
+		for at := 0; at < len(line) && !isSeparator && tokens <= maxTokens; tokens++ {
 			at += s.scan(node{file: file, line: i + 1, column: at, isFlow: len(s.flows) > 0}, line[:at], line[at:])
+		}
+		if tokens > maxTokens {
+			return outline(file, "")
 		}
 	}
 	for _, document := range documents {
@@ -100,17 +67,21 @@ func (s *scanner) scan(n node, before, rest string) int {
 	last := len(s.flows) - 1
 	switch {
 	case strings.Contains(" \t:", rest[:1]):
+		return len(rest) - len(strings.TrimLeft(rest, " \t:"))
 	case rest[0] == '#':
 		return len(rest)
 	case rest[0] == '&':
-		return strings.Index(rest+" ", " ")
-	case n.isFlow && strings.Contains(",}]", rest[:1]):
+		anchor, _, _ := strings.Cut(rest, " ")
+		return len(anchor)
+	case n.isFlow && rest[0] == ',':
 		s.current = s.flows[last]
-		s.flows = s.flows[:last+strings.Count(rest[:1], ",")]
+	case n.isFlow && (rest[0] == '}' || rest[0] == ']'):
+		s.current = s.flows[last]
+		s.flows = s.flows[:last]
 	case n.isFlow && n.column <= s.flows[0].column: // the bracket was in a script or a text
 		s.flows = nil
 		return 0
-	case n.isFlow && s.current == s.flows[last] && s.current.written == "[":
+	case n.isFlow && s.current == s.flows[last] && s.current.written == "[" && s.current.depth < maxDepth:
 		s.open(n, element, "…")
 		return 0
 	case rest[0] == '[' || rest[0] == '{' && !strings.HasPrefix(rest, "{{"):
@@ -129,7 +100,7 @@ func (s *scanner) scan(n node, before, rest string) int {
 func (s *scanner) scanWord(n node, before, rest string, pattern *regexp.Regexp) int {
 	word := cmp.Or(pattern.FindStringSubmatch(rest)[1:]...)
 	if strings.HasPrefix(strings.TrimLeft(rest[len(word):], " "), ":") {
-		if strings.TrimLeft(before, " -") != "" {
+		if strings.TrimRight(before, " -") != "" {
 			before = "… "
 		}
 		s.open(n, strings.Trim(word, `"'`), strings.TrimLeft(before, " ")+word+":")
@@ -140,7 +111,7 @@ func (s *scanner) scanWord(n node, before, rest string, pattern *regexp.Regexp) 
 		n.column, _ = strconv.Atoi(argument[1]) // it has only digits
 		before = ""
 	}
-	if !n.isFlow && strings.TrimSpace(before) == "" {
+	if !n.isFlow && strings.TrimRight(before, " \t\r") == "" {
 		owner = owner.holder(n.column, strings.HasPrefix(word, "{{")).add(n)
 	}
 	owner.value = strings.Trim(word, `"'`)
@@ -155,7 +126,9 @@ func (s *scanner) open(n node, key, lead string) {
 	if !n.isFlow {
 		s.current = s.current.holder(n.column, key == element)
 	}
-	s.current = s.current.add(n)
+	if child := s.current.add(n); child.depth <= maxDepth {
+		s.current = child
+	}
 }
 
 // holder returns the node or ancestor to which a column belongs. A list may be in the column of its key.
@@ -166,25 +139,44 @@ func (n *node) holder(column int, isList bool) *node {
 	return n
 }
 
+// parameterKey matches a key in the name of a Helm parameter, in which a backslash escapes a dot.
+var parameterKey = regexp.MustCompile(`(?:\\+.|[^.\[\]\\])+`)
+
 // expandPath gives an operation of a JSON patch, or a Helm parameter of Argo CD, the keys that its path stands for.
 func (n *node) expandPath() {
-	path := n.get("path")
-	keys := strings.Split(path.value, "/")[1:]
-	if n.key == element && n.parent.key == "parameters" {
-		path = n.get("name")
-		keys = strings.FieldsFunc(path.value, func(r rune) bool { return strings.ContainsRune(".[]", r) })
-	} else if n.get("op").value == "" || len(keys) == 0 {
-		return
+	switch {
+	case n.isParameter() && n.has("name") && n.has("value"):
+		name := n.get("name")
+		value := n.get("value")
+		keys := parameterKey.FindAllString(strings.ReplaceAll(name.value, `\\`, `\`), maxDepth)
+		if len(keys) == 0 {
+			return
+		}
+		// The parameter keeps its own fields, as they can be wrong, too.
+		last := n.addPath(lists.Map(keys, func(key string) string { return strings.ReplaceAll(key, `\`, "") }), name)
+		last.line = value.line
+		last.lead = value.lead
+		last.value = value.value
+		last.written = value.written
+	case n.get("op").value != "" && strings.Contains(n.get("path").value, "/"):
+		path := n.get("path")
+		value := n.get("value")
+		last := n.addPath(strings.SplitN(path.value, "/", maxDepth)[1:], path)
+		value.key = last.key // the value takes the place of the last key
+		value.parent = last.parent
+		value.namedBy = path
+		last.key = ""
 	}
-	value := n.get("value")
+}
+
+// addPath adds nested keys, and returns the innermost.
+func (n *node) addPath(keys []string, path *node) *node {
 	for _, key := range keys {
 		if strings.Trim(key, "0123456789-") == "" {
 			key = element
 		}
-		n = n.add(node{file: path.file, line: path.line, key: strings.ReplaceAll(key, "~1", "/"), namedBy: path, isFlow: true})
+		key = strings.ReplaceAll(key, "~1", "/")
+		n = n.add(node{file: path.file, line: path.line, key: key, namedBy: path, isFlow: true})
 	}
-	value.key = n.key // the value takes the place of the last key
-	value.parent = n.parent
-	value.namedBy = path
-	n.key = ""
+	return n
 }

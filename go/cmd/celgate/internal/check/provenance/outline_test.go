@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 )
 
 func TestAnOutlineHasTheLineOfEachPath(t *testing.T) {
@@ -16,14 +17,16 @@ func TestAnOutlineHasTheLineOfEachPath(t *testing.T) {
 		"a script with an open bracket":   {"a: |\n  [ -f x\nb: 1", "3 b=1"},
 		"a JSON patch":                    {"- op: add\n  path: /a/0/b~1c\n  value:\n    d: 1", "4 -.a.-.b/c.d=1"},
 		"a Helm parameter":                {"parameters:\n- name: a.b\n  value: x", "3 parameters.-.a.b=x"},
-		"a template":                      {"a:\n{{- if .x }}\n  b: {{ .y | default \"c: d\" }}", `3 a.b={{ .y | default "c: d" }}`},
+		"a template":                      {"a:\n{{- if .x }}\n  b: {{ f \"c: d\" }}", `3 a.b={{ f "c: d" }}`},
+		"a parameter's own field":         {"parameters:\n- name: a.b\n  value: x", "3 parameters.-.value=x"},
+		"an escaped dot":                  {"parameters:\n- name: a.b\\.c\n  value: x", `3 parameters.-.a.b\.c=x`},
 		"an inserted block":               {"a:\n  b:\n{{ toYaml . | indent 4 }}", "3 a.b.={{ toYaml . | indent 4 }}"},
 	} {
 		var got []string
 		for _, n := range outline("", test.text)[0].all(nil) {
 			var keys []string
 			for up := n; up.parent != nil; up = up.parent {
-				keys = slices.Insert(keys, 0, up.key)
+				keys = slices.Insert(keys, 0, strings.ReplaceAll(up.key, ".", `\.`))
 			}
 			got = append(got, fmt.Sprintf("%d %s=%s", n.line, strings.Join(keys, "."), n.value))
 		}
@@ -51,8 +54,30 @@ func TestAnExcerptHasOnlyItsValueAndKey(t *testing.T) {
 }
 
 func FuzzOutline(f *testing.F) {
-	for _, text := range []string{"", "]}, - [{", "- - : '\n\t\"\r", "{{ define \"a\" }}{{", "op: a\npath: /", strings.Repeat("[", 10_000)} {
+	for _, text := range []string{
+		"", "]}, - [{", "- - : '\n\t\"\r", `{{ define "a" }}{{`, "op: a\npath: /", "{{ end }}{{ else }}{{ . }}",
+		strings.Repeat("[", 10_000),
+	} {
 		f.Add(text)
 	}
-	f.Fuzz(func(_ *testing.T, text string) { outline("", text) })
+	f.Fuzz(func(_ *testing.T, text string) { readAll(text) })
+}
+
+func readAll(text string) {
+	parseTemplate(text)
+	unclosedQuote(text)
+	for _, document := range outline("", text) {
+		malformed(document)
+	}
+}
+
+// Quadratic work on one of these texts would take minutes.
+func TestRepetitiveTextsAreReadInLinearTime(t *testing.T) {
+	for _, part := range []string{"- ", "[", "{{a, ", "${a, ", "&a ", "{{/* {{if}}", "{{range .a}}", "x\n"} {
+		start := time.Now()
+		readAll("a: [" + strings.Repeat(part, 50_000))
+		if elapsed := time.Since(start); elapsed > 30*time.Second {
+			t.Errorf("%q: took %s", part, elapsed)
+		}
+	}
 }

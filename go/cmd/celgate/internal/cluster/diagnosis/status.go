@@ -56,18 +56,21 @@ func ofCause(cause metav1.StatusCause, object map[string]any) Finding {
 	}
 	path, missing := Resolve(object, cause.Field)
 	var value any
+	var elements []Finding
 	if match := quotedValue.FindStringSubmatch(cause.Message); match != nil && missing == "" {
 		text, err := strconv.Unquote(match[1])
 		if err != nil {
 			text = match[1]
 		}
 		path, value = narrow(object, path, text)
+		elements = elementsWith(object, path, text)
 	}
 	if cause.Type == metav1.CauseTypeTypeInvalid && missing == "" { // it quotes the name of the type
 		value = Scalar(path.In(object))
 	}
 	// The messages about custom resources repeat the field, with the indexes of its lists.
 	f := at(object, path, missing, rule, fmt.Sprint(value, " ", strings.ReplaceAll(cause.Message, cause.Field, "")))
+	f.Suspects = elements
 	f.Field = strings.TrimPrefix(cause.Field, ".")
 	f.Message = f.Field + ": " + withoutLargeValue(cause.Message)
 	if !mayBeSecret(path) || cause.Type != metav1.CauseTypeTypeInvalid {
@@ -80,6 +83,17 @@ func ofCause(cause metav1.StatusCause, object map[string]any) Finding {
 		f.Suspects = []Finding{withValue(object, append(resources, "requests", match[1]), rule), withValue(object, append(resources, "limits", match[1]), rule)}
 	}
 	return f
+}
+
+// elementsWith returns the elements with a rejected text, for a cause that names only their list.
+func elementsWith(object map[string]any, path Path, text string) (suspects []Finding) {
+	list, _ := path.In(object).([]any)
+	for i, element := range list[:min(len(list), maxNarrowed)] {
+		if Scalar(element) != nil && fmt.Sprint(element) == text {
+			suspects = append(suspects, withValue(object, append(slices.Clip(path), i), rejected))
+		}
+	}
+	return suspects
 }
 
 // suspectsIn returns the scalars to blame in a map that is rejected as a whole: the labels that differ from the
@@ -116,7 +130,7 @@ func withoutLargeValue(message string) string {
 	return problem + " value" + rest[len(value):]
 }
 
-// maxNarrowed is the size of the largest map whose values are searched for each of its causes.
+// maxNarrowed is the size of the largest map or list whose values are searched for each of its causes.
 const maxNarrowed = 256
 
 // narrow returns the field with a rejected text, and its value if that is the text. For a label, the server names the whole map.
