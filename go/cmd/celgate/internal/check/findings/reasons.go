@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"reflect"
+	"regexp"
 	"slices"
 	"strings"
 	"unicode/utf8"
@@ -48,9 +49,7 @@ func reasonText(v *assessment.Verdict, d *Details, s *settings.Settings) report.
 func denialText(v *assessment.Verdict, d *Details, verbose bool) (text report.Text) {
 	all := d.Findings
 	denial, byPolicy := v.Denial()
-	// The findings replace the server's message if they say more, or are easier to read.
-	replacesMessage := len(all) > 0 && !byPolicy && (all[0].IsUndecodable() ||
-		v.Reason == string(metav1.StatusReasonInvalid) && (len(v.Causes()) > 1 || !strings.Contains(d.Message, all[0].Message)))
+	replacesMessage := !byPolicy && findingsAreClearer(v, d)
 	if !replacesMessage {
 		text = report.Say(d.Message)
 	}
@@ -68,7 +67,7 @@ func denialText(v *assessment.Verdict, d *Details, verbose bool) (text report.Te
 			more := display.Count(len(all)-i, "more finding", "more findings")
 			return append(text, report.Cite("and "+more+", which --verbose lists")...)
 		case replacesMessage:
-			text = append(text, report.Say(f.Message)...)
+			text = append(text, report.Say(validationPattern.ReplaceAllString(f.Message, ")"))...)
 		case byPolicy && f.Failure != denial.Failure:
 			text = append(text, report.Say("New: "+f.Message)...)
 		}
@@ -78,6 +77,20 @@ func denialText(v *assessment.Verdict, d *Details, verbose bool) (text report.Te
 		text = append(text, report.Say("Server: "+d.Message)...)
 	}
 	return text
+}
+
+// validationPattern matches the regular expression with which the server ends its description of a valid name.
+var validationPattern = regexp.MustCompile(`,\s+regex used for validation is '[^']*'\)`)
+
+// findingsAreClearer reports whether the findings say more than the server's message, or are easier to read.
+func findingsAreClearer(v *assessment.Verdict, d *Details) bool {
+	if len(d.Findings) == 0 {
+		return false
+	}
+	first := d.Findings[0]
+	repeatsObject := strings.HasPrefix(d.Message, "server-side apply failed for object ") // as Helm does
+	isClearer := repeatsObject || len(v.Causes()) > 1 || !strings.Contains(d.Message, first.Message)
+	return first.IsUndecodable() || v.Reason == string(metav1.StatusReasonInvalid) && isClearer
 }
 
 // sourceText names a line, and shows it with the mistake marked. The source may be nil.
