@@ -29,7 +29,11 @@ func (r *rollout) pendingOf(u *unit, c *cluster.Cluster) (pending []cluster.Pend
 		case owner == u && !isNamespace && c.IsNewPrerequisite(o.Key):
 			pending = append(pending, cluster.Pending{ObjectID: o.Key, Via: o.Key, IsNew: r.before.lacks(o)})
 		case child != nil && (len(o.Defines) > 0 && !isOfTool(o) || isNamespace && c.IsNewPrerequisite(o.Key)):
-			isNew := r.awaitsParent(u, o, owner) && r.before.lacks(o)
+			isLate := r.awaitsParent(u, o, owner)
+			if !isLate && r.before != nil && r.before.objectAt(o.Key) == nil { // the child adds it by itself
+				continue
+			}
+			isNew := isLate && r.before.lacks(o)
 			pending = append(pending, cluster.Pending{ObjectID: o.Key, Via: child.Key, IsNew: isNew})
 		}
 	}
