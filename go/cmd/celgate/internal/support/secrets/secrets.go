@@ -230,8 +230,8 @@ func (v *Values) Hide(text string) string {
 	return hidden.String()
 }
 
-// Redact is like Hide, and also hides the credentials of URLs.
-func (v *Values) Redact(text string) string { return HideInURLs(v.Hide(text)) }
+// Redact is like Hide, and also hides the credentials of URLs, and the objects that a server quotes.
+func (v *Values) Redact(text string) string { return HideInURLs(v.Hide(hideQuotedObjects(text))) }
 
 // IsPublic reports whether a text has neither one of the values nor the credentials of a URL.
 func (v *Values) IsPublic(text string) bool { return v.Redact(text) == text }
