@@ -71,7 +71,9 @@ func (n *node) isAt(index int) bool {
 }
 
 // isAction reports whether a node is a line of a template that begins with an action.
-func (n *node) isAction() bool { return n.key == "" && strings.HasPrefix(n.written, "{{") }
+func (n *node) isAction() bool {
+	return n.parent != nil && n.key == "" && strings.HasPrefix(n.written, "{{")
+}
 
 // isRoute reports whether a node is a key whose content a template inserts.
 func (n *node) isRoute() bool { return len(n.children) > 0 && n.children[0].isAction() }

@@ -36,7 +36,9 @@ func outline(file, text string) (documents []*node) {
 	tokens := 0
 	for i, line := range strings.Split(withoutSilentActions(text), "\n") {
 		isSeparator := strings.HasPrefix(line, "---")
-		if i == 0 || isSeparator {
+		isNextJSON := i > 0 && len(s.flows) == 0 && s.current.written == "{" && s.current.parent == nil &&
+			strings.HasPrefix(line, "{")
+		if i == 0 || isSeparator || isNextJSON {
 			s = scanner{current: &node{file: file, line: i + 1, column: -2}}
 			documents = append(documents, s.current)
 			tokens++

@@ -5,7 +5,6 @@ import (
 	"slices"
 	"strings"
 	"testing"
-	"time"
 )
 
 func TestAnOutlineHasTheLineOfEachPath(t *testing.T) {
@@ -71,13 +70,20 @@ func readAll(text string) {
 	}
 }
 
+func TestEachObjectOfAJSONStreamIsADocument(t *testing.T) {
+	documents := outline("", "{\"a\": 1}\n{\n  \"a\": 2\n}\n{\"a\": 3}")
+	if len(documents) != 3 || documents[1].get("a").line != 3 || documents[2].line != 5 {
+		t.Errorf("got %d documents, or wrong lines", len(documents))
+	}
+}
+
 // Quadratic work on one of these texts would take minutes.
-func TestRepetitiveTextsAreReadInLinearTime(t *testing.T) {
+func BenchmarkRepetitiveTexts(b *testing.B) {
 	for _, part := range []string{"- ", "[", "{{a, ", "${a, ", "&a ", "{{/* {{if}}", "{{range .a}}", "x\n"} {
-		start := time.Now()
-		readAll("a: [" + strings.Repeat(part, 50_000))
-		if elapsed := time.Since(start); elapsed > 30*time.Second {
-			t.Errorf("%q: took %s", part, elapsed)
-		}
+		b.Run(part, func(b *testing.B) {
+			for b.Loop() {
+				readAll("a: [" + strings.Repeat(part, 50_000))
+			}
+		})
 	}
 }

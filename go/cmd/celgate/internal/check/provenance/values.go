@@ -94,13 +94,18 @@ func (c clue) resemblance() func(entry *node) int {
 	if last >= 0 {
 		addScalars(scalars, c.Path[:last+1].In(c.object))
 	}
+	scores := map[*node]int{} // each line of an entry asks
 	return func(entry *node) int {
+		if scores[entry] > 0 {
+			return scores[entry]
+		}
 		shared := rankOf(scalars[entry.key] || manifests.MayBecome(entry.key, name))
 		for _, n := range entry.all(nil) {
 			shared += rankOf(n.value != "" && scalars[n.value])
 		}
 		hasIndex := last >= 0 && entry.key == element && entry.isAt(c.Path[last].(int))
-		return 1 + rankOf(slices.Contains(c.Path, any(entry.key)))*stepWeight + 2*shared + rankOf(hasIndex)
+		scores[entry] = 1 + rankOf(slices.Contains(c.Path, any(entry.key)))*stepWeight + 2*shared + rankOf(hasIndex)
+		return scores[entry]
 	}
 }
 

@@ -15,6 +15,7 @@ import (
 	"github.com/celgate/celgate/go/cmd/celgate/internal/deploy/deployer"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/cause"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/deployment"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/input/files"
 )
 
 // pendingOf returns the prerequisites that only a unit and the units below it deploy. Its controller knows which of them
@@ -30,7 +31,7 @@ func (r *rollout) pendingOf(u *unit, c *cluster.Cluster) (pending []cluster.Pend
 			pending = append(pending, cluster.Pending{ObjectID: o.Key, Via: o.Key, IsNew: r.before.lacks(o)})
 		case child != nil && (len(o.Defines) > 0 && !isOfTool(o) || isNamespace && c.IsNewPrerequisite(o.Key)):
 			isLate := r.awaitsParent(u, o, owner)
-			if !isLate && r.before != nil && r.before.objectAt(o.Key) == nil { // the child adds it by itself
+			if !isLate && r.before.hasUnchanged(child) && r.before.objectAt(o.Key) == nil { // the child adds it by itself
 				continue
 			}
 			isNew := isLate && r.before.lacks(o)
@@ -47,7 +48,8 @@ func (r *rollout) pendingOf(u *unit, c *cluster.Cluster) (pending []cluster.Pend
 }
 
 // awaitsParent reports whether an object below a unit is known to be deployed only once that unit has applied the change: the
-// child that leads to its owner is new, or gets another chart or path. Any other child may follow its source by itself.
+// child that leads to its owner is new, depends on the unit, or gets another chart or path. Any other child may follow its
+// source by itself.
 func (r *rollout) awaitsParent(parent *unit, object *Object, owner *unit) bool {
 	child := parent.childAbove(owner)
 	if child == nil || r.before == nil {
@@ -57,12 +59,31 @@ func (r *rollout) awaitsParent(parent *unit, object *Object, owner *unit) bool {
 		old := r.before.objectAt(o.Key)
 		return child.controller.IsLate && slices.Contains(child.Needs, o.Key) && (old == nil || old.JSON != o.JSON)
 	}
-	isBeside := func(o Object) bool { return filepath.Dir(o.Origin.File) == filepath.Dir(object.Origin.File) }
+	dir := filepath.Dir(files.Relative(r.root, object.path()))
+	isBeside := func(o Object) bool { return filepath.Dir(files.Relative(r.before.root, o.path())) == dir }
 	mayFindIt := func(old *unit) bool { // two overlays may share the object's directory
 		return old.ChartChoice == child.ChartChoice && (old.Path == child.Path || slices.ContainsFunc(old.Objects, isBeside))
 	}
 	return !slices.ContainsFunc(r.before.byKey[homeKey{child.home, child.Key}], mayFindIt) ||
-		slices.ContainsFunc(parent.Objects, isNewSource)
+		slices.ContainsFunc(parent.Objects, isNewSource) || r.dependsOn(child, parent, sets.New[*unit]())
+}
+
+// dependsOn reports whether a unit waits until another is ready, directly or through others that are not yet visited.
+func (r *rollout) dependsOn(u, other *unit, visited sets.Set[*unit]) bool {
+	visited.Insert(u)
+	for _, key := range u.DependsOn {
+		for _, next := range r.byKey[homeKey{u.home, key}] {
+			if next == other || !visited.Has(next) && r.dependsOn(next, other, visited) {
+				return true
+			}
+		}
+	}
+	return false
+}
+
+// hasUnchanged reports whether a base, which may be nil, has the same object for a unit.
+func (r *rollout) hasUnchanged(u *unit) bool {
+	return r != nil && slices.ContainsFunc(r.byKey[homeKey{u.home, u.Key}], func(old *unit) bool { return old.JSON == u.JSON })
 }
 
 // isNeverUpdated reports whether all units that have a CRD only install it.
