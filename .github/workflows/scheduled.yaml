@@ -23,7 +23,7 @@ jobs:
         - check-addresses
         - tools test-celgate-without-core
         - test-flux
-        - test-argo
+        - test-argo SEED=3 CELGATE_COMMITS=19
         - test-base
         - test-shortcuts
         - test-upstream
