@@ -308,6 +308,9 @@ var lookupCall = regexp.MustCompile(`\blookup\s+(?:\([^()]*\)\s+"(\w+)"|["$.]\S*
 // lookedUpKinds returns a value for deployment.Part.LooksUp.
 func lookedUpKinds(c *chart.Chart) (kinds []string) {
 	for _, file := range c.Templates {
+		if !bytes.Contains(file.Data, []byte("lookup")) { // the expression takes long for megabytes of CRDs
+			continue
+		}
 		for _, call := range lookupCall.FindAllSubmatch(file.Data, -1) {
 			kinds = append(kinds, cmp.Or(string(call[1]), string(call[2]), deployment.AnyKind))
 		}
