@@ -8,6 +8,7 @@ import (
 	"path/filepath"
 	"reflect"
 	"slices"
+	"sync"
 
 	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/utils/ptr"
@@ -67,8 +68,11 @@ func (e *entry) taken() map[string]bool {
 // search finds the entries of a repository: the configured ones, and the points that no other entry deploys.
 type search struct {
 	*finder
-	whole   *deployer.Workspace
-	entries []*entry
+	// focus is the zero value if all entries are followed.
+	focus
+	whole    *deployer.Workspace
+	mentions func() []mention
+	entries  []*entry
 	// takers has the entries that deploy a path.
 	takers map[string][]*entry
 	// inner has the directories above the files of units that Flux deploys.
@@ -76,25 +80,71 @@ type search struct {
 }
 
 func (f *finder) findEntries(ctx context.Context, whole *deployer.Workspace, candidates []point) (entries []*entry, unreached []point) {
-	s := &search{finder: f, whole: whole, takers: map[string][]*entry{}, inner: map[string]bool{}}
-	for _, c := range f.Settings.Clusters {
-		e := &entry{name: c.Name, listedName: c.Name, points: configuredPoints(whole, c), variables: f.Settings.Variables}
+	mentions := sync.OnceValue(func() []mention { return f.readMentions(whole) })
+	newSearch := func() *search {
+		return &search{finder: f, whole: whole, mentions: mentions, takers: map[string][]*entry{}, inner: map[string]bool{}}
+	}
+	s := newSearch()
+	listed, fewer, isNarrow := s.narrow(ctx, s.listedEntries(), candidates)
+	if isNarrow {
+		s.run(ctx, listed, fewer)
+	}
+	if !isNarrow || !s.isConclusive(ctx) {
+		s = newSearch()
+		s.run(ctx, s.listedEntries(), candidates)
+	}
+	s.warnAboutUnlisted()
+	return s.entries, s.unreached()
+}
+
+func (s *search) listedEntries() []*entry {
+	return lists.Map(s.Settings.Clusters, func(c settings.ManagedCluster) *entry {
+		e := &entry{name: c.Name, listedName: c.Name, points: configuredPoints(s.whole, c), variables: s.Settings.Variables}
 		if len(c.Variables) > 0 {
 			e.variables = manifests.Variables(labels.Merge(labels.Set(e.variables), c.Variables))
 		}
+		return e
+	})
+}
+
+// run sets the entries. Those that are found are in the order of their candidates.
+func (s *search) run(ctx context.Context, listed []*entry, candidates []point) {
+	for _, e := range listed {
 		if !s.add(ctx, e) && len(e.points) > 0 {
-			f.Repository.Warn(fmt.Sprintf("the entry points of the cluster %s have no object of Flux or Argo CD that deploys anything", c.Name))
+			s.Repository.Warn(fmt.Sprintf("the entry points of the cluster %s have no object of Flux or Argo CD that deploys anything", e.name))
 		}
 	}
-	for _, p := range candidates {
-		if !s.isTaken(p, nil) && !s.isEntryPoint(p) && !s.isFragment(p) {
-			s.add(ctx, s.entryAt(p))
+	positions := map[*entry]int{}
+	isFree := func(p point) bool { return !s.isTaken(p, nil) && !s.isEntryPoint(p) && !s.isFragment(p) }
+	try := func(i int) {
+		if isFree(candidates[i]) {
+			e := s.entryAt(candidates[i])
+			positions[e] = i + 1
+			s.add(ctx, e)
 		}
 	}
+	for i, p := range candidates {
+		if !isFree(p) {
+			continue
+		}
+		if later := slices.IndexFunc(candidates[i:], func(other point) bool { return s.bootstraps(other, p) }); later >= 0 {
+			try(i + later) // the builds of p would be in vain, as they lack its variables and patches
+		}
+		try(i)
+	}
+	slices.SortStableFunc(s.entries, func(a, b *entry) int { return positions[a] - positions[b] })
 	s.dropTaken(ctx)
 	s.addNearby(ctx)
-	s.warnAboutUnlisted()
-	return s.entries, s.unreached()
+}
+
+// bootstraps reports whether a point lies below the directory of another and names that directory, as flux-system does.
+func (s *search) bootstraps(inner, outer point) bool {
+	if inner.dir() == outer.dir() || !files.Within(outer.dir(), inner.path) {
+		return false
+	}
+	isUpward := func(m mention) bool { return m.prefix == outer.dir()+separator && files.Within(inner.path, m.file) }
+	isDownward := func(m mention) bool { return filepath.Dir(m.file) == outer.dir() && m.covers(inner.path) }
+	return slices.ContainsFunc(s.mentions(), isUpward) && !slices.ContainsFunc(s.mentions(), isDownward)
 }
 
 // warnAboutUnlisted is for the settings of a protected checkout, in which an entry point may have another path.
@@ -234,7 +284,7 @@ func (s *search) addNearby(ctx context.Context) {
 	var plain []*Object
 	for _, file := range s.whole.Repository.Unclaimed() {
 		p := filePoint(file)
-		if len(s.entries) > 0 && !s.Settings.Files.IsPipe(file.Name) && !s.isTaken(p, nil) && !s.isEntryPoint(p) && !s.isAside(p) {
+		if len(s.entries) > 0 && !s.Settings.Files.IsPipe(file.Name) && !s.isTaken(p, nil) && !s.isEntryPoint(p) && !s.isAside(p) && !s.isLeftOut(p) {
 			plain = append(plain, lists.Map(s.read(ctx, s.whole, p, s.Settings.Variables), ptr.To)...)
 		}
 	}

@@ -98,7 +98,7 @@ type finder struct {
 	built int64
 }
 
-// Find implements deployer.Deployer. It builds all units, as only that tells which files they deploy.
+// Find implements deployer.Deployer. It builds the units, as only that tells which files they deploy.
 func (d *Deployer) Find(ctx context.Context, w *deployer.Workspace) (plans []deployment.Plan) {
 	if w.Existing {
 		return nil

@@ -102,8 +102,12 @@ func chartPoint(release settings.Chart) point {
 // unitCharts are the public charts that make units from their values. A chart that depends on one has no such template itself.
 var unitCharts = map[string]string{"Application": "argocd-apps", "Kustomization": "flux2-sync"}
 
-func (d *Deployer) mentionedIn(fsys *files.FS, path string) (controllers []*Controller) {
+func (d *Deployer) mentionedIn(fsys *files.FS, path string) []*Controller {
 	text, _ := manifests.ReadText(fsys, path) // the file reports the error when it is checked
+	return d.controllersIn(path, text)
+}
+
+func (d *Deployer) controllersIn(path string, text []byte) (controllers []*Controller) {
 	for i, c := range d.Controllers {
 		hasKind := bytes.Contains(text, []byte(c.Kind.Group+"/v")) && bytes.Contains(text, []byte(c.Kind.Kind))
 		chart := unitCharts[c.Kind.Kind]
