@@ -53,7 +53,8 @@ type Pipeline struct {
 	Progress  *display.Progress
 	workers   *worker.Pool
 	deployers deployers
-	inputs    *provenance.Inputs
+	// inputs is set by Check.
+	inputs *provenance.Inputs
 
 	// These are for the pipeline of a base. openExisting, which may be nil, replaces openCluster.
 	successor    *deployer.Workspace
@@ -63,7 +64,7 @@ type Pipeline struct {
 // New returns the pipeline for resolved settings.
 func New(s *settings.Settings, progress *display.Progress) *Pipeline {
 	workers := worker.NewPool(parallel.Width(), s.Workers)
-	return &Pipeline{Settings: s, Progress: progress, workers: workers, deployers: newDeployers(), inputs: provenance.New(s)}
+	return &Pipeline{Settings: s, Progress: progress, workers: workers, deployers: newDeployers()}
 }
 
 // Close ends the workers, and clears the line of progress.
@@ -94,6 +95,7 @@ func (p *Pipeline) Check(ctx context.Context, observer Observer) (*findings.Summ
 	if err != nil {
 		return nil, err
 	}
+	p.inputs = provenance.New(p.Settings, content.Repository.Warn)
 	r := &run{Pipeline: p, Observer: observer, content: content, summary: findings.NewSummary(p.Settings)}
 	r.summary.Clusters = content.Clusters
 	r.summary.Releases = content.Releases

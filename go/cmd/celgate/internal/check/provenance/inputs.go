@@ -17,11 +17,16 @@ import (
 // Inputs reads the files of builds, and caches them. It is not safe for concurrent use.
 type Inputs struct {
 	settings *settings.Settings
+	warn     func(string)
 	byPath   map[string]*file
+	// globs has the paths that match a pattern.
+	globs map[string][]string
 }
 
 // New returns the inputs of a run.
-func New(s *settings.Settings) *Inputs { return &Inputs{settings: s, byPath: map[string]*file{}} }
+func New(s *settings.Settings, warn func(string)) *Inputs {
+	return &Inputs{settings: s, warn: warn, byPath: map[string]*file{}, globs: map[string][]string{}}
+}
 
 // file is an input of a build.
 type file struct {
@@ -106,8 +111,11 @@ func (t *tracer) templates(pattern string) []string {
 	if t.chart == "" {
 		return nil
 	}
-	paths, _ := filepath.Glob(filepath.Join(t.chart, "templates", pattern)) // Helm reports the error
-	return paths
+	pattern = filepath.Join(t.chart, "templates", pattern)
+	if _, isKnown := t.globs[pattern]; !isKnown {
+		t.globs[pattern], _ = filepath.Glob(pattern) // Helm reports the error
+	}
+	return slices.Clone(t.globs[pattern])
 }
 
 // helpers returns the chart's files of named templates.

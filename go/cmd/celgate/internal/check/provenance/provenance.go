@@ -12,9 +12,7 @@ package provenance
 
 import (
 	"cmp"
-	"context"
 	"slices"
-	"time"
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/check/assessment"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster"
@@ -24,7 +22,6 @@ import (
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/files"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/manifests"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/settings"
-	"github.com/celgate/celgate/go/cmd/celgate/internal/support/debuglog"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/support/lists"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/support/secrets"
 )
@@ -86,11 +83,11 @@ type tracer struct {
 
 // Trace returns the leads for a verdict on an object of a deployment.
 func (in *Inputs) Trace(v *assessment.Verdict, d *deployment.Deployment) Leads {
-	defer func(started time.Time) { // a verdict without its lines is better than none
-		if recover() != nil {
-			debuglog.Done(debuglog.For(context.Background(), v.Place.String()), "the search for lines has panicked", started)
+	defer func() { // a verdict without its lines is better than none
+		if recover() != nil { // the value may quote a secret
+			in.warn("a bug in celgate keeps it from finding the lines to edit for " + v.Place.String() + ". Please report it")
 		}
-	}(time.Now())
+	}()
 	rejected := rejectedPart(v)
 	if rejected == nil || v.Entry.Failure == nil && v.Entry.Document == nil {
 		return Leads{}
