@@ -57,6 +57,9 @@ func (c *Comparison) add(v *assessment.Verdict) {
 // hasObjects reports whether either version has objects, even if no request is sent.
 func (c *Comparison) hasObjects() bool { return c.Unaffected+len(c.Effects) > 0 }
 
+// namesUnread reports whether "no changes" alone would mislead.
+func (c *Comparison) namesUnread() bool { return len(c.Effects) == 0 && len(c.Unread) > 0 }
+
 // sentences continues "Compared with main: ". Markdown does not escape them, so they have no text of the user.
 func (c *Comparison) sentences() string {
 	var effects []string
@@ -70,7 +73,7 @@ func (c *Comparison) sentences() string {
 		none = "no changes among the objects that could be compared"
 	}
 	text := cmp.Or(strings.Join(effects, ", "), none) + "."
-	if len(effects) == 0 && len(c.Unread) > 0 {
+	if c.namesUnread() {
 		text += " No checked deployment reads " + display.Count(len(c.Unread), "changed file.", "changed files.")
 	}
 	if c.Restarts > 0 {
@@ -88,7 +91,7 @@ func (c *Comparison) line() string {
 		return ""
 	}
 	line := "Compared with " + display.Printable(c.Base) + ": " + c.sentences()
-	if len(c.Effects) == 0 && len(c.Unread) > 0 {
+	if c.namesUnread() {
 		line += " Unread: " + display.Printable(display.FirstNames(c.Unread, maxFiles)) + "."
 	}
 	if c.Unaffected > 0 {

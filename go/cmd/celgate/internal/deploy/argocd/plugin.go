@@ -16,7 +16,6 @@ import (
 	"github.com/celgate/celgate/go/cmd/celgate/internal/deploy/gitops"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/deploy/kustomize"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/cause"
-	"github.com/celgate/celgate/go/cmd/celgate/internal/input/files"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/manifests"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/settings"
 )
@@ -124,12 +123,8 @@ func (r *renderer) discover() string {
 }
 
 func (r *renderer) hasMatch(pattern string, match func(pattern, name string) (bool, error)) bool {
-	base, rest := doublestar.SplitPattern(path.Join(r.dir, pattern))
-	dir, _ := r.tree.Resolve(base) // Walk finds nothing then
-	for name := range r.tree.Walk(base) {
-		if isMatch, _ := match(rest, files.Relative(dir, name)); isMatch && name != dir {
-			return true
-		}
+	for range globbed(r.tree, path.Join(r.dir, pattern), match) {
+		return true
 	}
 	return false
 }

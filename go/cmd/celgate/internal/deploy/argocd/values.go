@@ -5,6 +5,7 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"iter"
 	"net/url"
 	"path"
 	"slices"
@@ -118,22 +119,23 @@ func (f valuesFile) expand() []valuesFile {
 	if !strings.ContainsAny(f.name, "*?[") {
 		return nil
 	}
-	names := findMatches(f.tree, f.name, doublestar.Match)
+	names := slices.Collect(globbed(f.tree, f.name, doublestar.Match))
 	parents := func(name string) []string { return strings.Split(strings.TrimSuffix(name, path.Base(name)), "/") }
 	slices.SortStableFunc(names, func(a, b string) int { return slices.Compare(parents(a), parents(b)) })
 	return lists.Map(names, func(name string) valuesFile { return valuesFile{f.tree, name} })
 }
 
-// findMatches returns the files and directories that a glob matches.
-func findMatches(tree *sourcetree.FS, pattern string, match func(pattern, name string) (bool, error)) (names []string) {
-	base, rest := doublestar.SplitPattern(pattern)
-	dir, _ := tree.Resolve(base) // Walk finds nothing then
-	for name := range tree.Walk(base) {
-		if isMatch, _ := match(rest, files.Relative(dir, name)); isMatch && name != dir {
-			names = append(names, name)
+// globbed yields the files and directories that a glob matches.
+func globbed(tree *sourcetree.FS, pattern string, match func(pattern, name string) (bool, error)) iter.Seq[string] {
+	return func(yield func(string) bool) {
+		base, rest := doublestar.SplitPattern(pattern)
+		dir, _ := tree.Resolve(base) // Walk finds nothing then
+		for name := range tree.Walk(base) {
+			if isMatch, _ := match(rest, files.Relative(dir, name)); isMatch && name != dir && !yield(name) {
+				return
+			}
 		}
 	}
-	return names
 }
 
 // resolve mirrors Argo CD's ResolveValueFilePathOrUrl and getResolvedRefValueFile.
