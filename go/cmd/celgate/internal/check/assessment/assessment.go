@@ -32,6 +32,8 @@ type Assessment struct {
 	Existing bool
 	// Risks are warnings about the change, such as a loss of data.
 	Risks []string
+	// Race says why the effect is only one of several that are possible, or is "".
+	Race string
 	// Added has the IDs of the new findings if others are existing ones. A doubtful finding among them is confirmed.
 	Added []string
 	// Fingerprint is equal for equal manifests, and for equal failures of two versions.

@@ -22,13 +22,13 @@ import (
 // ownFailures returns the failures of a pass that another lacks.
 func (c *Comparison) ownFailures(own, others []*verdict) []*verdict {
 	describe := func(v *verdict) string { return cmp.Or(unitOf(v), c.origin(v)) + v.Fingerprint }
-	shared := groupBy(lists.Filter(others, isFailure), describe)
+	shared := lists.Index(lists.Filter(others, isFailure), describe)
 	return lists.Filter(own, func(v *verdict) bool { return isFailure(v) && shared[describe(v)] == nil })
 }
 
 // mended returns the verdicts of the base with a fault that their parts no longer have.
 func (p *pair) mended(hasFault func(*verdict) bool) []*verdict {
-	remaining := groupBy(lists.Filter(p.fresh, hasFault), partOf)
+	remaining := lists.Index(lists.Filter(p.fresh, hasFault), partOf)
 	return lists.Filter(p.base, func(v *verdict) bool { return hasFault(v) && remaining[v.Part] == nil })
 }
 
@@ -76,9 +76,12 @@ func (c *Comparison) matchUnknown(p *pair, taken sets.Set[*verdict]) {
 		}
 	}
 	for _, stop := range p.mendedStops() {
-		for _, old := range p.base {
-			if unitOf(old) == unitOf(stop) && old.Step > stop.Step && p.journals[old.Part].Has(old.Response) {
+		for _, old := range lists.Filter(p.base, func(old *verdict) bool { return unitOf(old) == unitOf(stop) }) {
+			switch stays := p.journals[old.Part].Has(old.Response); {
+			case stays && old.Step > stop.Step:
 				p.unknownParts[old.Part] = "the sync of the base fails before it, at " + stop.Object()
+			case isHook(old) && old.Step <= stop.Step && old.Decision == cluster.Admitted:
+				p.unknownParts[old.Part] = "the sync of the base fails at " + stop.Object() + ", so it is not known whether it leaves this hook"
 			}
 		}
 	}
@@ -132,7 +135,7 @@ func (s *settlement) reportUnbuiltBase() {
 // warnAboutUnseen names the objects whose deletion would be a loss first.
 func (s *settlement) warnAboutUnseen() {
 	isPrecious := func(old *verdict) bool { return losses[old.GroupVersionKind().GroupKind().String()] != "" }
-	groups := groupBy(s.unseen, isPrecious)
+	groups := lists.Index(s.unseen, isPrecious)
 	names := lists.Map(append(groups[true], groups[false]...), (*verdict).Object)
 	if len(s.unseen) > 0 {
 		s.warnings = append(s.warnings, "these objects may be deleted, as what deploys them is not fully known after this change: "+display.Names(names))

@@ -38,7 +38,7 @@ func (o versions) describe() *assessment.Effect {
 		change.Refused = slices.ContainsFunc(o.update.Causes(), f.isRefusedBy)
 		return change
 	})
-	byRefusal := groupBy(changes, func(change assessment.FieldChange) bool { return change.Refused })
+	byRefusal := lists.Index(changes, func(change assessment.FieldChange) bool { return change.Refused })
 	effect.Fields = append(byRefusal[true], byRefusal[false]...)
 	if o.update.Decision != cluster.Denied || o.update.Excepted {
 		effect.Restarts, effect.Reason = restarts(o.update.GroupVersionKind().GroupKind(), objects, differing)

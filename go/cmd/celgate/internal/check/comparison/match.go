@@ -65,13 +65,13 @@ func (c *Comparison) origin(v *verdict) string {
 // counterparts returns for verdicts those of another pass that have the same key, preferring the same origin. Each is used once.
 func counterparts[Key comparable](c *Comparison, own, others []*verdict, keyOf func(*verdict) Key) map[*verdict]*verdict {
 	found := map[*verdict]*verdict{}
-	candidates := groupBy(others, keyOf)
+	candidates := lists.Index(others, keyOf)
 	hasSameManifest := func(a, b *verdict) bool { return a.Fingerprint == b.Fingerprint }
 	hasSameOrigin := func(a, b *verdict) bool { return c.origin(a) == c.origin(b) }
 	isSame := func(a, b *verdict) bool {
 		return hasSameManifest(a, b) && c.locate(a.File) == c.locate(b.File) && hasSameOrigin(a, b)
 	}
-	for key, group := range groupBy(own, keyOf) {
+	for key, group := range lists.Index(own, keyOf) {
 		maps.Copy(found, deployer.Match(group, candidates[key], isSame, hasSameOrigin, hasSameManifest, func(_, _ *verdict) bool { return true }))
 	}
 	return found
@@ -81,12 +81,12 @@ func counterparts[Key comparable](c *Comparison, own, others []*verdict, keyOf f
 func (c *Comparison) match(p *pair) {
 	// An applied object may move anywhere. One that leaves a release is Helm's to delete.
 	applied := lists.Filter(p.base, func(v *verdict) bool { return v.Entry.Document != nil && !p.isRelease(v.Part) })
-	existing := groupBy(applied, identityOf)
-	p.matches = matches{predecessors: counterparts(c, p.fresh, p.base, partIdentityOf), oldByIdentity: groupBy(p.base, identityOf)}
+	existing := lists.Index(applied, identityOf)
+	p.matches = matches{predecessors: counterparts(c, p.fresh, p.base, partIdentityOf), oldByIdentity: lists.Index(p.base, identityOf)}
 	c.matchUnknownScopes(p)
 	taken := sets.New(slices.Collect(maps.Values(p.predecessors))...)
 	isPlain := p.deployment().IsShared()
-	present := groupBy(lists.Filter(p.fresh, isManaged), identityOf)
+	present := lists.Index(lists.Filter(p.fresh, isManaged), identityOf)
 	for _, v := range lists.Filter(p.fresh, func(v *verdict) bool { return p.predecessors[v] == nil }) {
 		candidates := inClusterOf(v, existing)
 		isAlternative := isPlain && (len(candidates) > 1 || !c.base.IsDirectory) // with --old, several files may update one object
@@ -108,6 +108,10 @@ func (c *Comparison) match(p *pair) {
 	for _, old := range p.base {
 		successors := inClusterOf(old, present)
 		hasSuccessor := taken.Has(old) || !isPlain && !p.isRelease(old.Part) && len(successors) > 0 && !p.isPrunedFirst(old, successors)
+		if old.Accumulates && !old.IsRejected() && p.transition.Deletes(old.Delivery) { // only the deletion of its unit touches it
+			p.gone = append(p.gone, old)
+			continue
+		}
 		if hasSuccessor || listed.Has(partIdentityOf(old)) || !c.isLeftBehind(p, old) {
 			continue
 		}
@@ -186,7 +190,7 @@ func (c *Comparison) collectOrphans() {
 			}
 		}
 	}
-	c.orphans = groupBy(all, identityOf)
+	c.orphans = lists.Index(all, identityOf)
 }
 
 // offersOrphans reports whether another deployment may take over what this one leaves behind. A release that the settings

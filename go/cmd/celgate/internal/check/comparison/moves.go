@@ -6,6 +6,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/sets"
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/deploy/deployer"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/deployment"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/support/lists"
 )
@@ -28,7 +29,7 @@ func (p *pair) matchReleased() {
 	if p.transition == nil {
 		return
 	}
-	unmatched := groupBy(lists.Filter(p.fresh, func(v *verdict) bool { return p.predecessors[v] == nil }), identityOf)
+	unmatched := lists.Index(lists.Filter(p.fresh, func(v *verdict) bool { return p.predecessors[v] == nil }), identityOf)
 	kept := sets.New[*verdict]()
 	for _, old := range p.gone {
 		for _, v := range unmatched[identityOf(old)] {
@@ -48,11 +49,11 @@ func (p *pair) matchReleased() {
 // abandonedParts returns the value for Pass.Abandoned.
 func (p *pair) abandonedParts() sets.Set[string] {
 	ids := sets.New[string]()
-	current := groupBy(p.fresh, identityOf)
+	current := lists.Index(p.fresh, identityOf)
 	for v, old := range p.predecessors {
 		isInOldUnit := func(other *verdict) bool { return unitOf(other) == unitOf(old) }
 		hasLeft := !isInOldUnit(v) && !slices.ContainsFunc(current[identityOf(old)], isInOldUnit)
-		if p.transition != nil && !isFailure(old) && hasLeft && p.transition.Deletes(old.Delivery) {
+		if p.transition != nil && !isFailure(old) && hasLeft && p.transition.Frees(old.Delivery, v.Delivery) {
 			ids.Insert(v.Part)
 		}
 	}
@@ -75,9 +76,10 @@ func (p *pair) settleMoves() {
 	if p.transition == nil {
 		return
 	}
-	deletions := groupBy(lists.Filter(p.results, func(v *verdict) bool { return v.Effect.Type == deployment.Deleted }), identityOf)
+	deletions := lists.Index(lists.Filter(p.results, func(v *verdict) bool { return v.Effect.Type == deployment.Deleted }), identityOf)
 	joined := sets.New[*verdict]()
 	for _, v := range lists.Filter(p.results, func(v *verdict) bool { return !isRemoval(v) }) {
+		p.noteRace(v)
 		own := deletions[identityOf(v)]
 		if len(own) == 0 {
 			p.warnAboutRace(v)
@@ -89,6 +91,17 @@ func (p *pair) settleMoves() {
 		}
 	}
 	p.results = slices.DeleteFunc(p.results, joined.Has)
+}
+
+func (p *pair) noteRace(v *verdict) {
+	if v.Decision != cluster.Admitted || !v.HasEffect(deployment.Created, deployment.Updated, deployment.Recreated) || !isManaged(v) {
+		return
+	}
+	var before *deployer.Delivery
+	if old := lists.Filter(p.oldByIdentity[identityOf(v)], isManaged); len(old) == 1 {
+		before = old[0].Delivery
+	}
+	v.Race = p.transition.RaceOf(before, v.Delivery)
 }
 
 // warnAboutRace leaves out the objects that several units had, as it is not known which of them is the owner.

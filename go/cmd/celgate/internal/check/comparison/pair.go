@@ -160,7 +160,7 @@ func (c *Comparison) pairByKey(old []version, level int) (rest []version) {
 		}
 		return v.Deployer + " " + v.Keys[level]
 	}
-	waiting := groupBy(c.unpaired(), func(p *pair) string { return keyOf(p.current) })
+	waiting := lists.Index(c.unpaired(), func(p *pair) string { return keyOf(p.current) })
 	for _, v := range old {
 		if key := keyOf(v); key != "" && len(waiting[key]) > 0 {
 			waiting[key][0].old = v

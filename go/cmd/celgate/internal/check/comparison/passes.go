@@ -133,7 +133,7 @@ func (p *pair) deletedPrerequisites() []*verdict {
 			}
 		}
 	}
-	present := groupBy(p.fresh, identityOf)
+	present := lists.Index(p.fresh, identityOf)
 	return lists.Filter(p.update, func(v *verdict) bool {
 		isDeleted := isRemoval(v) && v.Operation == settings.Delete && v.Decision == cluster.Admitted && present[identityOf(v)] == nil
 		return isDeleted && (lacksObject || assumed.Has(v.Object()))
@@ -283,8 +283,8 @@ func (p *pair) oldPlainObjects(predecessors map[*verdict]*verdict) map[deployer.
 
 // differingParts returns the parts for which two passes have sent different manifests.
 func differingParts(a, b []*verdict) sets.Set[string] {
-	first := groupBy(a, partOf)
-	second := groupBy(b, partOf)
+	first := lists.Index(a, partOf)
+	second := lists.Index(b, partOf)
 	ids := sets.KeySet(first).Union(sets.KeySet(second))
 	maps.DeleteFunc(ids, func(id string, _ sets.Empty) bool { return haveSameManifests(first[id], second[id]) })
 	return ids
@@ -294,17 +294,9 @@ func differingParts(a, b []*verdict) sets.Set[string] {
 func haveSameManifests(a, b []*verdict) bool {
 	digests := func(all []*verdict) sets.Set[string] {
 		all = lists.Filter(all, func(v *verdict) bool { return v.Role != deployment.Record })
-		return sets.KeySet(groupBy(all, func(v *verdict) string { return fmt.Sprint(v.Fingerprint, v.Phase, isRemoval(v)) }))
+		return sets.KeySet(lists.Index(all, func(v *verdict) string { return fmt.Sprint(v.Fingerprint, v.Phase, isRemoval(v)) }))
 	}
 	return digests(a).Equal(digests(b))
 }
 
 func partOf(v *verdict) string { return v.Part }
-
-func groupBy[T any, Key comparable](all []T, keyOf func(T) Key) map[Key][]T {
-	groups := map[Key][]T{}
-	for _, v := range all {
-		groups[keyOf(v)] = append(groups[keyOf(v)], v)
-	}
-	return groups
-}

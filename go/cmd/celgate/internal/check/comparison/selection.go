@@ -43,7 +43,7 @@ func (c *Comparison) tryChanged(ctx context.Context) error {
 // dropsPrerequisite reports whether the passes have shown that a release drops an object that others may need.
 func (p *pair) dropsPrerequisite() bool {
 	of := func(all []*verdict) sets.Set[identity] {
-		return sets.KeySet(groupBy(lists.Filter(all, func(v *verdict) bool { return cluster.Declares(v.Kind) }), identityOf))
+		return sets.KeySet(lists.Index(lists.Filter(all, func(v *verdict) bool { return cluster.Declares(v.Kind) }), identityOf))
 	}
 	return !of(p.fresh).IsSuperset(of(p.base))
 }

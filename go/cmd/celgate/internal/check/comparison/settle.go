@@ -36,7 +36,7 @@ func (c *Comparison) settle(p *pair) {
 	updates := lists.Filter(p.update, func(v *verdict) bool { return p.updated.Has(v.Part) && !isRemoval(v) })
 	fresh := counterparts(c, updates, p.fresh, partIdentityOf)
 	repeat := counterparts(c, updates, p.repeat, partIdentityOf)
-	waiting := groupBy(updates, partOf)
+	waiting := lists.Index(updates, partOf)
 	for _, v := range slices.Concat(p.fresh, updates) {
 		if !p.updated.Has(v.Part) {
 			p.results = append(p.results, s.withoutUpdate(v))
@@ -53,6 +53,7 @@ func (c *Comparison) settle(p *pair) {
 	}
 	p.settleMoves()
 	p.dropBlocked()
+	p.settleContents()
 	for _, v := range p.results {
 		c.addOldSecrets(p, v)
 		warnAboutLoss(v)
@@ -95,10 +96,18 @@ func (s *settlement) withoutUpdate(v *verdict) *verdict {
 		s.describeFailure(v)
 	case old == nil && s.old.parts[v.Part] == nil, s.unknownParts[v.Part] != "":
 		v.Effect = s.creation(v)
+	case s.isRetried(old, v):
+		v.Effect = &assessment.Effect{Type: deployment.Created}
 	default:
 		asUnchanged(v)
 	}
 	return v
+}
+
+// isRetried reports whether a controller can now apply an object that it could not in the base, which may be nil.
+func (s *settlement) isRetried(old, v *verdict) bool {
+	wasMissing := old != nil && old.Decision == cluster.Denied && !s.journals[old.Part].Has(old.Response)
+	return wasMissing && v.Decision == cluster.Admitted && len(v.Chain) > 0 && !isHook(v) && !s.isRelease(v.Part)
 }
 
 // asUnchanged lets a verdict of the pass fresh stand for an object that stays as it is.
@@ -268,20 +277,4 @@ func (s *settlement) removal(v *verdict) *verdict {
 func (c *Comparison) rename(v *verdict) {
 	v.Delivery = v.Renamed(c.base.Rename)
 	v.Effect.Reason = c.base.Rename(v.Effect.Reason)
-}
-
-// losses says what goes with the objects of some kinds.
-var losses = map[string]string{
-	"PersistentVolumeClaim": "the data of its volume is lost, unless the reclaim policy is Retain",
-	"Namespace":             "all objects in it are lost",
-	"CustomResourceDefinition.apiextensions.k8s.io": "all objects of its kind are lost",
-}
-
-func warnAboutLoss(v *verdict) {
-	loss := losses[v.GroupVersionKind().GroupKind().String()]
-	isDeleted := v.Effect.Type == deployment.Deleted && v.Decision != cluster.Denied || v.Effect.Type == deployment.Recreated && v.Operation != settings.Delete
-	if loss != "" && isDeleted {
-		v.Risks = append(v.Risks, fmt.Sprintf("the %s is deleted, so %s", v.Kind, loss))
-		v.Existing = false
-	}
 }

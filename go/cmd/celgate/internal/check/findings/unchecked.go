@@ -82,6 +82,11 @@ func (s *Summary) addUnchecked(v *assessment.Verdict) {
 		u.Message = v.Secrets.Hide(v.Effect.Reason)
 		s.record(u, s.settings.Exceptions.About(v.Subject()).OfCause(u.Cause))
 	}
+	if v.Race != "" {
+		u := about("change", cause.Race)
+		u.Message = v.Secrets.Hide(v.Race)
+		s.record(u, s.settings.Exceptions.About(v.Subject()).OfCause(u.Cause))
+	}
 	if isUnfollowed(v) {
 		u := about(deployment.Contents, cause.NotRendered)
 		u.Existing = v.HasEffect(deployment.NoEffect)

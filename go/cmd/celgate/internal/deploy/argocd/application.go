@@ -42,7 +42,9 @@ type application struct {
 	key        gitops.Key
 	origin     manifests.Document
 	finalizers []string
-	settings   *settings.Settings
+	// compareOptions are those of its annotation.
+	compareOptions []string
+	settings       *settings.Settings
 
 	installation *installation
 	cluster      registration
@@ -52,6 +54,8 @@ type application struct {
 	revision string
 
 	tasks []task
+	// isEmpty is true if Argo CD would have to prune all objects that it knows.
+	isEmpty bool
 	// skipped are the objects with the hook Skip.
 	skipped  []gitops.Key
 	warnings []string
@@ -61,6 +65,7 @@ type application struct {
 func build(ctx context.Context, env *gitops.Environment, document *manifests.Document) *gitops.Result {
 	a := &application{key: gitops.KeyOf(document.Object), origin: *document, finalizers: document.Object.GetFinalizers(), settings: env.Settings}
 	a.origin.Object = nil
+	a.compareOptions = splitList(document.Object.GetAnnotations()[compareAnnotation])
 	err := a.decode(document)
 	if err == nil {
 		err = a.prepare(env)
@@ -192,8 +197,16 @@ func (a *application) planSync() {
 		a.result.Objects = append(a.result.Objects, t.Object)
 	}
 	a.result.SendsOnlyChanges = a.hasOption("ApplyOutOfSyncOnly=true")
+	a.isEmpty = len(a.skipped) == 0 && !slices.ContainsFunc(a.tasks, func(t task) bool { return !t.IsHook && !t.isDestination })
+	a.bind()
+}
+
+// bind sets the functions of the result.
+func (a *application) bind() {
 	a.result.Deploy = a.sync
 	a.result.Remover = a
+	a.result.FreesInTime = a.freesInTime
+	a.result.Over = a.over
 }
 
 // removeDuplicates keeps the last of the objects with one name, as Argo CD's NormalizeTargetObjects does.

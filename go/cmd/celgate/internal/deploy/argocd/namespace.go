@@ -8,6 +8,7 @@ import (
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster/apiserver"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/deploy/deployer"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/deploy/gitops"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/manifests"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/settings"
@@ -35,13 +36,13 @@ func (a *application) addNamespace() {
 }
 
 // isWorthReporting is for the verdict on an implied Namespace, which many Applications may share.
-func isWorthReporting(t *task, v *cluster.Response) bool {
+func isWorthReporting(t *task, v *cluster.Response, target *deployer.Target) bool {
 	isNew := v.Operation != settings.Update
 	hasFinding := v.Decision == cluster.Denied || v.Decision == cluster.Undecided || v.IsWarned() || v.IsAudited()
 	if t.IsImplied {
 		return isNew && hasFinding
 	}
-	return isNew || hasFinding
+	return isNew || hasFinding || target.Pass.IsUpdate()
 }
 
 // isDefinedElsewhere reports whether a namespace has metadata, which CreateNamespace=true alone cannot have given it.

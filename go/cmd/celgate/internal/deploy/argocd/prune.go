@@ -1,6 +1,7 @@
 package argocd
 
 import (
+	"math"
 	"slices"
 	"strings"
 
@@ -9,7 +10,6 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster"
-	"github.com/celgate/celgate/go/cmd/celgate/internal/deploy/deployer"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/deploy/gitops"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/deployment"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/support/lists"
@@ -44,9 +44,7 @@ func (a *application) Prune(object gitops.Leftover) gitops.Fate {
 	case a.refusesEmptySync():
 		return gitops.Kept("%s has no objects left and lacks automated.allowEmpty, so Argo CD does not sync it", a.key)
 	}
-	fate := a.withOption(object, "Prune", gitops.Deleted("%s prunes it", a.key))
-	fate.IsEarly = fate.IsDeleted && a.prunesInTime(object)
-	return fate
+	return a.withOption(object, "Prune", gitops.Deleted("%s prunes it", a.key))
 }
 
 func (a *application) isAutomated() bool {
@@ -55,21 +53,49 @@ func (a *application) isAutomated() bool {
 
 // refusesEmptySync mirrors the last check of Argo CD's autoSync.
 func (a *application) refusesEmptySync() bool {
-	return a.isAutomated() && ptr.Deref(a.SyncPolicy.Automated.Prune, false) && !ptr.Deref(a.SyncPolicy.Automated.AllowEmpty, false) &&
-		!slices.ContainsFunc(a.tasks, func(t task) bool { return !t.IsHook && !t.isDestination })
+	return a.isAutomated() && ptr.Deref(a.SyncPolicy.Automated.Prune, false) && !ptr.Deref(a.SyncPolicy.Automated.AllowEmpty, false) && a.isEmpty
 }
 
-// prunesInTime reports whether a Service is pruned before another wants its ports or address. Argo CD's getSyncTasks
-// reverses the waves of all that it prunes.
-func (a *application) prunesInTime(service gitops.Leftover) bool {
-	tracked := lists.Filter(service.Others, func(other gitops.Leftover) bool { return other.Phase == "" && a.tracking.isMarked(other.Unstructured) })
-	own := waveOf(service.GetAnnotations())
-	waves := sets.List(sets.New(lists.Map(tracked, func(other gitops.Leftover) int { return waveOf(other.GetAnnotations()) })...).Insert(own))
-	wave := waves[len(waves)-1-slices.Index(waves, own)]
-	claims := deployer.FixedAddresses(string(encode(service.Object)))
-	return !a.hasOptionFor(service.Unstructured, "PruneLast=true") && !slices.ContainsFunc(a.tasks, func(t task) bool {
-		return (t.Phase < duringSync || t.Wave < wave) && t.Key.Kind == "Service" && sets.New(deployer.FixedAddresses(t.JSON)...).HasAny(claims...)
-	})
+// over is a gitops.Result.Over. Argo CD's CompareAppState lists two kinds of objects that need no pruning: a hook whose
+// generated name is not that of its tracking annotation, and a tracked Namespace that gets managedNamespaceMetadata.
+func (a *application) over(base *gitops.Result) *gitops.Result {
+	remains := func(t task) bool {
+		isManaged := a.SyncPolicy.ManagedNamespaceMetadata != nil && t.Key == gitops.Key{GroupKind: namespaceKind, Name: a.Destination.Namespace}
+		return isManaged && !t.isDestination || t.accumulates() && a.tracking.Annotates
+	}
+	old, _ := base.Remover.(*application)
+	if !a.isEmpty || old == nil || !slices.ContainsFunc(old.tasks, remains) {
+		return &a.result
+	}
+	next := *a
+	next.isEmpty = false
+	next.bind()
+	return &next.result
+}
+
+// freesInTime is a gitops.Result.FreesInTime. Argo CD's getSyncTasks reverses the waves of all that it prunes, and does so
+// again in each retry, with the objects that are left.
+func (a *application) freesInTime(h gitops.Handover) bool {
+	if h.ToExists && a.comparesOnServer() {
+		return false
+	}
+	taker := a.tasks[slices.IndexFunc(a.tasks, func(t task) bool { return t.Key == h.To })]
+	left := lists.Filter(h.Leftovers, func(o gitops.Leftover) bool { return o.Phase == "" && a.tracking.isMarked(o.Unstructured) })
+	for range 1 + a.retryLimit() {
+		waves := sets.List(sets.New(lists.Map(left, func(o gitops.Leftover) int { return waveOf(o.GetAnnotations()) })...))
+		isGone := func(o gitops.Leftover) bool {
+			pruning := task{Phase: duringSync, Wave: waves[len(waves)-1-slices.Index(waves, waveOf(o.GetAnnotations()))]}
+			if a.hasOptionFor(o.Unstructured, "PruneLast=true") {
+				pruning.Wave = math.MaxInt32
+			}
+			return pruning.step() <= taker.step() && a.Prune(o).IsDeleted
+		}
+		if isGone(h.From) {
+			return true
+		}
+		left = slices.DeleteFunc(left, isGone)
+	}
+	return false
 }
 
 // Finalize implements gitops.Remover. It mirrors Argo CD's finalizeApplicationDeletion and shouldBeDeleted.

@@ -53,7 +53,7 @@ func (a *application) sync(ctx context.Context, target *deployer.Target) error {
 			s := a.newSubmission(ctx, target, &t)
 			v := s.submit(refused[t.Key])
 			switch {
-			case s.err != nil, t.isDestination && !isWorthReporting(&t, v):
+			case s.err != nil, t.isDestination && !isWorthReporting(&t, v, target):
 				return s.err
 			case strings.Contains(v.Message, "already allocated") && t.retries < a.retryLimit():
 				t.retries++ // another Service of its wave may give up the port
@@ -167,7 +167,10 @@ func (s *submission) submit(v *cluster.Response) *cluster.Response {
 	case r.Recreate && !s.IsHook && v.Operation != settings.Update:
 		v.MarkRecreated("it has the sync options Replace=true and Force=true, in the manifest or in the cluster")
 	case s.RunsAgain && v.Decision == cluster.Admitted && (r.Recreate || r.Replace):
-		v = cmp.Or(s.dryRun(r), v)
+		if second := s.dryRun(r); second != nil {
+			second.StandFor(v)
+			v = second
+		}
 	}
 	s.explain(v)
 	return v
@@ -183,7 +186,8 @@ func (s *submission) originOf(v *cluster.Response) deployer.Origin {
 		step = 0
 	}
 	if s.IsHook {
-		lifecycle := deployment.Lifecycle{Role: deployment.Hook, Stays: true, IsDormant: s.Phase >= syncFail || s.refusesEmptySync()}
+		lifecycle := deployment.Lifecycle{Role: deployment.Hook, Stays: true, Accumulates: s.accumulates()}
+		lifecycle.IsDormant = s.Phase >= syncFail || s.refusesEmptySync()
 		return deployer.Origin{Step: step, Phase: phases[s.Phase].name, Lifecycle: lifecycle}
 	}
 	// `kubectl auth reconcile` has become another owner of the fields.
@@ -192,12 +196,15 @@ func (s *submission) originOf(v *cluster.Response) deployer.Origin {
 	return deployer.Origin{Step: step, MayKeepFields: hasOtherOwner, MayMissRemovals: s.result.SendsOnlyChanges && s.replaces()}
 }
 
-// compareOnServer mirrors Argo CD's shouldUseServerSideDiff and serverSideDiff. It returns a denial that keeps the
-// Application from syncing, or nil.
+// comparesOnServer mirrors Argo CD's shouldUseServerSideDiff.
+func (a *application) comparesOnServer() bool {
+	isUsed := a.hasOption("ServerSideApply=true") || slices.Contains(a.compareOptions, "ServerSideDiff=true")
+	return isUsed && !slices.Contains(a.compareOptions, "ServerSideDiff=false")
+}
+
+// compareOnServer mirrors Argo CD's serverSideDiff. It returns a denial that keeps the Application from syncing, or nil.
 func (s *submission) compareOnServer() *cluster.Response {
-	options := splitList(s.target.UnitAnnotations[compareAnnotation])
-	isUsed := s.hasOption("ServerSideApply=true") || slices.Contains(options, "ServerSideDiff=true")
-	if !isUsed || slices.Contains(options, "ServerSideDiff=false") || s.old == nil || s.IsHook {
+	if !s.comparesOnServer() || s.old == nil || s.IsHook {
 		return nil
 	}
 	r := s.request
@@ -279,8 +286,7 @@ func (a *application) requestFor(r cluster.Request, t *task, object *unstructure
 	r.Store = !t.IsImplied && t.Phase < syncFail
 	r.Pending = a.pendingFor(t, object, r.Pending)
 	r.Recreate = t.IsDeletedBefore
-	_, expires, _ := unstructured.NestedInt64(object.Object, "spec", "ttlSecondsAfterFinished")
-	r.IsTransient = t.IsDeletedAfter || t.Phase >= syncFail || t.IsHook && (expires && !r.Recreate || t.Key.Name == "") // the next sync generates another name
+	r.IsTransient = t.IsDeletedAfter || t.Phase >= syncFail || t.IsHook && (expires(object) && !r.Recreate || t.Key.Name == "") // the next sync generates another name
 	r.Operation = settings.Apply
 	r.Options = kubeclient.Options{DryRun: r.DryRun, FieldManager: fieldManager, FieldValidation: a.validationOf(t)}
 	if a.hasOptionFor(object, "Validate=false") {
@@ -294,6 +300,12 @@ func (a *application) requestFor(r cluster.Request, t *task, object *unstructure
 		r.ForceConflicts = true
 	}
 	return r
+}
+
+// expires reports whether Kubernetes deletes a Job once it has run.
+func expires(object *unstructured.Unstructured) bool {
+	_, found, _ := unstructured.NestedInt64(object.Object, "spec", "ttlSecondsAfterFinished")
+	return found
 }
 
 // validationOf says what happens to unknown fields. Argo CD means to validate strictly, but kubectl leaves that to the server,

@@ -103,6 +103,11 @@ func (t *task) setDeletePolicies(annotations map[string]string) {
 	t.IsDeletedBefore = has("BeforeHookCreation", "before-hook-creation") || !t.IsDeletedAfter && !t.IsDeletedOnFailure
 }
 
+// accumulates reports whether each sync leaves a hook with another name.
+func (t *task) accumulates() bool {
+	return t.IsHook && t.Key.Name == "" && t.Phase < syncFail && !t.IsDeletedAfter && !expires(t.Document().Object)
+}
+
 // phasesOf mirrors Argo CD's hook.Types and isHookOfType. Helm's events count for a sync only if Argo CD's own do not decide.
 func phasesOf(own, helm []string) (all []phase) {
 	isDecided := slices.Contains(own, "Skip")

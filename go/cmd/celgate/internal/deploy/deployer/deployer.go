@@ -103,8 +103,6 @@ type Target struct {
 	// Route is the zero value unless a unit deploys the objects. Followed may be nil.
 	Route    deployment.Route
 	Followed deployment.Followed
-	// UnitAnnotations are those of the last unit in Route.
-	UnitAnnotations map[string]string
 	// Report gets each delivery while the cluster has the deployment's objects. Deployers call Deliver.
 	Report func(*Delivery) error
 	// MayCopy is true if Report does not need the cluster, so that a deployer may use OnCopy.

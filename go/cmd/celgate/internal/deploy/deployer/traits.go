@@ -27,6 +27,10 @@ type Transition interface {
 	// Deletes and Keeps report what happens to an object that leaves its unit. Both are false if that is not known.
 	Deletes(old *Delivery) bool
 	Keeps(old *Delivery) bool
+	// Frees reports whether an object that moves is deleted even if its new unit cannot take it over.
+	Frees(before, after *Delivery) bool
+	// RaceOf says why the timing of two units decides what happens to a changed object, or returns "". before may be nil.
+	RaceOf(before, after *Delivery) string
 	// RiskOf returns a warning about an object that moves between units, or "".
 	RiskOf(before, after *Delivery) string
 }

@@ -26,6 +26,7 @@ var (
 	owner                = ssa.Owner{Field: "kustomize-controller", Group: kustomize.FluxGroup}
 	exclusionSelector    = map[string]string{kustomize.FluxGroup + "/reconcile": kustomizev1.DisabledValue, ssaAnnotation: kustomizev1.IgnoreValue}
 	ifNotPresentSelector = map[string]string{ssaAnnotation: kustomizev1.IfNotPresentValue}
+	forceSelector        = map[string]string{kustomize.FluxGroup + "/force": kustomizev1.EnabledValue}
 )
 
 const ssaAnnotation = kustomize.FluxGroup + "/ssa"
@@ -46,6 +47,9 @@ func (a *applier) deploy(ctx context.Context, target *deployer.Target) error {
 		return err
 	}
 	for _, object := range a.objects {
+		if object.IsIgnored && target.Pass != nil { // for a comparison, only the other version has it
+			continue
+		}
 		request.Pending = a.pendingFor(object, target.Request.Pending)
 		err := target.DeployPart(object.Part(target), func(target *deployer.Target) error {
 			if refused[object] != nil {
@@ -116,7 +120,16 @@ func (a *applier) apply(ctx context.Context, target *deployer.Target, object *pr
 	case target.Cluster.OldVersion(ctx, d) == nil: // Flux's dry run would get the same answer
 		return target.Cluster.SendEntry(ctx, entry, request)
 	}
-	return (&updateClient{cluster: target.Cluster, mapping: mapping, document: d, request: request}).update(ctx, a.options())
+	v, err := (&updateClient{cluster: target.Cluster, mapping: mapping, document: d, request: request}).update(ctx, a.options())
+	isSkipped := ssautils.AnyInMetadata(d.Object, ifNotPresentSelector)
+	if err != nil || !target.IsAbandoned() || !isSkipped && (v.Decision != cluster.Denied || v.Excepted || v.Recreation != "") {
+		return v, err
+	}
+	request.Recreate = true // it keeps the labels of its old Kustomization
+	if v, err = target.Cluster.SendEntry(ctx, entry, request); err == nil {
+		v.MarkRecreated("Kustomization " + a.Name + " cannot take it over, so it is pruned first")
+	}
+	return v, err
 }
 
 // pendingFor mirrors ResourceManager.ApplyAllStaged, which applies a stage only after a dry run of all its objects. Units,
@@ -139,7 +152,7 @@ func (a *applier) options() ssa.ApplyOptions {
 	options.Force = a.Spec.Force
 	options.ExclusionSelector = exclusionSelector
 	options.IfNotPresentSelector = ifNotPresentSelector
-	options.ForceSelector = map[string]string{kustomize.FluxGroup + "/force": kustomizev1.EnabledValue}
+	options.ForceSelector = forceSelector
 	options.Cleanup = ssa.ApplyCleanupOptions{
 		Exclusions:    map[string]string{ssaAnnotation: kustomizev1.MergeValue},
 		Labels:        []string{"fluxcd.io/sync-gc-mark"},

@@ -72,6 +72,7 @@ func destinationOf(namespace string, kubeConfig *meta.KubeConfigReference) strin
 
 // assumeResumed adds the assumption for a suspended unit.
 func assumeResumed(result *gitops.Result, d *manifests.Document) {
+	result.IsSuspended = true
 	assume(result, "these suspended objects are resumed", gitops.KeyOf(d.Object).String(),
 		"Until then, Flux deploys nothing for them")
 }

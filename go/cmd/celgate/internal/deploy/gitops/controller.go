@@ -60,6 +60,8 @@ type Result struct {
 	DependsOn []Key
 	// Needs are other objects that must exist, such as sources.
 	Needs []Key
+	// Awaits are objects that the unit does not send, although it fails unless they exist.
+	Awaits []Object
 	// Claimed has the canonical paths of the unit's directories, and Used those of the files that it has read. They are
 	// checked in no other way, even if the build fails. A directory stands for its kustomization or chart.
 	Claimed, Used []string
@@ -67,10 +69,18 @@ type Result struct {
 	// Deploy, which may be nil, sends the objects. The cluster has the namespaces, policies and the like of all units, and
 	// Target.Borrow finds their CRDs. Deploy must narrow Request.Pending to what comes too late for each object.
 	Deploy func(context.Context, *deployer.Target) error
+	// Over, which may be nil, returns the result to deploy over that of the base. It must have the same objects.
+	Over func(base *Result) *Result
+	// MayForce is true if the unit recreates a Service whose update is refused.
+	MayForce bool
 	// SendsOnlyChanges is true if the tool leaves out the unchanged objects, except for hooks.
 	SendsOnlyChanges bool
 	// Remover is nil if it is not known what the unit deletes.
 	Remover Remover
+	// FreesInTime reports whether the unit prunes a Service before it sends the successor. It is nil if the unit prunes last.
+	FreesInTime func(Handover) bool
+	// IsSuspended is true if the tool deploys nothing until somebody resumes the unit.
+	IsSuspended bool
 	// Release identifies a Helm release. If it changes, the controller uninstalls the old release, and then installs the new one.
 	Release string
 	// Namespace is that of the release.
@@ -136,15 +146,21 @@ type Leftover struct {
 	Phase string
 	// IsReinstalled is true if the unit stays, with another release.
 	IsReinstalled bool
-	// Others are the objects that leave the unit with it. They are set only if Fate.IsEarly is needed.
-	Others []Leftover
+}
+
+// Handover is a port or address that goes from a pruned Service to another of its unit.
+type Handover struct {
+	From Leftover
+	To   Key
+	// ToExists is true if the base has the other Service.
+	ToExists bool
+	// Leftovers are all objects that leave the unit.
+	Leftovers []Leftover
 }
 
 // Fate is what happens to a leftover. The zero value means that there is nothing to report.
 type Fate struct {
 	IsDeleted bool
-	// IsEarly is true if a Service is deleted before its successors are applied.
-	IsEarly bool
 	// Effect is set for a kept object that is more than orphaned.
 	Effect deployment.EffectType
 	Reason string

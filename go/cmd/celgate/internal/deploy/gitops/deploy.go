@@ -31,7 +31,7 @@ func (g *Deployer) Deploy(ctx context.Context, d *deployment.Deployment, outer *
 		return sendEntries(ctx, d, &target)
 	}
 	startup.Economize(memoryBudget)
-	target.Definitions = outer.Definitions.WithOwn(r.definitions(), r.states.byDestination[r.destination].toolKinds())
+	target.Definitions = outer.Definitions.WithOwn(append(r.definitions(), r.keptDefinitions(target.Pass)...), r.states.byDestination[r.destination].toolKinds())
 	r.useOldDefinitions(&target, "Flux updates the CRDs in crds/ only with `upgrade: {crds: CreateReplace}`, and none with `ssa: IfNotPresent`",
 		r.isNeverUpdated)
 	explainMissingAPIs(&target)
@@ -68,7 +68,7 @@ func sendEntries(ctx context.Context, d *deployment.Deployment, target *deployer
 
 func (r *rollout) sendFailures(ctx context.Context, target *deployer.Target) error {
 	for _, u := range r.selected {
-		for _, entry := range r.failuresOf(u) {
+		for _, entry := range append(r.failuresOf(u), r.timeoutsOf(u, target.Cluster)...) {
 			if err := target.DeployPart(r.partOf(u), func(target *deployer.Target) error { return target.Send(ctx, entry, target.Request) }); err != nil {
 				return err
 			}
@@ -135,7 +135,6 @@ func (r *rollout) deploy(ctx context.Context, u *unit, target deployer.Target) (
 	}
 	target.PartPrefix = r.prefixOf(u)
 	target.Route = r.routeOf(u)
-	target.UnitAnnotations = u.Document().Object.GetAnnotations()
 	report := target.Report
 	target.Report = func(v *deployer.Delivery) error {
 		r.warnIfShared(u, v)

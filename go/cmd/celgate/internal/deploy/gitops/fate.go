@@ -33,6 +33,12 @@ func (d *Deployer) Transition(old, current *deployment.Deployment) deployer.Tran
 	}
 	if t.current != nil {
 		t.current.before = t.old
+		t.current.transition = t
+		for _, u := range t.old.units {
+			if next := t.successor(u); next != nil && next.Over != nil && u.destination() == t.old.destination {
+				next.build = &build{next.Over(u.Result), next.answers}
+			}
+		}
 	}
 	return t
 }
@@ -123,14 +129,18 @@ func (t *Transition) cascade(object Leftover, u *unit) Fate {
 
 // losesCluster reports whether the change deletes the credentials of a unit, and no other unit still deploys to its cluster.
 func (t *Transition) losesCluster(u *unit) bool {
-	secret := t.old.states.byDestination[u.home].objects[u.Credentials]
-	owner := t.ownerOf(u.Credentials, u.home, u)
-	if u.Destination == "" || secret == nil || owner == nil || t.current == nil {
+	isStillUsed := func(next *unit) bool { return next.destination() == u.destination() || next.has(u.Credentials) }
+	return u.Destination != "" && t.current != nil && t.deletes(u.Credentials, u.home, u) && !slices.ContainsFunc(t.current.units, isStillUsed)
+}
+
+// deletes reports whether an old unit deletes an object of a destination, if no new unit has the object.
+func (t *Transition) deletes(key Key, destination string, except *unit) bool {
+	owner := t.ownerOf(key, destination, except)
+	if owner == nil {
 		return false
 	}
-	isStillUsed := func(next *unit) bool { return next.destination() == u.destination() || next.has(u.Credentials) }
-	fate, _ := t.fateOf(Leftover{Unstructured: secret.Document().Object}, owner)
-	return fate.IsDeleted && !slices.ContainsFunc(t.current.units, isStillUsed)
+	fate, _ := t.fateOf(Leftover{Unstructured: t.old.states.byDestination[destination].objects[key].Document().Object}, owner)
+	return fate.IsDeleted
 }
 
 func (t *Transition) fateOfUnit(u *unit) Fate {
@@ -178,38 +188,4 @@ func (u *unit) has(key Key) bool {
 // ownerOf returns an old unit that deploys an object to a destination, or nil. The objects of an entry point may have one, too.
 func (t *Transition) ownerOf(key Key, destination string, except *unit) *unit {
 	return cmp.Or(lists.Filter(t.old.units, func(u *unit) bool { return u != except && u.destination() == destination && u.has(key) })...)
-}
-
-// RiskOf returns a warning if an object moves to another unit, but the old unit deletes it first, or loses data if it does. Otherwise it returns "".
-func (t *Transition) RiskOf(before, after *deployer.Delivery) string {
-	u := t.unitOf(before)
-	if u == nil || before.Entry.Document == nil || len(after.Chain) == 0 {
-		return ""
-	}
-	from := before.Chain[len(before.Chain)-1].String()
-	to := after.Chain[len(after.Chain)-1].String()
-	key := KeyOf(before.Entry.Document.Object)
-	if next := t.successor(u); from == to || next != nil && next.has(key) || !t.FateOf(before).IsDeleted {
-		return ""
-	}
-	if u.controller.IsOwner {
-		return fmt.Sprintf("%s cannot take it over from %s. So it is deleted first, and its finalizer may delete its objects", to, from)
-	}
-	if !t.holdsData(key, u) {
-		return ""
-	}
-	return fmt.Sprintf("it moves from %s, which may delete it and its data before %s takes it over. Turn that deletion off in an earlier change", from, to)
-}
-
-// holdsData reports whether deleting an object of a unit can lose data. The objects of a release are not all known here.
-func (t *Transition) holdsData(key Key, owner *unit) bool {
-	if slices.Contains([]string{"PersistentVolumeClaim", "Namespace", deployment.DefinitionKind}, key.Kind) {
-		return true
-	}
-	return slices.ContainsFunc(t.old.children[owner], func(child *unit) bool {
-		isLost := func(o Object) bool {
-			return t.holdsData(o.Key, child) && child.Remover.Finalize(Leftover{Unstructured: o.Document().Object}).IsDeleted
-		}
-		return child.Key == key && (child.controller.IsLate || child.Remover != nil && slices.ContainsFunc(child.Objects, isLost))
-	})
 }

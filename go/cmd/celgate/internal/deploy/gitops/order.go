@@ -62,6 +62,11 @@ func (o *order) dependencies(u *unit) (found []*unit) {
 	return found
 }
 
+// dependsOn reports whether a unit waits until another is ready, directly or through others.
+func (o *order) dependsOn(u *unit, other Key) bool {
+	return slices.ContainsFunc(o.byKey[homeKey{u.home, other}], func(to *unit) bool { return o.pathTo(u, to, map[*unit]bool{}) != nil })
+}
+
 func (o *order) visit(u *unit) {
 	if o.visited[u] {
 		return

@@ -41,6 +41,9 @@ func (r *rollout) partsOf(w *deployer.Workspace, u *unit, target deployer.Target
 	for _, entry := range r.failuresOf(u) {
 		own.Inputs += w.Neutral(entry.Failure.Text) + w.VersionOf(u.Claimed...)
 	}
+	for _, o := range u.Awaits {
+		own.Inputs += o.Key.String()
+	}
 	if own.IsRelease {
 		own.Trigger = u.Trigger
 		own.LooksUp = u.LooksUp
@@ -99,25 +102,6 @@ func (r *rollout) partIDs(u *unit, target deployer.Target) []string {
 	}
 	target.PartPrefix = r.prefixOf(u)
 	return lists.Map(u.Objects, func(o Object) string { return o.Part(&target) })
-}
-
-// inherit puts the applied objects of the base into the cluster. Of those that are gone, only Services count: a unit
-// may prune them after it has applied their successors, which may want the same node port.
-func (r *rollout) inherit(target *deployer.Target) error {
-	if !target.Pass.IsUpdate() {
-		return nil
-	}
-	var ids []string
-	for _, u := range lists.Filter(r.selected, func(u *unit) bool { return !u.controller.IsLate && r.stays(u) }) {
-		ids = append(ids, r.partIDs(u, *target)...)
-		gone := lists.Filter(target.Pass.Gone, func(old *deployer.Delivery) bool { return old.Chain[len(old.Chain)-1].String() == u.Key.String() })
-		for _, old := range lists.Filter(gone, func(old *deployer.Delivery) bool { return old.Kind == "Service" }) {
-			if u.Remover == nil || !u.Remover.Prune(Leftover{Unstructured: old.Entry.Document.Object, Phase: old.Phase, Others: lists.Map(gone, leftoverOf)}).IsEarly {
-				ids = append(ids, old.Part)
-			}
-		}
-	}
-	return target.Inherit(ids...)
 }
 
 // Traits implements deployer.Deployer.

@@ -13,6 +13,7 @@ import (
 	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster/bundled"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/deploy/deployer"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/deploy/kustomize"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/cause"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/deployment"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/files"
@@ -47,9 +48,9 @@ func (r *rollout) pendingOf(u *unit, c *cluster.Cluster) (pending []cluster.Pend
 	return pending
 }
 
-// awaitsParent reports whether an object below a unit is known to be deployed only once that unit has applied the change: the
-// child that leads to its owner is new, depends on the unit, or gets another chart or path. Any other child may follow its
-// source by itself.
+// awaitsParent reports whether an object below a unit is known to be deployed only once that unit has applied the change.
+// That is so if the child that leads to its owner is new or gets another chart or path, or if a unit on the way is
+// suspended or depends on the unit. Any other child may follow its source by itself, with the spec of the base.
 func (r *rollout) awaitsParent(parent *unit, object *Object, owner *unit) bool {
 	child := parent.childAbove(owner)
 	if child == nil || r.before == nil {
@@ -59,26 +60,25 @@ func (r *rollout) awaitsParent(parent *unit, object *Object, owner *unit) bool {
 		old := r.before.objectAt(o.Key)
 		return child.controller.IsLate && slices.Contains(child.Needs, o.Key) && (old == nil || old.JSON != o.JSON)
 	}
-	dir := filepath.Dir(files.Relative(r.root, object.path()))
-	isBeside := func(o Object) bool { return filepath.Dir(files.Relative(r.before.root, o.path())) == dir }
-	mayFindIt := func(old *unit) bool { // two overlays may share the object's directory
-		return old.ChartChoice == child.ChartChoice && (old.Path == child.Path || slices.ContainsFunc(old.Objects, isBeside))
-	}
-	return !slices.ContainsFunc(r.before.byKey[homeKey{child.home, child.Key}], mayFindIt) ||
-		slices.ContainsFunc(parent.Objects, isNewSource) || r.dependsOn(child, parent, sets.New[*unit]())
-}
-
-// dependsOn reports whether a unit waits until another is ready, directly or through others that are not yet visited.
-func (r *rollout) dependsOn(u, other *unit, visited sets.Set[*unit]) bool {
-	visited.Insert(u)
-	for _, key := range u.DependsOn {
-		for _, next := range r.byKey[homeKey{u.home, key}] {
-			if next == other || !visited.Has(next) && r.dependsOn(next, other, visited) {
-				return true
-			}
+	for below := owner; below != child; below = below.parent {
+		if below.IsSuspended || r.dependsOn(below, parent.Key) {
+			return true
 		}
 	}
-	return false
+	mayFindIt := func(old *unit) bool {
+		return old.ChartChoice == child.ChartChoice && (old.Path == child.Path || r.sharesBase(child, old, object)) &&
+			!old.IsSuspended && !r.before.dependsOn(old, parent.Key)
+	}
+	return !slices.ContainsFunc(r.before.byKey[homeKey{child.home, child.Key}], mayFindIt) || slices.ContainsFunc(parent.Objects, isNewSource)
+}
+
+// sharesBase reports whether both versions of a unit read the file of an object, or a kustomization above it.
+func (r *rollout) sharesBase(u, old *unit, object *Object) bool {
+	return slices.ContainsFunc(old.Used, func(oldPath string) bool {
+		path := filepath.Join(r.root, files.Relative(r.before.root, oldPath))
+		isAbove := slices.Contains(kustomize.FileNames, filepath.Base(path)) && files.Within(filepath.Dir(path), object.path())
+		return (isAbove || path == object.path()) && slices.Contains(u.Used, path)
+	})
 }
 
 // hasUnchanged reports whether a base, which may be nil, has the same object for a unit.
@@ -113,6 +113,23 @@ func (r *rollout) lacks(prerequisite *Object) bool {
 	return len(prerequisite.Defines) > 0 || !slices.ContainsFunc(r.units, func(u *unit) bool {
 		return u.controller.IsLate && (u.Namespace == namespace || strings.Contains(u.JSON, strconv.Quote(namespace)))
 	})
+}
+
+// timeoutsOf returns a failure for each object that a unit awaits, and that the cluster is known to lack.
+func (r *rollout) timeoutsOf(u *unit, c *cluster.Cluster) (entries []deployment.Entry) {
+	for _, o := range u.Awaits {
+		isMissing := c.Server().Complete && !c.Has(o.Document().Object)
+		if r.before != nil && r.before.objectAt(o.Key) != nil {
+			isMissing = r.transition.deletes(o.Key, r.destination, nil)
+		}
+		if isMissing && r.objectAt(o.Key) == nil {
+			entries = append(entries, deployment.Entry{Route: r.routeOf(u), Failure: &deployment.Failure{
+				Place: o.Origin.Place, What: deployment.Contents, Cause: cause.BuildFailed,
+				Text: u.secrets().Hide(o.Key.String()) + " is missing. Flux skips it, but still waits for it. Let Flux apply it, or remove it",
+			}})
+		}
+	}
+	return entries
 }
 
 // uses reports whether an object may need a prerequisite.

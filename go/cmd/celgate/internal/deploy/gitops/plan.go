@@ -22,8 +22,9 @@ type rollout struct {
 	share float64
 	// prefixes gives the units of a base the part IDs of their successors.
 	prefixes map[*unit]string
-	// before is the rollout of the base, or nil.
-	before *rollout
+	// before is the rollout of the base, and transition leads from there to this one. Both may be nil.
+	before     *rollout
+	transition *Transition
 	// owners has the objects of exclusive units, by their keys without a namespace.
 	owners map[Key][]ownership
 }

@@ -124,7 +124,7 @@ func (r *removal) report(old *deployer.Delivery) (Fate, error) {
 		remains = false
 	}
 	switch {
-	case fate == Fate{} && !remains && u.controller.TriesFirst && r.deletedContainer(sentKey(old)) != "": // Flux skips it
+	case fate == Fate{} && !remains && r.deletedContainer(sentKey(old)) != "":
 		return r.reportKept(old, fate)
 	case fate == Fate{}, remains && fate.IsKept(), isApplied && !u.controller.IsLate: // Helm uninstalls it anyway
 		return Fate{}, nil

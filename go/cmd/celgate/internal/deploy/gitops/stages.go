@@ -56,7 +56,7 @@ func (r *rollout) stays(u *unit) bool {
 }
 
 func (r *rollout) deployStage(ctx context.Context, s stage, target deployer.Target) error {
-	for _, u := range s.inOrder {
+	for _, u := range r.holdersFirst(s.inOrder) {
 		if err := r.deploy(ctx, u, target); err != nil {
 			return err
 		}

@@ -18,6 +18,7 @@ const (
 	UnknownObject   Cause = "unknown-object"
 	UnknownVariable Cause = "unknown-variable"
 	UnknownBase     Cause = "unknown-base"
+	Race            Cause = "race"
 	Encrypted       Cause = "encrypted"
 	Unreadable      Cause = "unreadable"
 	Unlisted        Cause = "unlisted"
@@ -47,6 +48,7 @@ var All = []Description{
 	{UnknownObject, "the verdict depends on an unknown object", "Add it with --with or a snapshot"},
 	{UnknownVariable, "the verdict depends on a variable", "Give it a value under `variables` in celgate.yaml"},
 	{UnknownBase, "one version is not fully known", "Run `celgate pull` with the same --base or --old if it needs a download"},
+	{Race, "the result depends on which controller comes first", "Split the change into two commits"},
 	{Encrypted, "SOPS has encrypted what the verdict depends on", "Pipe the decrypted file into `celgate check -`"},
 	{Unreadable, "the text cannot be read", "Correct the file, or exclude it"},
 	{Unlisted, "the surrounding kustomization, chart or snapshot is not known to deploy it", "Name the file to check it, or exclude it"},

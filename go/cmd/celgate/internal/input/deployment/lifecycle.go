@@ -10,6 +10,8 @@ type Lifecycle struct {
 	PreventsInstall bool
 	// Stays is true if a release leaves the object in the cluster once its chart no longer has it.
 	Stays bool
+	// Accumulates is true for a hook that stays under another name each time.
+	Accumulates bool
 	// IsDormant is true if the tool does not send the object now.
 	IsDormant bool
 	// AwaitsPod is true if the tool fails when the object's Pod is denied.

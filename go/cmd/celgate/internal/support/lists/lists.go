@@ -30,6 +30,16 @@ func GroupBy[T any, Key comparable](all []T, keyOf func(T) Key) (groups [][]T) {
 	return groups
 }
 
+// Index returns the elements by their keys.
+func Index[T any, Key comparable](all []T, keyOf func(T) Key) map[Key][]T {
+	groups := map[Key][]T{}
+	for _, element := range all {
+		key := keyOf(element)
+		groups[key] = append(groups[key], element)
+	}
+	return groups
+}
+
 // AppendNew appends the elements that a list lacks.
 func AppendNew[T comparable](list []T, elements ...T) []T {
 	for _, element := range elements {

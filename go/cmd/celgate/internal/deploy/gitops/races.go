@@ -1,0 +1,121 @@
+package gitops
+
+import (
+	"fmt"
+	"regexp"
+	"slices"
+
+	"k8s.io/apimachinery/pkg/util/sets"
+
+	"github.com/celgate/celgate/go/cmd/celgate/internal/deploy/deployer"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/input/deployment"
+)
+
+// This file is for changes that involve two units, which their controllers deploy at the same time.
+
+// currentUnitOf returns the unit of a verdict of the new version, or nil.
+func (t *Transition) currentUnitOf(v *deployer.Delivery) *unit {
+	if t.current == nil || len(v.Chain) == 0 {
+		return nil
+	}
+	for _, u := range t.current.selected {
+		if u.Key.Name == v.Chain[len(v.Chain)-1].Name && slices.Equal(u.chain(), v.Chain) {
+			return u
+		}
+	}
+	return nil
+}
+
+// Frees implements deployer.Transition. A unit that fails neither prunes its children, nor lets those run that depend on it.
+func (t *Transition) Frees(before, after *deployer.Delivery) bool {
+	taker := t.currentUnitOf(after)
+	if !t.Deletes(before) || taker == nil || !taker.controller.TriesFirst {
+		return t.Deletes(before)
+	}
+	for u := t.unitOf(before); u != nil; u = u.parent {
+		if actor := t.successor(u); actor != nil {
+			return actor != taker && !t.current.dependsOn(actor, taker.Key)
+		}
+	}
+	return true
+}
+
+// RaceOf implements deployer.Transition.
+func (t *Transition) RaceOf(before, after *deployer.Delivery) string {
+	u := t.currentUnitOf(after)
+	if u == nil || after.Entry.Document == nil {
+		return ""
+	}
+	isRival := func(other *unit) bool {
+		return other != nil && other.Key != u.Key && !t.current.comesAfter(u, other.Key)
+	}
+	if before != nil && u.controller.IsLate && isRival(t.unitOf(before)) && t.Deletes(before) && after.Role != deployment.Hook {
+		return fmt.Sprintf("%s may delete it after %s has taken it over, and then it stays missing", t.unitOf(before).title(), u.title())
+	}
+	object := NewObject(after.Entry.Document)
+	object.Key = sentKey(after)
+	if holder := t.old.holderOf(&object); isRival(holder) && (u.controller.IsLate || u.MayForce || holder.controller.IsLate) {
+		return fmt.Sprintf("%s may still have its port or address. The deployment then fails, or force recreates the Service", holder.title())
+	}
+	if !u.controller.IsLate {
+		return ""
+	}
+	for crd, owner := range t.current.all {
+		if len(crd.Defines) > 0 && object.uses(crd) && isRival(owner) && usesNewField(&object, t.old.objectAt(crd.Key), crd) {
+			return fmt.Sprintf("%s may not have added a field to the CRD yet. The release then fails, or drops the field", owner.title())
+		}
+	}
+	return ""
+}
+
+// comesAfter reports whether a unit waits for another, by its own dependsOn or that of a unit above it.
+func (r *rollout) comesAfter(u *unit, other Key) bool {
+	return slices.ContainsFunc(r.earlierUnits(u).UnsortedList(), func(earlier *unit) bool {
+		return earlier.Key == other && earlier.childAbove(u) == nil
+	})
+}
+
+var fieldName = regexp.MustCompile(`"[^"]+":`)
+
+// usesNewField reports whether an object has a key that only the new version of its CRD mentions. The old one may be nil.
+func usesNewField(object, old, current *Object) bool {
+	if old == nil || old.JSON == current.JSON {
+		return false
+	}
+	namesIn := func(o *Object) sets.Set[string] { return sets.New(fieldName.FindAllString(o.JSON, -1)...) }
+	return namesIn(current).Difference(namesIn(old)).Intersection(namesIn(object)).Len() > 0
+}
+
+// RiskOf returns a warning if an object moves to another unit, but the old unit deletes it first, or loses data if it does. Otherwise it returns "".
+func (t *Transition) RiskOf(before, after *deployer.Delivery) string {
+	u := t.unitOf(before)
+	if u == nil || before.Entry.Document == nil || len(after.Chain) == 0 {
+		return ""
+	}
+	from := before.Chain[len(before.Chain)-1].String()
+	to := after.Chain[len(after.Chain)-1].String()
+	key := KeyOf(before.Entry.Document.Object)
+	if next := t.successor(u); from == to || next != nil && next.has(key) || !t.FateOf(before).IsDeleted {
+		return ""
+	}
+	if u.controller.IsOwner {
+		return fmt.Sprintf("%s cannot take it over from %s. So it is deleted first, and its finalizer may delete its objects", to, from)
+	}
+	if !t.holdsData(key, u) {
+		return ""
+	}
+	return fmt.Sprintf("it moves from %s, which may delete it and its data before %s takes it over. Turn that deletion off in an earlier change", from, to)
+}
+
+// holdsData reports whether deleting an object of a unit can lose data. The objects of a release are not all known here.
+func (t *Transition) holdsData(key Key, owner *unit) bool {
+	if slices.Contains([]string{"PersistentVolumeClaim", "Namespace", deployment.DefinitionKind}, key.Kind) {
+		return true
+	}
+	return slices.ContainsFunc(t.old.children[owner], func(child *unit) bool {
+		isLost := func(o Object) bool {
+			return t.holdsData(o.Key, child) && child.Remover.Finalize(Leftover{Unstructured: o.Document().Object}).IsDeleted
+		}
+		return child.Key == key && (child.controller.IsLate || child.Remover != nil && slices.ContainsFunc(child.Objects, isLost))
+	})
+}
