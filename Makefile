@@ -56,6 +56,7 @@ Search for differences from upstream (SEED=1)
   make test-base                check --base beside kubectl and helm, on generated pairs of commits: CELGATE_COMMITS=500
   make test-charts              the command beside helm, on the charts in new/ and old/ of CELGATE_CHARTS
   make test-flux                the command beside Flux's controllers, which it builds; ARGS=-update records their results
+  make test-selection           check --base with and without --full, on generated commits
   make test-argo                check --base beside Argo CD's controller, which it builds, on generated commits
   make test-upstream            upstream's own integration tests with celgate's plugins
   make conformance              the tests of cel-spec

@@ -108,6 +108,13 @@ test-base test-argo: CELGATE_COMMITS ?= 500
 test-base: server etcd kubectl helm celgate-program
 	$(call helm_test) -v -run=TestSameChangesAsTools $(ARGS)
 
+# CELGATE_COMMITS pairs from each of the three generators are checked with and without --full.
+.PHONY: test-selection
+test-selection: CELGATE_COMMITS ?= 700
+test-selection: celgate-program
+	cd $(celgate_dir) && CELGATE_COMMAND="$(CURDIR)/bin/celgate" CELGATE_COMMITS=$(CELGATE_COMMITS) CELGATE_SEED=$(SEED) \
+	$(GO) test -vet=off -count=1 -timeout=3h -p=1 $(celgate_build_flags) $(addprefix ./internal/e2e/,helmtest fluxtest argotest) -v -run=TestSelectionAgreesWithFull $(ARGS)
+
 without_network = unshare --map-root-user --net sh -c 'ip link set lo up && exec "$$@"' -
 need_charts = @[ -d "$(CELGATE_CHARTS)/new" ] || { echo "set CELGATE_CHARTS to a directory with charts in new/NAME" >&2; exit 2; }
 # Helm downloads the schemas that a chart refers to, so the test has only the loopback interface.

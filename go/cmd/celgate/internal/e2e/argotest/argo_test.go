@@ -2,12 +2,11 @@ package argotest
 
 import (
 	"cmp"
+	"encoding/json"
 	"flag"
 	"fmt"
 	"os"
-	"path/filepath"
 	"runtime/debug"
-	"strconv"
 	"sync"
 	"testing"
 
@@ -24,27 +23,26 @@ const workers = 12
 
 // TestSameChangesAsArgoCD compares CELGATE_COMMITS pairs from the seed CELGATE_SEED.
 func TestSameChangesAsArgoCD(t *testing.T) {
-	needs(t, "CELGATE_COMMAND", "CELGATE_ARGO", "CELGATE_KUBE_APISERVER", "CELGATE_ETCD")
-	seed := uint64(number("CELGATE_SEED", 1))
-	pairs := make([]*pair, number("CELGATE_COMMITS", len(themes)))
+	pairtest.Need(t, "test-argo", "CELGATE_COMMAND", "CELGATE_ARGO", "CELGATE_KUBE_APISERVER", "CELGATE_ETCD")
+	seed := pairtest.Seed(t)
+	pairs := make([]*pair, pairtest.Number(t, "CELGATE_COMMITS", len(themes)))
 	for n := range pairs {
 		pairs[n] = generatePair(seed, n)
 	}
 	c := startCluster(t)
-	recordings := make([]*recording, len(pairs))
+	output := must(os.Create(cmp.Or(*recordFile, os.DevNull)))
+	defer output.Close()
 	compareAll(t, pairs, func(n int) *recording {
-		recordings[n] = c.record(pairs[n])
-		recordings[n].Seed = seed
-		recordings[n].Number = n
-		return recordings[n]
+		r := c.record(pairs[n])
+		r.Seed = seed
+		r.Number = n
+		check(json.NewEncoder(output).Encode(r))
+		return r
 	})
-	if *recordFile != "" {
-		writeRecordings(*recordFile, recordings)
-	}
 }
 
 func TestSameChangesAsRecorded(t *testing.T) {
-	needs(t, "CELGATE_COMMAND")
+	pairtest.Need(t, "test-argo", "CELGATE_COMMAND")
 	recordings := readRecordings(*replayFile)
 	var pairs []*pair
 	for _, r := range recordings {
@@ -57,6 +55,17 @@ func TestSameChangesAsRecorded(t *testing.T) {
 	compareAll(t, pairs, func(n int) *recording { return recordings[n] })
 }
 
+func TestSelectionAgreesWithFull(t *testing.T) {
+	pairtest.CompareSelections(t, len(themes), func(seed uint64, number int) pairtest.Pair {
+		p := generatePair(seed, number)
+		commits := pairtest.Pair{Theme: p.theme, Remote: repositoryURL, Old: p.old.files, New: p.new.files}
+		if number%3 != 0 {
+			commits.Pad("applications/fillers.yaml", "argocd")
+		}
+		return commits
+	})
+}
+
 func compareAll(t *testing.T, pairs []*pair, record func(n int) *recording) {
 	counts := make([]map[string]int, len(pairs))
 	var running sync.WaitGroup
@@ -65,7 +74,7 @@ func compareAll(t *testing.T, pairs []*pair, record func(n int) *recording) {
 			for n := worker; n < len(pairs); n += workers {
 				counts[n] = map[string]int{}
 				t.Run(fmt.Sprint(pairs[n].number, "-", pairs[n].theme), func(t *testing.T) {
-					c := &comparison{T: t, pair: pairs[n], dir: must(os.MkdirTemp("", "argotest")), counts: counts[n]}
+					c := &comparison{T: t, pair: pairs[n], counts: counts[n]}
 					defer c.finish()
 					c.recording = record(n)
 					c.compare()
@@ -77,41 +86,17 @@ func compareAll(t *testing.T, pairs []*pair, record func(n int) *recording) {
 	pairtest.LogSums(t, counts)
 }
 
-// finish keeps the repository of a failed pair.
 func (c *comparison) finish() {
 	if problem := recover(); problem != nil {
 		c.Errorf("%v\n%s", problem, debug.Stack())
 	}
-	if c.Failed() {
+	switch {
+	case c.Failed():
 		c.counts["pairs that differ"]++
-		c.Logf("to reproduce: cd %s && celgate check --base HEAD~ .", c.dir)
-		return
-	}
-	if len(c.unchecked) > 0 {
+	case len(c.unchecked) > 0:
 		c.counts["pairs that agree, except for what celgate reports as not checked"]++
-	} else {
+	default:
 		c.counts["pairs that agree"]++
-	}
-	check(os.RemoveAll(c.dir))
-}
-
-func needs(t *testing.T, variables ...string) {
-	for _, variable := range variables {
-		if os.Getenv(variable) == "" {
-			t.Skipf("skipped: %s is not set. `make test-argo` builds the programs and sets it", variable)
-		}
-	}
-}
-
-func number(variable string, fallback int) int {
-	return must(strconv.Atoi(cmp.Or(os.Getenv(variable), strconv.Itoa(fallback))))
-}
-
-func writeFiles(dir string, files map[string]string) {
-	for name, text := range files {
-		path := filepath.Join(dir, name)
-		check(os.MkdirAll(filepath.Dir(path), 0o700))
-		check(os.WriteFile(path, []byte(text), 0o600))
 	}
 }
 

@@ -2,10 +2,9 @@ package argotest
 
 import (
 	"encoding/json"
-	"os"
-	"os/exec"
 	"strings"
 
+	"github.com/celgate/celgate/go/cmd/celgate/internal/e2e/pairtest"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/e2e/storedtest"
 )
 
@@ -37,24 +36,19 @@ type report struct {
 	stored  map[string]*object
 	// unchecked has the objects that are listed under "Not checked".
 	unchecked map[string]bool
+	// shared has the namespaces that existed from the start, or whose metadata several Applications overwrite.
+	shared map[string]bool
 }
 
 func (c *comparison) runCelgate() {
-	c.run("git", "init")
-	c.run("git", "remote", "add", "origin", repositoryURL)
-	for _, version := range []*commit{c.old, c.new} {
-		c.run("git", "rm", "-r", "--ignore-unmatch", ".")
-		writeFiles(c.dir, version.files)
-		c.run("git", "add", ".")
-		c.run("git", "-c", "user.name=test", "-c", "user.email=test@example.com", "commit", "--allow-empty", "--message=Deploy")
-	}
-	c.report = report{results: map[string]result{}, stored: map[string]*object{}, unchecked: map[string]bool{}}
-	text, status := c.run(os.Getenv("CELGATE_COMMAND"), "check", "--base=HEAD~", "--output=json", ".")
+	repository := pairtest.NewRepository(c.T, repositoryURL, c.old.files, c.new.files)
+	c.report = report{results: map[string]result{}, stored: map[string]*object{}, unchecked: map[string]bool{}, shared: map[string]bool{}}
+	text, status := repository.Check("--output=json")
 	c.status = status
 	var output struct {
 		Results []result
 		Summary struct {
-			Unchecked []struct{ What, Message string }
+			Unchecked []struct{ What, Cause, Kind, Namespace, Name, Message string }
 		}
 	}
 	if err := json.Unmarshal([]byte(text), &output); err != nil {
@@ -62,7 +56,15 @@ func (c *comparison) runCelgate() {
 	}
 	for _, r := range output.Results {
 		id := id(r.Kind, r.Namespace, r.Name)
-		if first, ok := c.results[id]; ok {
+		switch first, isRepeated := c.results[id]; {
+		case r.Kind == "Namespace" && (isRepeated || strings.HasSuffix(r.Name, "-a")) && r.Decision == "admitted" && r.Effect.Type != "deleted":
+			c.shared[id] = true
+			continue
+		case isRepeated && strings.HasSuffix(id, "-") && r.Effect.Type == "deleted": // it is the old hook, with another name
+			if r.Decision == "admitted" {
+				continue
+			}
+		case isRepeated:
 			c.Errorf("%s is both %s and %s", id, first.Effect.Type, r.Effect.Type)
 		}
 		c.results[id] = r
@@ -71,28 +73,16 @@ func (c *comparison) runCelgate() {
 		}
 	}
 	for _, u := range output.Summary.Unchecked {
+		if u.Cause == "race" {
+			c.unchecked[id(u.Kind, u.Namespace, u.Name)] = true
+		}
 		if u.What == "contents" {
 			c.Errorf("an Application is not built: %s", u.Message)
 		}
 	}
-	text, _ = c.run(os.Getenv("CELGATE_COMMAND"), "check", "--base=HEAD~", "--output=yaml", ".")
+	text, _ = repository.Check("--output=yaml")
 	for _, o := range must(storedtest.Parse(text)) {
 		removeState(o)
 		c.stored[idOf(o)] = o
 	}
-}
-
-// run returns the output and the exit status of a program. A status of git must be 0.
-func (c *comparison) run(program string, args ...string) (string, int) {
-	command := exec.Command(program, args...)
-	command.Dir = c.dir
-	command.Env = []string{"HOME=" + c.dir, "PATH=" + os.Getenv("PATH"), "GIT_CONFIG_NOSYSTEM=1", "GOGC=1000"}
-	var stderr strings.Builder
-	command.Stderr = &stderr
-	output, err := command.Output()
-	status := command.ProcessState.ExitCode()
-	if err != nil && (program == "git" || status < 0) {
-		c.Fatalf("%s: %s\n%s", command, err, &stderr)
-	}
-	return string(output), status
 }

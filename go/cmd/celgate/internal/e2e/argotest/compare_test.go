@@ -10,8 +10,10 @@ import (
 	"strings"
 	"testing"
 
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/util/sets"
 
+	"github.com/celgate/celgate/go/cmd/celgate/internal/e2e/pairtest"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/e2e/storedtest"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/support/lists"
 )
@@ -22,14 +24,13 @@ type comparison struct {
 	*pair
 	*recording
 	report
-	dir string
 	// counts says what was compared, normalized and skipped.
 	counts map[string]int
 }
 
 func (c *comparison) compare() {
 	c.runCelgate()
-	if namespace := id("Namespace", "", prefixOf(c.number)+"-b"); c.isEmptied(namespace) {
+	if namespace := id("Namespace", "", pairtest.Prefix(c.number)+"-b"); c.isEmptied(namespace) {
 		c.compareLoss(namespace)
 		return
 	}
@@ -56,7 +57,7 @@ func (c *comparison) compare() {
 func (c *comparison) isEmptied(namespace string) bool {
 	before := c.Old.Objects[namespace]
 	after := c.New.Objects[namespace]
-	isUsed := strings.Contains(fmt.Sprint(c.new.applications), "namespace: "+prefixOf(c.number)+"-b")
+	isUsed := strings.Contains(fmt.Sprint(c.new.applications), "namespace: "+pairtest.Prefix(c.number)+"-b")
 	return isUsed && before != nil && (after == nil || after.GetUID() != before.GetUID())
 }
 
@@ -191,6 +192,8 @@ func (f fate) effects() []string {
 		return []string{"recreated", "updated"}
 	case f.before.GetUID() != f.after.GetUID():
 		return []string{"recreated"}
+	case reflect.DeepEqual(withoutGeneration(f.before), withoutDefault(f.after)) && !reflect.DeepEqual(withoutGeneration(f.before), withoutGeneration(f.after)):
+		return []string{"updated", "unchanged"} // the server adds the new default of a CRD when it reads
 	case !reflect.DeepEqual(withoutGeneration(f.before), withoutGeneration(f.after)):
 		return []string{"updated"}
 	}
@@ -203,6 +206,14 @@ func withoutGeneration(o *object) *object {
 	return o
 }
 
+func withoutDefault(o *object) *object {
+	o = withoutGeneration(o)
+	if colour, _, _ := unstructured.NestedString(o.Object, "spec", "colour"); colour == "red" {
+		unstructured.RemoveNestedField(o.Object, "spec", "colour")
+	}
+	return o
+}
+
 func (c *comparison) compareObject(f fate) {
 	r, isReported := c.results[f.id]
 	isDenied := r.Decision == "denied"
@@ -210,11 +221,13 @@ func (c *comparison) compareObject(f fate) {
 	switch {
 	case c.unchecked[f.id]:
 		c.counts["objects that celgate reports as not checked"]++
+	case c.shared[f.id]:
+		c.counts["namespaces skipped, as they are shared"]++
 	case strings.HasSuffix(f.id, "-") && len(f.sent) == 0 && !isReported:
 		c.counts["objects skipped, as celgate does not know the generated names of old hooks"]++
 	case failure >= 0 && isDenied:
 		c.counts["objects that fail in both"]++
-	case failure >= 0 && isReported && !c.isExcused(f.application):
+	case failure >= 0 && isReported && !f.isHook() && !c.isExcused(f.application): // a retry meets the hooks of the first attempt
 		c.Errorf("only Argo CD fails %s: %.400q", f.id, f.sent[failure].Message)
 	case f.sync.Error != "" && (len(f.sent) == 0 || f.isHook() || failure >= 0):
 		c.counts["objects skipped, as their sync has failed"]++

@@ -12,12 +12,13 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/client-go/util/retry"
 
+	"github.com/celgate/celgate/go/cmd/celgate/internal/e2e/pairtest"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/e2e/storedtest"
 )
 
 // record lets Argo CD deploy both commits of a pair, and then removes its objects.
 func (c *cluster) record(p *pair) *recording {
-	prefix := prefixOf(p.number)
+	prefix := pairtest.Prefix(p.number)
 	c.create("{apiVersion: v1, kind: Namespace, metadata: {name: " + prefix + "-a}}")
 	defer func() {
 		for _, name := range p.order {
@@ -32,11 +33,12 @@ func (c *cluster) record(p *pair) *recording {
 }
 
 func (c *cluster) deploy(p *pair, previous, next *commit, revision string) state {
-	writeFiles(filepath.Join(c.revisions, revision), next.files)
+	check(pairtest.Write(filepath.Join(c.revisions, revision), next.files))
 	s := state{Syncs: map[string]*syncResult{}, Objects: map[string]*object{}}
 	for _, name := range p.order {
 		if next.applications[name] != "" {
-			s.Syncs[name] = c.apply(next.applications[name], revision, next.inputsOf(name) != previous.inputsOf(name))
+			isChanged := next.inputsOf(name) != previous.inputsOf(name)
+			s.Syncs[name] = c.settle(name, revision, c.apply(next.applications[name], revision, isChanged))
 		} else if previous.applications[name] != "" {
 			s.Syncs[name] = c.remove(name)
 		}
@@ -47,11 +49,11 @@ func (c *cluster) deploy(p *pair, previous, next *commit, revision string) state
 		case next.applications[name] == "":
 			s.Syncs[name] = c.remove(name)
 		default:
-			s.Syncs[name] = c.requestSync(name, revision)
+			s.Syncs[name] = c.settle(name, revision, c.requestSync(name, revision))
 			s.Syncs[name].WasRequested = first.WasRequested
 		}
 	}
-	for _, o := range c.listSettled(prefixOf(p.number)) {
+	for _, o := range c.listSettled(pairtest.Prefix(p.number)) {
 		if o.GetDeletionTimestamp() != nil { // the next sync removes the finalizer of a hook
 			continue
 		}
@@ -94,6 +96,7 @@ type liveApplication struct {
 	Operation any
 	Status    struct {
 		Conditions     []struct{ Type, Message string }
+		Resources      []resourceResult
 		OperationState struct {
 			Phase, Message string
 			SyncResult     struct {
@@ -169,8 +172,28 @@ func (c *cluster) awaitIdle(name string) (a *liveApplication) {
 		a = c.application(name)
 		return a.Operation == nil && a.Metadata.Annotations[refreshAnnotation] == ""
 	})
-	time.Sleep(time.Second) // Argo CD's cache learns of the last writes
+	time.Sleep(time.Second)
 	return a
+}
+
+// settle returns the result of a sync once Argo CD's cache has its writes, which can take seconds on a busy machine.
+func (c *cluster) settle(name, revision string, result *syncResult) *syncResult {
+	if slices.ContainsFunc(result.Resources, resourceResult.isStale) {
+		wasRequested := result.WasRequested
+		time.Sleep(5 * time.Second)
+		result = c.requestSync(name, revision)
+		result.WasRequested = wasRequested
+	}
+	isUnseen := func(r resourceResult) bool {
+		return r.Status == "OutOfSync" && slices.ContainsFunc(result.Resources, func(sent resourceResult) bool {
+			return sent.Name == r.Name && (sent.Status == "Synced" || sent.Status == "Pruned")
+		})
+	}
+	// Some objects are never in sync, such as those with an unknown field.
+	for began := time.Now(); time.Since(began) < 15*time.Second && slices.ContainsFunc(c.application(name).Status.Resources, isUnseen); {
+		time.Sleep(500 * time.Millisecond)
+	}
+	return result
 }
 
 func resultOf(a *liveApplication) *syncResult {

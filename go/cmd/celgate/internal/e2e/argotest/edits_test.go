@@ -4,8 +4,9 @@ import (
 	"crypto/sha256"
 	"fmt"
 	"maps"
-	"math/rand/v2"
 	"slices"
+
+	"github.com/celgate/celgate/go/cmd/celgate/internal/e2e/pairtest"
 )
 
 // pair is two commits of a repository.
@@ -19,7 +20,7 @@ type pair struct {
 
 // generatePair makes the edit of a theme, and up to three random ones. The themes take turns.
 func generatePair(seed uint64, number int) *pair {
-	r := &repository{Rand: rand.New(rand.NewPCG(seed, uint64(number))), number: number}
+	r := &repository{Generator: pairtest.NewGenerator(seed, number)}
 	theme := themes[number%len(themes)]
 	finish := theme.prepare(r, r.addApplication())
 	p := &pair{number: number, theme: theme.name, old: r.commit()}
@@ -49,7 +50,7 @@ var edits = []func(*repository, *application, *item){
 	func(r *repository, a *application, _ *item) { a.ChooseAgain(r.Rand) },
 	func(r *repository, a *application, _ *item) { r.addAny(a) },
 	func(_ *repository, a *application, it *item) { a.remove(it) },
-	func(r *repository, _ *application, it *item) { it.name = r.newName() },
+	func(r *repository, _ *application, it *item) { it.name = r.NewName() },
 }
 
 // immutableFields has a pattern with two choices for such a field.
@@ -113,12 +114,12 @@ var themes = []struct {
 	}},
 	{"service-renamed", func(r *repository, a *application) func() {
 		it := r.add(a, nodePortPattern)
-		return func() { it.name = r.newName() }
+		return func() { it.name = r.NewName() }
 	}},
 	{"port-handed-over", func(r *repository, a *application) func() {
 		from := r.add(a, nodePortPattern)
 		to := r.add(a, nodePortPattern)
-		if r.oneIn(2) { // Argo CD sends them in the order of their names
+		if r.OneIn(2) { // Argo CD sends them in the order of their names
 			from, to = to, from
 		}
 		return func() {
@@ -128,7 +129,7 @@ var themes = []struct {
 	}},
 	{"crd-added", func(r *repository, a *application) func() {
 		owner := a
-		if r.oneIn(3) {
+		if r.OneIn(3) {
 			owner = r.addApplication()
 		}
 		return func() { r.addWidgets(owner, a) }
@@ -138,7 +139,7 @@ var themes = []struct {
 		edit := r.change(a, oneOf(r, [3]string{widgetPattern, "east", "west"}, [3]string{widgetPattern, "2", "5"}))
 		return func() {
 			edit()
-			if r.oneIn(4) {
+			if r.OneIn(4) {
 				a.remove(crd)
 			} else {
 				crd.Choose(oneOf(r, "default: red", "!maximum: 1", "x-kubernetes-validations: [{rule: self == oldSelf}]"))
@@ -152,12 +153,12 @@ var themes = []struct {
 		return func() {
 			a.remove(it)
 			other.items = append(other.items, it)
-			if r.oneIn(3) {
+			if r.OneIn(3) {
 				edit()
 			}
 		}
 	}},
-	{"application-renamed", func(r *repository, a *application) func() { return func() { a.name = r.newName() } }},
+	{"application-renamed", func(r *repository, a *application) func() { return func() { a.name = r.NewName() } }},
 	{"application-removed", func(r *repository, _ *application) func() {
 		r.addApplication()
 		return func() { r.applications = r.applications[1:] }
@@ -169,7 +170,7 @@ var themes = []struct {
 	}},
 	{"namespace", func(r *repository, a *application) func() {
 		a.Choose("b")
-		if r.oneIn(3) {
+		if r.OneIn(3) {
 			return func() { r.add(a, namespacePattern) }
 		}
 		it := r.add(a, namespacePattern)

@@ -68,7 +68,7 @@ var (
   template: {metadata: {labels: {app: a, part: b}}, spec: {containers: [
     {name: main, image: "app:«1|2»", «|env: [{name: A, value: a}, {name: B, value: b}]|env: [{name: B, value: c}]»}]}}}`)
 	claimPattern = objectPattern("v1", "PersistentVolumeClaim",
-		"spec: {accessModes: [«ReadWriteOnce|ReadWriteMany»], resources: {requests: {storage: 1Gi}}}")
+		"spec: {storageClassName: standard, accessModes: [«ReadWriteOnce|ReadWriteMany»], resources: {requests: {storage: 1Gi}}}")
 	bindingPattern = objectPattern("rbac.authorization.k8s.io/v1", "RoleBinding",
 		"roleRef: {apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: «view|edit»}\n"+
 			"subjects: [{apiGroup: rbac.authorization.k8s.io, kind: User, name: «ann|bob»}]")

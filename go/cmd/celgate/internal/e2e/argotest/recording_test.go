@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"os"
 	"slices"
+	"strconv"
 	"strings"
 
 	corev1 "k8s.io/api/core/v1"
@@ -49,6 +50,11 @@ func (r resourceResult) hasFailed() bool {
 	return r.Status == "SyncFailed" || r.Status == "" && r.HookPhase == "Error"
 }
 
+// isStale reports whether a retry has failed as Argo CD's cache still had an object that an earlier attempt has deleted.
+func (r resourceResult) isStale() bool {
+	return r.Status == "SyncFailed" && r.Kind != "Namespace" && strings.HasSuffix(r.Message, strconv.Quote(r.Name)+" not found")
+}
+
 // id identifies an object. It leaves out the suffix of a generated name, and the namespace that Argo CD gives to
 // cluster-scoped objects in its results.
 func id(kind, namespace, name string) string {
@@ -80,16 +86,6 @@ func removeState(o *object) {
 	if len(o.GetAnnotations()) == 0 {
 		o.SetAnnotations(nil)
 	}
-}
-
-func writeRecordings(path string, all []*recording) {
-	var text bytes.Buffer
-	for _, r := range all {
-		if r != nil {
-			check(json.NewEncoder(&text).Encode(r))
-		}
-	}
-	check(os.WriteFile(path, text.Bytes(), 0o644))
 }
 
 func readRecordings(path string) (all []*recording) {

@@ -3,7 +3,6 @@ package argotest
 import (
 	_ "embed"
 	"fmt"
-	"math/rand/v2"
 	"slices"
 	"strings"
 
@@ -39,10 +38,9 @@ var policies string
 
 // repository is the model of a generated repository. Its names and node ports collide with no pair that runs beside it.
 type repository struct {
-	*rand.Rand
-	number       int
+	*pairtest.Generator
 	applications []*application
-	names, ports int
+	ports        int
 }
 
 // item is a manifest.
@@ -59,25 +57,16 @@ type application struct {
 	items     []*item
 }
 
-func prefixOf(number int) string { return fmt.Sprint("p", number) }
-
 func oneOf[T any](r *repository, all ...T) T { return pairtest.OneOf(r.Rand, all...) }
-
-func (r *repository) oneIn(n int) bool { return r.IntN(n) == 0 }
-
-func (r *repository) newName() string {
-	r.names++
-	return fmt.Sprint(prefixOf(r.number), "-", r.names)
-}
 
 // newPort returns one of the first 86 node ports, which the server allocates last.
 func (r *repository) newPort() int {
 	r.ports++
-	return 30000 + r.number%workers*(86/workers) + r.ports
+	return 30000 + r.Number%workers*(86/workers) + r.ports
 }
 
 func (r *repository) newItem(pattern string, chosen ...string) *item {
-	it := &item{Text: pairtest.NewText(r.Rand, pattern), name: r.newName()}
+	it := &item{Text: pairtest.NewText(r.Rand, pattern), name: r.NewName()}
 	it.Choose(chosen...)
 	if pattern == nodePortPattern {
 		it.port = r.newPort()
@@ -86,7 +75,7 @@ func (r *repository) newItem(pattern string, chosen ...string) *item {
 }
 
 func (r *repository) addApplication() *application {
-	a := &application{item: r.newItem(applicationPattern), directory: r.newName()}
+	a := &application{item: r.newItem(applicationPattern), directory: r.NewName()}
 	for range 1 + r.IntN(3) {
 		r.addAny(a)
 	}
@@ -102,7 +91,7 @@ func (r *repository) add(a *application, pattern string, chosen ...string) *item
 }
 
 func (r *repository) addAny(a *application) *item {
-	if r.oneIn(5) {
+	if r.OneIn(5) {
 		return r.add(a, oneOf(r, hookPatterns...))
 	}
 	return r.add(a, oneOf(r, objectPatterns...))
@@ -127,12 +116,12 @@ func (r *repository) commit() *commit {
 	c := &commit{applications: map[string]string{}, objects: map[string]string{}}
 	c.files = map[string]string{
 		"root.yaml": rootApplication, "celgate.yaml": settings,
-		"cluster.yaml": policies + strings.ReplaceAll(namespaces, "PAIR", prefixOf(r.number)),
+		"cluster.yaml": policies + strings.ReplaceAll(namespaces, "PAIR", pairtest.Prefix(r.Number)),
 	}
 	for _, a := range r.applications {
 		text := func(it *item) string {
 			return strings.NewReplacer(
-				"PAIR", prefixOf(r.number), "NAME", it.name, "PORT", fmt.Sprint(it.port), "DIRECTORY", a.directory,
+				"PAIR", pairtest.Prefix(r.Number), "NAME", it.name, "PORT", fmt.Sprint(it.port), "DIRECTORY", a.directory,
 			).Replace(it.String())
 		}
 		for _, it := range a.items {

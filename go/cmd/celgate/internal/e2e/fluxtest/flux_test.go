@@ -2,17 +2,18 @@ package fluxtest
 
 import (
 	"flag"
-	"os"
 	"os/exec"
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"github.com/celgate/celgate/go/cmd/celgate/internal/e2e/pairtest"
 )
 
 var update = flag.Bool("update", false, "record the results of the controllers")
 
 func TestSameResultsAsControllers(t *testing.T) {
-	needs(t, "CELGATE_FLUX", "CELGATE_KUBE_APISERVER", "CELGATE_ETCD")
+	pairtest.Need(t, "test-flux", "CELGATE_FLUX", "CELGATE_KUBE_APISERVER", "CELGATE_ETCD")
 	eachCase(t, func(t *testing.T, tc *testCase, recording string) {
 		entries := record(t, tc)
 		if *update {
@@ -34,7 +35,7 @@ func TestSameResultsAsRecorded(t *testing.T) {
 }
 
 func eachCase(t *testing.T, run func(t *testing.T, tc *testCase, recording string)) {
-	needs(t, "CELGATE_COMMAND")
+	pairtest.Need(t, "test-flux", "CELGATE_COMMAND")
 	if _, err := exec.LookPath("git"); err != nil {
 		t.Skip("skipped: the git server needs git")
 	}
@@ -42,13 +43,5 @@ func eachCase(t *testing.T, run func(t *testing.T, tc *testCase, recording strin
 		name := strings.TrimSuffix(archive, ".txtar")
 		// The flag -artifacts of go test keeps the files.
 		t.Run(filepath.Base(name), func(t *testing.T) { run(t, unpack(archive, t.ArtifactDir()), name+".jsonl") })
-	}
-}
-
-func needs(t *testing.T, variables ...string) {
-	for _, variable := range variables {
-		if os.Getenv(variable) == "" {
-			t.Skipf("skipped: %s is not set. `make test-flux` builds the programs and sets it", variable)
-		}
 	}
 }

@@ -16,6 +16,7 @@ import (
 
 	"k8s.io/apimachinery/pkg/util/sets"
 
+	"github.com/celgate/celgate/go/cmd/celgate/internal/e2e/pairtest"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/e2e/storedtest"
 )
 
@@ -37,6 +38,8 @@ type report struct {
 	// denials and unchecked are by unit, effects by object.
 	denials            map[string][]string
 	unchecked, effects map[string]string
+	// doomed has the unchanged objects that celgate denies.
+	doomed map[string]bool
 }
 
 func (c *pairComparison) compare() {
@@ -95,14 +98,14 @@ func (c *pairComparison) celgate(flags ...string) (output []byte, status int) {
 
 func (c *pairComparison) check(flag string) *report {
 	text, status := c.celgate(flag, "--output=json")
-	r := &report{flag, status, map[string][]string{}, map[string]string{}, map[string]string{}}
+	r := &report{flag, status, map[string][]string{}, map[string]string{}, map[string]string{}, map[string]bool{}}
 	var output struct {
 		Results []finding
 		Summary struct{ Unchecked []finding }
 	}
 	check(json.Unmarshal(text, &output))
 	unitOf := func(f finding) string {
-		return strings.Replace(f.unit(), "flux-system/flux-system", prefixOf(c.number)+"/root", 1)
+		return strings.Replace(f.unit(), "flux-system/flux-system", pairtest.Prefix(c.number)+"/root", 1)
 	}
 	for _, f := range output.Results {
 		id := f.Kind + " " + f.Namespace + "/" + f.Name
@@ -115,6 +118,7 @@ func (c *pairComparison) check(flag string) *report {
 		case f.Decision == "admitted" || f.Excepted: // only hooks that do not run are excepted
 		case strings.HasPrefix(f.Effect.Reason, "it could not be created again") && c.New.Errors[unitOf(f)] == "":
 			c.tolerate("celgate denies an object that Flux leaves alone, as it could not be created again")
+			r.doomed[id] = true
 		case f.Decision == "denied" || f.Cause == "build-failed" || f.Cause == "unknown-kind":
 			r.denials[unitOf(f)] = append(r.denials[unitOf(f)], id+": "+f.Message)
 		default:
@@ -169,7 +173,8 @@ func (c *pairComparison) tolerate(difference string) {
 
 func (c *pairComparison) compareUnit(r *report, id string) {
 	failure := c.New.Errors[id]
-	failsInBoth := func(other string) bool { return r.denials[other] != nil && c.New.Errors[other] != "" }
+	fails := func(other string) bool { return c.New.Errors[other] != "" }
+	failsInBoth := func(other string) bool { return r.denials[other] != nil && fails(other) }
 	switch {
 	case failsInBoth(id):
 		c.counts["units that fail in both"]++
@@ -185,6 +190,8 @@ func (c *pairComparison) compareUnit(r *report, id string) {
 		c.Errorf("%s: only celgate fails %s: %.400q", r.flag, id, r.denials[id])
 	case consequence.MatchString(failure) && slices.ContainsFunc(slices.Collect(maps.Keys(r.denials)), failsInBoth):
 		c.counts["units skipped, as they may wait for a unit that fails in both"]++
+	case consequence.MatchString(failure) && slices.ContainsFunc(slices.Collect(maps.Keys(r.unchecked)), fails):
+		c.counts["units skipped, as they may wait for a failed unit that celgate reports as not checked"]++
 	case missingPrerequisite.MatchString(failure) && missingPrerequisite.MatchString(c.Old.Errors[id]):
 		c.tolerate("both commits deadlock, but celgate assumes that an earlier one has deployed the CRD or namespace")
 	case r.flag != "--full" && c.Old.Errors[id] != "": // the full check has compared it
@@ -205,6 +212,8 @@ func (c *pairComparison) reasonToSkip(r *report, id string) string {
 	switch {
 	case slices.ContainsFunc(owners, func(u string) bool { return c.isStopped(c.New, u) || r.denials[u] != nil || r.unchecked[u] != "" }):
 		return "their unit fails or is not checked"
+	case r.doomed[id]:
+		return "celgate denies them"
 	case c.isStopped(c.Old, owners[0]):
 		return "their unit fails in the base"
 	}
@@ -218,16 +227,19 @@ func (c *pairComparison) effects(id string) []string {
 	switch {
 	case before == nil && after == nil && c.isHook(id): // it may have been deleted once it had succeeded
 		return []string{"unchanged", "created"}
+	case after == nil && c.new.hooks[id]:
+		return []string{"deleted", "recreated", "updated", "unchanged"}
 	case before == nil && after == nil:
 		return []string{"unchanged"}
+	}
+	switch effect := effectOf(before.DeepCopy(), after.DeepCopy()); {
+	case effect == "unchanged":
+		return []string{effect, "orphaned"}
 	case before != nil && after != nil && c.new.owners[id] != "" && c.old.owners[id] != c.new.owners[id]: // the units race
 		return []string{"updated", "recreated"}
+	default:
+		return []string{effect}
 	}
-	effect := effectOf(before.DeepCopy(), after.DeepCopy())
-	if effect == "unchanged" {
-		return []string{effect, "orphaned"}
-	}
-	return []string{effect}
 }
 
 func (c *pairComparison) isHook(id string) bool { return c.new.hooks[id] || c.old.hooks[id] }

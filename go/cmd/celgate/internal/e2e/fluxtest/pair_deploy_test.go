@@ -14,6 +14,7 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/types"
 
+	"github.com/celgate/celgate/go/cmd/celgate/internal/e2e/pairtest"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/e2e/storedtest"
 )
 
@@ -35,7 +36,7 @@ type rollout struct {
 }
 
 func (c *cluster) recordPair(p *pair, repository string) (before, after state) {
-	r := &rollout{cluster: c, prefix: prefixOf(p.number)}
+	r := &rollout{cluster: c, prefix: pairtest.Prefix(p.number)}
 	git(repository, "update-ref", "HEAD", firstTag)
 	r.create(p.old.files["cluster/bootstrap.yaml"])
 	before = r.converge()
@@ -53,6 +54,9 @@ func (c *cluster) recordPair(p *pair, repository string) (before, after state) {
 // needsInterval reports whether a unit may have deleted or changed what another has applied or needs. A ready unit notices
 // that only in its next interval.
 func (p *pair) needsInterval(before, after state) bool {
+	if namespace := "Namespace /" + pairtest.Prefix(p.number) + "-b"; before.Objects[namespace] != nil && after.Objects[namespace] == nil {
+		return true
+	}
 	for id := range p.new.owners {
 		if before.Objects[id] != nil && (after.Objects[id] == nil || strings.HasPrefix(id, "Widget ")) {
 			return true

@@ -41,7 +41,7 @@ var edits = []func(*repository, *unit, *item){
 	func(r *repository, u *unit, _ *item) { u.ChooseAgain(r.Rand) },
 	func(r *repository, u *unit, _ *item) { r.addAny(u) },
 	func(_ *repository, u *unit, it *item) { u.remove(it) },
-	func(r *repository, _ *unit, it *item) { it.name = r.newName() },
+	func(r *repository, _ *unit, it *item) { it.name = r.NewName() },
 }
 
 // immutableFields has a pattern with two choices for such a field.
@@ -77,7 +77,7 @@ func (r *repository) relativeOf(u *unit) *unit {
 		return r.addAnyUnit(u)
 	}
 	other := r.addAnyUnit(r.root)
-	if other.kind == u.kind && r.oneIn(2) {
+	if other.kind == u.kind && r.OneIn(2) {
 		u.dependsOn = append(u.dependsOn, other)
 	}
 	return other
@@ -85,7 +85,7 @@ func (r *repository) relativeOf(u *unit) *unit {
 
 func (r *repository) addCRD(u *unit) *item {
 	crd := r.add(u, crdPattern)
-	crd.isInCRDs = u.isRelease() && !r.oneIn(4)
+	crd.isInCRDs = u.isRelease() && !r.OneIn(4)
 	return crd
 }
 
@@ -123,7 +123,7 @@ var themes = []struct {
 	}},
 	{"service-renamed", anyUnits, func(r *repository, u *unit) func() {
 		it := r.add(u, nodePortPattern)
-		return func() { it.name = r.newName() }
+		return func() { it.name = r.NewName() }
 	}},
 	{"port-handed-over", anyUnits, func(r *repository, u *unit) func() {
 		from := r.add(u, nodePortPattern)
@@ -153,7 +153,7 @@ var themes = []struct {
 		widget := r.add(u, widgetPattern)
 		return func() {
 			owner.remove(crd)
-			if r.oneIn(2) {
+			if r.OneIn(2) {
 				u.remove(widget)
 			}
 		}
@@ -162,7 +162,7 @@ var themes = []struct {
 		child := r.addUnit(u, kustomizationPattern)
 		crd := r.addCRD(child)
 		return func() {
-			child.directory = r.newName()
+			child.directory = r.NewName()
 			crd.Choose("!colour: {type: string}")
 			r.add(u, widgetPattern, oneOf(r, "first", "!colour: blue", "!colour: blue"))
 		}
@@ -179,7 +179,7 @@ var themes = []struct {
 		r.addInNewNamespace(u)
 		return func() {
 			owner.remove(namespace)
-			if r.oneIn(2) {
+			if r.OneIn(2) {
 				u.items = u.items[:len(u.items)-1]
 			}
 		}
@@ -190,7 +190,7 @@ var themes = []struct {
 		return oneOf(r,
 			func() { r.removeUnit(other) },
 			func() { other.dependsOn = []*unit{u} },
-			func() { other.name = r.newName() },
+			func() { other.name = r.NewName() },
 			func() { r.addAny(other) })
 	}},
 	{"hook", releases, func(r *repository, u *unit) func() {
@@ -204,12 +204,12 @@ var themes = []struct {
 		return func() {
 			u.remove(it)
 			other.items = append(other.items, it)
-			if r.oneIn(3) {
+			if r.OneIn(3) {
 				edit()
 			}
 		}
 	}},
-	{"unit-renamed", anyUnits, func(r *repository, u *unit) func() { return func() { u.name = r.newName() } }},
+	{"unit-renamed", anyUnits, func(r *repository, u *unit) func() { return func() { u.name = r.NewName() } }},
 	{"unit-removed", anyUnits, func(r *repository, u *unit) func() {
 		r.relativeOf(u)
 		return func() { r.removeUnit(u) }

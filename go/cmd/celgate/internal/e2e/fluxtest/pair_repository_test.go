@@ -3,7 +3,6 @@ package fluxtest
 import (
 	"fmt"
 	"maps"
-	"math/rand/v2"
 	"slices"
 	"strings"
 
@@ -14,12 +13,11 @@ import (
 
 // repository is the model of a generated repository. Its names and node ports collide with no pair that runs beside it.
 type repository struct {
-	*rand.Rand
-	number int
-	root   *unit
+	*pairtest.Generator
+	root *unit
 	// units has all but the root, also those that are removed.
-	units        []*unit
-	names, ports int
+	units []*unit
+	ports int
 }
 
 // item is a manifest.
@@ -47,29 +45,20 @@ type unit struct {
 }
 
 func newRepository(seed uint64, number int) *repository {
-	r := &repository{Rand: rand.New(rand.NewPCG(seed, uint64(number))), number: number}
+	r := &repository{Generator: pairtest.NewGenerator(seed, number)}
 	r.root = &unit{item: &item{Text: pairtest.NewText(r.Rand, ""), name: "root"}, kind: "Kustomization", directory: "cluster"}
 	return r
 }
 
-func prefixOf(number int) string { return fmt.Sprint("p", number) }
-
 func oneOf[T any](r *repository, all ...T) T { return pairtest.OneOf(r.Rand, all...) }
-
-func (r *repository) oneIn(n int) bool { return r.IntN(n) == 0 }
-
-func (r *repository) newName() string {
-	r.names++
-	return fmt.Sprint(prefixOf(r.number), "-", r.names)
-}
 
 func (r *repository) newPort() int {
 	r.ports++
-	return 30000 + r.number%500*5 + r.ports
+	return 30000 + r.Number%500*5 + r.ports
 }
 
 func (r *repository) newItem(pattern string, chosen ...string) *item {
-	it := &item{Text: pairtest.NewText(r.Rand, pattern), name: r.newName(), namespace: "-a"}
+	it := &item{Text: pairtest.NewText(r.Rand, pattern), name: r.NewName(), namespace: "-a"}
 	it.Choose(chosen...)
 	if pattern == nodePortPattern {
 		it.port = r.newPort()
@@ -85,14 +74,14 @@ func (r *repository) add(u *unit, pattern string, chosen ...string) *item {
 }
 
 func (r *repository) addAny(u *unit) *item {
-	if u.isRelease() && r.oneIn(4) {
+	if u.isRelease() && r.OneIn(4) {
 		return r.add(u, hookPattern)
 	}
 	return r.add(u, oneOf(r, objectPatterns...))
 }
 
 func (r *repository) addUnit(parent *unit, pattern string) *unit {
-	u := &unit{item: r.newItem(pattern), kind: "Kustomization", directory: r.newName()}
+	u := &unit{item: r.newItem(pattern), kind: "Kustomization", directory: r.NewName()}
 	if pattern == releasePattern {
 		u.kind = "HelmRelease"
 	}
@@ -131,14 +120,14 @@ type commit struct {
 func (r *repository) commit() *commit {
 	c := &commit{owners: map[string]string{}, hooks: map[string]bool{}, files: map[string]string{
 		"celgate.yaml":           "{complete: true, clusters: [{name: test, entryPoints: [cluster]}]}\n",
-		"cluster/bootstrap.yaml": strings.ReplaceAll(bootstrapPattern, "PAIR", prefixOf(r.number)),
+		"cluster/bootstrap.yaml": strings.ReplaceAll(bootstrapPattern, "PAIR", pairtest.Prefix(r.Number)),
 	}}
 	r.write(c, r.root)
 	return c
 }
 
 func (r *repository) textOf(it *item) string {
-	prefix := prefixOf(r.number)
+	prefix := pairtest.Prefix(r.Number)
 	return strings.NewReplacer("PAIR", prefix, "NAME", it.name, "SPACE", prefix+it.namespace, "PORT", fmt.Sprint(it.port)).Replace(it.String())
 }
 
@@ -152,7 +141,7 @@ func (r *repository) write(c *commit, u *unit) string {
 	add := func(file, text string) {
 		contents[file] += text
 		id := storedtest.ID(must(storedtest.Parse(text))[0])
-		c.owners[id] = u.kind + " " + prefixOf(r.number) + "/" + u.name
+		c.owners[id] = u.kind + " " + pairtest.Prefix(r.Number) + "/" + u.name
 		c.hooks[id] = strings.Contains(text, "helm.sh/hook:")
 	}
 	for _, it := range u.items {
@@ -170,7 +159,7 @@ func (r *repository) write(c *commit, u *unit) string {
 	if !maps.Equal(contents, u.contents) {
 		u.version++
 		if u.contents != nil && spec != u.spec { // or else a race decides whether the old spec sees the new contents
-			u.directory = r.newName()
+			u.directory = r.NewName()
 		}
 	}
 	u.spec = spec

@@ -10,7 +10,6 @@ import (
 	"net/http"
 	"os"
 	"path/filepath"
-	"strconv"
 	"sync"
 	"testing"
 
@@ -35,9 +34,9 @@ type pairRecording struct {
 
 // TestSameChangesAsControllers compares CELGATE_COMMITS pairs from the seed CELGATE_SEED.
 func TestSameChangesAsControllers(t *testing.T) {
-	needs(t, "CELGATE_COMMAND", "CELGATE_FLUX", "CELGATE_KUBE_APISERVER", "CELGATE_ETCD")
-	seed := uint64(number("CELGATE_SEED", 1))
-	pairs := make([]*pair, number("CELGATE_COMMITS", len(themes)))
+	pairtest.Need(t, "test-flux", "CELGATE_COMMAND", "CELGATE_FLUX", "CELGATE_KUBE_APISERVER", "CELGATE_ETCD")
+	seed := pairtest.Seed(t)
+	pairs := make([]*pair, pairtest.Number(t, "CELGATE_COMMITS", len(themes)))
 	for n := range pairs {
 		pairs[n] = generatePair(seed, n)
 	}
@@ -57,7 +56,7 @@ func TestSameChangesAsControllers(t *testing.T) {
 }
 
 func TestSameChangesAsRecorded(t *testing.T) {
-	needs(t, "CELGATE_COMMAND")
+	pairtest.Need(t, "test-flux", "CELGATE_COMMAND")
 	var recordings []*pairRecording
 	var pairs []*pair
 	for line := range bytes.Lines(must(os.ReadFile(*replayFile))) {
@@ -71,6 +70,18 @@ func TestSameChangesAsRecorded(t *testing.T) {
 		pairs = append(pairs, p)
 	}
 	comparePairs(t, t.ArtifactDir(), pairs, func(n int, _ string) *pairRecording { return recordings[n] })
+}
+
+func TestSelectionAgreesWithFull(t *testing.T) {
+	pairtest.CompareSelections(t, len(themes), func(seed uint64, number int) pairtest.Pair {
+		p := generatePair(seed, number)
+		prefix := pairtest.Prefix(number)
+		commits := pairtest.Pair{Theme: p.theme, Remote: "http://" + originHost + "/git/" + prefix, Old: p.old.files, New: p.new.files}
+		if number%3 != 0 {
+			commits.Pad("cluster/fillers.yaml", prefix)
+		}
+		return commits
+	})
 }
 
 func comparePairs(t *testing.T, dir string, pairs []*pair, record func(n int, repository string) *pairRecording) {
@@ -101,7 +112,7 @@ func comparePairs(t *testing.T, dir string, pairs []*pair, record func(n int, re
 
 // writeRepository returns the directory of a git repository with both commits.
 func (p *pair) writeRepository(dir string) string {
-	repository := filepath.Join(dir, "git", prefixOf(p.number))
+	repository := filepath.Join(dir, "git", pairtest.Prefix(p.number))
 	write := func(version *commit) {
 		for name, text := range version.files {
 			writeFile(filepath.Join(repository, name), []byte(text))
@@ -114,8 +125,4 @@ func (p *pair) writeRepository(dir string) string {
 	write(p.new)
 	commitTree(repository, repository, secondTag)
 	return repository
-}
-
-func number(variable string, fallback int) int {
-	return must(strconv.Atoi(cmp.Or(os.Getenv(variable), strconv.Itoa(fallback))))
 }

@@ -1,8 +1,9 @@
 package helmtest
 
 import (
-	"math/rand/v2"
 	"slices"
+
+	"github.com/celgate/celgate/go/cmd/celgate/internal/e2e/pairtest"
 )
 
 // pair is two commits of a repository.
@@ -18,12 +19,12 @@ type pair struct {
 func generatePair(seed uint64, n int) *pair {
 	round := n / len(themes)
 	theme := themes[n%len(themes)]
-	r := newRepository(rand.New(rand.NewPCG(seed, uint64(n))), n, theme.formats[(n%len(themes)+round)%len(theme.formats)])
+	r := newRepository(pairtest.NewGenerator(seed, n), theme.formats[(n%len(themes)+round)%len(theme.formats)])
 	for _, policy := range pairPolicies {
-		r.policies[policy.name] = round > 0 && r.oneIn(4)
+		r.policies[policy.name] = round > 0 && r.OneIn(4)
 	}
 	finish := theme.prepare(r, r.sources[0])
-	if s := r.sources[0]; s.format != chartFormat && r.oneIn(12) {
+	if s := r.sources[0]; s.format != chartFormat && r.OneIn(12) {
 		r.addFillers(s)
 	}
 	p := &pair{theme: theme.name, namespaces: r.namespaces, old: r.commit()}
@@ -48,7 +49,7 @@ func generatePair(seed uint64, n int) *pair {
 func (r *repository) addFillers(s *source) {
 	s.fillers = ""
 	for range 100 {
-		s.fillers += manifest("v1", "Secret", r.newName(), "", "")
+		s.fillers += manifest("v1", "Secret", r.NewName(), "", "")
 	}
 }
 
@@ -67,8 +68,8 @@ var edits = []struct {
 	{"field", func(r *repository, _ *source, it *item) { it.ChooseAgain(r.Rand) }},
 	{"object added", func(r *repository, s *source, _ *item) { r.addAny(s) }},
 	{"object removed", func(_ *repository, s *source, it *item) { s.remove(it) }},
-	{"object renamed", func(r *repository, _ *source, it *item) { it.name = r.newName() }},
-	{"object moved to a new file", func(r *repository, _ *source, it *item) { it.file = r.newName() + ".yaml" }},
+	{"object renamed", func(r *repository, _ *source, it *item) { it.name = r.NewName() }},
+	{"object moved to a new file", func(r *repository, _ *source, it *item) { it.file = r.NewName() + ".yaml" }},
 	{"values or overlay", func(r *repository, s *source, _ *item) { oneOf(r, s.targets...).ChooseAgain(r.Rand) }},
 	{"files moved", func(_ *repository, s *source, _ *item) {
 		for _, it := range s.items {
@@ -115,7 +116,7 @@ var themes = []struct {
 	{"node-port", formats, func(r *repository, s *source) func() {
 		s.targets = s.targets[:1]
 		it := r.add(s, nodePortPattern)
-		return func() { it.name = r.newName() }
+		return func() { it.name = r.NewName() }
 	}},
 	{"policy-added", formats, func(r *repository, s *source) func() {
 		r.add(s, configMapPattern, "tier: legacy")
@@ -141,10 +142,10 @@ var themes = []struct {
 		return func() { s.targets[0].namespace = r.namespaces[1] }
 	}},
 	{"directory-renamed", formats, func(r *repository, s *source) func() {
-		return func() { s.dir = r.newName() }
+		return func() { s.dir = r.NewName() }
 	}},
 	{"deployment-renamed", []string{overlayFormat, chartFormat}, func(r *repository, s *source) func() {
-		return func() { s.targets[0].name = r.newName() }
+		return func() { s.targets[0].name = r.NewName() }
 	}},
 	{"deployment-replaced", formats, func(r *repository, _ *source) func() {
 		return func() {

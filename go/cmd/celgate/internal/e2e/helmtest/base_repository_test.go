@@ -3,7 +3,6 @@ package helmtest
 import (
 	"fmt"
 	"maps"
-	"math/rand/v2"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -24,15 +23,14 @@ var formats = []string{plainFormat, overlayFormat, chartFormat}
 
 // repository is the model of a generated repository. Its names and node ports collide with no pair that runs beside it.
 type repository struct {
-	*rand.Rand
-	number     int
+	*pairtest.Generator
 	namespaces []string
 	sources    []*source
 	policies   map[string]bool
 	serverSide bool
 	// crd may be nil. It belongs to the first source.
-	crd          *item
-	names, ports int
+	crd   *item
+	ports int
 }
 
 // source is a directory of manifests, a kustomize base or a chart.
@@ -60,22 +58,15 @@ type item struct {
 
 func oneOf[T any](r *repository, all ...T) T { return pairtest.OneOf(r.Rand, all...) }
 
-func (r *repository) oneIn(n int) bool { return r.IntN(n) == 0 }
-
-func (r *repository) group() string { return fmt.Sprintf("p%d.example.com", r.number) }
-
-func (r *repository) newName() string {
-	r.names++
-	return fmt.Sprintf("p%d-%d", r.number, r.names)
-}
+func (r *repository) group() string { return fmt.Sprintf("p%d.example.com", r.Number) }
 
 func (r *repository) newItem(pattern string) *item {
 	if pattern == nodePortPattern {
 		// The server allocates the first 86 ports last.
-		pattern = strings.Replace(pattern, "PORT", fmt.Sprint(30000+r.number%pairWorkers*20+r.ports), 1)
+		pattern = strings.Replace(pattern, "PORT", fmt.Sprint(30000+r.Number%pairWorkers*20+r.ports), 1)
 		r.ports++
 	}
-	it := &item{name: r.newName(), file: oneOf(r, "b.yaml", "c.yaml", "d/e.yaml")}
+	it := &item{name: r.NewName(), file: oneOf(r, "b.yaml", "c.yaml", "d/e.yaml")}
 	it.Text = pairtest.NewText(r.Rand, strings.ReplaceAll(pattern, "GROUP", r.group()))
 	return it
 }
@@ -85,23 +76,23 @@ func (it *item) text(value string) string {
 }
 
 // newRepository returns a repository whose first source has the given format.
-func newRepository(random *rand.Rand, number int, format string) *repository {
-	r := &repository{Rand: random, number: number, policies: map[string]bool{}}
-	r.namespaces = []string{fmt.Sprintf("p%d-a", number), fmt.Sprintf("p%d-b", number)}
-	r.serverSide = r.oneIn(2)
+func newRepository(g *pairtest.Generator, format string) *repository {
+	r := &repository{Generator: g, policies: map[string]bool{}}
+	r.namespaces = []string{pairtest.Prefix(g.Number) + "-a", pairtest.Prefix(g.Number) + "-b"}
+	r.serverSide = r.OneIn(2)
 	r.addSource(format)
-	if r.oneIn(6) {
+	if r.OneIn(6) {
 		r.addSource(oneOf(r, overlayFormat, chartFormat))
 	}
 	return r
 }
 
 func (r *repository) addSource(format string) *source {
-	s := &source{format: format, dir: r.newName()}
+	s := &source{format: format, dir: r.NewName()}
 	for _, namespace := range r.namespaces {
 		pattern := map[string]string{overlayFormat: overlayPattern, chartFormat: valuesPattern}[format]
-		s.targets = append(s.targets, &target{r.newItem(pattern), namespace, r.oneIn(2)})
-		if format == plainFormat || !r.oneIn(10) {
+		s.targets = append(s.targets, &target{r.newItem(pattern), namespace, r.OneIn(2)})
+		if format == plainFormat || !r.OneIn(10) {
 			break
 		}
 	}
@@ -122,13 +113,13 @@ func (r *repository) add(s *source, pattern string, chosen ...string) *item {
 
 func (r *repository) addAny(s *source) *item {
 	switch {
-	case s.hasWidgets && r.oneIn(3):
+	case s.hasWidgets && r.OneIn(3):
 		return r.add(s, widgetPattern)
-	case len(s.targets) == 1 && r.oneIn(6):
+	case len(s.targets) == 1 && r.OneIn(6):
 		return r.add(s, oneOf(r, uniquePatterns...))
-	case len(s.targets) == 1 && s.format != overlayFormat && r.oneIn(12): // an overlay would rename it
+	case len(s.targets) == 1 && s.format != overlayFormat && r.OneIn(12): // an overlay would rename it
 		return r.add(s, objectPattern("v1", "Namespace", ""))
-	case s.format == chartFormat && r.oneIn(6):
+	case s.format == chartFormat && r.OneIn(6):
 		return r.add(s, oneOf(r, append(hookPatterns, randomPattern)...))
 	}
 	return r.add(s, oneOf(r, namespacedPatterns...))

@@ -19,8 +19,8 @@ const pairWorkers = 3
 // commit does to each object must be what `celgate check --base` reports.
 func TestSameChangesAsTools(t *testing.T) {
 	needPrograms(t, "CELGATE_KUBECTL")
-	seed := uint64(number("CELGATE_SEED", "1"))
-	all := make([]map[string]int, number("CELGATE_COMMITS", fmt.Sprint(len(themes))))
+	seed := pairtest.Seed(t)
+	all := make([]map[string]int, pairtest.Number(t, "CELGATE_COMMITS", len(themes)))
 	server := &cluster{}
 	defer server.stop()
 	serverDir := t.TempDir()
@@ -48,6 +48,17 @@ func TestSameChangesAsTools(t *testing.T) {
 			t.Errorf("none of %d pairs has the class %q", len(all), class)
 		}
 	}
+}
+
+func TestSelectionAgreesWithFull(t *testing.T) {
+	pairtest.CompareSelections(t, len(themes), func(seed uint64, number int) pairtest.Pair {
+		p := generatePair(seed, number)
+		for _, name := range p.namespaces {
+			p.old.files["cluster.json"] += fmt.Sprintf(`{"apiVersion": "v1", "kind": "Namespace", "metadata": {"name": %q}}`, name)
+		}
+		p.new.files["cluster.json"] = p.old.files["cluster.json"]
+		return pairtest.Pair{Theme: p.theme, Remote: "https://git.example/shop", Old: p.old.files, New: p.new.files}
+	})
 }
 
 func requiredClasses() []string {

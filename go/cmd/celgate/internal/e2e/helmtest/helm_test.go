@@ -1,7 +1,6 @@
 package helmtest
 
 import (
-	"cmp"
 	"crypto/sha256"
 	"encoding/json"
 	"fmt"
@@ -11,7 +10,6 @@ import (
 	"os/exec"
 	"path/filepath"
 	"slices"
-	"strconv"
 	"strings"
 	"sync"
 	"testing"
@@ -21,8 +19,8 @@ import (
 
 // TestSameResultsAsHelm compares installs and upgrades of CELGATE_RELEASES generated charts.
 func TestSameResultsAsHelm(t *testing.T) {
-	count := number("CELGATE_RELEASES", "52")
-	seed := uint64(number("CELGATE_SEED", "1"))
+	count := pairtest.Number(t, "CELGATE_RELEASES", 52)
+	seed := pairtest.Seed(t)
 	var cases []*testCase
 	for n := range count {
 		cases = append(cases, generate(seed, n))
@@ -228,10 +226,6 @@ func execute(program, dir string, environment, args []string) output {
 		panic(err)
 	}
 	return output{stdout.String(), stderr.String(), command.ProcessState.ExitCode()}
-}
-
-func number(variable, fallback string) int {
-	return must(strconv.Atoi(cmp.Or(os.Getenv(variable), fallback)))
 }
 
 func exists(path string) bool {

@@ -1,0 +1,29 @@
+package pairtest
+
+import (
+	"cmp"
+	"os"
+	"strconv"
+	"testing"
+)
+
+// Need skips a test unless some variables are set. The make target builds the programs that they name.
+func Need(t *testing.T, target string, variables ...string) {
+	for _, variable := range variables {
+		if os.Getenv(variable) == "" {
+			t.Skipf("skipped: %s is not set. `make %s` builds the programs and sets it", variable, target)
+		}
+	}
+}
+
+// Number returns the value of a variable, or a fallback.
+func Number(t *testing.T, variable string, fallback int) int {
+	n, err := strconv.Atoi(cmp.Or(os.Getenv(variable), strconv.Itoa(fallback)))
+	if err != nil {
+		t.Fatalf("%s: %s", variable, err)
+	}
+	return n
+}
+
+// Seed returns the value of CELGATE_SEED.
+func Seed(t *testing.T) uint64 { return uint64(Number(t, "CELGATE_SEED", 1)) }
