@@ -97,11 +97,11 @@ func renderRelease(ctx context.Context, r *releaseRendering) (*renderedRelease, 
 	}
 	// These are what helm-controller's DetermineReleaseState compares.
 	reply.Trigger = deployment.Digest(reply.ChartName, built.Chart.Metadata.Version, reply.Values.Tree, r.Flux.Spec.PostRenderers, r.Flux.Spec.CommonMetadata)
-	reply.LooksUp = lookedUpKinds(built.Chart)
 	built.Values = runtime.DeepCopyJSON(reply.Values.Tree)
 	r.IsValidated = true
 	r.SkipTemplates = !r.needsTemplates(built, reply.Values)
 	rendered := r.Run(&built.Loaded)
+	reply.LooksUp = lookedUpKinds(built.Chart) // Helm has removed the disabled subcharts
 	if !r.SkipSchemaValidation {
 		reply.judgeSchema(charts.Validate(built.Chart, reply.Values.Tree))
 	}
