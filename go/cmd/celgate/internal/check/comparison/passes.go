@@ -72,7 +72,7 @@ func (c *Comparison) try(ctx context.Context, p *pair) error {
 		p.policies = current.Policies
 		p.warnings = append(p.warnings, current.Warnings...)
 		requested := slices.Concat(p.requestedBy(base), p.requestedBy(fresh))
-		wanted.Insert(requested...).Insert(p.releasesBefore(requested)...)
+		wanted.Insert(requested...).Insert(p.prerequisites(base, fresh)...)
 	}
 	return nil
 }

@@ -12,6 +12,7 @@ import (
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/deploy/deployer"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/input/cause"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/deployment"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/support/lists"
 )
@@ -125,7 +126,38 @@ func (c *Comparison) selection(p *pair) sets.Set[string] {
 	if rivals := p.having(claimsAddress); selected.HasAny(rivals...) || slices.ContainsFunc(selected.UnsortedList(), p.isRelease) {
 		selected.Insert(rivals...)
 	}
-	return selected.Insert(p.releasesBefore(selected.UnsortedList())...)
+	return selected
+}
+
+// prerequisites returns the IDs of the earlier releases whose objects the passes may have missed. What a release has for the
+// whole cluster, such as a CRD or a namespace, is known without installing it.
+func (p *pair) prerequisites(passes ...*deployer.Pass) []string {
+	touched := differingParts(p.base, p.fresh).Union(p.changed)
+	// namespaces has "" for a part that may need any object.
+	namespaces := map[string][]string{}
+	for _, v := range slices.Concat(p.base, p.fresh) {
+		switch {
+		case v.Cause == cause.NeedsDownload || v.Cause == cause.NoCRD:
+		case isFailure(v) || v.Decision != cluster.Admitted || v.Pod != nil && v.Pod.Decision != cluster.Admitted:
+			namespaces[v.Part] = lists.AppendNew(namespaces[v.Part], "")
+		case touched.Has(v.Part):
+			namespaces[v.Part] = lists.AppendNew(namespaces[v.Part], v.Namespace)
+		}
+	}
+	for _, id := range lists.Filter(touched.UnsortedList(), func(id string) bool { return len(p.current.part(id).LooksUp)+len(p.old.part(id).LooksUp) > 0 }) {
+		for _, pass := range passes {
+			for key := range pass.Requested.Range {
+				namespaces[id] = lists.AppendNew(namespaces[id], key.(cluster.ObjectID).Namespace)
+			}
+		}
+	}
+	var found []string
+	for id, used := range namespaces {
+		found = append(found, lists.Filter(p.releasesBefore([]string{id}), func(earlier string) bool {
+			return slices.Contains(used, "") || slices.Contains(used, p.current.part(earlier).Namespace) || slices.Contains(used, p.old.part(earlier).Namespace)
+		})...)
+	}
+	return append(found, p.releasesBefore(found)...)
 }
 
 // releasesBefore returns the IDs of the releases that some parts come after, in either version. What these have is known
