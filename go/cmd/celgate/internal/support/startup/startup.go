@@ -40,11 +40,12 @@ func Economize(budget int64) {
 
 // followHeap sets a soft limit after each collection. A fixed one would make a large heap collect without a pause.
 func followHeap(budget, ceiling int64) {
-	const overhead = 32 << 20 // for stacks, the runtime's own data and fragmentation
-	sample := []metrics.Sample{{Name: "/gc/heap/live:bytes"}}
+	const overhead = 32 << 20 // for stacks and the runtime's own data
+	sample := []metrics.Sample{{Name: "/gc/heap/live:bytes"}, {Name: "/memory/classes/heap/unused:bytes"}}
 	metrics.Read(sample)
+	fragmentation := int64(sample[1].Value.Uint64()) // it counts against the limit, and grows with the heap
 	ballast := int64(len(Ballast))
 	live := int64(sample[0].Value.Uint64()) - ballast
-	debug.SetMemoryLimit(min(ceiling, ballast+max(budget, live*3/2+overhead)))
+	debug.SetMemoryLimit(min(ceiling, ballast+max(budget, live*3/2+fragmentation+overhead)))
 	runtime.AddCleanup(new(*byte), func(int) { followHeap(budget, ceiling) }, 0)
 }
