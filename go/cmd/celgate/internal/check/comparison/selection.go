@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	utiljson "k8s.io/apimachinery/pkg/util/json"
 	"k8s.io/apimachinery/pkg/util/sets"
@@ -153,8 +154,13 @@ func (p *pair) prerequisites(passes ...*deployer.Pass) []string {
 	}
 	var found []string
 	for id, used := range namespaces {
+		isUsed := func(m deployment.Manifest) bool { return slices.Contains(used, m.Namespace) }
+		reaches := func(release *deployment.Part) bool {
+			return slices.Contains(used, release.Namespace) || slices.ContainsFunc(release.Objects, isUsed)
+		}
+		needsAll := slices.Contains(used, "") || slices.Contains(used, metav1.NamespaceSystem) // many charts have objects there
 		found = append(found, lists.Filter(p.releasesBefore([]string{id}), func(earlier string) bool {
-			return slices.Contains(used, "") || slices.Contains(used, p.current.part(earlier).Namespace) || slices.Contains(used, p.old.part(earlier).Namespace)
+			return needsAll || reaches(p.current.part(earlier)) || reaches(p.old.part(earlier))
 		})...)
 	}
 	return append(found, p.releasesBefore(found)...)
