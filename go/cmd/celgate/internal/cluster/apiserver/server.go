@@ -139,6 +139,9 @@ func init() { capabilities.Setup(true, 0) }
 
 // prefix returns the etcd key prefix of a resource.
 func (s *Server) prefix(resource schema.GroupResource) string {
+	if !IsBuiltIn(resource.Group) { // as in CRDRESTOptionsGetter. Groups may share a plural
+		return resource.Group + "/" + resource.Resource
+	}
 	return s.storageFactory.ResourcePrefix(resource)
 }
 
