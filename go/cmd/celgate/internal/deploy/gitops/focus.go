@@ -128,7 +128,7 @@ func mayDeployRoot(o Object) bool {
 // isLeftOut reports whether a point belongs to an entry that is not followed, or is probably deployed by a unit.
 func (s *search) isLeftOut(p point) bool {
 	isNamed := func(m mention) bool {
-		return m.covers(p.path) && !m.covers(s.Settings.Root) && !files.Within(p.path, m.file)
+		return m.isLikely && m.covers(p.path) && !m.covers(s.Settings.Root) && !files.Within(p.path, m.file)
 	}
 	return s.own != nil && !s.isChecked(p.path) && (anyHas(s.rivals, p.path) || anyHas(s.neighbours, p.path) || slices.ContainsFunc(s.mentions(), isNamed))
 }
@@ -138,7 +138,7 @@ func (s *search) isOfRival(path string) bool {
 }
 
 func (s *search) collectMentionsOfRivals() {
-	rest := lists.Filter(s.mentions(), func(m mention) bool { return !m.isPattern })
+	rest := lists.Filter(s.mentions(), func(m mention) bool { return m.isLikely && !m.isPattern })
 	seen := sets.New[string]()
 	for count := -1; count < len(s.ofRivals); {
 		count = len(s.ofRivals)

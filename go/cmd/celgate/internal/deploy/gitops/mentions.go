@@ -19,6 +19,8 @@ type mention struct {
 	file, prefix string
 	// isPattern is true if a glob, a variable or a template follows the prefix.
 	isPattern bool
+	// isLikely is true for a relative path in the field path or chart of a file with units. Others are mostly in containers or URLs.
+	isLikely bool
 }
 
 const separator = string(filepath.Separator)
@@ -30,11 +32,11 @@ func (m mention) overlaps(path string) bool {
 	return m.covers(path) || strings.HasPrefix(m.prefix, path+separator)
 }
 
-// pathField captures the literal beginning of a field's value, and the rest of a pattern.
-var pathField = regexp.MustCompile(`(?i)(?:path|chart)["']?\s*:\s*["']?([^\s"',}$*?\[{]*)(\{\{[^}]*|[$*?\[][^\s,}]*)?`)
+// pathField captures the name of a field, the literal beginning of its value, and the rest of a pattern.
+var pathField = regexp.MustCompile(`(?i)(\w*(?:path|chart))["']?\s*:\s*["']?([^\s"',}$*?\[{]*)(\{\{[^}]*|[$*?\[][^\s,}]*)?`)
 
-// readMentions returns the values of all fields such as `path` and `chart`, and the checked paths that files with units contain
-// anywhere. The root is left out, as most fields with the value / or . mean something else.
+// readMentions returns the values of all fields such as `path` and `chart`, and the checked paths that files with units or
+// patches contain anywhere. The root is left out, as most fields with the value / or . mean something else.
 func (f *finder) readMentions(w *deployer.Workspace) (found []mention) {
 	root := f.Settings.Root
 	for _, file := range w.Repository.Below(root) {
@@ -46,12 +48,14 @@ func (f *finder) readMentions(w *deployer.Workspace) (found []mention) {
 		hasUnits := len(f.controllersIn(file, text)) > 0
 		for _, m := range pathsIn(text, root) {
 			m.file = file
+			m.isLikely = m.isLikely && hasUnits
 			if hasUnits || !m.isPattern {
 				found = append(found, m)
 			}
 		}
+		mayLead := hasUnits || bytes.Contains(text, []byte("/spec/"))
 		for _, path := range f.checked {
-			if hasUnits && path != root && containsName(text, filepath.ToSlash(files.Relative(root, path))) {
+			if mayLead && path != root && containsName(text, filepath.ToSlash(files.Relative(root, path))) {
 				found = append(found, mention{file: file, prefix: path + separator})
 			}
 		}
@@ -65,15 +69,16 @@ func pathsIn(text []byte, root string) (found []mention) {
 			continue // the expression is slow
 		}
 		for _, match := range pathField.FindAllSubmatch(line, -1) {
-			literal := string(match[1])
-			pattern := strings.ToLower(string(match[2]))
+			literal := string(match[2])
+			pattern := strings.ToLower(string(match[3]))
+			isLikely := slices.Contains([]string{"path", "chart"}, string(match[1])) && !strings.HasPrefix(literal, "/")
 			switch path := filepath.Join(root, literal); {
 			case pattern == "" && path == root:
 			case path == root && strings.Contains(pattern, "path"): // as in {{.path.path}}, whose value another field has
 			case pattern == "" || path == root || strings.HasSuffix(literal, "/"):
-				found = append(found, mention{prefix: path + separator, isPattern: pattern != ""})
+				found = append(found, mention{prefix: path + separator, isPattern: pattern != "", isLikely: isLikely})
 			default:
-				found = append(found, mention{prefix: path, isPattern: true})
+				found = append(found, mention{prefix: path, isPattern: true, isLikely: isLikely})
 			}
 		}
 	}
