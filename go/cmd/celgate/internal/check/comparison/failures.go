@@ -32,12 +32,37 @@ func (p *pair) mended(hasFault func(*verdict) bool) []*verdict {
 	return lists.Filter(p.base, func(v *verdict) bool { return hasFault(v) && remaining[v.Part] == nil })
 }
 
-// mendedStops returns the mended objects at which a unit of the base has stopped, before its further steps.
-func (p *pair) mendedStops() []*verdict {
+// mendedRefusals returns the mended objects that the base could not deploy.
+func (p *pair) mendedRefusals() []*verdict {
 	isRefused := func(v *verdict) bool {
 		return (v.Decision == cluster.Denied || v.Cause == cause.UnknownKind) && !v.IsDormant
 	}
-	return lists.Filter(p.mended(isRefused), func(v *verdict) bool { return !p.journals[v.Part].Has(v.Response) && v.Step != 0 })
+	return lists.Filter(p.mended(isRefused), func(v *verdict) bool { return !p.journals[v.Part].Has(v.Response) })
+}
+
+// mendedStops returns those at which a unit of the base has stopped, before its further steps.
+func (p *pair) mendedStops() []*verdict {
+	return lists.Filter(p.mendedRefusals(), func(v *verdict) bool { return v.Step != 0 })
+}
+
+// matchStopped finds the objects whose state is not known, as their unit fails in the base.
+func (p *pair) matchStopped() {
+	byUnit := lists.Index(p.base, unitOf)
+	fresh := lists.Index(p.fresh, partOf)
+	for _, stop := range p.mendedRefusals() {
+		for _, old := range byUnit[unitOf(stop)] {
+			isEdited := fresh[old.Part] != nil && fresh[old.Part][0].Fingerprint != old.Fingerprint
+			switch stays := p.journals[old.Part].Has(old.Response); {
+			case stop.StopsUnit && stays && isEdited:
+				p.unknownParts[old.Part] = "the base may never have been applied, as it fails at " + stop.Object()
+			case stop.Step == 0 || fresh[old.Part] == nil:
+			case stays && old.Step > stop.Step:
+				p.unknownParts[old.Part] = "the sync of the base fails before it, at " + stop.Object()
+			case isHook(old) && old.Decision == cluster.Admitted:
+				p.unknownParts[old.Part] = "the sync of the base fails at " + stop.Object() + ", so it is not known whether it leaves this hook"
+			}
+		}
+	}
 }
 
 // hiddenBy returns a failure of the other version because of which that may lack an object, or nil.
@@ -75,16 +100,7 @@ func (c *Comparison) matchUnknown(p *pair, taken sets.Set[*verdict]) {
 			p.unknownParts[v.Part] = "a version of its release is not fully known: " + c.firstLine(v)
 		}
 	}
-	for _, stop := range p.mendedStops() {
-		for _, old := range lists.Filter(p.base, func(old *verdict) bool { return unitOf(old) == unitOf(stop) }) {
-			switch stays := p.journals[old.Part].Has(old.Response); {
-			case stays && old.Step > stop.Step:
-				p.unknownParts[old.Part] = "the sync of the base fails before it, at " + stop.Object()
-			case isHook(old) && old.Step <= stop.Step && old.Decision == cluster.Admitted:
-				p.unknownParts[old.Part] = "the sync of the base fails at " + stop.Object() + ", so it is not known whether it leaves this hook"
-			}
-		}
-	}
+	p.matchStopped()
 	p.unknownNames = sets.New[identity]()
 	added := lists.Filter(p.fresh, func(v *verdict) bool { return p.predecessors[v] == nil && !isFailure(v) })
 	for _, old := range lists.Filter(p.base, func(old *verdict) bool { return !taken.Has(old) && !isFailure(old) }) {

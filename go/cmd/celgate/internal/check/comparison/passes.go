@@ -71,8 +71,7 @@ func (c *Comparison) try(ctx context.Context, p *pair) error {
 		}
 		p.policies = current.Policies
 		p.warnings = append(p.warnings, current.Warnings...)
-		requested := slices.Concat(p.requestedBy(base), p.requestedBy(fresh))
-		wanted.Insert(requested...).Insert(p.prerequisites(base, fresh)...)
+		wanted.Insert(slices.Concat(p.requestedBy(base), p.requestedBy(fresh), p.prerequisites())...)
 	}
 	return nil
 }

@@ -132,35 +132,30 @@ func (c *Comparison) selection(p *pair) sets.Set[string] {
 
 // prerequisites returns the IDs of the earlier releases whose objects the passes may have missed. What a release has for the
 // whole cluster, such as a CRD or a namespace, is known without installing it.
-func (p *pair) prerequisites(passes ...*deployer.Pass) []string {
+func (p *pair) prerequisites() []string {
 	touched := differingParts(p.base, p.fresh).Union(p.changed)
 	// namespaces has "" for a part that may need any object.
 	namespaces := map[string][]string{}
 	for _, v := range slices.Concat(p.base, p.fresh) {
+		looksUp := len(p.old.part(v.Part).LooksUp)+len(p.current.part(v.Part).LooksUp) > 0
 		switch {
 		case v.Cause == cause.NeedsDownload || v.Cause == cause.NoCRD:
-		case isFailure(v) || v.Decision != cluster.Admitted || v.Pod != nil && v.Pod.Decision != cluster.Admitted:
+		case isFailure(v), v.Decision != cluster.Admitted, v.Pod != nil && v.Pod.Decision != cluster.Admitted:
 			namespaces[v.Part] = lists.AppendNew(namespaces[v.Part], "")
-		case touched.Has(v.Part):
+		case !touched.Has(v.Part):
+		case looksUp, v.Namespace == metav1.NamespaceSystem: // many charts have objects there
+			namespaces[v.Part] = lists.AppendNew(namespaces[v.Part], "")
+		default:
 			namespaces[v.Part] = lists.AppendNew(namespaces[v.Part], v.Namespace)
-		}
-	}
-	for _, id := range lists.Filter(touched.UnsortedList(), func(id string) bool { return len(p.current.part(id).LooksUp)+len(p.old.part(id).LooksUp) > 0 }) {
-		for _, pass := range passes {
-			for key := range pass.Requested.Range {
-				namespaces[id] = lists.AppendNew(namespaces[id], key.(cluster.ObjectID).Namespace)
-			}
 		}
 	}
 	var found []string
 	for id, used := range namespaces {
-		isUsed := func(m deployment.Manifest) bool { return slices.Contains(used, m.Namespace) }
 		reaches := func(release *deployment.Part) bool {
-			return slices.Contains(used, release.Namespace) || slices.ContainsFunc(release.Objects, isUsed)
+			return release.MayReach != nil && slices.ContainsFunc(used, release.MayReach)
 		}
-		needsAll := slices.Contains(used, "") || slices.Contains(used, metav1.NamespaceSystem) // many charts have objects there
 		found = append(found, lists.Filter(p.releasesBefore([]string{id}), func(earlier string) bool {
-			return needsAll || reaches(p.current.part(earlier)) || reaches(p.old.part(earlier))
+			return slices.Contains(used, "") || reaches(p.current.part(earlier)) || reaches(p.old.part(earlier))
 		})...)
 	}
 	return append(found, p.releasesBefore(found)...)

@@ -29,6 +29,8 @@ func (a *application) Prune(object gitops.Leftover) gitops.Fate {
 		return untracked(object)
 	case object.Phase != "":
 		return gitops.Kept("Argo CD does not prune hooks")
+	case slices.ContainsFunc(a.skipped, isSame) && a.comparesOnServer():
+		return gitops.Fate{Effect: deployment.UnknownEffect, Reason: "it has the hook Skip and stays, but Argo CD's dry run of its manifest may fail"}
 	case slices.ContainsFunc(a.skipped, isSame):
 		return gitops.Kept("it has the hook Skip")
 	case a.installation.excludes(key.GroupKind, a.cluster.server):

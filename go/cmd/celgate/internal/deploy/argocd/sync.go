@@ -94,7 +94,9 @@ type submission struct {
 	request cluster.Request
 	// old is nil if the object does not exist.
 	old *unstructured.Unstructured
-	err error
+	// isUndeletable is true for a hook of the base that stays, as its deletion is denied.
+	isUndeletable bool
+	err           error
 }
 
 func (a *application) newSubmission(ctx context.Context, target *deployer.Target, t *task) *submission {
@@ -144,8 +146,9 @@ func (s *submission) submit(v *cluster.Response) *cluster.Response {
 		s.prepareHook(s.task, object)
 	}
 	r := s.request
-	if s.IsDeletedAfter && r.Store && s.Key.Name != "" && s.target.Pass != nil && s.target.Pass.Records { // a hook stays if its deletion is denied
-		r.IsTransient = s.dryRun(deployer.Deletion(r)) == nil
+	if s.IsDeletedAfter && r.Store && s.target.Pass != nil && s.target.Pass.Records {
+		s.isUndeletable = s.dryRun(deployer.Deletion(r)) != nil
+		r.IsTransient = !s.isUndeletable || s.Key.Name == ""
 	}
 	if s.replaces() && s.Phase < preDelete {
 		r = s.asReplacement(r)
@@ -186,7 +189,7 @@ func (s *submission) originOf(v *cluster.Response) deployer.Origin {
 		step = 0
 	}
 	if s.IsHook {
-		lifecycle := deployment.Lifecycle{Role: deployment.Hook, Stays: true, Accumulates: s.accumulates()}
+		lifecycle := deployment.Lifecycle{Role: deployment.Hook, Stays: true, Accumulates: s.accumulates() || s.isUndeletable && s.Key.Name == ""}
 		lifecycle.IsDormant = s.Phase >= syncFail || s.refusesEmptySync()
 		return deployer.Origin{Step: step, Phase: phases[s.Phase].name, Lifecycle: lifecycle}
 	}

@@ -28,6 +28,8 @@ type Origin struct {
 	deployment.Lifecycle
 	// Step orders the objects of a unit: the tool stops at the end of a step in which it has failed. It is 0 if there is no order.
 	Step int
+	// StopsUnit is true if a denial may keep the tool from applying any object of the unit.
+	StopsUnit bool
 	// MayKeepFields is true if it is not known whether the tool removes the fields that leave the manifest.
 	MayKeepFields bool
 	// MayMissRemovals is true if the tool may take the object for unchanged if it only loses fields.

@@ -1,6 +1,7 @@
 package flux
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"strings"
@@ -31,6 +32,9 @@ var (
 
 const ssaAnnotation = kustomize.FluxGroup + "/ssa"
 
+// triedFirst is the origin of all objects. Flux applies none of a stage unless all pass their dry runs.
+var triedFirst = deployer.Origin{StopsUnit: true}
+
 // applier sends the objects of a Kustomization.
 type applier struct {
 	*kustomizev1.Kustomization
@@ -53,7 +57,7 @@ func (a *applier) deploy(ctx context.Context, target *deployer.Target) error {
 		request.Pending = a.pendingFor(object, target.Request.Pending)
 		err := target.DeployPart(object.Part(target), func(target *deployer.Target) error {
 			if refused[object] != nil {
-				return target.Deliver(refused[object], deployer.Origin{})
+				return target.Deliver(refused[object], triedFirst)
 			}
 			return a.applyAndReport(ctx, target, object, request)
 		})
@@ -99,7 +103,7 @@ func (a *applier) applyAndReport(ctx context.Context, target *deployer.Target, o
 	if v.Decision == cluster.Admitted {
 		v.Warn(object.Warnings...)
 	}
-	return target.Deliver(v, deployer.Origin{})
+	return target.Deliver(v, triedFirst)
 }
 
 func (a *applier) apply(ctx context.Context, target *deployer.Target, object *preparedObject, request cluster.Request) (*cluster.Response, error) {
@@ -127,7 +131,7 @@ func (a *applier) apply(ctx context.Context, target *deployer.Target, object *pr
 	}
 	request.Recreate = true // it keeps the labels of its old Kustomization
 	if v, err = target.Cluster.SendEntry(ctx, entry, request); err == nil {
-		v.MarkRecreated("Kustomization " + a.Name + " cannot take it over, so it is pruned first")
+		v.MarkRecreated("its new Kustomization cannot take it over, so it is pruned first")
 	}
 	return v, err
 }
@@ -139,7 +143,7 @@ func (a *applier) pendingFor(object *preparedObject, all []cluster.Pending) (pen
 		isEarlier := a.flags.isInCustomStage(p.Via.GroupKind) && !a.flags.isInCustomStage(object.Key.GroupKind)
 		isRetried := p.Kind == "ServiceAccount" && object.Key.Kind != "Pod" // by the controller of a workload
 		if !isEarlier && !isRetried {
-			p.Advice = "Flux tries all objects of a Kustomization in a dry run first. Split the Kustomization, and order the parts with dependsOn"
+			p.Advice = cmp.Or(p.Advice, "Flux tries all objects of a Kustomization in a dry run first. Split the Kustomization, and order the parts with dependsOn")
 			pending = append(pending, p)
 		}
 	}

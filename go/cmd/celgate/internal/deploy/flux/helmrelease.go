@@ -90,10 +90,11 @@ func (h *helmRelease) build(ctx context.Context) *gitops.Result {
 	h.result.Chart = rendered.ChartName
 	h.result.Trigger = rendered.Trigger
 	h.result.LooksUp = rendered.LooksUp
+	h.result.OtherNamespaces = rendered.OtherNamespaces
+	h.result.ChartContent = rendered.ChartContent
 	h.result.ReinstallsOtherChart = h.GetUpgrade().GetChartNameChangeStrategy() == helmv2.ChartNameChangeStrategyReinstall
 	if h.cachedSpec != nil { // as in source-controller's localChartBuilder.Build, which a new generation forces
 		h.result.ChartCacheKey = deployment.Digest(h.cachedSpec, h.Spec.Chart, rendered.ChartName, rendered.ChartVersion)
-		h.result.ChartContent = rendered.ChartContent
 	}
 	if rendered.HasRemoteSchema {
 		assume(&h.result, "the values of these HelmReleases match their schemas, which refer to URLs",
@@ -170,6 +171,7 @@ func (h *helmRelease) render(ctx context.Context) (*renderedRelease, error) {
 	if rendered.Dir != "" {
 		h.result.Claimed = []string{rendered.Dir}
 	}
+	h.result.SkipsNewDefinitions = h.GetUpgrade().CRDs == helmv2.Skip
 	release := h.managed(rendered)
 	for i, o := range slices.Concat(rendered.CRDs, rendered.Objects) {
 		o.IsInstalledOnce = i < len(rendered.CRDs) && h.GetUpgrade().CRDs != helmv2.CreateReplace

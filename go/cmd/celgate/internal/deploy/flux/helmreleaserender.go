@@ -25,6 +25,7 @@ import (
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/deployment"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/manifests"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/pulled"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/support/lists"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/support/startup"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/support/worker"
 )
@@ -49,7 +50,7 @@ type renderedRelease struct {
 	Values    *releaseValues
 	// These are for the gitops.Result.
 	ChartName, ChartVersion, ChartContent, Trigger string
-	LooksUp                                        []string
+	LooksUp, OtherNamespaces                       []string
 
 	// Fatal is an error that no cluster changes. Error is one that the cluster's objects and APIs may avoid.
 	Fatal, Error string
@@ -102,6 +103,9 @@ func renderRelease(ctx context.Context, r *releaseRendering) (*renderedRelease, 
 	r.SkipTemplates = !r.needsTemplates(built, reply.Values)
 	rendered := r.Run(&built.Loaded)
 	reply.LooksUp = lookedUpKinds(built.Chart) // Helm has removed the disabled subcharts
+	if lookupInValues.MatchString(asJSON(built.Values)) {
+		reply.LooksUp = append(reply.LooksUp, deployment.AnyKind)
+	}
 	if !r.SkipSchemaValidation {
 		reply.judgeSchema(charts.Validate(built.Chart, reply.Values.Tree))
 	}
@@ -228,6 +232,7 @@ func (r *releaseRendering) addObjects(rendered *helmclient.Rendered, reply *rend
 		for _, d := range parseRendered(m) {
 			kind := d.Object.GroupVersionKind()
 			isHook := i >= len(rendered.Manifest)
+			reply.OtherNamespaces = lists.AppendNew(reply.OtherNamespaces, d.Object.GetNamespace())
 			if !r.WantsAll && (!gitops.AffectsOthers(kind.GroupKind()) || isHook && !outlastsInstall(d)) {
 				continue
 			}
@@ -304,6 +309,9 @@ func guardsDefinition(text []byte) bool {
 
 // lookupCall captures the kind if it is a literal.
 var lookupCall = regexp.MustCompile(`\blookup\s+(?:\([^()]*\)\s+"(\w+)"|["$.]\S*\s+"(\w+)"|["$.(` + "`" + `])`)
+
+// lookupInValues matches the JSON of a value that a chart may render with tpl.
+var lookupInValues = regexp.MustCompile(`\{\{[^}]*\blookup `)
 
 // lookedUpKinds returns a value for deployment.Part.LooksUp.
 func lookedUpKinds(c *chart.Chart) (kinds []string) {

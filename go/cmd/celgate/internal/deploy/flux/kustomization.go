@@ -109,14 +109,14 @@ func (k *kustomization) resultOf(built *buildReply) *gitops.Result {
 		object.IsInstalledOnce = len(object.Defines) > 0 && ssautils.AnyInMetadata(object.Document().Object, ifNotPresentSelector)
 		if !object.IsIgnored {
 			result.Objects = append(result.Objects, object.Object)
-		} else if skipped := object.Document().Object; ssautils.IsClusterDefinition(skipped) || ssautils.IsClassDefinition(skipped) {
-			result.Awaits = append(result.Awaits, object.Object) // ApplyAllStaged waits for its first two stages
+		} else if skipped := object.Document().Object; isAwaited(skipped) {
+			result.Awaits = append(result.Awaits, object.Object)
 			if !k.env.Settings.Complete {
 				assume(result, "these objects exist, which Flux skips", object.Key.String(), "Flux still waits for them")
 			}
 		}
 		if object.Key.Kind == "Service" {
-			result.MayForce = result.MayForce || k.Spec.Force || ssautils.AnyInMetadata(object.Document().Object, forceSelector)
+			result.MayRecreate = result.MayRecreate || k.Spec.Force || ssautils.AnyInMetadata(object.Document().Object, forceSelector)
 		}
 		if !object.IsIgnored && object.Key.Kind != "Secret" { // a name could be a part of its values
 			unset.Insert(object.Origin.Unset...)
@@ -129,6 +129,12 @@ func (k *kustomization) resultOf(built *buildReply) *gitops.Result {
 	result.Deploy = a.deploy
 	result.Remover = a
 	return result
+}
+
+// isAwaited reports whether an object is in the first two stages of ApplyAllStaged. The controller's library is newer than
+// ours, and has CSIDrivers there, too.
+func isAwaited(object *unstructured.Unstructured) bool {
+	return ssautils.IsClusterDefinition(object) || ssautils.IsClassDefinition(object) || object.GetKind() == "CSIDriver"
 }
 
 // placeOf converts a place that the worker has returned.

@@ -71,8 +71,10 @@ type Result struct {
 	Deploy func(context.Context, *deployer.Target) error
 	// Over, which may be nil, returns the result to deploy over that of the base. It must have the same objects.
 	Over func(base *Result) *Result
-	// MayForce is true if the unit recreates a Service whose update is refused.
-	MayForce bool
+	// SkipsNewDefinitions is true if an upgrade does not even create the CRDs that are installed once.
+	SkipsNewDefinitions bool
+	// MayRecreate is true if the unit recreates objects when the update of a Service is refused.
+	MayRecreate bool
 	// SendsOnlyChanges is true if the tool leaves out the unchanged objects, except for hooks.
 	SendsOnlyChanges bool
 	// Remover is nil if it is not known what the unit deletes.
@@ -83,8 +85,9 @@ type Result struct {
 	IsSuspended bool
 	// Release identifies a Helm release. If it changes, the controller uninstalls the old release, and then installs the new one.
 	Release string
-	// Namespace is that of the release.
-	Namespace string
+	// Namespace is that of the release. OtherNamespaces are those that its rendered objects name.
+	Namespace       string
+	OtherNamespaces []string
 	// Chart is the name of its chart. If ReinstallsOtherChart is true, a new name counts like a new Release.
 	Chart                string
 	ReinstallsOtherChart bool

@@ -83,7 +83,7 @@ func (r *rollout) declare(ctx context.Context, target *deployer.Target) error {
 	d := &deployment.Deployment{Name: r.name}
 	for o, u := range r.all {
 		isOrdered := u != nil && u.controller.IsLate && o.Key.Kind == "ServiceAccount" // a hook may run before it exists
-		isReplaced := o.IsImplied && r.objectAt(o.Key) != o
+		isReplaced := (o.IsImplied || u == nil) && r.objectAt(o.Key) != o
 		if !AffectsOthers(o.Key.GroupKind) || o.Key.Kind == deployment.DefinitionKind && !updatesDefinition(o, u, target.Cluster) || isOrdered || isReplaced {
 			continue
 		}
@@ -150,7 +150,7 @@ func (r *rollout) deploy(ctx context.Context, u *unit, target deployer.Target) (
 		}
 		defer func() { err = cmp.Or(err, r.redeclare(ctx, &target, r, isLate)) }()
 	}
-	target.Request.Pending = r.pendingOf(u, target.Cluster)
+	target.Request.Pending = slices.Concat(r.skipped, r.pendingOf(u, target.Cluster))
 	own := map[string]bool{}
 	for _, o := range u.Objects {
 		own[o.Key.String()] = u.controller.IsLate || target.Pass.Sends(o.Part(&target))

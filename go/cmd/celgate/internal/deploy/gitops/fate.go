@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"helm.sh/helm/v4/pkg/kube"
+	"k8s.io/apimachinery/pkg/util/sets"
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/deploy/deployer"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/deployment"
@@ -21,6 +22,8 @@ type Transition struct {
 	byChain map[string]*unit
 	// fates has those of the old units' own objects.
 	fates map[*unit]Fate
+	// newFields caches newFieldsOf.
+	newFields map[*Object]sets.Set[string]
 	// outcome, which may be nil, corrects the fate of an object in the cluster by the server's answer.
 	outcome func(Key, Fate) Fate
 }
@@ -34,6 +37,7 @@ func (d *Deployer) Transition(old, current *deployment.Deployment) deployer.Tran
 	if t.current != nil {
 		t.current.before = t.old
 		t.current.transition = t
+		t.current.skipped = t.current.skippedDefinitions()
 		for _, u := range t.old.units {
 			if next := t.successor(u); next != nil && next.Over != nil && u.destination() == t.old.destination {
 				next.build = &build{next.Over(u.Result), next.answers}
@@ -56,6 +60,7 @@ func (d *Deployer) newTransition(before, after *deployment.Deployment) *Transiti
 		return nil
 	}
 	t := &Transition{old: old, current: d.byDeployment.Of(after), byChain: map[string]*unit{}, fates: map[*unit]Fate{}}
+	t.newFields = map[*Object]sets.Set[string]{}
 	for _, u := range old.units {
 		if u.destination() == old.destination {
 			t.byChain[fmt.Sprint(u.chain())] = u

@@ -26,9 +26,10 @@ func KeyOf(object *unstructured.Unstructured) Key {
 
 // Object is a document in a compact form, as those of all clusters are kept. A worker can make it.
 type Object struct {
-	Key        Key
-	APIVersion string
-	Labels     labels.Set
+	Key          Key
+	APIVersion   string
+	GenerateName string
+	Labels       labels.Set
 	// Origin has no Object.
 	Origin manifests.Document
 	JSON   string
@@ -50,6 +51,7 @@ func NewObject(document *manifests.Document) Object {
 	o := Object{Key: KeyOf(document.Object), Origin: *document, JSON: string(encoded)}
 	o.Origin.Object = nil
 	o.APIVersion = document.Object.GetAPIVersion()
+	o.GenerateName = document.Object.GetGenerateName()
 	o.Labels = document.Object.GetLabels()
 	if o.Key.Kind == deployment.DefinitionKind && o.APIVersion == "apiextensions.k8s.io/v1" {
 		o.Defines = servedKinds(document.Object.Object)

@@ -1,9 +1,12 @@
 package gitops
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
+	"strconv"
+	"strings"
 
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/util/sets"
@@ -42,12 +45,13 @@ func (r *rollout) partsOf(w *deployer.Workspace, u *unit, target deployer.Target
 		own.Inputs += w.Neutral(entry.Failure.Text) + w.VersionOf(u.Claimed...)
 	}
 	for _, o := range u.Awaits {
-		own.Inputs += o.Key.String()
+		own.Inputs += fmt.Sprint(o.Key, r.objectAt(o.Key) != nil)
 	}
 	if own.IsRelease {
 		own.Trigger = u.Trigger
 		own.LooksUp = u.LooksUp
 		own.Namespace = u.Result.Namespace
+		own.MayReach = u.mayReach
 		own.Inputs += w.VersionOf(u.Claimed...)
 		own.Objects = lists.Map(u.Objects, Object.manifest)
 		return []deployment.Part{own}
@@ -66,13 +70,19 @@ func (r *rollout) partsOf(w *deployer.Workspace, u *unit, target deployer.Target
 	return append(parts, own, all)
 }
 
+// mayReach reports whether a release may have objects in a namespace. A chart that is not rendered yet has them in its own
+// namespace, unless its values name another.
+func (u *unit) mayReach(namespace string) bool {
+	return u.Namespace == namespace || slices.Contains(u.OtherNamespaces, namespace) || strings.Contains(u.JSON, strconv.Quote(namespace))
+}
+
 func (o Object) manifest() deployment.Manifest {
 	return deployment.Manifest{Kind: o.Key.GroupKind, Namespace: o.Key.Namespace, Name: o.Key.Name, File: o.Origin.File, JSON: o.JSON}
 }
 
 // Part returns the ID of the part for an applied object. It does not depend on the unit, as objects move between units.
 func (o *Object) Part(target *deployer.Target) string {
-	return target.PartOf(schema.FromAPIVersionAndKind(o.APIVersion, o.Key.Kind), o.Key.Namespace, o.Key.Name)
+	return target.PartOf(schema.FromAPIVersionAndKind(o.APIVersion, o.Key.Kind), o.Key.Namespace, cmp.Or(o.Key.Name, o.GenerateName))
 }
 
 // partOf returns the ID of a unit's own part.

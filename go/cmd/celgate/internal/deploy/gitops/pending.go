@@ -86,10 +86,28 @@ func (r *rollout) hasUnchanged(u *unit) bool {
 	return r != nil && slices.ContainsFunc(r.byKey[homeKey{u.home, u.Key}], func(old *unit) bool { return old.JSON == u.JSON })
 }
 
+// skippedDefinitions returns the CRDs that the base lacks, and that only upgrades have which skip them.
+func (r *rollout) skippedDefinitions() (skipped []cluster.Pending) {
+	created := sets.New[Key]()
+	for o, u := range r.all {
+		if len(o.Defines) == 0 || r.before.objectAt(o.Key) != nil {
+			continue
+		}
+		isSameRelease := func(old *unit) bool { return old.Release == u.Release && !old.hasOldChart }
+		if u == nil || !u.SkipsNewDefinitions || !o.IsInstalledOnce || !slices.ContainsFunc(r.before.byKey[homeKey{u.home, u.Key}], isSameRelease) {
+			created.Insert(o.Key)
+			continue
+		}
+		advice := "With `upgrade: {crds: Skip}`, only an install creates it"
+		skipped = append(skipped, cluster.Pending{ObjectID: o.Key, Via: u.Key, IsNew: r.before.lacks(o), Advice: advice})
+	}
+	return slices.DeleteFunc(skipped, func(p cluster.Pending) bool { return created.Has(p.ObjectID) })
+}
+
 // isNeverUpdated reports whether all units that have a CRD only install it.
 func (r *rollout) isNeverUpdated(crd *Object, _ *unit) bool {
-	for o := range r.all {
-		if !crd.IsInstalledOnce || o.Key == crd.Key && !o.IsInstalledOnce {
+	for o, u := range r.all {
+		if !crd.IsInstalledOnce || o.Key == crd.Key && !o.IsInstalledOnce && u != nil {
 			return false
 		}
 	}
@@ -108,11 +126,8 @@ func (r *rollout) lacks(prerequisite *Object) bool {
 			return false
 		}
 	}
-	// A release does not list its workloads. They are in its namespace, unless its values name another.
-	namespace := cmp.Or(key.Namespace, key.Name)
-	return len(prerequisite.Defines) > 0 || !slices.ContainsFunc(r.units, func(u *unit) bool {
-		return u.controller.IsLate && (u.Namespace == namespace || strings.Contains(u.JSON, strconv.Quote(namespace)))
-	})
+	mayUse := func(u *unit) bool { return u.controller.IsLate && u.mayReach(cmp.Or(key.Namespace, key.Name)) }
+	return len(prerequisite.Defines) > 0 || !slices.ContainsFunc(r.units, mayUse)
 }
 
 // timeoutsOf returns a failure for each object that a unit awaits, and that the cluster is known to lack.

@@ -7,6 +7,7 @@ import (
 	"regexp"
 	"slices"
 
+	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/deploy/deployer"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/deployment"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/support/lists"
@@ -25,6 +26,8 @@ type rollout struct {
 	// before is the rollout of the base, and transition leads from there to this one. Both may be nil.
 	before     *rollout
 	transition *Transition
+	// skipped has the new CRDs that no unit creates.
+	skipped []cluster.Pending
 	// owners has the objects of exclusive units, by their keys without a namespace.
 	owners map[Key][]ownership
 }

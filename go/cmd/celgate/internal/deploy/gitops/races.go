@@ -1,7 +1,9 @@
 package gitops
 
 import (
+	"encoding/json"
 	"fmt"
+	"maps"
 	"regexp"
 	"slices"
 
@@ -19,7 +21,7 @@ func (t *Transition) currentUnitOf(v *deployer.Delivery) *unit {
 		return nil
 	}
 	for _, u := range t.current.selected {
-		if u.Key.Name == v.Chain[len(v.Chain)-1].Name && slices.Equal(u.chain(), v.Chain) {
+		if u.Origin.Place == v.Chain[len(v.Chain)-1].Place && slices.Equal(u.chain(), v.Chain) {
 			return u
 		}
 	}
@@ -54,15 +56,25 @@ func (t *Transition) RaceOf(before, after *deployer.Delivery) string {
 	}
 	object := NewObject(after.Entry.Document)
 	object.Key = sentKey(after)
-	if holder := t.old.holderOf(&object); isRival(holder) && (u.controller.IsLate || u.MayForce || holder.controller.IsLate) {
-		return fmt.Sprintf("%s may still have its port or address. The deployment then fails, or force recreates the Service", holder.title())
+	switch holder := t.old.holderOf(&object); {
+	case holder == nil:
+	case isRival(holder) && (u.controller.IsLate || holder.controller.IsLate):
+		return holder.title() + " may still have its port or address, and a release then fails"
+	case u.MayRecreate && (isRival(holder) || holder.Key == u.Key && !u.controller.TriesFirst):
+		return holder.title() + " may still have its port or address at the first attempt, and objects are then recreated"
 	}
 	if !u.controller.IsLate {
 		return ""
 	}
 	for crd, owner := range t.current.all {
-		if len(crd.Defines) > 0 && object.uses(crd) && isRival(owner) && usesNewField(&object, t.old.objectAt(crd.Key), crd) {
-			return fmt.Sprintf("%s may not have added a field to the CRD yet. The release then fails, or drops the field", owner.title())
+		if len(crd.Defines) == 0 || !object.uses(crd) || !isRival(owner) {
+			continue
+		}
+		if old := t.old.byKey[homeKey{u.home, u.Key}]; owner.childAbove(u) != nil && (old == nil || old[0].ChartContent == u.ChartContent) {
+			continue // the release changes only once the unit above it has applied its CRDs
+		}
+		if t.newFieldsOf(crd).HasAny(sets.List(fieldsOf(after).Difference(fieldsOf(before)))...) {
+			return owner.title() + " may not have added a field to the CRD yet. The release then fails, or drops the field"
 		}
 	}
 	return ""
@@ -77,13 +89,25 @@ func (r *rollout) comesAfter(u *unit, other Key) bool {
 
 var fieldName = regexp.MustCompile(`"[^"]+":`)
 
-// usesNewField reports whether an object has a key that only the new version of its CRD mentions. The old one may be nil.
-func usesNewField(object, old, current *Object) bool {
-	if old == nil || old.JSON == current.JSON {
-		return false
+func keysIn(text string) sets.Set[string] { return sets.New(fieldName.FindAllString(text, -1)...) }
+
+// fieldsOf returns the keys outside the metadata of a verdict's object. The verdict may be nil.
+func fieldsOf(v *deployer.Delivery) sets.Set[string] {
+	if v == nil || v.Entry.Document == nil {
+		return nil
 	}
-	namesIn := func(o *Object) sets.Set[string] { return sets.New(fieldName.FindAllString(o.JSON, -1)...) }
-	return namesIn(current).Difference(namesIn(old)).Intersection(namesIn(object)).Len() > 0
+	content := maps.Clone(v.Entry.Document.Object.Object)
+	delete(content, "metadata")
+	text, _ := json.Marshal(content) // it was decoded from JSON
+	return keysIn(string(text))
+}
+
+// newFieldsOf returns the keys that only the new version of a CRD has.
+func (t *Transition) newFieldsOf(crd *Object) sets.Set[string] {
+	if old := t.old.objectAt(crd.Key); t.newFields[crd] == nil && old != nil && old.JSON != crd.JSON {
+		t.newFields[crd] = keysIn(crd.JSON).Difference(keysIn(old.JSON))
+	}
+	return t.newFields[crd]
 }
 
 // RiskOf returns a warning if an object moves to another unit, but the old unit deletes it first, or loses data if it does. Otherwise it returns "".

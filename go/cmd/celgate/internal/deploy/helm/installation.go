@@ -174,7 +174,7 @@ func (in *installation) lacksOwnDefinition(kind schema.GroupVersionKind) bool {
 		return false
 	}
 	if in.managed != nil {
-		return in.templatesDefine(kind)
+		return in.templatesDefine(kind) || in.isNeverCreated(kind)
 	}
 	return slices.ContainsFunc(in.target.Definitions.Of(kind.GroupKind()), func(d deployer.Definition) bool {
 		return d.DeploymentID == in.id() && (!d.IsSeparate || isAbsent && !in.SkipCRDs)

@@ -78,6 +78,14 @@ func (in *installation) templatesDefine(kind schema.GroupVersionKind) bool {
 	return in.managed.Defines[kind.GroupKind()]
 }
 
+// isNeverCreated reports whether the CRD of a kind is known to come too late for a managed release.
+func (in *installation) isNeverCreated(kind schema.GroupVersionKind) bool {
+	return slices.ContainsFunc(in.target.Request.Pending, func(p cluster.Pending) bool {
+		isSame := func(d deployer.Definition) bool { return d.Object.GetName() == p.Name }
+		return p.IsNew && slices.ContainsFunc(in.target.Definitions.Of(kind.GroupKind()), isSame)
+	})
+}
+
 // borrowForLookup gives the cluster the CRDs of an API version when a lookup discovers it.
 func (in *installation) borrowForLookup(uri string) {
 	if in.managed == nil {

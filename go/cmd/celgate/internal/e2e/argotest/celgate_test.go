@@ -38,11 +38,14 @@ type report struct {
 	unchecked map[string]bool
 	// shared has the namespaces that existed from the start, or whose metadata several Applications overwrite.
 	shared map[string]bool
+	// racing has the Applications for which celgate reports a race.
+	racing map[string]bool
 }
 
 func (c *comparison) runCelgate() {
 	repository := pairtest.NewRepository(c.T, repositoryURL, c.old.files, c.new.files)
 	c.report = report{results: map[string]result{}, stored: map[string]*object{}, unchecked: map[string]bool{}, shared: map[string]bool{}}
+	c.racing = map[string]bool{}
 	text, status := repository.Check("--output=json")
 	c.status = status
 	var output struct {
@@ -75,6 +78,7 @@ func (c *comparison) runCelgate() {
 	for _, u := range output.Summary.Unchecked {
 		if u.Cause == "race" {
 			c.unchecked[id(u.Kind, u.Namespace, u.Name)] = true
+			c.racing[c.results[id(u.Kind, u.Namespace, u.Name)].application()] = true
 		}
 		if u.What == "contents" {
 			c.Errorf("an Application is not built: %s", u.Message)

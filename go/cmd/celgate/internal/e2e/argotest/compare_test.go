@@ -7,6 +7,7 @@ import (
 	"reflect"
 	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 	"testing"
 
@@ -84,6 +85,11 @@ func (c *comparison) isExcused(name string) bool {
 	if lacksPrerequisite.MatchString(c.New.Syncs[name].Error) {
 		return slices.ContainsFunc(c.order, func(other string) bool { return other != name && c.New.fails(other) })
 	}
+	for _, r := range c.results {
+		if taker := r.application(); taker != name && c.New.fails(taker) && strings.Contains(c.New.Syncs[name].Error, strconv.Quote(r.Name)+" is forbidden") {
+			return true // it must delete an object that the other has not taken over
+		}
+	}
 	options := func(version *commit) []string { return resendingOptions.FindAllString(version.applications[name], -1) }
 	return c.New.Syncs[name].WasRequested && c.old.objects[name] == c.new.objects[name] && slices.Equal(options(c.old), options(c.new))
 }
@@ -128,13 +134,18 @@ func (c *comparison) compareSync(name string, sync *syncResult) {
 		c.counts["Applications that fail in both"]++
 	case c.old.inputsOf(name) == c.new.inputsOf(name) && c.Old.fails(name):
 		c.counts["Applications skipped, as they are unchanged and failed before"]++
-	case slices.ContainsFunc(sync.Resources, func(r resourceResult) bool { return r.hasFailed() && c.unchecked[id(r.Kind, r.Namespace, r.Name)] }):
+	case slices.ContainsFunc(sync.Resources, func(r resourceResult) bool { return r.hasFailed() && c.unchecked[id(r.Kind, r.Namespace, r.Name)] }),
+		strings.Contains(sync.Error, "ComparisonError") && c.hasUnchecked(name):
 		c.counts["Applications that fail for an object that celgate reports as not checked"]++
 	case c.isExcused(name):
 		c.counts["Applications skipped, as they need another that fails, or only the requested sync fails"]++
 	default:
 		c.Errorf("only Argo CD fails %s: %.500q", name, sync.Error)
 	}
+}
+
+func (c *comparison) hasUnchecked(application string) bool {
+	return slices.ContainsFunc(slices.Collect(maps.Keys(c.unchecked)), func(id string) bool { return c.results[id].application() == application })
 }
 
 // fate is what the second commit has done to an object.
@@ -173,6 +184,9 @@ func (c *comparison) fateOf(object string) fate {
 
 func (f fate) isHook() bool { return len(f.sent) > 0 && f.sent[0].HookType != "" }
 
+// isRepeated reports whether a retry has met what the first attempt has created.
+func (f fate) isRepeated() bool { return f.isHook() || f.before == nil && f.after != nil }
+
 // effects returns the correct effects.
 func (f fate) effects() []string {
 	switch {
@@ -193,7 +207,7 @@ func (f fate) effects() []string {
 	case f.before.GetUID() != f.after.GetUID():
 		return []string{"recreated"}
 	case reflect.DeepEqual(withoutGeneration(f.before), withoutDefault(f.after)) && !reflect.DeepEqual(withoutGeneration(f.before), withoutGeneration(f.after)):
-		return []string{"updated", "unchanged"} // the server adds the new default of a CRD when it reads
+		return []string{"updated", "unchanged", "orphaned"} // the server adds the new default of a CRD when it reads
 	case !reflect.DeepEqual(withoutGeneration(f.before), withoutGeneration(f.after)):
 		return []string{"updated"}
 	}
@@ -227,18 +241,32 @@ func (c *comparison) compareObject(f fate) {
 		c.counts["objects skipped, as celgate does not know the generated names of old hooks"]++
 	case failure >= 0 && isDenied:
 		c.counts["objects that fail in both"]++
-	case failure >= 0 && isReported && !f.isHook() && !c.isExcused(f.application): // a retry meets the hooks of the first attempt
+	case failure >= 0 && isReported && !f.isRepeated() && !c.isExcused(f.application):
 		c.Errorf("only Argo CD fails %s: %.400q", f.id, f.sent[failure].Message)
 	case f.sync.Error != "" && (len(f.sent) == 0 || f.isHook() || failure >= 0):
 		c.counts["objects skipped, as their sync has failed"]++
 	case isDenied && len(f.sent) > 0 && !r.isHypothetical():
 		c.Errorf("only celgate fails %s: %.400q", f.id, r.Message)
 	case isDenied: // compareSync has judged it
+	case f.isHook() && c.racing[f.application]:
+		c.counts["hooks skipped, as celgate reports a race in their sync"]++
+	case r.Phase == "SyncFail" && c.Old.fails(f.application):
+		c.counts["hooks skipped, as only the failure of the base has run them"]++
+	case f.before == nil && c.leavesFailedBase(f):
+		c.counts["objects skipped, as they leave an Application whose base has never deployed them"]++
 	case !isReported && f.before == nil && f.after != nil && f.after.GetKind() == "Namespace" && len(f.after.GetLabels()) == 1:
 		c.counts["namespaces skipped, as celgate lists those of CreateNamespace=true only if they have metadata"]++
 	default:
 		c.compareEffect(f, cmp.Or(r.Effect.Type, "unchanged"))
 	}
+}
+
+func (c *comparison) leavesFailedBase(f fate) bool {
+	_, name, _ := strings.Cut(f.id, "/")
+	return slices.ContainsFunc(c.order, func(old string) bool {
+		has := func(version *commit) bool { return strings.Contains(version.objects[old], "name: "+name+",") }
+		return c.Old.fails(old) && has(c.old) && !has(c.new)
+	})
 }
 
 // isOnlyOfRequest reports whether celgate expects no sync, as the change edits only the Application, or that has only hooks.

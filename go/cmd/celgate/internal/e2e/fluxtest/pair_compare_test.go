@@ -214,7 +214,7 @@ func (c *pairComparison) reasonToSkip(r *report, id string) string {
 		return "their unit fails or is not checked"
 	case r.doomed[id]:
 		return "celgate denies them"
-	case c.isStopped(c.Old, owners[0]):
+	case c.isStopped(c.Old, owners[0]), c.isStopped(c.Old, c.parentOf(owners[1])):
 		return "their unit fails in the base"
 	}
 	return ""

@@ -22,6 +22,8 @@ type Part struct {
 	IsRelease bool
 	// Namespace is that of a release among other parts.
 	Namespace string
+	// MayReach is nil unless it is such a release. It reports whether that may have objects in a namespace.
+	MayReach func(namespace string) bool
 	// Trigger differs if a release is upgraded even though its manifests stay the same.
 	Trigger string
 	// LooksUp has the kinds that the chart of a release may look up among the other parts. AnyKind stands for a computed one.
