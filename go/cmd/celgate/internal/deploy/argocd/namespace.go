@@ -42,7 +42,7 @@ func isWorthReporting(t *task, v *cluster.Response, target *deployer.Target) boo
 	if t.IsImplied {
 		return isNew && hasFinding
 	}
-	return isNew || hasFinding || target.Pass.IsUpdate()
+	return isNew || hasFinding || target.Pass != nil
 }
 
 // isDefinedElsewhere reports whether a namespace has metadata, which CreateNamespace=true alone cannot have given it.

@@ -188,7 +188,8 @@ func (c *pairComparison) compareUnit(r *report, id string) {
 		c.tolerate("celgate denies a swap of node ports with force, which Flux has won by a race")
 	case failure == "":
 		c.Errorf("%s: only celgate fails %s: %.400q", r.flag, id, r.denials[id])
-	case consequence.MatchString(failure) && slices.ContainsFunc(slices.Collect(maps.Keys(r.denials)), failsInBoth):
+	case consequence.MatchString(failure) && slices.ContainsFunc(slices.Collect(maps.Keys(r.denials)), failsInBoth),
+		slices.ContainsFunc(c.formerOwners(id, failure), failsInBoth):
 		c.counts["units skipped, as they may wait for a unit that fails in both"]++
 	case consequence.MatchString(failure) && slices.ContainsFunc(slices.Collect(maps.Keys(r.unchecked)), fails):
 		c.counts["units skipped, as they may wait for a failed unit that celgate reports as not checked"]++
@@ -198,6 +199,16 @@ func (c *pairComparison) compareUnit(r *report, id string) {
 	default:
 		c.Errorf("%s: only Flux fails %s: %.400q", r.flag, id, failure)
 	}
+}
+
+// formerOwners returns the units from which the objects in a failure's message move to a unit.
+func (c *pairComparison) formerOwners(unit, failure string) (owners []string) {
+	for id, owner := range c.new.owners {
+		if _, name, _ := strings.Cut(id, "/"); owner == unit && strings.Contains(failure, `"`+name+`"`) {
+			owners = append(owners, c.old.owners[id])
+		}
+	}
+	return owners
 }
 
 // isOtherThanWonRace is false for a denial of a node port that Flux has got by recreating the Service.
