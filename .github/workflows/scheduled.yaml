@@ -25,6 +25,7 @@ jobs:
         - test-flux
         - test-argo SEED=3 CELGATE_COMMITS=19
         - test-base
+        - test-selection
         - test-shortcuts
         - test-upstream
         - test-versions
