@@ -119,6 +119,9 @@ func TestImportsCrossNoBorder(t *testing.T) {
 func TestOnlyTheFileSystemOpensFiles(t *testing.T) {
 	opens := regexp.MustCompile(`^(os\.(Open|Create|Read|Write|Remove|Rename|Mkdir|DirFS)|filepath\.Walk)`)
 	eachSource(t, func(path string, positions *token.FileSet, file *ast.File) {
+		if strings.HasPrefix(path, "internal/e2e/") { // only tests import these packages
+			return
+		}
 		for node := range ast.Preorder(file) {
 			call, ok := node.(*ast.SelectorExpr)
 			if ok && opens.MatchString(fmt.Sprint(call.X, ".", call.Sel)) && !strings.HasPrefix(path, "internal/input/files/") {
