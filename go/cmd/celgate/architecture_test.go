@@ -119,7 +119,7 @@ func TestImportsCrossNoBorder(t *testing.T) {
 func TestOnlyTheFileSystemOpensFiles(t *testing.T) {
 	opens := regexp.MustCompile(`^(os\.(Open|Create|Read|Write|Remove|Rename|Mkdir|DirFS)|filepath\.Walk)`)
 	eachSource(t, func(path string, positions *token.FileSet, file *ast.File) {
-		if strings.HasPrefix(path, "internal/e2e/") { // only tests import these packages
+		if path == "internal/e2e/pairtest/repository.go" { // it writes the repositories of tests
 			return
 		}
 		for node := range ast.Preorder(file) {
