@@ -134,7 +134,7 @@ func (k *kustomization) resultOf(built *buildReply) *gitops.Result {
 // isAwaited reports whether an object is in the first two stages of ApplyAllStaged. The controller's library is newer than
 // ours, and has CSIDrivers there, too.
 func isAwaited(object *unstructured.Unstructured) bool {
-	return ssautils.IsClusterDefinition(object) || ssautils.IsClassDefinition(object) || object.GetKind() == "CSIDriver"
+	return stageOf(object) < 2 || object.GetKind() == "CSIDriver"
 }
 
 // placeOf converts a place that the worker has returned.

@@ -39,7 +39,7 @@ func (r *rollout) isInTheWay(service Leftover, leftovers []Leftover, owner *unit
 	text, _ := service.MarshalJSON() // it was decoded from JSON
 	addresses := sets.New(deployer.FixedAddresses(string(text))...)
 	for o, u := range r.all {
-		if u == nil || o.Key.Kind != "Service" || !slices.ContainsFunc(deployer.FixedAddresses(o.JSON), addresses.Has) {
+		if u == nil || !o.claimsAny(addresses) {
 			continue
 		}
 		handover := Handover{From: service, To: o.Key, ToExists: r.before != nil && r.before.objectAt(o.Key) != nil, Leftovers: leftovers}
@@ -48,6 +48,11 @@ func (r *rollout) isInTheWay(service Leftover, leftovers []Leftover, owner *unit
 		}
 	}
 	return false
+}
+
+// claimsAny reports whether an object is a Service with one of some ports or addresses.
+func (o *Object) claimsAny(addresses sets.Set[string]) bool {
+	return o.Key.Kind == "Service" && slices.ContainsFunc(deployer.FixedAddresses(o.JSON), addresses.Has)
 }
 
 // holderOf returns the unit with another Service that has a port or address of an object, or nil. The rollout may be nil.
@@ -60,7 +65,7 @@ func (r *rollout) holderOf(service *Object) *unit {
 		return nil
 	}
 	for o, u := range r.all {
-		if o.Key.Kind == "Service" && o.Key != service.Key && slices.ContainsFunc(deployer.FixedAddresses(o.JSON), addresses.Has) {
+		if o.Key != service.Key && o.claimsAny(addresses) {
 			return u
 		}
 	}

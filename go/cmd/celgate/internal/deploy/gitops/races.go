@@ -30,9 +30,12 @@ func (t *Transition) currentUnitOf(v *deployer.Delivery) *unit {
 
 // Frees implements deployer.Transition. A unit that fails neither prunes its children, nor lets those run that depend on it.
 func (t *Transition) Frees(before, after *deployer.Delivery) bool {
+	if !t.Deletes(before) {
+		return false
+	}
 	taker := t.currentUnitOf(after)
-	if !t.Deletes(before) || taker == nil || !taker.controller.TriesFirst {
-		return t.Deletes(before)
+	if taker == nil || !taker.controller.TriesFirst {
+		return true
 	}
 	for u := t.unitOf(before); u != nil; u = u.parent {
 		if actor := t.successor(u); actor != nil {
