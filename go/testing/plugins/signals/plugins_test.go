@@ -120,15 +120,14 @@ func counter(t *testing.T, name string, labels map[string]string) float64 {
 	return 0
 }
 
-// logged returns what a function logs.
+// logged returns what a function logs. The plugins' informers use klog meanwhile, so klog.CaptureState would race with them.
 func logged(do func()) string {
-	defer klog.CaptureState().Restore()
 	var log bytes.Buffer
-	klog.LogToStderr(false)
 	// The output for INFO gets the lines of all severities.
 	klog.SetOutput(io.Discard)
 	klog.SetOutputBySeverity("INFO", &log)
+	klog.LogToStderr(false)
 	do()
-	klog.Flush()
+	klog.LogToStderr(true) // it takes the lock under which klog writes, so nothing is written to the buffer afterwards
 	return log.String()
 }
