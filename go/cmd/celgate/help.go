@@ -17,7 +17,7 @@ var checkFlagGroups = []struct{ title, names string }{
 	{"What the cluster has", "policies with snapshot complete kubernetes"},
 	{"Output", "output report verbose all debug"},
 	{"Exit status", "fail-on strict pods"},
-	{"How objects are sent", "namespace as as-group operation subresource dry-run server-side force-conflicts field-manager helm-client-side"},
+	{"How objects are sent", "namespace as as-group as-uid as-user-extra operation subresource dry-run server-side force-conflicts field-manager helm-client-side"},
 	{"Builds", "enable-remote enable-helm enable-plugins worker-memory worker-timeout"},
 	{"Connection to a real cluster", "kubeconfig context request-timeout"},
 	{"General", "config no-config root help"},

@@ -113,7 +113,7 @@ func (a *attempt) forward(mapping *meta.RESTMapping, f Forwarded, response *kube
 	if before.object != nil && a.isRealSecret(key) {
 		f.Body = restoreValues(f.Body, before.object)
 	}
-	if *response, err = f.Send(a.ctx, a.session.Transport(a.User, a.Groups)); err != nil {
+	if *response, err = f.Send(a.ctx, a.session.Transport(a.Sender())); err != nil {
 		return err
 	}
 	if response.Failed() {

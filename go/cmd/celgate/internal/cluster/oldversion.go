@@ -130,7 +130,7 @@ func (c *Cluster) establish(session *apiserver.Session, old *oldVersion, mapping
 		return err
 	}
 	options := kubeclient.Options{ServerSide: r.ServerSide, FieldManager: r.FieldManager, FieldValidation: r.FieldValidation}
-	client, err := kubeclient.New(session.Transport("", nil), own, options)
+	client, err := kubeclient.New(session.Transport(nil), own, options)
 	if err != nil {
 		return err
 	}

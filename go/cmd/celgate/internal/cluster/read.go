@@ -91,7 +91,7 @@ func (r *Reader) read(ctx context.Context, raw kubeclient.RawRequest) (kubeclien
 	} else if err != nil {
 		r.assume("the cluster has none of these objects, which Helm asks for", err.Error(), "Allow them to be read, or add them with --with FILE")
 	}
-	response, err := raw.Send(ctx, session.Transport(r.Request.User, r.Request.Groups))
+	response, err := raw.Send(ctx, session.Transport(r.Request.Sender()))
 	return response, info, err
 }
 

@@ -87,7 +87,7 @@ func (a *attempt) sendTo(mapping *meta.RESTMapping) error {
 
 // write uses kubectl to create or update the object, or one of its subresources.
 func (a *attempt) write(mapping *meta.RESTMapping, before *oldVersion, subresource string) error {
-	client, err := kubeclient.New(a.session.Transport(a.User, a.Groups), mapping, a.Options)
+	client, err := kubeclient.New(a.session.Transport(a.Sender()), mapping, a.Options)
 	if err != nil {
 		return err
 	}
@@ -140,6 +140,8 @@ func (a *attempt) sendRaw(r *apiserver.Request, body any) error {
 	r.Name = a.object.GetName()
 	r.User = a.User
 	r.Groups = a.Groups
+	r.UID = a.UID
+	r.Extra = a.Extra
 	if r.Name == "" {
 		return undecidablef("the %s has no name", a.object.GetKind())
 	}

@@ -59,7 +59,7 @@ func TryCreate(server *apiserver.Server, object *unstructured.Unstructured) erro
 	session := server.Begin()
 	defer session.End()
 	session.Remove(mapping.Resource.GroupResource(), object.GetName())
-	client, err := kubeclient.New(session.Transport("", nil), mapping, kubeclient.Options{})
+	client, err := kubeclient.New(session.Transport(nil), mapping, kubeclient.Options{})
 	if err == nil {
 		_, err = client.Create(object)
 	}

@@ -4,9 +4,11 @@ import (
 	"bytes"
 	"cmp"
 	"context"
+	"fmt"
 	"net/http"
 	"net/url"
 	"path"
+	"strings"
 
 	authenticationv1 "k8s.io/api/authentication/v1"
 	"k8s.io/apimachinery/pkg/runtime/schema"
@@ -30,6 +32,8 @@ type Request struct {
 	// User is the requesting user. It defaults to an administrator.
 	User   string
 	Groups []string
+	UID    string
+	Extra  map[string][]string
 	// Accept is the media type of the answer. It defaults to JSON.
 	Accept string
 	// UserAgent defaults to kubectl. The server takes the default field manager from it.
@@ -47,14 +51,21 @@ func (r *Request) httpRequest(ctx context.Context) (*http.Request, error) {
 	sent.Header.Set("Content-Type", "application/json")
 	sent.Header.Set("Accept", cmp.Or(r.Accept, "application/json"))
 	sent.Header.Set("User-Agent", cmp.Or(r.UserAgent, "kubectl"))
-	impersonate(sent, r.User, r.Groups)
+	impersonate(sent, &user.DefaultInfo{Name: r.User, UID: r.UID, Groups: r.Groups, Extra: r.Extra})
 	return sent, nil
 }
 
-func impersonate(r *http.Request, name string, groups []string) {
-	if name != "" {
-		r.Header.Set(authenticationv1.ImpersonateUserHeader, name)
-		r.Header[authenticationv1.ImpersonateGroupHeader] = groups
+func impersonate(r *http.Request, sender *user.DefaultInfo) {
+	if sender == nil || sender.Name == "" {
+		return
+	}
+	r.Header.Set(authenticationv1.ImpersonateUserHeader, sender.Name)
+	r.Header.Set(authenticationv1.ImpersonateUIDHeader, sender.UID)
+	r.Header[authenticationv1.ImpersonateGroupHeader] = sender.Groups
+	for key, values := range sender.Extra {
+		// The server lowers the name of the header before it unescapes the key, so only escaped letters keep their case.
+		escaped := strings.ReplaceAll(fmt.Sprintf(" % x", key), " ", "%")
+		r.Header[authenticationv1.ImpersonateUserExtraHeaderPrefix+escaped] = values
 	}
 }
 

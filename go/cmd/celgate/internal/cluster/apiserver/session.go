@@ -25,6 +25,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	auditapi "k8s.io/apiserver/pkg/apis/audit"
 	"k8s.io/apiserver/pkg/audit"
+	"k8s.io/apiserver/pkg/authentication/user"
 	"k8s.io/apiserver/pkg/endpoints/request"
 	"k8s.io/client-go/tools/cache"
 	api "k8s.io/kubernetes/pkg/apis/core"
@@ -247,11 +248,11 @@ func (s *Session) Send(ctx context.Context, r *Request) (*Answer, error) {
 	return answer, err
 }
 
-// Transport returns a client transport for this session. An empty user is an administrator.
-func (s *Session) Transport(user string, groups []string) http.RoundTripper {
+// Transport returns a client transport for this session. A nil or unnamed sender is an administrator.
+func (s *Session) Transport(sender *user.DefaultInfo) http.RoundTripper {
 	return transportFunc(func(r *http.Request) (*http.Response, error) {
 		sent := r.Clone(r.Context())
-		impersonate(sent, user, groups)
+		impersonate(sent, sender)
 		_, received, err := s.do(sent)
 		if err != nil {
 			return nil, err

@@ -73,7 +73,9 @@ func (s *Suite) Requests(test *Test, variables manifests.Variables) (r Requests,
 			return r, fmt.Errorf("patch: %w", err)
 		}
 	}
-	r.Request.Request = settings.Request{Operation: test.Operation, Subresource: test.Subresource, User: test.User.Name, Groups: test.User.Groups}
+	r.Request.Request = settings.Request{User: test.User.Name, Groups: test.User.Groups, UID: test.User.UID, Extra: test.User.Extra}
+	r.Request.Operation = test.Operation
+	r.Request.Subresource = test.Subresource
 	r.Request.ServerSide = test.ServerSide
 	r.Request.ForceConflicts = test.ForceConflicts
 	r.Request.Pods = test.Pods

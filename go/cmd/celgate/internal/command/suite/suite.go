@@ -81,8 +81,10 @@ type Test struct {
 
 // User sends a request.
 type User struct {
-	Name   string   `json:"name"`
-	Groups []string `json:"groups"`
+	Name   string              `json:"name"`
+	Groups []string            `json:"groups"`
+	UID    string              `json:"uid"`
+	Extra  map[string][]string `json:"extra"`
 }
 
 // Expectation is the expected result of a test.

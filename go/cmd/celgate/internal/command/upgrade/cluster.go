@@ -52,7 +52,8 @@ func (u *run) compareCluster(ctx context.Context) error {
 func admissionsOf(t *audit.Target, page *live.Page, request *settings.Request) (all []*lint.Request) {
 	var sender *user.DefaultInfo
 	if request.User != "" {
-		sender = &user.DefaultInfo{Name: request.User, Groups: append(slices.Clone(request.Groups), user.AllAuthenticated)}
+		sender = request.Sender()
+		sender.Groups = append(slices.Clone(request.Groups), user.AllAuthenticated)
 	}
 	for _, item := range page.Objects {
 		object := item.(*unstructured.Unstructured)

@@ -86,6 +86,8 @@ func (s *Settings) addRequestFlags(flags *pflag.FlagSet) {
 	request := &s.Request
 	flags.StringVar(&request.User, "as", "", "User to send the requests as. Defaults to an administrator")
 	flags.StringArrayVar(&request.Groups, "as-group", nil, "Group of the user. Can be repeated")
+	flags.StringVar(&request.UID, "as-uid", "", "UID of the user")
+	flags.Var(&parsedFlag{"key=value", "", s.parseExtra}, "as-user-extra", "Entry of the user's extra. Can be repeated, also for one key")
 	flags.Var(&request.Operation, "operation",
 		"How to send objects: apply, create or delete (like the kubectl commands), update (without apply's annotation), or connect")
 	flags.BoolVar(&request.ServerSide, "server-side", false, "Use server-side apply, as Flux and Argo CD can")
@@ -122,6 +124,17 @@ func (s *Settings) parseDryRun(text string) error {
 		return errors.New("it must be server or none")
 	}
 	s.Request.DryRun = text == "server"
+	return nil
+}
+
+// parseExtra lowers the key, as a server does with the header that kubectl sends.
+func (s *Settings) parseExtra(text string) error {
+	key, value, ok := strings.Cut(text, "=")
+	if !ok || key == "" {
+		return errors.New("it must be key=value")
+	}
+	key = strings.ToLower(key)
+	s.Request.Extra[key] = append(s.Request.Extra[key], value)
 	return nil
 }
 

@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"strings"
 
+	"k8s.io/apiserver/pkg/authentication/user"
+
 	"github.com/celgate/celgate/go/cmd/celgate/internal/kube/kubeclient"
 )
 
@@ -17,6 +19,8 @@ type Request struct {
 	// User defaults to an administrator.
 	User   string
 	Groups []string
+	UID    string
+	Extra  map[string][]string
 	kubeclient.Options
 	// Recreate is true if the tool deletes the object first.
 	Recreate bool
@@ -27,8 +31,8 @@ type Request struct {
 // Validate fails if the fields contradict each other.
 func (r *Request) Validate() error {
 	switch {
-	case r.User == "" && len(r.Groups) > 0:
-		return errors.New("groups require a user: specify one with --as")
+	case r.User == "" && (len(r.Groups) > 0 || r.UID != "" || len(r.Extra) > 0):
+		return errors.New("a UID, extra and groups require a user: specify one with --as")
 	case r.Operation == Connect && r.Subresource == "":
 		return errors.New("--operation=connect needs --subresource")
 	case r.ForceConflicts && !r.ServerSide:
@@ -37,6 +41,11 @@ func (r *Request) Validate() error {
 		return fmt.Errorf("--server-side does not work with --operation=%s", r.Operation.String())
 	}
 	return nil
+}
+
+// Sender returns the user. Its name is empty for an administrator.
+func (r *Request) Sender() *user.DefaultInfo {
+	return &user.DefaultInfo{Name: r.User, UID: r.UID, Groups: r.Groups, Extra: r.Extra}
 }
 
 // Applies reports whether the object is sent with `kubectl apply`. Client-side apply does not support subresources.

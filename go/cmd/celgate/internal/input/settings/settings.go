@@ -162,7 +162,7 @@ const (
 func New() *Settings {
 	return &Settings{
 		Workers:  worker.Limits{Memory: 1 << 30, Time: 2 * time.Minute},
-		Request:  Request{Operation: Apply},
+		Request:  Request{Operation: Apply, Extra: map[string][]string{}},
 		FailOn:   FailOnDeny,
 		fromFile: map[string]bool{},
 	}
