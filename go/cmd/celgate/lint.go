@@ -9,8 +9,12 @@ import (
 	"github.com/spf13/cobra"
 	"k8s.io/kubectl/pkg/util/term"
 
+	"github.com/celgate/celgate/go/cmd/celgate/internal/check/pipeline"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster/apiserver"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/command/lint"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/deploy/deployer"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/deploy/helm"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/input/files"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/manifests"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/repository"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/settings"
@@ -19,6 +23,8 @@ import (
 	"github.com/celgate/celgate/go/cmd/celgate/internal/output/redact"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/output/report"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/support/display"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/support/lists"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/support/secrets"
 )
 
 func newLintCommand(s *settings.Settings) *cobra.Command {
@@ -28,7 +34,7 @@ func newLintCommand(s *settings.Settings) *cobra.Command {
 		Short: "Find policy mistakes that the API server accepts",
 		Long: `Find mistakes that the API server accepts in ValidatingAdmissionPolicies, MutatingAdmissionPolicies
 and their bindings. Input is read from files, directories or standard input ("-"), and defaults to
-the current directory.
+the current directory. Charts are rendered, and the exclusions of celgate.yaml apply.
 
 ` + rules() + `
 Referenced policies and params are looked up in all files. If you supply any object of a kind,
@@ -64,14 +70,26 @@ policy is invalid.`,
 	return command
 }
 
-// findLintSources sets the files of options. They are taken as they are, without builds.
+// findLintSources sets the files of options. Charts are rendered, and other files are taken as they are.
 func findLintSources(command *cobra.Command, s *settings.Settings, options *lint.Options) error {
-	linted, err := repository.Scan(s.Files, s.Paths, repository.Options{NoIgnore: true})
+	linted, err := repository.Scan(s.Files, s.Paths, repository.Options{NoIgnore: true, Markers: []string{helm.ChartFile}})
 	if err != nil {
 		return err
 	}
+	skipped := linted.Account().Skipped
+	for _, file := range linted.Unclaimed() {
+		if isExcludedFromLint(s, file.Name) {
+			linted.Claim(file, repository.Excluded)
+		}
+	}
+	rendered, err := renderCharts(command, s, linted)
+	if err != nil {
+		return fmt.Errorf("rendering a chart: %w", err)
+	}
+	options.Rendered = slices.DeleteFunc(rendered.Policies, func(d *manifests.Document) bool { return isExcludedFromLint(s, d.File) })
 	options.Policies = linted.Sources(s.Variables)
-	warn(command, linted.Account().Unread()...)
+	skipped = slices.DeleteFunc(append(skipped, rendered.Skipped...), func(f repository.SkippedFile) bool { return isExcludedFromLint(s, f.File) })
+	warn(command, repository.Account{Skipped: skipped}.Unread()...)
 	if s.IsFromFile("with") {
 		options.CRDs = configuredCRDs(command, s)
 		return nil
@@ -85,12 +103,34 @@ func findLintSources(command *cobra.Command, s *settings.Settings, options *lint
 	return nil
 }
 
+// isExcludedFromLint ignores the exclusion of a path that the user has named, or has listed under the key `policies`.
+func isExcludedFromLint(s *settings.Settings, name string) bool {
+	return s.Exclude.Match(name) && !slices.ContainsFunc(slices.Concat(s.Paths, s.Policies), func(path string) bool {
+		return s.Exclude.Match(path) && files.Within(files.Canonical(path), files.Canonical(name))
+	})
+}
+
+// renderCharts claims the files of the local charts, and returns the objects of all their releases as Policies.
+func renderCharts(command *cobra.Command, s *settings.Settings, linted *repository.Repository) (*pipeline.Existing, error) {
+	p := newPipeline(command, s)
+	defer p.Close()
+	charts := *s
+	charts.Snapshot = ""
+	charts.With = nil
+	charts.Policies = nil
+	for _, release := range helm.Releases(&deployer.Workspace{Settings: s, Repository: linted, Existing: true}) {
+		charts.Policies = lists.AppendNew(charts.Policies, release.Path)
+	}
+	return p.ReadExisting(command.Context(), &charts)
+}
+
 // configuredCRDs takes only the CRDs from the key `with`. Lint would take its other objects for all of their kinds.
 func configuredCRDs(command *cobra.Command, s *settings.Settings) []*manifests.Document {
 	p := newPipeline(command, s)
 	defer p.Close()
 	offline := *s
 	offline.Snapshot = ""
+	offline.Policies = nil
 	offline.With = slices.DeleteFunc(slices.Clone(s.With), func(path string) bool { return path == live.Path })
 	existing, err := p.ReadExisting(command.Context(), &offline)
 	if err != nil {
@@ -110,6 +150,7 @@ func writeFindings(command *cobra.Command, s *settings.Settings, options *lint.O
 	if err != nil {
 		return err
 	}
+	copied := secrets.Of(slices.Concat(lists.Map(options.Rendered, func(d *manifests.Document) []string { return d.Secrets })...))
 	written := found
 	invalid := 0
 	if s.Output == "text" {
@@ -119,7 +160,7 @@ func writeFindings(command *cobra.Command, s *settings.Settings, options *lint.O
 		if finding.Rule == lint.Invalid {
 			invalid++
 		}
-		if err := out.Add(redact.Hide(result(&finding), nil)); err != nil {
+		if err := out.Add(redact.Hide(result(&finding), copied)); err != nil {
 			return err
 		}
 	}

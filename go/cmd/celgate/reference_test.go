@@ -59,8 +59,8 @@ func writeKeys(t *testing.T, page io.Writer) {
 	}
 	fmt.Fprint(page, "\n## celgate.yaml\n\nA flag replaces its key, also if the value is a list. [celgate.schema.json](../celgate.schema.json) is the schema for editors.\n"+
 		"`test` uses most keys only for [suites that need them](../checking/policies.md#share-settings-between-suites). `lint` takes only the version\n"+
-		"from `snapshot`, and only the CRDs from `with`. It does not build the kustomizations and charts that it lints: `charts` and\n"+
-		"`loadRestrictor` serve only to build those CRDs.\n\n| key | flag | used by | meaning |\n| --- | --- | --- | --- |\n")
+		"from `snapshot`, and only the CRDs from `with`. It lints the paths under `policies` even if `exclude` matches them.\n"+
+		"It builds kustomizations only for those CRDs.\n\n| key | flag | used by | meaning |\n| --- | --- | --- | --- |\n")
 	for _, key := range settings.Keys {
 		users := slices.DeleteFunc(slices.Sorted(maps.Keys(keysOf)), func(name string) bool { return !slices.Contains(keysOf[name], key.Name) })
 		flag := strings.TrimPrefix("`--"+key.Flag+"`", "`--`")

@@ -47,9 +47,9 @@ var keysOf = map[string][]string{
 	"check":   settings.KeysExcept(),
 	"explain": settings.KeysExcept("failOn", "strict", "exceptions"),
 	"upgrade": settings.KeysExcept("failOn", "strict", "exceptions", "pods"),
-	// Policies and test data are often excluded from check, so exclude is not for test and lint.
+	// Policies and test data are often excluded from check, so exclude is not for test, and policies overrides it for lint.
 	"test": append([]string{"kubernetes", "policies", "with", "snapshot", "crds", "complete", "namespace", "skipUnknown", "skipKinds"}, settings.BuildKeys...),
-	"lint": append([]string{"kubernetes", "with", "snapshot"}, settings.BuildKeys...),
+	"lint": append([]string{"kubernetes", "policies", "with", "snapshot", "exclude"}, settings.BuildKeys...),
 	"pull": append([]string{"kubernetes", "policies", "with", "snapshot", "crds", "namespace", "exclude", "clusters", "checkout", "flux", "argoCD"}, settings.BuildKeys...),
 	// These two are about a real cluster, so they take its version.
 	"audit":    settings.BuildKeys,

@@ -90,9 +90,9 @@ func (b *binding) policyKind() string { return strings.TrimSuffix(b.Kind(), "Bin
 
 // read reads all files.
 func (l *linter) read(options *Options) error {
-	for _, crd := range options.CRDs {
-		if err := l.classify(&document{crd, manifests.Fields{}, true}); err != nil {
-			return &manifests.Error{Place: crd.Place, Err: err}
+	for i, d := range slices.Concat(options.CRDs, options.Rendered) {
+		if err := l.classify(&document{d, manifests.Fields{}, i < len(options.CRDs)}); err != nil {
+			return &manifests.Error{Place: d.Place, Err: err}
 		}
 	}
 	for i, source := range slices.Concat(options.Policies, options.With) {

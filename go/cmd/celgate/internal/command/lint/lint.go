@@ -42,6 +42,8 @@ const Invalid = "invalid"
 type Options struct {
 	// Policies have policies, bindings and other objects. Findings are about them.
 	Policies []manifests.Source
+	// Rendered are the objects of charts. They count like those of Policies.
+	Rendered []*manifests.Document
 	// With and CRDs have other existing objects.
 	With []manifests.Source
 	CRDs []*manifests.Document

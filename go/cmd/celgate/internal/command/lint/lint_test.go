@@ -58,10 +58,9 @@ func TestRules(t *testing.T) {
 			if !slices.ContainsFunc(expected, func(line string) bool { return strings.HasSuffix(line, " "+rule.Name) }) {
 				t.Errorf("%s expects no finding of its rule", file)
 			}
-			options := &Options{Policies: fileSource(file)}
-			if rule.Name != NoBinding {
-				options.Ignore = []string{NoBinding}
-			}
+			// For brevity, the examples of other rules have no bindings and check no init containers.
+			ignored := slices.DeleteFunc([]string{NoBinding, InitContainers}, func(name string) bool { return name == rule.Name })
+			options := &Options{Policies: fileSource(file), Ignore: ignored}
 			findings, _, err := Run(context.Background(), options)
 			if err != nil {
 				t.Fatal(err)

@@ -3,6 +3,8 @@ package lint
 import (
 	"fmt"
 	"net/http"
+	"regexp"
+	"slices"
 
 	"github.com/google/cel-go/common/types"
 	"github.com/google/cel-go/common/types/ref"
@@ -16,6 +18,7 @@ import (
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster/apiserver"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/kube/objectdiff"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/support/lists"
 	"github.com/celgate/celgate/go/internal/trace"
 )
 
@@ -40,8 +43,10 @@ func (l *linter) checkMutations(s *stage, t *Request, o *trialResult) error {
 		value := activation.Evaluate(x.Program)
 		failure := o.failure(x.Index)
 		switch {
-		case types.IsUnknown(value):
+		case types.IsUnknown(value), failure != nil && unescapedSlash.MatchString(x.Text): // checkReads has better advice
 			return nil
+		case failure != nil && t.isSelectedByName && !failure.Fatal && (types.IsError(value) || p.Mutations[x.Index].JSONPatch != nil):
+			return nil // the author knows which fields the named object has
 		case failure != nil && types.IsError(value):
 			l.reportFailure(p, s.binding, t, x, value)
 			return nil
@@ -49,10 +54,11 @@ func (l *linter) checkMutations(s *stage, t *Request, o *trialResult) error {
 			l.reportPatchError(p, t, x, failure, !applied.Plain && copiesStruct(value))
 			return nil
 		}
-		_, pruned, err := l.server.ChangesOf(o.evaluated, applied)
+		changes, pruned, err := l.server.ChangesOf(o.evaluated, applied)
 		if err != nil {
 			return err
 		}
+		l.checkMutatedContainers(p, x, changes)
 		for _, change := range pruned {
 			l.report(p.document, PatchError, x.Field, 1,
 				fmt.Sprintf("%s has no field %s: the server drops it from the object",
@@ -61,6 +67,24 @@ func (l *linter) checkMutations(s *stage, t *Request, o *trialResult) error {
 		}
 	}
 	return l.checkUpdate(p, t, o)
+}
+
+var (
+	// unescapedSlash matches a path of a patch that leads into the value of a label or annotation, which is a string.
+	unescapedSlash = regexp.MustCompile(`\bpath:\s*['"][^'"]*/metadata/(?:labels|annotations)/([^/'"]+/[^'"]*)`)
+	// twoContainers matches changes that restrict the first two containers. Other fields, such as env, are often only for the application.
+	twoContainers = regexp.MustCompile(`spec containers 0 (image|imagePullPolicy|securityContext|resources)\b.*spec containers 1 (image|security|resources)`)
+)
+
+// checkMutatedContainers reports a mutation of each container, unless the policy or a counterpart reads init containers.
+func (l *linter) checkMutatedContainers(p *policy, x *expression, changes []objectdiff.Change) {
+	found := twoContainers.FindStringSubmatch(fmt.Sprint(lists.Map(changes, func(c objectdiff.Change) []any { return c.Path })))
+	if found != nil && !slices.ContainsFunc(l.policies, func(other *policy) bool {
+		return other.Mutating && other.reads("initContainers") && (other == p || !other.reads("containers"))
+	}) {
+		l.report(p.document, InitContainers, x.Field, 1, found[1]+" is set for containers, but not for initContainers, which include sidecars",
+			"make the same change to each of the initContainers, if there are any")
+	}
 }
 
 func (l *linter) reportPatchError(p *policy, t *Request, x *expression, failure *trace.Failure, copiesStruct bool) {
@@ -115,11 +139,11 @@ func (l *linter) checkUpdate(p *policy, t *Request, o *trialResult) error {
 	if err != nil {
 		return err
 	}
-	refusal, err := l.updateRejection(t.OldObject, changed)
-	if err != nil || refusal == nil || refusal.Reason != metav1.StatusReasonInvalid {
+	answer, err := l.update(t.OldObject, changed)
+	if err != nil || answer.Status == nil || answer.Status.Reason != metav1.StatusReasonInvalid {
 		return err
 	}
-	if invalid, err := l.updateRejection(changed, changed); err != nil || invalid != nil {
+	if answer, err = l.update(changed, changed); err != nil || answer.Status != nil {
 		return err
 	}
 	l.report(p.document, ImmutableField, "spec.matchConstraints.resourceRules", 0,
@@ -131,8 +155,8 @@ func (l *linter) checkUpdate(p *policy, t *Request, o *trialResult) error {
 	return nil
 }
 
-// updateRejection returns the status with which the server itself rejects an update, or nil.
-func (l *linter) updateRejection(old, object *unstructured.Unstructured) (*metav1.Status, error) {
+// update returns the server's answer to an update, without policies.
+func (l *linter) update(old, object *unstructured.Unstructured) (*apiserver.Answer, error) {
 	mapping, err := l.server.Find(object.GroupVersionKind())
 	if err != nil {
 		return nil, err
@@ -147,9 +171,5 @@ func (l *linter) updateRejection(old, object *unstructured.Unstructured) (*metav
 		return nil, err
 	}
 	defer session.WithoutPolicies()()
-	answer, err := session.Send(l.ctx, request)
-	if err != nil {
-		return nil, err
-	}
-	return answer.Status, nil
+	return session.Send(l.ctx, request)
 }

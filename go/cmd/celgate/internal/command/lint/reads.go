@@ -3,12 +3,14 @@ package lint
 import (
 	"cmp"
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
 
 	"github.com/google/cel-go/cel"
 	celast "github.com/google/cel-go/common/ast"
 	"github.com/google/cel-go/common/operators"
+	"github.com/google/cel-go/parser"
 	v1 "k8s.io/api/admissionregistration/v1"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	plugincel "k8s.io/apiserver/pkg/admission/plugin/cel"
@@ -157,10 +159,72 @@ func checkReads(l *linter, p *policy) {
 					"add pods/ephemeralcontainers to the resources of the rule for pods, with operation UPDATE")
 			}
 		}
+		if found := unescapedSlash.FindStringSubmatch(x.Text); found != nil && p.Mutating {
+			l.report(p.document, PatchError, x.Field, 1, "the patch fails, as the slash in "+found[1]+" separates two keys. Then "+p.onFailure(),
+				"use jsonpatch.escapeKey, or write "+strings.ReplaceAll(found[1], "/", "~1"))
+		}
 		if x.Role == validation && p.reads("replicas") { // missesSubresource does not see a key such as spec['replicas']
 			l.checkScale(p, x)
 		}
 	}
+}
+
+var (
+	// containerField matches the paths that matter for init containers, too. Only sidecars may have probes and hooks.
+	containerField = regexp.MustCompile(`^((?:.*template\.)?spec)\.containers\.((?:image|securityContext|resources|command|args|env|ports|volume).*)`)
+	// oneContainer matches a loop that selects a container by its name.
+	oneContainer = regexp.MustCompile(`ontainers\.(all\(\w+, \w+\.name != |(filter|exists)\(\w+, \w+\.name == )"`)
+)
+
+// checkInitContainers reports the first restriction on containers that an init container evades.
+func checkInitContainers(l *linter, p *policy) {
+	for _, x := range p.expressions {
+		tree := x.Parse()
+		paths, _ := p.ReadsOf(p.restrictions(tree, tree.Expr(), false)...).Below(plugincel.ObjectVarName)
+		for _, path := range paths {
+			found := containerField.FindStringSubmatch(strings.Join(path, "."))
+			if x.Role == validation && found != nil && l.missesInitContainers(p, found[1], found[2]) {
+				l.report(p.document, InitContainers, x.Field, 1, found[2]+" is checked for containers, but not for initContainers, which include sidecars",
+					fmt.Sprintf("check (object.%s.containers + object.%[1]s.?initContainers.orValue([]))", found[1]))
+				return
+			}
+		}
+	}
+}
+
+// restrictions returns the texts of the conditions that an expression combines. It leaves out those that require some
+// element or are about one named container, because an init container cannot evade them.
+func (p *policy) restrictions(tree *celast.AST, e celast.Expr, negated bool) []string {
+	text, _ := parser.Unparse(e, tree.SourceInfo()) // an empty text reads nothing
+	at := slices.IndexFunc(p.Spec.Variables, func(v v1.Variable) bool { return text == "variables."+v.Name })
+	switch args := e.AsCall().Args(); {
+	case at >= 0:
+		tree = p.expressions[at].Parse()
+		return p.restrictions(tree, tree.Expr(), negated)
+	case isCall(e, operators.LogicalNot):
+		return p.restrictions(tree, args[0], !negated)
+	case isCall(e, branching...):
+		return append(p.restrictions(tree, args[len(args)-2], negated), p.restrictions(tree, args[len(args)-1], negated)...)
+	case !negated && isCall(e, operators.Exists, operators.ExistsOne), negated && isCall(e, operators.All), oneContainer.MatchString(text):
+		return nil
+	}
+	return []string{text}
+}
+
+// missesInitContainers reports whether neither a policy nor a counterpart forbids the init containers of a PodSpec or
+// reads their field. Another policy is no counterpart if it reads the field of containers, too.
+func (l *linter) missesInitContainers(p *policy, spec, field string) bool {
+	isPodSpec := spec != "spec" || p.matches(pods, "", v1.Create) || p.matches(pods, "", v1.Update)
+	return isPodSpec && !slices.ContainsFunc(l.policies, func(other *policy) bool {
+		reads := other.Reads(validation)
+		isRead := func(path string) bool {
+			steps := strings.Split("object."+spec+"."+path, ".")
+			return reads.Includes(steps) || reads.Tests(steps)
+		}
+		paths, _ := reads.Below(plugincel.ObjectVarName)
+		forbids := isRead("initContainers") && !strings.Contains(fmt.Sprint(paths), "initContainers ") // it reads none of their fields
+		return (forbids || isRead("initContainers."+field)) && (other == p || !isRead("containers."+field))
+	})
 }
 
 // checkNamespaceReads reports matchConditions that read namespaceObject.

@@ -2,11 +2,13 @@ package lint
 
 import (
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
 	"time"
 
 	"github.com/google/cel-go/common/types"
+	"github.com/google/cel-go/common/types/ref"
 	v1 "k8s.io/api/admissionregistration/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
@@ -35,7 +37,8 @@ func (l *linter) tryBinding(p *policy, b *binding, trials []*Request) error {
 	if err != nil {
 		return err
 	}
-	for _, t := range s.selected(trials) {
+	trials = s.selected(trials)
+	for _, t := range append(trials, s.meetingConditions(trials)...) {
 		o, err := s.run(t)
 		switch {
 		case o == nil:
@@ -186,6 +189,78 @@ func (l *linter) checkDenial(s *stage, t *Request, o *trialResult) error {
 			"admit updates that only remove finalizers, with a matchCondition: "+exceptFinalizerRemoval)
 	}
 	return err
+}
+
+// Upstream's handlers.DeleteCollection admits each object with an empty name, which the variable request omits.
+const (
+	noName      = "the deletion of a collection, as when a namespace is deleted, has no request.name: "
+	readOldName = "read oldObject.metadata.name on DELETE"
+)
+
+var (
+	stringLiteral = regexp.MustCompile(`'[^']*'|"[^"]*"`)
+	requestName   = regexp.MustCompile(`\brequest\s*\.\??name\b`)
+	// narrowing matches the match conditions that some deletion is assumed to meet.
+	narrowing = regexp.MustCompile(`\b(oldObject\s*\.|userInfo|authorizer|request\.\??namespace)`)
+)
+
+// checkCollections reports a policy that fails for the deletion of a collection, or that such a deletion evades.
+func checkCollections(l *linter, p *policy) {
+	reader := slices.IndexFunc(p.expressions, func(x *expression) bool { return x.Role != message && requestName.MatchString(x.Text) })
+	for i, rule := range p.Spec.MatchConstraints.ResourceRules {
+		for _, name := range rule.Resources {
+			resource := schema.GroupVersionResource{Group: rule.APIGroups[0], Version: "v1", Resource: strings.TrimSuffix(name, "/*")}
+			switch {
+			case p.Mutating, name == "namespaces", !has(rule.Operations, v1.Delete), !p.matches(resource.GroupResource(), "", v1.Delete):
+			case len(rule.ResourceNames) > 0:
+				l.report(p.document, DeleteCollection, fmt.Sprintf("spec.matchConstraints.resourceRules[%d].resourceNames", i), 0,
+					noName+"it matches no resourceNames, and is not checked", "remove resourceNames, and "+readOldName)
+			case reader >= 0:
+				l.tryCollection(p, p.expressions[reader], resource)
+			}
+		}
+	}
+}
+
+// tryCollection deletes objects with the names that a policy mentions, by their name and as part of a collection.
+func (l *linter) tryCollection(p *policy, reader *expression, resource schema.GroupVersionResource) {
+	s := &stage{linter: l, policy: p, param: l.paramOf(p, p.bindingsOrNone()[0])}
+	kind, _ := l.kindOf(resource)
+	names := literalsIn(fmt.Sprint(p.Expressions()))
+	for _, name := range names {
+		for _, namespace := range names {
+			old := &unstructured.Unstructured{Object: map[string]any{"kind": kind.Kind, "metadata": map[string]any{"name": name, "namespace": namespace}}}
+			named := s.tryDeletion(&Request{Operation: admission.Delete, Resource: resource, OldObject: old, User: someone})
+			unnamed := s.tryDeletion(&Request{Operation: admission.Delete, Resource: resource, OldObject: old, User: someone, isOfCollection: true})
+			if lacksName(unnamed) && !lacksName(named) {
+				l.report(p.document, DeleteCollection, reader.Field, 1, noName+"the expression fails, and "+p.onFailure(), readOldName)
+			} else if named == types.False && unnamed == types.True {
+				l.report(p.document, DeleteCollection, reader.Field, 1, noName+"it removes objects that their name protects", readOldName)
+			}
+		}
+	}
+}
+
+func lacksName(value ref.Val) bool { return strings.HasSuffix(fmt.Sprint(value), "no such key: name") }
+
+// tryDeletion returns true if cel-go admits a deletion, and otherwise a value that is not true.
+func (s *stage) tryDeletion(t *Request) ref.Val {
+	activation, err := s.activation(t, nil)
+	if err != nil {
+		return types.WrapErr(err)
+	}
+	var result ref.Val = types.True
+	for _, x := range s.policy.expressions {
+		isAssumed := narrowing.MatchString(x.Text) && !requestName.MatchString(x.Text) && !strings.Contains(x.Text, "request.operation")
+		switch value := activation.Evaluate(x.Program); {
+		case x.Role == matchCondition && isAssumed, x.Role != matchCondition && x.Role != validation:
+		case x.Role == matchCondition && value == types.False:
+			return types.True
+		case result == types.True || lacksName(value):
+			result = value
+		}
+	}
+	return result
 }
 
 // recordAnnotations records which audit annotations a trial writes.

@@ -15,6 +15,8 @@ const (
 	NullObject           = "null-object"
 	MessageExpression    = "message-expression"
 	EphemeralContainers  = "ephemeral-containers"
+	InitContainers       = "init-containers"
+	DeleteCollection     = "delete-collection"
 	Scale                = "scale"
 	Subresource          = "subresource"
 	NoSuchResource       = "no-such-resource"
@@ -43,6 +45,8 @@ var Rules = []Rule{
 	{NullObject, "an expression reads object on DELETE, or oldObject on CREATE, where it is null"},
 	{MessageExpression, "a messageExpression fails when it is needed, and there is no message"},
 	{EphemeralContainers, "ephemeralContainers are checked, and the rules have pods but not pods/ephemeralcontainers"},
+	{InitContainers, "a field of all containers is checked or set, but not that of initContainers"},
+	{DeleteCollection, "DELETE depends on request.name or resourceNames, but the deletion of a collection has no name"},
 	{Scale, "replicas are checked, and the rules lack the subresource scale, such as deployments/scale"},
 	{Subresource, "a checked field can be changed through a subresource that is not matched: resize, binding, finalize, approval or status"},
 	{NoSuchResource, "a rule names a resource that does not exist, such as pod for pods"},
@@ -66,7 +70,7 @@ var Rules = []Rule{
 // policyChecks and bindingChecks find the mistakes, after the trials of tryRequests. Each may serve several rules.
 var (
 	policyChecks = []func(*linter, *policy){
-		checkBound, checkNamespaceReads, checkOrCalls, checkRules, checkReads, checkFields, checkTypes, checkAnnotations,
+		checkBound, checkNamespaceReads, checkOrCalls, checkRules, checkReads, checkFields, checkTypes, checkAnnotations, checkInitContainers, checkCollections,
 	}
 	bindingChecks = []func(*linter, *binding){checkPolicyName, checkParamRef, checkOverlap}
 )

@@ -2,14 +2,19 @@ package lint
 
 import (
 	"cmp"
+	"slices"
+	"strings"
 
+	"github.com/google/cel-go/common/types"
 	v1 "k8s.io/api/admissionregistration/v1"
 	"k8s.io/apimachinery/pkg/api/meta"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/util/uuid"
+	plugincel "k8s.io/apiserver/pkg/admission/plugin/cel"
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster/apiserver"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/support/lists"
 	"github.com/celgate/celgate/go/internal/trace"
 )
 
@@ -105,6 +110,95 @@ func (s *stage) selected(trials []*Request) (selected []*Request) {
 		selected = append(selected, t.labelled(ofObject, ofNamespace))
 	}
 	return selected
+}
+
+// meetingConditions returns copies of the trials of a mutating policy that are edited to meet its match conditions.
+func (s *stage) meetingConditions(trials []*Request) []*Request {
+	edited := lists.Filter(trials, func(t *Request) bool {
+		return s.policy.Mutating && t.Object != nil && t.Subresource == "" && !t.isFromCluster() &&
+			s.policy.matches(t.Resource.GroupResource(), "", v1.OperationType(t.Operation))
+	})
+	for _, condition := range s.policy.Spec.MatchConditions {
+		// Each operand of && may need an edit of its own. The server decides in the end whether the whole is true.
+		for _, text := range slices.Compact(append(strings.Split(condition.Expression, "&&"), condition.Expression)) {
+			edited = s.meet(edited, text)
+		}
+	}
+	return slices.DeleteFunc(edited, func(t *Request) bool { return slices.Contains(trials, t) })
+}
+
+// meet replaces each request for which a condition is not true by a valid one for which it is, if one edit suffices.
+func (s *stage) meet(trials []*Request, condition string) []*Request {
+	program, err := s.policy.compiler.Compile(condition)
+	if err != nil {
+		return trials // the && was within parentheses
+	}
+	isMet := func(t *Request) bool {
+		activation, err := s.activation(t, nil)
+		return err == nil && activation.Evaluate(program) == types.True
+	}
+	return lists.Map(trials, func(t *Request) *Request {
+		if isMet(t) {
+			return t
+		}
+		for _, edited := range s.editsFor(t, condition) {
+			if edited.Object.GroupVersionKind() != t.Object.GroupVersionKind() || !isMet(edited) || s.addNamespace(edited) != nil {
+				continue
+			}
+			answer, err := s.update(edited.Object, edited.Object) // it validates, adds defaults and drops unknown fields
+			if err == nil && answer.Status == nil && edited.Object.UnmarshalJSON(answer.Object) == nil && isMet(edited) {
+				return edited
+			}
+		}
+		return t
+	})
+}
+
+// editsFor returns copies of a request in which one value that a condition reads is derived from its literals.
+func (s *stage) editsFor(t *Request, condition string) (edited []*Request) {
+	// The element is a valid toleration, volume, variable or reference once the server has dropped the other field.
+	values := []any{true, int64(1), int64(1000), map[string]any{}, []any{map[string]any{"name": "example", "operator": "Exists"}}}
+	for _, text := range literalsIn(condition) {
+		values = append(values, text, text+"example", "example"+text, []any{text}, map[string]any{text: "example"})
+	}
+	paths, _ := s.policy.ReadsOf(strings.ReplaceAll(condition, "request.name", "object.metadata.name")).Below(plugincel.ObjectVarName)
+	for _, path := range paths {
+		for _, value := range values {
+			other := *t
+			other.Object = t.Object.DeepCopy()
+			setAll(other.Object.Object, path, value)
+			if other.Object.GetNamespace() != t.Object.GetNamespace() {
+				other = *other.labelled(nil, nil)
+			}
+			other.isSelectedByName = t.isSelectedByName || other.Object.GetName() != t.Object.GetName()
+			if t.OldObject != nil {
+				other.OldObject = other.Object
+			}
+			edited = append(edited, &other)
+		}
+	}
+	return edited
+}
+
+// setAll sets a value at a path, which leads through all elements of a list. It returns the new parent.
+func setAll(parent any, path []string, value any) any {
+	if len(path) == 0 {
+		return runtime.DeepCopyJSONValue(value)
+	}
+	if list, ok := parent.([]any); ok {
+		return lists.Map(list, func(element any) any { return setAll(element, path, value) })
+	}
+	fields, ok := parent.(map[string]any)
+	if !ok {
+		fields = map[string]any{}
+	}
+	fields[path[0]] = setAll(fields[path[0]], path[1:], value)
+	return fields
+}
+
+// literalsIn returns an arbitrary string and the first string literals of a text, which are few enough to try them all.
+func literalsIn(text string) []string {
+	return lists.AppendNew([]string{"example"}, lists.Map(stringLiteral.FindAllString(text, 16), func(s string) string { return s[1 : len(s)-1] })...)
 }
 
 // run returns the policy's result for a trial, or nil if the policy does not apply.

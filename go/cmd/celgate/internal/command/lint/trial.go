@@ -38,6 +38,10 @@ type Request struct {
 
 	// removesFinalizer is true if the request only removes a finalizer.
 	removesFinalizer bool
+	// isOfCollection is true if the request deletes a collection, and so has no name.
+	isOfCollection bool
+	// isSelectedByName is true if the object was renamed for a match condition.
+	isSelectedByName bool
 	namespace        *corev1.Namespace
 }
 
@@ -93,7 +97,11 @@ func (t *Request) attributes() *admission.VersionedAttributes {
 		oldObject = t.OldObject
 	}
 	known := t.Subject()
-	attributes := admission.NewAttributesRecord(object, oldObject, known.GroupVersionKind(), known.GetNamespace(), known.GetName(), t.Resource,
+	name := known.GetName()
+	if t.isOfCollection {
+		name = ""
+	}
+	attributes := admission.NewAttributesRecord(object, oldObject, known.GroupVersionKind(), known.GetNamespace(), name, t.Resource,
 		t.Subresource, t.Operation, nil, false, t.User)
 	return &admission.VersionedAttributes{
 		Attributes: attributes, VersionedKind: known.GroupVersionKind(),

@@ -43,6 +43,15 @@
   quote: "add pods/ephemeralcontainers to the resources"
   edits: [['"pods"', '"pods","pods/ephemeralcontainers"']]
   changes: "^UPDATE pods/ephemeralcontainers .*: admitted -> denied$"
+- rule: init-containers
+  policy: {rule: "pods CREATE", validation: "object.spec.containers.all(c, c.image != 'busybox')"}
+  quote: "(object.spec.containers + object.spec.?initContainers.orValue([]))"
+  edits: [["object.spec.containers", "(object.spec.containers + object.spec.?initContainers.orValue([]))"]]
+  changes: "^CREATE pods default/1.*: admitted -> denied$"
+- rule: delete-collection
+  policy: {rule: "configmaps DELETE", validation: "request.name != 'example'"}
+  quote: "read oldObject.metadata.name"
+  edits: [["request.name", "oldObject.metadata.name"]]
 - rule: scale
   policy: {rule: "deployments CREATE,UPDATE", validation: "object.spec.replicas <= 5"}
   quote: "add deployments/scale to resources, and read object.spec.?replicas.orValue(0)"
