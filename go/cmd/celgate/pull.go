@@ -14,9 +14,11 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/check/findings"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/command/draft"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/command/pull"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/deployment"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/files"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/input/pulled"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/settings"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/support/display"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/support/secrets"
@@ -36,7 +38,8 @@ Versions and digests are recorded in celgate.lock, which you should commit. Late
 content, or fail. The logins of Helm, Docker and git are used. $CELGATE_CACHE names another
 directory for the cache. $CELGATE_MIRRORS can list values for --mirror, separated by commas.
 
-The exit status is 2 if any download fails, and otherwise 0.`,
+The exit status is 2 if any download fails, and otherwise 0. Without a celgate.yaml, a download that
+only test data needs gives a warning instead.`,
 		Example: `  celgate pull
   celgate pull --update
   celgate pull --base main
@@ -87,7 +90,7 @@ func runPull(command *cobra.Command, s *settings.Settings, options *pull.Options
 	if err != nil {
 		return err
 	}
-	log := &pullLog{command: command}
+	log := &pullLog{command: command, settings: s, isNeeded: map[pulled.Reference]bool{}}
 	failures, err := pullAll(ctx, s, puller, log)
 	if err != nil {
 		return err
@@ -95,7 +98,7 @@ func runPull(command *cobra.Command, s *settings.Settings, options *pull.Options
 	for _, failure := range failures {
 		warn(command, fmt.Sprintf("%s cannot be built, so it may need more downloads: %s", failure.File, strings.ReplaceAll(failure.Message(), "\n", ". ")))
 	}
-	if log.failed+len(failures) == 0 && coversLock(command, s) {
+	if log.failed+log.tolerated+len(failures) == 0 && coversLock(command, s) {
 		if err := puller.Prune(); err != nil {
 			return err
 		}
@@ -120,7 +123,7 @@ func pullAll(ctx context.Context, s *settings.Settings, puller *pull.Puller, log
 	log.progress = p.Progress
 	for {
 		p.Progress.Say("looking for remote charts and bases")
-		requests, failures, err := p.Downloads(ctx, puller.Store())
+		requests, failures, err := p.Downloads(ctx, puller.Store(), log.ask)
 		if err != nil {
 			return nil, err
 		}
@@ -151,18 +154,36 @@ func coversLock(command *cobra.Command, s *settings.Settings) bool {
 
 // pullLog prints and counts the results.
 type pullLog struct {
-	command                    *cobra.Command
-	progress                   *display.Progress
-	downloaded, cached, failed int
-	onlyWarns                  bool
+	command                               *cobra.Command
+	progress                              *display.Progress
+	downloaded, cached, failed, tolerated int
+	onlyWarns                             bool
+	settings                              *settings.Settings
+	// isNeeded is false for what only test data refers to. Its failures are tolerated.
+	isNeeded map[pulled.Reference]bool
+}
+
+// ask notes which downloads must succeed. Until there are settings, test data counts as excluded, as `celgate init` will propose.
+func (l *pullLog) ask(file string, requests []pulled.Request) {
+	isTestData := file != "" && l.settings.File == "" && !slices.ContainsFunc(l.settings.Paths, func(path string) bool {
+		return draft.TestDirOf(files.Relative(files.Canonical(path), files.Canonical(file))) == ""
+	})
+	for _, request := range requests {
+		l.isNeeded[request.Reference] = l.isNeeded[request.Reference] || !isTestData
+		l.isNeeded[request.Fallback] = l.isNeeded[request.Fallback] || !isTestData
+	}
 }
 
 func (l *pullLog) add(result pull.Result) {
 	l.progress.End()
 	line := result.Reference.String()
+	isNeeded, isKnown := l.isNeeded[result.Reference]
 	switch {
 	case result.Err != nil && l.onlyWarns:
 		warn(l.command, "cannot pull "+line+" for the base: "+secrets.StripFromURLs(result.Err.Error()))
+	case result.Err != nil && isKnown && !isNeeded:
+		l.tolerated++
+		warn(l.command, "cannot pull "+line+" for test data: "+secrets.StripFromURLs(result.Err.Error()))
 	case result.Err != nil:
 		l.failed++
 		fmt.Fprintln(l.command.ErrOrStderr(), "Cannot pull", display.Printable(line+": "+secrets.StripFromURLs(result.Err.Error())))

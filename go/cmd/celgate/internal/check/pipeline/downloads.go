@@ -30,17 +30,19 @@ type discovery struct {
 
 // Downloads finds what a store lacks for the repository, by building it. A deployer takes part by setting Failure.Downloads.
 // Downloads can refer to others, so the caller repeats the call until no request is new. The failures are those that no
-// download mends. They may hide references.
-func (p *Pipeline) Downloads(ctx context.Context, store pulled.Store) (requests []pulled.Request, failures []*deployment.Failure, err error) {
+// download mends. They may hide references. asks gets each file with its requests, and "" with those of the settings.
+func (p *Pipeline) Downloads(ctx context.Context, store pulled.Store, asks func(string, []pulled.Request)) (requests []pulled.Request, failures []*deployment.Failure, err error) {
 	p.Settings.Downloads = store
 	d, err := p.discover(ctx)
 	if err != nil {
 		return nil, nil, err
 	}
 	requests = d.urls
+	asks("", d.urls)
 	for found := range parallel.Map(ctx, slices.Values(d.plans), parallel.Width(), failuresOf) {
 		for _, failure := range found {
 			requests = append(requests, failure.Downloads...)
+			asks(failure.File, failure.Downloads)
 			if len(failure.Downloads) == 0 && failure.Cause != cause.Unreadable && !failure.IsUnchecked {
 				failures = append(failures, failure)
 			}

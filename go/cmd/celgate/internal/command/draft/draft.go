@@ -3,6 +3,7 @@ package draft
 
 import (
 	"cmp"
+	"maps"
 	"path/filepath"
 	"regexp"
 	"slices"
@@ -18,6 +19,7 @@ import (
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/files"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/manifests"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/settings"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/support/lists"
 )
 
 // Draft collects what the settings should say. Paths are relative to the repository.
@@ -31,6 +33,8 @@ type Draft struct {
 
 	// excluded has the reason for each path.
 	excluded map[string]string
+	// sources are all files that may have manifests.
+	sources []manifests.Source
 	// blocked are the builds that need a download or a plugin.
 	blocked  []*deployment.Failure
 	notes    []note
@@ -70,7 +74,7 @@ func (d *Draft) isExcluded(path string) bool {
 // Add takes note of a verdict.
 func (d *Draft) Add(fsys *files.FS, v *assessment.Verdict, deployer string) {
 	if v.Entry.Excluded { // a build that is not test data deploys it
-		delete(d.excluded, testDirOf(v.File))
+		delete(d.excluded, TestDirOf(v.File))
 		delete(d.excluded, v.File)
 	}
 	path := cmp.Or(v.BuiltFrom, v.File)
@@ -101,23 +105,29 @@ var (
 	// tests matches names that are common for tests only at the top. Below it, they are often environments.
 	tests    = regexp.MustCompile(`^(tests|e2e|test/(e2e|integration|conformance))$`)
 	template = regexp.MustCompile(`\{\{|\{%|<%|(?m)^#@`)
+	samples  = regexp.MustCompile(`(^|/)(docs?|examples?|samples?)(/|$)`)
 	// templateName matches files such as web.tmpl.yaml, and the directories of generators.
 	templateName = regexp.MustCompile(`[._-](tmpl|tpl|template|j2)\.\w+$|(^|/)(templates|skeleton|scaffolds?)/|\{\{`)
 )
 
 // AddFile proposes to exclude the directory of test data that a file is in, if the file has something to check.
 func (d *Draft) AddFile(source manifests.Source) {
-	name := filepath.Base(source.Name)
-	isBuild := name == helm.ChartFile || slices.Contains(kustomize.FileNames, name)
-	if dir := testDirOf(source.Name); dir != "" && !d.isExcluded(dir) && (isBuild || source.HasObjects()) {
+	d.sources = append(d.sources, source)
+	if dir := TestDirOf(source.Name); dir != "" && !d.isExcluded(dir) && hasContent(source) {
 		d.Exclude(dir, "test data")
 	}
 }
 
-// testDirOf returns the outermost directory of test data above a file, or "".
-func testDirOf(file string) string {
+// hasContent reports whether a file has objects, or makes its directory a build.
+func hasContent(source manifests.Source) bool {
+	name := filepath.Base(source.Name)
+	return name == helm.ChartFile || slices.Contains(kustomize.FileNames, name) || source.HasObjects()
+}
+
+// TestDirOf returns the outermost directory of test data in a relative path, or "".
+func TestDirOf(path string) string {
 	dir := ""
-	for name := range strings.SplitSeq(filepath.Dir(file), string(filepath.Separator)) {
+	for name := range strings.SplitSeq(path, string(filepath.Separator)) {
 		dir = filepath.Join(dir, name)
 		if testData.MatchString(name) || tests.MatchString(dir) {
 			return dir
@@ -157,3 +167,51 @@ var (
 	action     = regexp.MustCompile(`(?s)\{\{.*?\}\}|\{%.*?%\}|<%.*?%>`)
 	actionLine = regexp.MustCompile(`(?m)^ *(\{\{|\{%|<%).*(\}\}|%\}|%>) *$`)
 )
+
+// fewPaths is the number of similar paths that are excluded one by one.
+const fewPaths = 5
+
+// outermost returns the excluded paths that are not below another.
+func (d *Draft) outermost() []string {
+	return slices.DeleteFunc(slices.Sorted(maps.Keys(d.excluded)), d.isBelowExcluded)
+}
+
+// keepsAny reports whether a file with something to check is not excluded, and is below a directory for which a condition holds.
+func (d *Draft) keepsAny(holds func(dir string) bool) bool {
+	return slices.ContainsFunc(d.sources, func(s manifests.Source) bool {
+		return slices.ContainsFunc(slices.Collect(files.Ancestors(s.Name)), holds) && !d.isExcluded(s.Name) && hasContent(s)
+	})
+}
+
+// commonNames returns the names that many directories of test data have, so that one pattern can exclude them everywhere.
+func (d *Draft) commonNames() map[string]bool {
+	names := map[string]bool{}
+	for name, paths := range lists.Index(d.outermost(), filepath.Base) {
+		names[name] = len(paths) > fewPaths && testData.MatchString(name) && !d.keepsAny(func(dir string) bool { return filepath.Base(dir) == name })
+	}
+	return names
+}
+
+// excludeDirectories replaces many excluded paths with the innermost directory above them, unless that has other manifests.
+// In documentation and examples, the other manifests beside them go, too.
+func (d *Draft) excludeDirectories(commonNames map[string]bool) {
+	below := map[string][]string{}
+	for _, path := range d.outermost() {
+		for dir := range files.Ancestors(path) {
+			if dir != "." && !commonNames[filepath.Base(path)] {
+				below[dir] = append(below[dir], path)
+			}
+		}
+	}
+	for _, dir := range slices.Backward(slices.Sorted(maps.Keys(below))) {
+		paths := lists.Filter(below[dir], func(path string) bool { return !d.isBelowExcluded(path) })
+		direct := lists.Filter(paths, func(path string) bool { return filepath.Dir(path) == dir })
+		switch {
+		case len(paths) <= fewPaths:
+		case !d.keepsAny(func(other string) bool { return other == dir }):
+			d.Exclude(dir, d.excluded[paths[0]])
+		case len(direct) > fewPaths && samples.MatchString(filepath.ToSlash(dir)):
+			d.Exclude(dir, "examples, of which many cannot be checked")
+		}
+	}
+}

@@ -3,6 +3,7 @@ package draft
 import (
 	"fmt"
 	"maps"
+	"path/filepath"
 	"regexp"
 	"slices"
 	"strconv"
@@ -12,6 +13,7 @@ import (
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/deployment"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/files"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/support/display"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/support/lists"
 )
 
 const header = `# yaml-language-server: $schema=https://raw.githubusercontent.com/celgate/celgate/main/docs/celgate.schema.json
@@ -23,12 +25,15 @@ type writer struct {
 	*Draft
 	file      strings.Builder
 	decisions []string
+	// everywhere has the names of the directories that one pattern excludes.
+	everywhere map[string]bool
 }
 
 // Text returns the file, and a line for each decision that the user should know about.
 func (d *Draft) Text() (text string, decisions []string) {
+	w := &writer{Draft: d, everywhere: d.commonNames()}
+	d.excludeDirectories(w.everywhere)
 	d.notes = slices.DeleteFunc(d.notes, func(n note) bool { return d.isExcluded(n.path) })
-	w := &writer{Draft: d}
 	w.file.WriteString(header)
 	w.section("A workload fails if its Pod is denied.", "pods: true")
 	w.section("Anything that is not checked fails, unless it has an exception.", "# strict: true")
@@ -102,11 +107,15 @@ func (w *writer) writeVariables() {
 func (w *writer) writeExclusions() {
 	lines := []string{"exclude:"}
 	byReason := map[string][]string{}
-	for _, path := range slices.Sorted(maps.Keys(w.excluded)) {
-		if reason := w.excluded[path]; !w.isBelowExcluded(path) {
-			lines = append(lines, fmt.Sprintf("- %s # %s", quote(files.Literal(path)), reason))
-			byReason[reason] = append(byReason[reason], path)
+	for _, path := range w.outermost() {
+		reason := w.excluded[path]
+		pattern := files.Literal(path)
+		if name := filepath.Base(path); w.everywhere[name] {
+			pattern = name + "/"
+			path = "each " + pattern
 		}
+		lines = lists.AppendNew(lines, fmt.Sprintf("- %s # %s", quote(pattern), reason))
+		byReason[reason] = lists.AppendNew(byReason[reason], path)
 	}
 	for _, reason := range slices.Sorted(maps.Keys(byReason)) {
 		w.decisions = append(w.decisions, fmt.Sprintf("exclude: %s (%s).", display.Names(byReason[reason]), reason))
