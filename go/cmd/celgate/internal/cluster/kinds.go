@@ -41,7 +41,18 @@ func (c *Cluster) lacksDefinition(kind schema.GroupVersionKind) bool {
 	if _, err := c.server.Find(kind); err == nil {
 		return false
 	}
-	return !slices.ContainsFunc(c.server.CustomKinds(kind.Group), func(known string) bool { return manifests.IsMisspelling(kind.Kind, known) })
+	if inGroup := c.server.CustomKinds(kind.Group); len(inGroup) > 0 {
+		return !slices.ContainsFunc(inGroup, func(known string) bool { return manifests.IsMisspelling(kind.Kind, known) })
+	}
+	return !c.server.DefinesAny(func(group, name string) bool { return name == kind.Kind && MisspellsGroup(kind.Group, group) })
+}
+
+// MisspellsGroup reports whether a group has a typo compared with a known one. The abbreviations of a cloud's services, as in
+// ecs.aws.upbound.io and eks.aws.upbound.io, are no typos.
+func MisspellsGroup(group, known string) bool {
+	first, _, _ := strings.Cut(group, ".")
+	knownFirst, _, _ := strings.Cut(known, ".")
+	return group != known && manifests.IsMisspelling(group, known) && (first == knownFirst || max(len(first), len(knownFirst)) > len("eks"))
 }
 
 // misspellsBuiltIn reports whether a kind is a built-in one in a group such as apps.k8s.io, networking.k8s.com or networking.k8.io.

@@ -172,6 +172,11 @@ func (s *Server) CustomKinds(group string) (all []string) {
 	return all
 }
 
+// DefinesAny reports whether a condition holds for the group and kind of any CRD.
+func (s *Server) DefinesAny(holds func(group, kind string) bool) bool {
+	return slices.ContainsFunc(s.definedKinds(), func(d *apiextensionsv1.CustomResourceDefinition) bool { return holds(d.Spec.Group, d.Spec.Names.Kind) })
+}
+
 // Subresources returns the names of the subresources of a resource.
 func (s *Server) Subresources(resource schema.GroupVersionResource) (names []string, err error) {
 	if _, err := s.group(resource.Group); err != nil {

@@ -14,6 +14,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	utiljson "k8s.io/apimachinery/pkg/util/json"
 
+	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/deployment"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/files"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/manifests"
@@ -158,6 +159,11 @@ func (t *Target) Borrow(kind schema.GroupVersionKind, file string) {
 	}
 	if len(candidates) == 0 {
 		t.Cluster.BorrowBundled(kind)
+		for _, known := range t.Definitions.Kinds() { // with that CRD, the cluster notices the typo
+			if known.Kind == kind.Kind && cluster.MisspellsGroup(kind.Group, known.Group) && len(t.Definitions.Of(known.GroupKind())) > 0 {
+				t.Borrow(known, file)
+			}
+		}
 		return
 	}
 	from := files.Canonical(file)
