@@ -77,7 +77,7 @@ func (c *Cluster) Inherit(journals ...*Journal) error {
 	for _, j := range journals {
 		maps.Copy(c.unmutated, j.unmutated)
 		for _, w := range j.writes {
-			if c.isDeclared(w.key) || c.isProtected(w.key) || w.key.resource == "resourcequotas" { // the server commits no quota
+			if c.isDeclared(w.key) || c.isProtected(w.key) {
 				c.setOldVersion(w)
 				continue
 			}

@@ -25,7 +25,7 @@ var declaring = []string{
 	"CustomResourceDefinition", "Namespace", "ServiceAccount", "Role", "RoleBinding", "ClusterRole", "ClusterRoleBinding",
 	"ValidatingAdmissionPolicy", "ValidatingAdmissionPolicyBinding", "ValidatingWebhookConfiguration",
 	"MutatingAdmissionPolicy", "MutatingAdmissionPolicyBinding", "MutatingWebhookConfiguration",
-	"PriorityClass", "RuntimeClass", "StorageClass", "IngressClass", "LimitRange", "ServiceCIDR",
+	"PriorityClass", "RuntimeClass", "StorageClass", "IngressClass", "LimitRange", "ResourceQuota", "ServiceCIDR",
 }
 
 // Declares reports whether Declare installs the objects of a kind, even if they are no params.

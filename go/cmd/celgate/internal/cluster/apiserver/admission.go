@@ -5,8 +5,11 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"maps"
 	"sync"
 
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/resource"
 	"k8s.io/apiserver/pkg/admission"
 	"k8s.io/apiserver/pkg/admission/initializer"
 	"k8s.io/apiserver/pkg/admission/plugin/namespace/lifecycle"
@@ -14,6 +17,8 @@ import (
 	webhookinitializer "k8s.io/apiserver/pkg/admission/plugin/webhook/initializer"
 	mutatingwebhook "k8s.io/apiserver/pkg/admission/plugin/webhook/mutating"
 	validatingwebhook "k8s.io/apiserver/pkg/admission/plugin/webhook/validating"
+	quotav1 "k8s.io/apiserver/pkg/quota/v1"
+	"k8s.io/apiserver/pkg/quota/v1/generic"
 	utilfeature "k8s.io/apiserver/pkg/util/feature"
 	controlplaneadmission "k8s.io/kubernetes/pkg/controlplane/apiserver/admission"
 	"k8s.io/kubernetes/pkg/kubeapiserver/admission/exclusion"
@@ -51,7 +56,7 @@ func (s *Server) newAdmission() (admission.Interface, error) {
 	if err := errors.Join(s.startMutating(), s.startValidating()); err != nil {
 		return nil, fmt.Errorf("admission plugins: %w", err)
 	}
-	plugins, names := s.plugins()
+	plugins, names := s.plugins(quotaPlugin{admission.NewHandler(admission.Create, admission.Update), s, quota})
 	config, err := admission.ReadAdmissionConfiguration(names, "", nil)
 	if err != nil {
 		return nil, err
@@ -64,7 +69,7 @@ func (s *Server) newAdmission() (admission.Interface, error) {
 }
 
 // plugins returns the registry of all admission plugins, and the names of those to run.
-func (s *Server) plugins() (plugins *admission.Plugins, names []string) {
+func (s *Server) plugins(quota quotaPlugin) (plugins *admission.Plugins, names []string) {
 	if s.Upstream {
 		// The default registry has celgate's plugins if k8s.io/apiserver is patched.
 		plugins = admission.NewPlugins()
@@ -80,6 +85,7 @@ func (s *Server) plugins() (plugins *admission.Plugins, names []string) {
 		validatingpolicy.PluginName:  tracingValidations{s.validating, s},
 		mutatingwebhook.PluginName:   s.newLazyWebhooks(plugins, mutatingwebhook.PluginName),
 		validatingwebhook.PluginName: s.newLazyWebhooks(plugins, validatingwebhook.PluginName),
+		resourcequota.PluginName:     quota,
 	}
 	off := kubeoptions.DefaultOffAdmissionPlugins()
 	for _, name := range kubeoptions.AllOrderedPlugins {
@@ -87,7 +93,6 @@ func (s *Server) plugins() (plugins *admission.Plugins, names []string) {
 		case wrapper != nil: // a name can be registered only once
 			plugins.Register("Wrapped"+name, func(io.Reader) (admission.Interface, error) { return wrapper, nil })
 			names = append(names, "Wrapped"+name)
-		case name == resourcequota.PluginName && !s.Complete: // quota decisions depend on the cluster's current usage
 		case !off.Has(name):
 			names = append(names, name)
 		}
@@ -133,6 +138,7 @@ type chain struct {
 var (
 	_ admission.MutationInterface   = chain{}
 	_ admission.ValidationInterface = chain{}
+	_ admission.ValidationInterface = quotaPlugin{}
 )
 
 // Admit implements admission.MutationInterface.
@@ -157,4 +163,44 @@ func (c chain) Validate(ctx context.Context, a admission.Attributes, o admission
 		c.server.validateDenied(ctx, current, a, o)
 	}
 	return err
+}
+
+// quotaPlugin runs the check of upstream's plugin ResourceQuota, but records no usage. So no answer depends on earlier requests.
+type quotaPlugin struct {
+	*admission.Handler
+	server *Server
+	config quotav1.Configuration
+}
+
+// Validate implements admission.ValidationInterface. It mirrors QuotaAdmission.Validate and quotaEvaluator.Evaluate.
+func (p quotaPlugin) Validate(_ context.Context, a admission.Attributes, _ admission.ObjectInterfaces) error {
+	requested := a.GetResource().GroupResource()
+	quotas := p.server.quotasIn(a.GetNamespace())
+	if _, isIgnored := p.config.IgnoredResources()[requested]; isIgnored || len(quotas) == 0 || requested == corev1.Resource("namespaces") {
+		return nil
+	}
+	evaluator := generic.NewRegistry(p.config.Evaluators()).Get(requested)
+	if evaluator == nil {
+		evaluator = generic.NewObjectCountEvaluator(requested, nil, "")
+	}
+	_, err := resourcequota.CheckRequest(quotas, a, evaluator, nil)
+	return err
+}
+
+// quotasIn returns the quotas of a namespace with the status that their controller sets if nothing is used. In a complete
+// cluster, a quota that was exported keeps its usage.
+func (s *Server) quotasIn(namespace string) (quotas []corev1.ResourceQuota) {
+	for _, stored := range s.session.Load().list(s.table(corev1.Resource("resourcequotas")), namespace+"/") {
+		q := inVersion(stored, corev1.SchemeGroupVersion.WithKind("ResourceQuota")).(*corev1.ResourceQuota)
+		used := corev1.ResourceList{}
+		for name := range q.Spec.Hard {
+			used[name] = resource.Quantity{}
+		}
+		if s.Complete {
+			maps.Copy(used, q.Status.Used)
+		}
+		q.Status = corev1.ResourceQuotaStatus{Hard: q.Spec.Hard, Used: used}
+		quotas = append(quotas, *q)
+	}
+	return quotas
 }

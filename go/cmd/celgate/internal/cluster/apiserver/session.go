@@ -102,8 +102,6 @@ func (s *Server) Commit(session *Session) error {
 
 func (s *Server) commit(t *table, key string, object runtime.Object, picked []string) error {
 	switch object := object.(type) {
-	case *api.ResourceQuota:
-		return nil // the plugin caches the latest usage, which would outlive a checkpoint
 	case *api.Service:
 		s.arbitrary[object.UID] = append(slices.Clip(s.arbitrary[object.UID]), picked...)
 	case *api.Namespace:
