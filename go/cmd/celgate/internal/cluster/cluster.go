@@ -151,7 +151,8 @@ func (c *Cluster) Warnings() []string {
 	if c.live != nil {
 		problems = c.live.Problems()
 	}
-	if paths := c.description.PolicyPaths; len(paths) > 0 && len(c.server.Policies().Policies) == 0 && len(problems) == 0 {
+	paths := c.description.PolicyPaths
+	if len(paths) > 0 && len(c.server.Policies().Policies) == 0 && len(problems) == 0 && !slices.ContainsFunc(c.description.Policies, isOfOtherEngine) {
 		warnings = append(warnings, "there is no policy in "+strings.Join(paths, ", "))
 	}
 	if !c.description.PoliciesOnly {

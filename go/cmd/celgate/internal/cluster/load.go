@@ -19,6 +19,7 @@ import (
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/manifests"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/settings"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/kube/live"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/kube/policyset"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/support/display"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/support/secrets"
 )
@@ -174,7 +175,7 @@ func (c *Cluster) addDocument(document *manifests.Document) (objectKey, *unstruc
 	}
 	mapping, err := c.server.FindStored(object)
 	switch {
-	case meta.IsNoMatchError(err) && (c.skipCause(object) != "" || isEncrypted(document.Object)):
+	case meta.IsNoMatchError(err) && (c.skipCause(object) != "" || isEncrypted(document.Object) || isOfOtherEngine(document)):
 		return objectKey{}, nil, nil // a policy that needs it is undecided
 	case meta.IsNoMatchError(err):
 		return objectKey{}, nil, errors.New(c.unknownKind(object))
@@ -190,6 +191,10 @@ func (c *Cluster) addDocument(document *manifests.Document) (objectKey, *unstruc
 		return objectKey{}, nil, err
 	}
 	return keyOf(mapping, object), object, nil
+}
+
+func isOfOtherEngine(d *manifests.Document) bool {
+	return policyset.IsForeignGroup(d.Object.GroupVersionKind().Group)
 }
 
 func hideSecrets(err error, object *unstructured.Unstructured) error {

@@ -120,7 +120,7 @@ func (c *Comparison) selection(p *pair) sets.Set[string] {
 		}
 		mayFindOthers := len(part.LooksUp) > 0 && p.changesAny(isLookedUp, nil) || p.changed.HasAny(part.After...)
 		mayConflict := part.Namespace != "" && withNewObjects.Has(part.Namespace)
-		if isCheap || mayHaveNewParams || mayFindOthers || mayConflict || p.changed.Has(part.RunsWith) {
+		if isCheap || mayHaveNewParams || mayFindOthers || mayConflict || p.changed.Has(part.RunsWith) || part.MayHaveForeignPolicies {
 			selected.Insert(id)
 		}
 	}

@@ -3,6 +3,7 @@ package findings
 import (
 	"fmt"
 	"slices"
+	"strings"
 
 	v1 "k8s.io/api/admissionregistration/v1"
 	"k8s.io/apimachinery/pkg/api/meta"
@@ -10,9 +11,13 @@ import (
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/check/assessment"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/input/cause"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/input/manifests"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/input/settings"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/kube/policyset"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/support/display"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/support/lists"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/support/secrets"
 )
 
 type policyName struct {
@@ -124,4 +129,25 @@ func (p *policyUse) missedByClusters() (names []string) {
 	}
 	slices.Sort(names)
 	return names
+}
+
+// AddForeignPolicies lists the policies of other engines as not checked, each once. It must follow the verdicts, as the policies
+// count as existing only if nothing changes that they could reject.
+func (s *Summary) AddForeignPolicies(policies []*manifests.Document, hasNewContext bool) {
+	isExisting := !s.Comparison.IsZero() && len(s.Comparison.Effects) == 0 && !s.Comparison.hasUnknown && !hasNewContext
+	seen := map[[4]string]bool{}
+	for _, d := range policies {
+		kind := d.Object.GroupVersionKind()
+		hidden := secrets.Of(d.Secrets)
+		u := &Unchecked{Place: d.Place, Cause: cause.OtherEngine, What: "policy", BuiltFrom: d.BuiltFrom, Existing: isExisting,
+			APIVersion: d.Object.GetAPIVersion(), Kind: kind.Kind, Name: hidden.Hide(d.Object.GetName())}
+		if u.Kind == "Policy" || u.Kind == "CleanupPolicy" || strings.HasPrefix(u.Kind, "Namespaced") { // tools give the other kinds a namespace, too
+			u.Namespace = hidden.Hide(d.Object.GetNamespace())
+		}
+		if key := [4]string{u.File, u.Kind, u.Namespace, u.Name}; !seen[key] {
+			seen[key] = true
+			subject := settings.Subject{File: u.File, BuiltFrom: u.BuiltFrom, Namespace: u.Namespace, Name: u.Name, Kinds: []schema.GroupVersionKind{kind}}
+			s.record(u, s.settings.Exceptions.About(subject).OfCause(u.Cause))
+		}
+	}
 }

@@ -271,9 +271,11 @@ func (s *Summary) warnAboutExceptions() {
 // Total is the number of verdicts.
 func (s *Summary) Total() int { return s.Admitted + s.Denied + s.Undecided + s.Excepted + s.Existing }
 
-// NeedObjects fails if nothing was checked, and the user has not asked for that.
+// NeedObjects fails if nothing was checked, unless the user has asked for that or deploys with helmfile.
 func (s *Summary) NeedObjects() error {
-	isDeliberate := func(skipped repository.SkippedFile) bool { return skipped.Reason == repository.Excluded }
+	isDeliberate := func(skipped repository.SkippedFile) bool {
+		return skipped.Reason == repository.Excluded || skipped.Reason == repository.Helmfile
+	}
 	if s.Total() > 0 || s.Comparison.hasObjects() || len(s.SkippedKinds) > 0 || slices.ContainsFunc(s.Skipped, isDeliberate) {
 		return nil
 	}

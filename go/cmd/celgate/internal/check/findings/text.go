@@ -106,7 +106,7 @@ func (s *Summary) text(shown lineCounts) string {
 	if len(s.Webhooks) > 0 {
 		return text + ". Not simulated: the answers of the webhooks " + display.Printable(display.FirstNames(s.Webhooks, 3)) + "."
 	}
-	return text + ". Not simulated: webhooks that are not in the files, and resource quotas."
+	return text + ". Not simulated: webhooks that are not in the files, and quota usage."
 }
 
 func (s *Summary) objectCounts() string {
@@ -156,6 +156,7 @@ var skippedNouns = map[repository.Reason][2]string{
 	repository.BrokenLink:      {"broken symlink", "broken symlinks"},
 	repository.LinkedDirectory: {"symlink to a directory", "symlinks to directories"},
 	repository.Encrypted:       {"encrypted file", "encrypted files"},
+	repository.Helmfile:        {"helmfile", "helmfiles"},
 	repository.OtherSnapshot:   {"file of another snapshot", "files of other snapshots"},
 }
 

@@ -26,7 +26,7 @@ import (
 type Unchecked struct {
 	manifests.Place
 	Cause cause.Cause `json:"cause"`
-	// What is "object", "pod", "change", "document", "path", "kustomization" or "chart", or "contents" for what an object deploys.
+	// What is "object", "pod", "change", "policy", "document", "path", "kustomization" or "chart", or "contents" for what an object deploys.
 	What       string `json:"what"`
 	BuiltFrom  string `json:"builtFrom,omitempty"`
 	APIVersion string `json:"apiVersion,omitempty"`
@@ -124,7 +124,7 @@ func describe(c cause.Cause) cause.Description {
 func (u *Unchecked) title() string {
 	object := u.Kind + " " + cache.NewObjectName(u.Namespace, u.Name).String()
 	switch u.What {
-	case "object":
+	case "object", "policy":
 		return object
 	case "change":
 		return "the change to " + object
@@ -200,6 +200,8 @@ func (s *Summary) uncheckedLine(group []*Unchecked) string {
 	switch group[0].What {
 	case "change":
 		what = "the changes to " + display.Count(len(group), "object", "objects")
+	case "policy":
+		what = display.Count(len(group), "policy", "policies")
 	case "pod":
 		what = "the Pods of " + display.Count(len(group), "workload", "workloads")
 	case deployment.Contents:

@@ -66,12 +66,13 @@ func (r *run) compare(ctx context.Context) (isDone bool, err error) {
 	if err := comparing.Run(ctx); err != nil {
 		return false, err
 	}
+	r.content.noteForeignPolicies(r.content.Plain.Entries...)
 	account := r.content.Repository.Account()
 	// The charts that the change cannot affect are not built.
 	account.Skipped = slices.DeleteFunc(account.Skipped, func(file repository.SkippedFile) bool { return file.Reason == repository.NotBuilt })
 	account.Warnings = append(account.Warnings, base.Warnings...)
-	r.summary.CompareWith(base.Name, comparing.Unaffected, skippedIn(oldContent, base), changedIn(account, r.Settings))
-	r.finish(account, existing)
+	r.summary.CompareWith(base.Name, comparing.Unaffected, skippedIn(oldContent, r.content), changedIn(account, r.Settings))
+	r.finish(account, existing, comparing.HasNewContext)
 	return true, nil
 }
 
@@ -104,7 +105,13 @@ func (r *run) newComparison(old, current *comparison.Side) *comparison.Compariso
 
 func (r *run) side(ctx context.Context, p *Pipeline, content *Content, c *cluster.Cluster) *comparison.Side {
 	target := p.targetFor(ctx, c, content, r.Observer)
-	build := func() iter.Seq[*deployment.Deployment] { return content.Build(ctx, c) }
+	build := func() iter.Seq[*deployment.Deployment] {
+		built := slices.Collect(content.Build(ctx, c))
+		for _, d := range built { // what the change cannot affect gets no verdict
+			content.noteForeignPolicies(d.Entries...)
+		}
+		return slices.Values(built)
+	}
 	return &comparison.Side{Workspace: content.Workspace, Target: target, Plain: content.Plain, Build: build}
 }
 
@@ -173,11 +180,13 @@ func keptDefinitions(old, current *Content) (kept []*manifests.Document) {
 	return kept
 }
 
-// skippedIn returns the checked version's names for the files that the base skips.
-func skippedIn(old *Content, base *settings.Base) map[string]bool {
+// skippedIn returns the checked version's names for the files that the base skips. It leaves out the helmfiles if what they deploy may differ.
+func skippedIn(old, current *Content) map[string]bool {
+	base := current.Base
+	isSame := !slices.ContainsFunc(current.Repository.HelmfileInputs(), base.Differs)
 	names := map[string]bool{}
 	for _, skipped := range old.Repository.Account().Skipped {
-		if skipped.Reason.Cause() != "" {
+		if skipped.Reason.Cause() != "" && (isSame || skipped.Reason != repository.Helmfile) {
 			names[base.Rename(skipped.File)] = true
 		}
 	}

@@ -15,10 +15,12 @@ import (
 	"github.com/celgate/celgate/go/cmd/celgate/internal/deploy/kubectl"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/deployment"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/files"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/input/manifests"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/repository"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/settings"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/snapshot"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/kube/kubeversion"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/kube/policyset"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/support/display"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/support/parallel"
 )
@@ -139,6 +141,19 @@ func (c *Content) build(ctx context.Context, namespace string, kinds func() []sc
 					return
 				}
 			}
+		}
+	}
+}
+
+func isForeignPolicy(d *manifests.Document) bool {
+	return d != nil && policyset.IsForeign(d.Object.GroupVersionKind().GroupKind())
+}
+
+// noteForeignPolicies keeps the policies of other engines among some entries for the summary.
+func (c *Content) noteForeignPolicies(entries ...deployment.Entry) {
+	for _, entry := range entries {
+		if !entry.Excluded && isForeignPolicy(entry.Document) {
+			c.ForeignPolicies = append(c.ForeignPolicies, entry.Document)
 		}
 	}
 }

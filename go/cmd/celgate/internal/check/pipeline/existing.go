@@ -40,6 +40,9 @@ func (p *Pipeline) ReadExisting(ctx context.Context, s *settings.Settings) (*Exi
 	for _, entry := range e.Missing {
 		e.warn(fmt.Sprintf("%s: %s. Use %s", entry.Failure.Place, entry.Failure.Text, entry.Failure.Needs))
 	}
+	if slices.ContainsFunc(slices.Concat(e.Policies, e.With), isForeignPolicy) {
+		e.warn("the policies of Kyverno and Gatekeeper are not evaluated")
+	}
 	return e, nil
 }
 

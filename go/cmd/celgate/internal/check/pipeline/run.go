@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"iter"
+	"slices"
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/check/assessment"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/check/findings"
@@ -12,6 +13,8 @@ import (
 	"github.com/celgate/celgate/go/cmd/celgate/internal/deploy/deployer"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/deployment"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/repository"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/input/settings"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/support/lists"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/support/parallel"
 )
 
@@ -43,14 +46,15 @@ func (r *run) check(ctx context.Context) error {
 	if err := r.deployEach(ctx, target, r.content.Build(ctx, c)); err != nil {
 		return err
 	}
-	r.finish(r.content.Repository.Account(), existing)
+	r.finish(r.content.Repository.Account(), existing, false)
 	return nil
 }
 
-func (r *run) finish(account repository.Account, existing *Existing) {
+func (r *run) finish(account repository.Account, existing *Existing, hasNewContext bool) {
 	r.Progress.End()
 	r.summary.Routes = r.content.Routes
 	r.summary.Assume(r.content.Assumptions)
+	r.summary.AddForeignPolicies(lists.Filter(slices.Concat(existing.Policies, existing.With, r.content.ForeignPolicies), isForeignPolicy), hasNewContext)
 	r.summary.Finish(account, existing.Skipped)
 }
 
@@ -66,6 +70,9 @@ func (p *Pipeline) targetFor(ctx context.Context, c *cluster.Cluster, content *C
 
 func (r *run) report(d *deployment.Deployment, v *assessment.Verdict, server *apiserver.Server) error {
 	r.summary.Add(v)
+	if v.Operation != settings.Delete && !v.HasEffect(deployment.Deleted, deployment.Orphaned) {
+		r.content.noteForeignPolicies(v.Entry)
+	}
 	if err := r.Verdict(v, d, server); err != nil {
 		return err
 	}

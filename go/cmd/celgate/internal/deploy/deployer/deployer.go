@@ -15,6 +15,7 @@ import (
 	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster/apiserver"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/deploy/kustomize"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/deployment"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/input/manifests"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/repository"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/settings"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/support/display"
@@ -77,6 +78,8 @@ type Workspace struct {
 	// Routes and Assumptions are those of all checked units, as a unit may have no verdict to carry them.
 	Routes      []deployment.Route
 	Assumptions []apiserver.Assumption
+	// ForeignPolicies are those of Kyverno and Gatekeeper, including the ones that get no verdict.
+	ForeignPolicies []*manifests.Document
 
 	Progress *display.Progress
 	// OpenCluster returns a cluster with the existing objects, which the caller must close.

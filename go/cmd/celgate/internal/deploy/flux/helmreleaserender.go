@@ -287,9 +287,10 @@ var releaseInstallTask = worker.Register("installing the HelmRelease", func(ctx 
 })
 
 var (
-	// sharedKind matches the kinds that a published chart makes for the whole cluster, and those of units and their sources.
-	sharedKind = regexp.MustCompile(`kind["']?:\s*["']?(CustomResourceDefinition|Namespace|LimitRange|ServiceCIDR|\w+Class|(Validating|Mutating)\w+|` +
-		`Kustomization|Helm\w+|\w+Repository|Bucket|ArtifactGenerator|FluxInstance|ResourceSet|Application\w*|AppProject)\b`)
+	// sharedKind matches the kinds that a published chart makes for the whole cluster, those of units and their sources, and
+	// the policies of other engines.
+	sharedKind = regexp.MustCompile(`kind["']?:\s*["']?(CustomResourceDefinition|Namespace|LimitRange|ResourceQuota|ServiceCIDR|\w+Class|(Validating|Mutating)\w+|` +
+		`Kustomization|Helm\w+|\w+Repository|Bucket|ArtifactGenerator|FluxInstance|ResourceSet|Application\w*|AppProject)\b|(kyverno\.io|gatekeeper\.sh)/v\d`)
 	// sharedValue matches the values for whole objects, and for node ports.
 	sharedValue = regexp.MustCompile(`apiVersion"?:|odePorts?":`)
 )

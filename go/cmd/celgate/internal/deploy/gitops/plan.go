@@ -10,6 +10,7 @@ import (
 	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/deploy/deployer"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/deployment"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/kube/policyset"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/support/lists"
 )
 
@@ -75,8 +76,15 @@ func (f *finder) plans(entries []*entry) (plans []deployment.Plan) {
 	return plans
 }
 
-// announce adds the routes and assumptions of the selected units to the workspace.
+// announce adds the routes and assumptions of the selected units to the workspace, and the foreign policies of all units.
 func (f *finder) announce(r *rollout) {
+	for o, u := range r.all {
+		if policyset.IsForeign(o.Key.GroupKind) && !f.Settings.Exclude.Match(o.Origin.File) {
+			policy := o.Document()
+			policy.Secrets = append(u.secretValues(), policy.Secrets...)
+			f.ForeignPolicies = append(f.ForeignPolicies, policy)
+		}
+	}
 	for _, u := range r.selected {
 		f.Routes = append(f.Routes, r.routeOf(u))
 		for _, a := range u.Assumptions {

@@ -28,9 +28,11 @@ func (*Deployer) Name() string { return Name }
 
 // Find implements deployer.Deployer.
 func (h *Deployer) Find(_ context.Context, w *deployer.Workspace) (plans []deployment.Plan) {
-	releases := Releases(w)
+	w.Releases = slices.DeleteFunc(Releases(w), func(release settings.Chart) bool { // helmfile has other values for it
+		return release.IsDefault() && !w.Existing && w.Repository.IsChartOfHelmfile(release.Path) && !w.EntryPoints[w.Settings.CurrentDir(files.Canonical(release.Path))]
+	})
 	warnAboutUnlisted(w)
-	for _, configured := range releases {
+	for _, configured := range w.Releases {
 		plans = append(plans, release{Chart: configured, workspace: w, states: &h.releases}.plan)
 	}
 	return plans

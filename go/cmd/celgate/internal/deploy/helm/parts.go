@@ -57,6 +57,7 @@ func (h *Deployer) Parts(ctx context.Context, w *deployer.Workspace, d *deployme
 	if r.Path != "" {
 		metadata, _ := readMetadata(w.Settings.Files, filepath.Join(r.Path, ChartFile)) // Helm reports the error
 		part.Trigger = metadata.Version
+		part.MayHaveForeignPolicies = !w.IsBase() && (r.mentions("kyverno.io/v", "templates", "charts") || r.mentions("gatekeeper.sh/v", "templates", "charts"))
 	}
 	part.Inputs = deployment.Digest(d.Keys, options) + w.VersionOf(append(r.localPaths(ctx), r.Values...)...)
 	return []deployment.Part{part}

@@ -12,6 +12,8 @@ const (
 	NeedsPlugin     Cause = "needs-plugin"
 	NeedsHelm       Cause = "needs-helm"
 	BuildFailed     Cause = "build-failed"
+	OtherEngine     Cause = "other-engine"
+	Helmfile        Cause = "helmfile"
 	NoCRD           Cause = "no-crd"
 	SkippedKind     Cause = "skipped-kind"
 	UnknownKind     Cause = "unknown-kind"
@@ -42,6 +44,8 @@ var All = []Description{
 	{NeedsPlugin, "a plugin of kustomize is needed", "Allow it with --enable-plugins"},
 	{NeedsHelm, "helm is not in PATH", "Install helm"},
 	{BuildFailed, "the build fails", "Correct the files, or exclude them"},
+	{OtherEngine, "celgate does not evaluate the policies of Kyverno and Gatekeeper", "Pipe `celgate check -o yaml` into `kyverno apply` or `gator test`"},
+	{Helmfile, "celgate does not render what helmfile deploys", "Pipe `helmfile template` into `celgate check -`"},
 	{NoCRD, "the CRD is unknown", "Add it with --with or a snapshot"},
 	{SkippedKind, "the kind is skipped", "Remove it from --skip-kind or skipKinds"},
 	{UnknownKind, "the server has no such kind or version", "Correct apiVersion or kind"},

@@ -37,6 +37,8 @@ type Part struct {
 	IsSparedIfEqual bool
 	// MayHaveParams, which may be nil, reports whether Objects may lack a policy with params.
 	MayHaveParams func() bool
+	// MayHaveForeignPolicies is true if Objects may lack a policy of another engine, which the summary must list.
+	MayHaveForeignPolicies bool
 }
 
 // AnyKind is for Part.LooksUp.

@@ -25,6 +25,8 @@ type Repository struct {
 	named       map[string]bool
 	// others counts the files that kubectl would not read.
 	others int
+	// helmfileCharts has patterns for the charts that helmfiles name, and helmfileInputs for their files.
+	helmfileCharts, helmfileInputs []string
 	// ignoredByRoot caches IgnoredByGit.
 	ignoredByRoot sync.Map
 
@@ -62,6 +64,7 @@ const (
 	BrokenLink      Reason = "broken symlink"
 	LinkedDirectory Reason = "symlink to a directory"
 	Encrypted       Reason = "encrypted as a whole"
+	Helmfile        Reason = "helmfile"
 	OtherSnapshot   Reason = "part of a snapshot that is not in use"
 )
 
@@ -76,6 +79,8 @@ func (r Reason) Cause() cause.Cause {
 		return cause.Unused
 	case BrokenLink, LinkedDirectory:
 		return cause.Symlink
+	case Helmfile:
+		return cause.Helmfile
 	case Encrypted:
 		return cause.Encrypted
 	}
@@ -141,7 +146,7 @@ func (r *Repository) MarkUsed(paths ...string) {
 	defer r.lock.Unlock()
 	for _, path := range paths {
 		for _, file := range r.byPath[path] {
-			file.used = file.skipped != Excluded // the objects of an excluded file are left out of the build's
+			file.used = file.skipped != Excluded && file.skipped != Helmfile // a build has the objects of neither
 		}
 	}
 }

@@ -38,6 +38,7 @@ func Scan(fsys *files.FS, paths []string, options Options) (*Repository, error) 
 		isNamedToo := !file.Named && file.skipped != Excluded && r.hasNamed(file.Path)
 		return isNamedToo || file.skipped == LinkedDirectory && r.directories[files.Canonical(file.Path)] != ""
 	})
+	r.findHelmfiles()
 	return r, nil
 }
 
@@ -120,7 +121,7 @@ func (s *scanner) walk(dir, path string, rules ignoreRules) error {
 // restoreMarkers keeps the excluded or ignored markers of a directory unless all its files are skipped. Without a marker, the
 // others would be taken for plain manifests. A named directory may have nothing but a generated kustomization.
 func (s *scanner) restoreMarkers(dir string, below []*File) {
-	hasOthers := slices.ContainsFunc(below, func(file *File) bool { return file.skipped == "" })
+	hasOthers := slices.ContainsFunc(below, func(file *File) bool { return file.skipped == "" && !isGoTemplate(file.Name) })
 	for _, file := range below {
 		isNeeded := file.skipped == Excluded && hasOthers || file.skipped == Ignored && (hasOthers || s.named[dir])
 		if isNeeded && filepath.Dir(file.Path) == dir && slices.Contains(s.Markers, filepath.Base(file.Path)) {
@@ -136,7 +137,7 @@ func (s *scanner) visit(file *File, entry fs.DirEntry, rules ignoreRules) error 
 	mayBeDir := isDir || isBroken && filepath.Ext(file.Name) == ""
 	isMarker := !isDir && slices.Contains(s.Markers, entry.Name())
 	switch {
-	case !mayBeDir && !isMarker && !manifests.HasExtension(file.Name):
+	case !mayBeDir && !isMarker && !manifests.HasExtension(file.Name) && !isGoTemplate(file.Name):
 		s.others++
 		return nil
 	case s.Exclude.MatchPath(file.Path, mayBeDir):

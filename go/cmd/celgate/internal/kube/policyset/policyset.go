@@ -198,3 +198,14 @@ func (i *Ineffective) Warnings() (warnings []string) {
 	}
 	return warnings
 }
+
+// IsForeignGroup reports whether an API group belongs to Kyverno or Gatekeeper.
+func IsForeignGroup(group string) bool {
+	return group == "kyverno.io" || group == "policies.kyverno.io" || strings.HasSuffix(group, ".gatekeeper.sh")
+}
+
+// IsForeign reports whether a kind is a policy of Kyverno or Gatekeeper, which celgate does not evaluate.
+func IsForeign(kind schema.GroupKind) bool {
+	isOfGatekeeper := slices.Contains([]string{"templates.gatekeeper.sh", "constraints.gatekeeper.sh", "mutations.gatekeeper.sh"}, kind.Group)
+	return isOfGatekeeper || IsForeignGroup(kind.Group) && strings.HasSuffix(kind.Kind, "Policy")
+}
