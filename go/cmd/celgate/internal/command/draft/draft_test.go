@@ -17,7 +17,7 @@ func TestOnlyUnambiguousDirectoriesAreTestData(t *testing.T) {
 		"pkg/testdata/a/fixtures/b.yaml": "pkg/testdata", "src/__fixtures__/a.yaml": "src/__fixtures__", "test/e2e/a.yaml": "test/e2e", "tests/a.yaml": "tests",
 		"test/a.yaml": "", "overlays/tests/a.yaml": "", "clusters/e2e/a.yaml": "", "testdata.yaml": "",
 	} {
-		if got := testDirOf(file); got != want {
+		if got := TestDirOf(file); got != want {
 			t.Errorf("%s: got %q, want %q", file, got, want)
 		}
 	}
