@@ -54,7 +54,7 @@ func (p *pair) matchStopped() {
 			isEdited := fresh[old.Part] != nil && fresh[old.Part][0].Fingerprint != old.Fingerprint
 			switch stays := p.journals[old.Part].Has(old.Response); {
 			case stop.StopsUnit && stays && isEdited:
-				p.unknownParts[old.Part] = "the base may never have been applied, as it fails at " + stop.Object()
+				p.doubtfulParts[old.Part] = "the base may never have been applied, as it fails at " + stop.Object()
 			case stop.Step == 0 || fresh[old.Part] == nil:
 			case stays && old.Step > stop.Step:
 				p.unknownParts[old.Part] = "the sync of the base fails before it, at " + stop.Object()
@@ -62,6 +62,18 @@ func (p *pair) matchStopped() {
 				p.unknownParts[old.Part] = "the sync of the base fails at " + stop.Object() + ", so it is not known whether it leaves this hook"
 			}
 		}
+	}
+}
+
+// doubt marks the update of an object that may be created instead. A denial that only the update has is then a warning.
+func (p *pair) doubt(v *verdict) {
+	reason := p.doubtfulParts[v.Part]
+	if reason == "" || isFailure(v) {
+		return
+	}
+	v.Effect = &assessment.Effect{Type: deployment.UnknownEffect, Reason: reason}
+	if slices.ContainsFunc(p.fresh, func(fresh *verdict) bool { return fresh.Part == v.Part && !fresh.IsRejected() }) && v.IsRejected() {
+		v.ReduceToWarning("this fails only if the cluster has the object from an earlier commit")
 	}
 }
 
@@ -93,6 +105,7 @@ func (c *Comparison) hiddenBy(p *pair, v *verdict, failures []*verdict) *verdict
 // matchUnknown finds the objects that cannot be compared, as only one version knows a value. They are neither updated nor gone.
 func (c *Comparison) matchUnknown(p *pair, taken sets.Set[*verdict]) {
 	p.unknownParts = map[string]string{}
+	p.doubtfulParts = map[string]string{}
 	for _, v := range slices.Concat(c.ownFailures(p.base, p.fresh), c.ownFailures(p.fresh, p.base)) {
 		isItsObject := func(other *verdict) bool { return other.Part == v.Part && !isFailure(other) }
 		isUnknown := v.Entry.Failure.Cause == cause.UnknownVariable || v.Entry.Failure.Cause == cause.NeedsDownload

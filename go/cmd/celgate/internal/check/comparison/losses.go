@@ -47,7 +47,7 @@ func (p *pair) settleContents() {
 	for _, v := range p.results {
 		container := ""
 		switch {
-		case isFailure(v) || v.IsDormant || v.Role == deployment.Record || v.Decision == cluster.Denied:
+		case isFailure(v) || v.IsDormant || v.Entry.Excluded || v.Role == deployment.Record || v.Decision == cluster.Denied:
 		case namespaces.Has(v.Namespace):
 			container = "Namespace"
 		case kinds.Has(identityOf(v).GroupKind):
@@ -58,6 +58,9 @@ func (p *pair) settleContents() {
 		case v.HasEffect(deployment.Orphaned):
 			v.Effect.Type = deployment.Deleted
 			v.Effect.Reason = "its " + container + " is deleted"
+		case len(v.Chain) == 0: // no controller creates it again
+			v.Risks = append(v.Risks, "it is deleted with its "+container)
+			v.Existing = false
 		default:
 			v.Race = "it is deleted with its " + container + ", unless something creates both again"
 		}

@@ -79,11 +79,10 @@ func (p *pair) settleMoves() {
 	deletions := lists.Index(lists.Filter(p.results, func(v *verdict) bool { return v.Effect.Type == deployment.Deleted }), identityOf)
 	joined := sets.New[*verdict]()
 	for _, v := range lists.Filter(p.results, func(v *verdict) bool { return !isRemoval(v) }) {
-		p.noteRace(v)
 		own := deletions[identityOf(v)]
-		if len(own) == 0 {
-			p.warnAboutRace(v)
-		} else if deletion := own[0]; v.Effect.Type == deployment.Recreated && deletion.Decision == cluster.Admitted {
+		p.noteRaces(v, len(own) > 0)
+		if len(own) > 0 && v.Effect.Type == deployment.Recreated && own[0].Decision == cluster.Admitted {
+			deletion := own[0]
 			v.Effect.Reason = deletion.Effect.Reason
 			v.AddDeletion(deletion.Response)
 			v.Existing = v.Existing && !deletion.IsWarned()
@@ -93,24 +92,22 @@ func (p *pair) settleMoves() {
 	p.results = slices.DeleteFunc(p.results, joined.Has)
 }
 
-func (p *pair) noteRace(v *verdict) {
-	if v.Decision != cluster.Admitted || !v.HasEffect(deployment.Created, deployment.Updated, deployment.Recreated) || !isManaged(v) {
+// noteRaces knows no predecessor of an object that several units had, as it is not known which of them is the owner.
+func (p *pair) noteRaces(v *verdict, isDeleted bool) {
+	if !isManaged(v) {
 		return
 	}
 	var before *deployer.Delivery
 	if old := lists.Filter(p.oldByIdentity[identityOf(v)], isManaged); len(old) == 1 {
 		before = old[0].Delivery
 	}
-	v.Race = p.transition.RaceOf(before, v.Delivery)
-}
-
-// warnAboutRace leaves out the objects that several units had, as it is not known which of them is the owner.
-func (p *pair) warnAboutRace(v *verdict) {
-	old := lists.Filter(p.oldByIdentity[identityOf(v)], isManaged)
-	if len(old) != 1 || !isManaged(v) {
+	if v.Decision == cluster.Admitted && v.HasEffect(deployment.Created, deployment.Updated, deployment.Recreated) {
+		v.Race = p.transition.RaceOf(before, v.Delivery)
+	}
+	if before == nil || isDeleted {
 		return
 	}
-	if risk := p.transition.RiskOf(old[0].Delivery, v.Delivery); risk != "" {
+	if risk := p.transition.RiskOf(before, v.Delivery); risk != "" {
 		v.Risks = append(v.Risks, risk)
 		v.Existing = false
 	}

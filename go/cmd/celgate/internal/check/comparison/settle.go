@@ -57,6 +57,7 @@ func (c *Comparison) settle(p *pair) {
 	for _, v := range p.results {
 		c.addOldSecrets(p, v)
 		warnAboutLoss(v)
+		p.doubt(v)
 	}
 	c.hideSecrets(p)
 	s.reportUnbuiltBase()

@@ -238,7 +238,7 @@ func (c *pairComparison) effects(id string) []string {
 	switch {
 	case before == nil && after == nil && c.isHook(id): // it may have been deleted once it had succeeded
 		return []string{"unchanged", "created"}
-	case after == nil && c.new.hooks[id]:
+	case after == nil && c.new.briefHooks[id]:
 		return []string{"deleted", "recreated", "updated", "unchanged"}
 	case before == nil && after == nil:
 		return []string{"unchanged"}

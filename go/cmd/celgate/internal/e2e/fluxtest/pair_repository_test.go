@@ -115,10 +115,12 @@ type commit struct {
 	// owners has the ID of the unit for each object and unit, by ID.
 	owners map[string]string
 	hooks  map[string]bool
+	// briefHooks are deleted once they have succeeded.
+	briefHooks map[string]bool
 }
 
 func (r *repository) commit() *commit {
-	c := &commit{owners: map[string]string{}, hooks: map[string]bool{}, files: map[string]string{
+	c := &commit{owners: map[string]string{}, hooks: map[string]bool{}, briefHooks: map[string]bool{}, files: map[string]string{
 		"celgate.yaml":           "{complete: true, clusters: [{name: test, entryPoints: [cluster]}]}\n",
 		"cluster/bootstrap.yaml": strings.ReplaceAll(bootstrapPattern, "PAIR", pairtest.Prefix(r.Number)),
 	}}
@@ -143,6 +145,7 @@ func (r *repository) write(c *commit, u *unit) string {
 		id := storedtest.ID(must(storedtest.Parse(text))[0])
 		c.owners[id] = u.kind + " " + pairtest.Prefix(r.Number) + "/" + u.name
 		c.hooks[id] = strings.Contains(text, "helm.sh/hook:")
+		c.briefHooks[id] = strings.Contains(text, "hook-delete-policy: hook-succeeded")
 	}
 	for _, it := range u.items {
 		if it.isInCRDs {
