@@ -195,7 +195,7 @@ func (a *application) planSync() {
 	for _, t := range a.tasks {
 		t.IsReplaced = t.IsReplaced || a.hasOption("Replace=true")
 		a.result.Objects = append(a.result.Objects, t.Object)
-		isForced := t.Key.Kind == "Service" && hasOwnOption(t.Document().Object, "Force=true")
+		isForced := (t.Key.Kind == "Service" || t.IsReplaced) && hasOwnOption(t.Document().Object, "Force=true")
 		a.result.MayRecreate = a.result.MayRecreate || isForced || t.IsDeletedOnFailure
 	}
 	a.result.SendsOnlyChanges = a.hasOption("ApplyOutOfSyncOnly=true")

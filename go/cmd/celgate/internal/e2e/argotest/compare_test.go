@@ -137,6 +137,8 @@ func (c *comparison) compareSync(name string, sync *syncResult) {
 	case slices.ContainsFunc(sync.Resources, func(r resourceResult) bool { return r.hasFailed() && c.unchecked[id(r.Kind, r.Namespace, r.Name)] }),
 		strings.Contains(sync.Error, "ComparisonError") && c.hasUnchecked(name):
 		c.counts["Applications that fail for an object that celgate reports as not checked"]++
+	case c.racing[name]:
+		c.counts["Applications that fail, and for which celgate reports a race"]++
 	case c.isExcused(name):
 		c.counts["Applications skipped, as they need another that fails, or only the requested sync fails"]++
 	default:
@@ -265,7 +267,7 @@ func (c *comparison) leavesFailedBase(f fate) bool {
 	_, name, _ := strings.Cut(f.id, "/")
 	return slices.ContainsFunc(c.order, func(old string) bool {
 		has := func(version *commit) bool { return strings.Contains(version.objects[old], "name: "+name+",") }
-		return c.Old.fails(old) && has(c.old) && !has(c.new)
+		return c.Old.fails(old) && has(c.old) && (!has(c.new) || f.after == nil)
 	})
 }
 
