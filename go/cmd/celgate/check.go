@@ -114,6 +114,11 @@ func check(command *cobra.Command, s *settings.Settings, paths []string, markdow
 	if err := summary.NeedObjects(); err != nil {
 		return findings.Incomplete, err
 	}
+	for _, m := range summary.Comparison.Mistakes {
+		if err := out.Add(m.Result()); err != nil {
+			return findings.Incomplete, err
+		}
+	}
 	if err := writeSummary(command, s, out, summary); err != nil {
 		return findings.Incomplete, fmt.Errorf("writing the summary: %w", err)
 	}

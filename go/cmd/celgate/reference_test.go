@@ -41,6 +41,10 @@ func TestReference(t *testing.T) {
 	for _, d := range cause.All {
 		fmt.Fprintf(&page, "| `%s` | %s | %s |\n", d.Cause, d.Text, d.Advice)
 	}
+	page.WriteString("\nAn exception can also name a [probable mistake](../checking/mistakes.md):\n\n| cause | meaning | what to do |\n| --- | --- | --- |\n")
+	for _, d := range cause.Mistakes {
+		fmt.Fprintf(&page, "| `%s` | %s | %s |\n", d.Cause, d.Text, d.Advice)
+	}
 	writeFlags(&page)
 	compareGenerated(t, "reference/command.md", page.String())
 }

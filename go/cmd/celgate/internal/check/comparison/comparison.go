@@ -124,6 +124,7 @@ func (c *Comparison) compare(ctx context.Context, p *pair) error {
 		}
 	}
 	c.settle(p)
+	c.findMistakes(ctx, p)
 	return nil
 }
 

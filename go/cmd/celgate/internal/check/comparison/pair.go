@@ -10,6 +10,7 @@ import (
 
 	"k8s.io/apimachinery/pkg/util/sets"
 
+	"github.com/celgate/celgate/go/cmd/celgate/internal/check/mistakes"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/deploy/deployer"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/deployment"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/kube/policyset"
@@ -42,7 +43,10 @@ type pair struct {
 	policies *policyset.Set
 	warnings []string
 	orphaned []*verdict
-	err      error
+	mistakes []mistakes.Mistake
+	// readValues are as in mistakes.ValuesResult.
+	readValues []string
+	err        error
 }
 
 func (p *pair) deployment() *deployment.Deployment {

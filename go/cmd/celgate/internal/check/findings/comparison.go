@@ -23,7 +23,8 @@ type Comparison struct {
 	// Unaffected counts the objects and releases that are not checked again.
 	Unaffected int `json:"unaffected"`
 	// Unread has the changed files that no checked deployment reads.
-	Unread []string `json:"unread,omitempty"`
+	Unread   []string  `json:"unread,omitempty"`
+	Mistakes []Mistake `json:"mistakes,omitempty"`
 
 	// blocked counts the changes that an existing finding keeps from being deployed.
 	blocked int
@@ -78,6 +79,9 @@ func (c *Comparison) sentences() string {
 	}
 	if c.Restarts > 0 {
 		text += " " + display.Count(c.Restarts, "workload restarts.", "workloads restart.")
+	}
+	if n := c.warnings(); n > 0 {
+		text += " " + display.Count(n, "probable mistake.", "probable mistakes.")
 	}
 	if c.ExistingFindings > 0 {
 		text += " " + display.Count(c.ExistingFindings, "existing finding does not count.", "existing findings do not count.")

@@ -32,7 +32,7 @@ func (s *Summary) Status() Status {
 		return Incomplete
 	case s.Denied+pods.Denied+s.awaitedPods > 0, s.settings.Strict && s.Comparison.blocked > 0:
 		return Failed
-	case s.Warned+s.stillWarned+pods.Warned > 0 && s.settings.FailOn == settings.FailOnWarn:
+	case s.Warned+s.stillWarned+pods.Warned+s.Comparison.warnings() > 0 && s.settings.FailOn == settings.FailOnWarn:
 		return Failed
 	}
 	return Passed
@@ -66,7 +66,7 @@ func (s *Summary) overview() report.Overview {
 	}
 	add(s.Denied, "object denied", "objects denied")
 	add(s.Pods.Denied, "Pod denied", "Pods denied")
-	add(s.Warned+s.stillWarned+s.Pods.Warned, "warning", "warnings")
+	add(s.Warned+s.stillWarned+s.Pods.Warned+s.Comparison.warnings(), "warning", "warnings")
 	add(s.Comparison.blocked, "changed object still denied", "changed objects still denied")
 	unchecked := 0
 	for _, u := range s.Unchecked {

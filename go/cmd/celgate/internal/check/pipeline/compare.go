@@ -67,6 +67,11 @@ func (r *run) compare(ctx context.Context) (isDone bool, err error) {
 		return false, err
 	}
 	r.content.noteForeignPolicies(r.content.Plain.Entries...)
+	for _, m := range comparing.Mistakes() {
+		if source := r.inputs.Locate(m); source != nil {
+			r.summary.AddMistake(m, source)
+		}
+	}
 	account := r.content.Repository.Account()
 	// The charts that the change cannot affect are not built.
 	account.Skipped = slices.DeleteFunc(account.Skipped, func(file repository.SkippedFile) bool { return file.Reason == repository.NotBuilt })

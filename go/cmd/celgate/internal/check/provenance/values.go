@@ -15,12 +15,14 @@ import (
 var valuesKeys = []string{"values", "valuesObject", "valuesInline"}
 
 // isValues reports whether the paths of a chart's values begin at a node.
-func (t *tracer) isValues(n *node) bool {
+func (n *node) isValues() bool {
 	isFile := n.parent == nil && !isTemplate(n.file) && !n.has("apiVersion")
 	isInConfigMap := strings.HasSuffix(n.key, ".yaml")
-	isForSubchart := n.key == filepath.Base(t.chart)
-	return isFile || isInConfigMap || isForSubchart || n.isParameter() || slices.Contains(valuesKeys, n.key)
+	return isFile || isInConfigMap || n.isParameter() || slices.Contains(valuesKeys, n.key)
 }
+
+// isValues also accepts the key of a subchart.
+func (t *tracer) isValues(n *node) bool { return n.isValues() || n.key == filepath.Base(t.chart) }
 
 func (t *tracer) isInValues(n *node) bool {
 	return !isTemplate(n.file) && n.parent != nil && (t.isValues(n.parent) || t.isInValues(n.parent))

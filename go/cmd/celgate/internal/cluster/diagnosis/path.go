@@ -89,15 +89,21 @@ func (p Path) Translate(from, to any) (path Path, isMissing bool) {
 }
 
 // Clear removes a field. It sets the element of a list to null, so that the other elements keep their indexes.
-func (p Path) Clear(object map[string]any) {
+func (p Path) Clear(object map[string]any) { p.Set(object, nil) }
+
+// Set replaces a field whose parent exists. nil clears it.
+func (p Path) Set(object map[string]any, value any) {
 	if len(p) == 0 {
 		return
 	}
 	switch parent := p[:len(p)-1].In(object).(type) {
 	case map[string]any:
-		delete(parent, p[len(p)-1].(string))
+		parent[p[len(p)-1].(string)] = value
+		if value == nil {
+			delete(parent, p[len(p)-1].(string))
+		}
 	case []any:
-		parent[p[len(p)-1].(int)] = nil
+		parent[p[len(p)-1].(int)] = value
 	}
 }
 

@@ -43,13 +43,20 @@ func (r *renderer) renderChart(options *api.Helm) error {
 	if err != nil || valuesErr != nil {
 		return err
 	}
+	release := cmp.Or(options.ReleaseName, r.Name)
+	namespace := cmp.Or(options.Namespace, r.Tracking.Namespace)
+	r.HasCharts = true
+	if r.Options.Captures {
+		isLocal := r.tree.Local(path.Join(r.dir, chartFile)) != ""
+		r.Captured = append(r.Captured, charts.Captured{Release: release, Namespace: namespace, Values: values, IsLocal: isLocal}.With(c))
+		return nil
+	}
 	if err := r.setCapabilities(options.KubeVersion, options.APIVersions); err != nil {
 		return err
 	}
 	r.ReadsKinds = len(options.APIVersions) == 0 && charts.MayReadAPIVersions(c, values)
 	output, err := charts.Template{
-		Release: cmp.Or(options.ReleaseName, r.Name), Namespace: cmp.Or(options.Namespace, r.Tracking.Namespace),
-		KubeVersion: r.Options.KubeVersion, APIVersions: r.Options.APIVersions,
+		Release: release, Namespace: namespace, KubeVersion: r.Options.KubeVersion, APIVersions: r.Options.APIVersions,
 		IncludeCRDs: !options.SkipCRDs, SkipTests: options.SkipTests, SkipSchemaValidation: options.SkipSchemaValidation || r.Options.SkipSchemaValidation,
 	}.Render(c, values)
 	if err != nil {

@@ -45,6 +45,7 @@ func (r *renderer) renderKustomization(options *api.Kustomize) error {
 		r.Options.LoadAnywhere = true
 		result = kustomize.BuildSource(r.tree, r.dir, edited, r.Options)
 	}
+	r.ChartUse = result.ChartUse
 	if result.HasCharts {
 		r.BuildOptions = append(r.BuildOptions, "--enable-helm")
 	}

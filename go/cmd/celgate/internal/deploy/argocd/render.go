@@ -53,6 +53,7 @@ type rendered struct {
 	Tasks    []task
 	Problems []deployment.Failure
 	Used     []string
+	kustomize.ChartUse
 	// ReadsKinds is true if the result may depend on the kinds that the cluster serves.
 	ReadsKinds    bool
 	ReadsRevision bool

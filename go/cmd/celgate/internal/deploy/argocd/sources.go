@@ -12,11 +12,13 @@ import (
 	"github.com/Masterminds/semver/v3"
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/deploy/argocd/api"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/deploy/deployer"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/deploy/gitops"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/deploy/helmclient"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/deploy/kustomize"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/deploy/sourcetree"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/cause"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/input/charts"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/deployment"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/files"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/manifests"
@@ -45,6 +47,9 @@ func (a *application) addSource(ctx context.Context, env *gitops.Environment, s 
 		return
 	}
 	a.result.Used = append(a.result.Used, output.Used...)
+	if output.HasCharts {
+		a.result.Captures = append(a.result.Captures, captureOf(*request, env.Workspace))
+	}
 	a.checkBuildOptions(output)
 	if output.ReadsRevision && request.Files.Root != "" {
 		a.assume("ARGOCD_APP_REVISION is "+assumedCommit+" for these Applications", "The commit that Argo CD will sync is not known")
@@ -64,6 +69,18 @@ func (a *application) addSource(ctx context.Context, env *gitops.Environment, s 
 		}
 	}
 	a.addTasks(request, output.Tasks)
+}
+
+func captureOf(request renderRequest, w *deployer.Workspace) deployment.Capture {
+	request.Options = kustomize.OptionsOf(w.Settings)
+	request.Options.Captures = true
+	return func(ctx context.Context) ([]charts.Captured, error) {
+		output, err := renderTask.Run(ctx, w.Workers, &request)
+		if err != nil {
+			return nil, err
+		}
+		return output.Captured, nil
+	}
 }
 
 func (a *application) newRequest(env *gitops.Environment, s *api.Source) *renderRequest {

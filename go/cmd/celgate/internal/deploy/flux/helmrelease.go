@@ -86,6 +86,7 @@ func (h *helmRelease) build(ctx context.Context) *gitops.Result {
 		return end
 	}
 	h.result.Deploy = h.deployer(rendered)
+	h.result.Captures = []deployment.Capture{h.capture}
 	h.result.Remover = h
 	h.result.Chart = rendered.ChartName
 	h.result.Trigger = rendered.Trigger

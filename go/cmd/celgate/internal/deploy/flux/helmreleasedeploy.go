@@ -14,6 +14,7 @@ import (
 	"github.com/celgate/celgate/go/cmd/celgate/internal/deploy/helm"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/deploy/helmclient"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/cause"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/input/charts"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/deployment"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/support/worker"
 )
@@ -56,6 +57,24 @@ func (h *helmRelease) deployer(rendered *renderedRelease) func(context.Context, 
 		return release.Deploy(ctx, h.env.Workspace, &own)
 	}
 }
+
+// capture is a deployment.Capture.
+func (h *helmRelease) capture(ctx context.Context) ([]charts.Captured, error) {
+	return helm.CaptureWith(ctx, h.env.Workers, releaseCaptureTask, &releaseInstall{new(h.arguments()), &h.chart, h.sources})
+}
+
+var releaseCaptureTask = worker.Register("loading the values of the HelmRelease", func(ctx context.Context, r *releaseInstall) (*[]charts.Captured, error) {
+	built, err := r.Chart.load()
+	if err != nil {
+		return nil, err
+	}
+	values, err := r.Sources.compose(ctx, r.Flux)
+	if err != nil {
+		return nil, err
+	}
+	captured := charts.Captured{Release: r.Name, Namespace: r.Namespace, Values: values.Tree, IsLocal: built.dir != "", IsPartial: values.describeUnknown() != ""}
+	return &[]charts.Captured{captured.With(built.Chart)}, nil
+})
 
 // explain returns the failure for Helm's message about the whole release.
 func (reply *renderedRelease) explain(message string) *deployment.Failure {

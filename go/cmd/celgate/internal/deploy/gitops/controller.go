@@ -101,6 +101,8 @@ type Result struct {
 	ChartCacheKey, ChartContent string
 	// LooksUp is as in deployment.Part.
 	LooksUp []string
+	// Captures return the charts that the unit renders.
+	Captures []deployment.Capture
 }
 
 // Failed returns the result of a unit that its tool refuses.

@@ -12,8 +12,10 @@ import (
 	"k8s.io/apimachinery/pkg/util/sets"
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/deploy/deployer"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/input/charts"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/deployment"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/files"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/input/manifests"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/support/lists"
 )
 
@@ -47,11 +49,15 @@ func (r *rollout) partsOf(w *deployer.Workspace, u *unit, target deployer.Target
 	for _, o := range u.Awaits {
 		own.Inputs += fmt.Sprint(o.Key, r.objectAt(o.Key) != nil)
 	}
+	if len(u.Captures) > 0 {
+		own.Charts = &deployment.ChartUser{Title: u.title(), Builds: r.buildsOf(u), Capture: u.capture}
+	}
 	if own.IsRelease {
 		own.Trigger = u.Trigger
 		own.LooksUp = u.LooksUp
 		own.Namespace = u.Result.Namespace
 		own.MayReach = u.mayReach
+		own.MayName = u.mayName
 		own.Inputs += w.VersionOf(u.Claimed...)
 		own.Objects = lists.Map(u.Objects, Object.manifest)
 		return []deployment.Part{own}
@@ -74,6 +80,23 @@ func (r *rollout) partsOf(w *deployer.Workspace, u *unit, target deployer.Target
 // namespace, unless its values name another.
 func (u *unit) mayReach(namespace string) bool {
 	return u.Namespace == namespace || slices.Contains(u.OtherNamespaces, namespace) || strings.Contains(u.JSON, strconv.Quote(namespace))
+}
+
+// mayName relies on the habit of charts to name their objects after the release.
+func (u *unit) mayName(name string) bool {
+	return strings.Contains(u.JSON, name) || strings.Contains(u.JSON, `"valuesFrom"`) ||
+		strings.Contains(name, u.Key.Name) || manifests.IsMisspelling(name, u.Key.Name)
+}
+
+func (u *unit) capture(ctx context.Context) (all []charts.Captured, err error) {
+	for _, capture := range u.Captures {
+		found, err := capture(ctx)
+		if err != nil {
+			return nil, err
+		}
+		all = append(all, found...)
+	}
+	return all, nil
 }
 
 func (o Object) manifest() deployment.Manifest {

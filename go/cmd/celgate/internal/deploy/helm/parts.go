@@ -9,6 +9,7 @@ import (
 	"slices"
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/deploy/deployer"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/deploy/helmclient"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/charts"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/deployment"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/manifests"
@@ -60,7 +61,28 @@ func (h *Deployer) Parts(ctx context.Context, w *deployer.Workspace, d *deployme
 		part.MayHaveForeignPolicies = !w.IsBase() && (r.mentions("kyverno.io/v", "templates", "charts") || r.mentions("gatekeeper.sh/v", "templates", "charts"))
 	}
 	part.Inputs = deployment.Digest(d.Keys, options) + w.VersionOf(append(r.localPaths(ctx), r.Values...)...)
+	part.Charts = &deployment.ChartUser{Title: r.title(), Builds: d.Builds, Capture: func(ctx context.Context) ([]charts.Captured, error) {
+		return CaptureWith(ctx, w.Workers, captureTask, new(r.arguments()))
+	}}
 	return []deployment.Part{part}
+}
+
+var captureTask = worker.Register("loading the values", func(_ context.Context, r *helmclient.Release) (*[]charts.Captured, error) {
+	var found []charts.Captured
+	if loaded, err := r.Source.Load(); err == nil && len(loaded.Missing) == 0 { // the install reports the error
+		captured := charts.Captured{Release: r.Name, Namespace: r.Namespace, Values: loaded.Values, IsLocal: r.Source.Dir != ""}
+		found = append(found, captured.With(loaded.Chart))
+	}
+	return &found, nil
+})
+
+// CaptureWith runs a task for a deployment.Capture.
+func CaptureWith[Request any](ctx context.Context, workers *worker.Pool, task worker.Task[Request, []charts.Captured], r *Request) ([]charts.Captured, error) {
+	found, err := task.Run(ctx, workers, r)
+	if found == nil {
+		return nil, err
+	}
+	return *found, err
 }
 
 // localPaths returns the directory of a local chart, and the files that it needs from elsewhere.

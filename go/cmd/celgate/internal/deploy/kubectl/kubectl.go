@@ -8,6 +8,7 @@ import (
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/deploy/deployer"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/deploy/kustomize"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/deployment"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/manifests"
 )
@@ -17,6 +18,8 @@ type Deployer struct {
 	// current and base have the overlays of each version by their canonical paths. A comparison keeps all their objects
 	// anyway.
 	current, base sync.Map
+	// withCharts has the builds of the overlays with helmCharts.
+	withCharts deployer.States[kustomize.Output]
 }
 
 var _ deployer.Deployer = &Deployer{}
@@ -34,11 +37,15 @@ func (k *Deployer) Find(ctx context.Context, w *deployer.Workspace) (plans []dep
 		build := k.builder(ctx, w, overlay.Path)
 		plans = append(plans, func(ctx context.Context, _ deployment.Server) []*deployment.Deployment {
 			built := build(ctx)
-			return []*deployment.Deployment{{
+			d := &deployment.Deployment{
 				Name: filepath.Dir(overlay.File.Name), FoundAt: overlay.Path, Keys: []string{w.Locate(overlay.Path)}, Deployer: Name,
 				Entries: built.entries, Builds: []deployment.Build{{Files: built.output.Read}},
 				Remainder: k.asBase(ctx, w, overlay.Path),
-			}}
+			}
+			if built.output.HasCharts && w.Base != nil {
+				k.withCharts.Set(d, built.output)
+			}
+			return []*deployment.Deployment{d}
 		})
 	}
 	if !w.Existing {

@@ -23,7 +23,7 @@ func partOf(entry deployment.Entry, target *deployer.Target) string {
 }
 
 // Parts implements deployer.Deployer.
-func (*Deployer) Parts(_ context.Context, w *deployer.Workspace, d *deployment.Deployment, target *deployer.Target) (parts []deployment.Part) {
+func (k *Deployer) Parts(_ context.Context, w *deployer.Workspace, d *deployment.Deployment, target *deployer.Target) (parts []deployment.Part) {
 	d.Entries = slices.Collect(d.All) // each pass would parse the files again
 	d.Files = nil
 	for _, entry := range d.Entries {
@@ -34,6 +34,10 @@ func (*Deployer) Parts(_ context.Context, w *deployer.Workspace, d *deployment.D
 			part.Objects = []deployment.Manifest{deployment.ManifestOf(entry.Document)}
 		}
 		parts = append(parts, part)
+	}
+	if output := k.withCharts.Of(d); output != nil {
+		user := &deployment.ChartUser{Title: d.Name, Builds: d.Builds, Capture: output.Capture}
+		parts = append(parts, deployment.Part{ID: "charts", Inputs: w.VersionOf(output.Read...), Charts: user})
 	}
 	return parts
 }

@@ -45,7 +45,11 @@ type build struct {
 }
 
 // ChartUse describes the helmCharts of a build.
-type ChartUse struct{ HasCharts, MayReadAPIVersions bool }
+type ChartUse struct {
+	HasCharts, MayReadAPIVersions bool
+	// Captured is for Options.Captures.
+	Captured []charts.Captured
+}
 
 // Result is the result of a build.
 type Result struct {
@@ -54,7 +58,6 @@ type Result struct {
 	Read []string
 	// Failure comes with Objects if only resources are not downloaded.
 	Failure *deployment.Failure
-	// ChartUse is set by BuildSource.
 	ChartUse
 
 	// tree keeps the address in the key of sourceBuilds from being reused.
@@ -75,7 +78,8 @@ type Object struct {
 	Line int
 }
 
-func (b *build) run() *Result {
+func (b *build) run() (result *Result) {
+	defer func() { result.ChartUse = b.chartUse }()
 	f := b.newFiles(false)
 	built, err := f.kustomize()
 	if err != nil && len(f.missing) > 0 && f.refusal == nil {
@@ -84,7 +88,7 @@ func (b *build) run() *Result {
 	if err != nil || f.lacksChanges {
 		return &Result{Read: f.read, Failure: f.describe(cmp.Or(err, pulled.ErrMissing))}
 	}
-	result := &Result{Read: f.read}
+	result = &Result{Read: f.read}
 	if len(f.missing) > 0 {
 		result.Failure = f.describe(pulled.ErrMissing)
 	}
@@ -151,6 +155,8 @@ type Options struct {
 	APIVersions []string
 	// SkipSchemaValidation ignores the values.schema.json of helmCharts.
 	SkipSchemaValidation bool
+	// Captures returns the charts instead of rendering them. The rest of the result is then of no use.
+	Captures bool
 	// AsFlux mirrors Build of github.com/fluxcd/pkg/kustomize: files may be anywhere in the source, plugins and helmCharts fail,
 	// and a custom schema adds to the built-in one.
 	AsFlux bool
@@ -194,7 +200,7 @@ func BuildSource(tree *sourcetree.FS, dir string, top []byte, options Options) *
 		return cached
 	}
 	result := buildSource(tree, dir, top, options)
-	if result.Failure == nil && !options.Plugins && !options.Helm && !options.Remote { // other programs have other inputs
+	if result.Failure == nil && !options.Captures && !options.Plugins && !options.Helm && !options.Remote { // other programs have other inputs
 		size := 0
 		for _, object := range result.Objects {
 			size += len(object.JSON)
@@ -216,7 +222,6 @@ func buildSource(tree *sourcetree.FS, dir string, top []byte, options Options) *
 	}
 	b := &build{Options: options, Dir: filepath.Join(tree.Root, resolved), Root: tree.Root, tree: tree, top: top}
 	result := b.run()
-	result.ChartUse = b.chartUse
 	result.tree = tree
 	result.Read = tree.Locals(result.Read...)
 	for i, object := range result.Objects {

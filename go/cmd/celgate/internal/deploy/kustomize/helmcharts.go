@@ -91,6 +91,12 @@ func (f *buildFiles) inflate(dir, home string, h types.HelmChart) (string, error
 	if err != nil {
 		return "", err
 	}
+	if f.Captures {
+		captured := charts.Captured{Release: h.ReleaseName, Namespace: h.Namespace, Values: values, IsLocal: h.Repo == ""}
+		f.chartUse.Captured = append(f.chartUse.Captured, captured.With(c))
+		f.inflated[key] = ""
+		return "", nil
+	}
 	if len(h.ApiVersions) == 0 {
 		h.ApiVersions = f.APIVersions
 	}

@@ -190,7 +190,8 @@ type Output struct {
 	*Result
 	set *Set
 	// path is the canonical directory.
-	path string
+	path    string
+	request build
 }
 
 // Build builds a canonical directory among the checked paths. loadAnywhere overrides the load restrictor of the settings.
@@ -204,7 +205,18 @@ func (s *Set) Build(ctx context.Context, dir string, loadAnywhere bool) *Output 
 	if result.Failure == nil || result.Failure.Needs != "" {
 		s.repository.MarkUsed(result.Read...)
 	}
-	return &Output{result, s, dir}
+	return &Output{result, s, dir, *request}
+}
+
+// Capture is a deployment.Capture.
+func (o *Output) Capture(ctx context.Context) ([]charts.Captured, error) {
+	request := o.request
+	request.Captures = true
+	result, err := buildTask.Run(ctx, o.set.workers, &request)
+	if err != nil {
+		return nil, err
+	}
+	return result.Captured, nil
 }
 
 // Entries returns the failure, if any, and the objects with the values of variables.

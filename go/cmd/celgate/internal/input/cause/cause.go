@@ -30,6 +30,20 @@ const (
 	Other           Cause = "other"
 )
 
+// The names of probable mistakes, which exceptions use like causes.
+const (
+	IgnoredValue    Cause = "ignored-value"
+	BrokenReference Cause = "broken-reference"
+	FieldConflict   Cause = "field-conflict"
+)
+
+// Mistakes describes them. Each text is a sentence without its period.
+var Mistakes = []Description{
+	{IgnoredValue, "A Helm value has no effect", "Correct its key, or remove it"},
+	{BrokenReference, "An object requires something that is missing", "Correct the name, or keep what it names"},
+	{FieldConflict, "A controller takes a field from Helm", "Leave the field out"},
+}
+
 // Description explains a cause to users.
 type Description struct {
 	Cause Cause

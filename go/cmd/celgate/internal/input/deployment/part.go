@@ -1,12 +1,14 @@
 package deployment
 
 import (
+	"context"
 	"crypto/sha256"
 	"encoding/json"
 	"fmt"
 
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
+	"github.com/celgate/celgate/go/cmd/celgate/internal/input/charts"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/manifests"
 )
 
@@ -24,6 +26,10 @@ type Part struct {
 	Namespace string
 	// MayReach is nil unless it is such a release. It reports whether that may have objects in a namespace.
 	MayReach func(namespace string) bool
+	// MayName is set with MayReach. It reports whether the release may have or require an object with a name.
+	MayName func(name string) bool
+	// Charts is nil unless the part renders charts.
+	Charts *ChartUser
 	// Trigger differs if a release is upgraded even though its manifests stay the same.
 	Trigger string
 	// LooksUp has the kinds that the chart of a release may look up among the other parts. AnyKind stands for a computed one.
@@ -40,6 +46,17 @@ type Part struct {
 	// MayHaveForeignPolicies is true if Objects may lack a policy of another engine, which the summary must list.
 	MayHaveForeignPolicies bool
 }
+
+// ChartUser is a release, an Application or a kustomization that renders charts.
+type ChartUser struct {
+	Title string
+	// Builds have its values, as in Route.
+	Builds  []Build
+	Capture Capture
+}
+
+// Capture returns the charts that are downloaded, with their values.
+type Capture func(context.Context) ([]charts.Captured, error)
 
 // AnyKind is for Part.LooksUp.
 const AnyKind = "*"

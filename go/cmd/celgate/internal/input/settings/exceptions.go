@@ -119,7 +119,7 @@ func (f *file) parseException(e *Exception, node *yamlv3.Node) (err error) {
 			e.Empty = append(e.Empty, name)
 		}
 	}
-	causes := lists.Map(cause.All, func(d cause.Description) string { return string(d.Cause) })
+	causes := lists.Map(slices.Concat(cause.All, cause.Mistakes), func(d cause.Description) string { return string(d.Cause) })
 	switch {
 	case len(fields)-len(e.Empty) == 1:
 		return errors.New("it needs one of policy, cause, kind, namespace, name and path")
