@@ -55,7 +55,11 @@ func (p *pair) matchStopped() {
 			switch stays := p.journals[old.Part].Has(old.Response); {
 			case stop.StopsUnit && stays && isEdited:
 				p.doubtfulParts[old.Part] = "the base may never have been applied, as it fails at " + stop.Object()
-			case stop.Step == 0 || fresh[old.Part] == nil:
+			case stop.Step == 0:
+			case fresh[old.Part] == nil:
+				if old.Step > stop.Step {
+					p.doubtfulParts[old.Part] = "the sync of the base fails before it, at " + stop.Object()
+				}
 			case stays && old.Step > stop.Step:
 				p.unknownParts[old.Part] = "the sync of the base fails before it, at " + stop.Object()
 			case isHook(old) && old.Decision == cluster.Admitted:
@@ -65,15 +69,17 @@ func (p *pair) matchStopped() {
 	}
 }
 
-// doubt marks the update of an object that may be created instead. A denial that only the update has is then a warning.
+// doubt is for the update or deletion of an object that may not exist. A denial that a creation lacks is then a warning.
 func (p *pair) doubt(v *verdict) {
 	reason := p.doubtfulParts[v.Part]
 	if reason == "" || isFailure(v) {
 		return
 	}
-	v.Effect = &assessment.Effect{Type: deployment.UnknownEffect, Reason: reason}
-	if slices.ContainsFunc(p.fresh, func(fresh *verdict) bool { return fresh.Part == v.Part && !fresh.IsRejected() }) && v.IsRejected() {
-		v.ReduceToWarning("this fails only if the cluster has the object from an earlier commit")
+	if !isRemoval(v) {
+		v.Effect = &assessment.Effect{Type: deployment.UnknownEffect, Reason: reason}
+	}
+	if v.IsRejected() && !slices.ContainsFunc(p.fresh, func(fresh *verdict) bool { return fresh.Part == v.Part && fresh.IsRejected() }) {
+		v.ReduceToWarning("this fails only if the cluster has the object from an earlier commit: " + reason)
 	}
 }
 

@@ -55,7 +55,7 @@ type matches struct {
 	// unknownParts says why some releases are not compared. unknownNames are objects that may only seem to be renamed.
 	unknownParts map[string]string
 	unknownNames sets.Set[identity]
-	// doubtfulParts says why the cluster may not have the base's version of some objects. Their updates are tried anyway.
+	// doubtfulParts says why the cluster may not have the base's version of some objects. Their updates and deletions are tried anyway.
 	doubtfulParts map[string]string
 }
 

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"maps"
+	"path"
 	"reflect"
 	"regexp"
 	"slices"
@@ -88,6 +89,11 @@ func (c *comparison) isExcused(name string) bool {
 	for _, r := range c.results {
 		if taker := r.application(); taker != name && c.New.fails(taker) && strings.Contains(c.New.Syncs[name].Error, strconv.Quote(r.Name)+" is forbidden") {
 			return true // it must delete an object that the other has not taken over
+		}
+	}
+	for id, before := range c.Old.Objects {
+		if giver := ownerOf(before); giver != name && c.New.fails(giver) && strings.Contains(c.New.Syncs[name].Error, path.Base(id)+`"`) {
+			return true // it must replace an object that the other has not pruned
 		}
 	}
 	options := func(version *commit) []string { return resendingOptions.FindAllString(version.applications[name], -1) }
