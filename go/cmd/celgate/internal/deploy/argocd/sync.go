@@ -195,8 +195,9 @@ func (s *submission) originOf(v *cluster.Response) deployer.Origin {
 	}
 	// `kubectl auth reconcile` has become another owner of the fields.
 	hasOtherOwner := s.Key.Group == rbacv1.GroupName && s.request.ServerSide && s.old != nil && kubeclient.WasApplied(s.old)
-	// Argo CD's comparison misses the removals in an object that was never applied.
-	return deployer.Origin{Step: step, MayKeepFields: hasOtherOwner, MayMissRemovals: s.result.SendsOnlyChanges && s.replaces()}
+	// Argo CD's own comparison misses the removals in an object without the annotation of client-side apply.
+	lacksAnnotation := s.replaces() || s.request.ServerSide && !s.comparesOnServer()
+	return deployer.Origin{Step: step, MayKeepFields: hasOtherOwner, MayMissRemovals: s.result.SendsOnlyChanges && lacksAnnotation}
 }
 
 // comparesOnServer mirrors Argo CD's shouldUseServerSideDiff.
