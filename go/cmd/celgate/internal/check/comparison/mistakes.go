@@ -1,9 +1,12 @@
 package comparison
 
 import (
+	"bytes"
 	"cmp"
 	"context"
 	"fmt"
+	"io/fs"
+	"path/filepath"
 	"slices"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
@@ -14,6 +17,7 @@ import (
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/cause"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/charts"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/deployment"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/input/manifests"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/kube/kubeversion"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/support/lists"
 )
@@ -90,6 +94,7 @@ func (c *Comparison) findBrokenReferences(p *pair) (wanted []string) {
 			return append(c.sentObjects(p.fresh, p.selected), c.listedObjects(p.current, p.selected.Clone().Delete(deployment.Unsent))...)
 		},
 		ExistsElsewhere: func(target mistakes.Target, isLost bool) bool { return c.existsElsewhere(p, target, isLost) },
+		Beside:          c.objectsBeside,
 		IsComplete:      c.New.Workspace.Settings.Complete && !slices.ContainsFunc(p.fresh, isFailure),
 	}
 	broken := change.BrokenReferences()
@@ -125,6 +130,20 @@ func (c *Comparison) listedObjects(v version, skipped sets.Set[string]) (objects
 		for _, m := range lists.Filter(v.parts[id].Objects, func(m deployment.Manifest) bool { return m.Kind.Kind != deployment.DefinitionKind }) {
 			m.Namespace = cmp.Or(m.Namespace, c.New.Target.Cluster.Namespace())
 			objects = append(objects, &mistakes.Object{Manifest: m, Part: id})
+		}
+	}
+	return objects
+}
+
+func (c *Comparison) objectsBeside(file string) (objects []*mistakes.Object) {
+	fsys := c.New.Workspace.Settings.Files
+	entries, _ := fsys.ReadDir(filepath.Dir(file)) // the result is only a hint
+	for _, entry := range lists.Filter(entries, func(entry fs.DirEntry) bool { return manifests.HasExtension(entry.Name()) }) {
+		text, _ := manifests.ReadText(fsys, filepath.Join(filepath.Dir(file), entry.Name()))
+		for document, err := range manifests.Read(entry.Name(), bytes.NewReader(text), nil) {
+			if err == nil {
+				objects = append(objects, &mistakes.Object{Manifest: deployment.ManifestOf(document)})
+			}
 		}
 	}
 	return objects

@@ -2,6 +2,7 @@ package mistakes
 
 import (
 	"fmt"
+	"path/filepath"
 	"regexp"
 	"slices"
 	"strconv"
@@ -24,6 +25,8 @@ type ObjectsChange struct {
 	All      func() []*Object
 	// ExistsElsewhere reports whether something outside the deployment has a target. isLost is true if the change removes it.
 	ExistsElsewhere func(target Target, isLost bool) bool
+	// Beside returns the objects of the files in the directory of a file.
+	Beside func(file string) []*Object
 	// IsComplete is true if a cluster has no other objects.
 	IsComplete bool
 }
@@ -61,15 +64,18 @@ func (c *ObjectsChange) BrokenReferences() (broken BrokenReferences) {
 
 	objects := c.All()
 	all := newInventory(objects)
-	// A Pod's reference is found twice, the second time with its field.
+	// A Pod's references are found twice, and only once with their fields.
 	for _, group := range lists.GroupBy(all.references, func(r reference) any { return [2]any{r.need, r.from} }) {
-		r := group[min(len(group)-1, 1)]
+		r := slices.MaxFunc(group, func(a, b reference) int { return len(a.field) - len(b.field) })
 		isLost := old.satisfies(r.need)
-		exists := all.providers[r.Target] != nil
-		switch {
-		case all.satisfies(r.need), !isLost && !added.Has(r.need), strings.Contains(r.Name+r.entry, "${"):
+		if all.satisfies(r.need) || !isLost && !added.Has(r.need) || strings.Contains(r.Name+r.entry, "${") {
 			continue
-		case !exists && (r.entry != "" || slices.ContainsFunc(objects, r.mayComeFrom) || c.ExistsElsewhere(r.Target, isLost)):
+		}
+		creators := objects
+		if isLost { // only a changed object can take over
+			creators = c.New
+		}
+		if all.providers[r.Target] == nil && (r.entry != "" || slices.ContainsFunc(creators, r.mayComeFrom) || c.ExistsElsewhere(r.Target, isLost)) {
 			continue
 		}
 		broken.Missing = append(broken.Missing, r.Target)
@@ -94,6 +100,8 @@ func (c *ObjectsChange) describe(r reference, all *inventory, isLost bool) strin
 	if r.entry != "" {
 		what = fmt.Sprintf("the %s %q of %s", map[bool]string{true: "port", false: "key"}[r.Kind == service], r.entry, what)
 		advice = ". It has " + display.Names(sets.List(all.providers[r.Target][0].entries))
+	} else if file := c.unlistedProvider(r); file != "" {
+		advice = ". " + file + " has it, but is not deployed there"
 	} else if similar := all.similarName(r); similar != "" {
 		advice = ". Did you mean " + similar + "?"
 	}
@@ -101,26 +109,44 @@ func (c *ObjectsChange) describe(r reference, all *inventory, isLost bool) strin
 	case isLost:
 		return fmt.Sprintf("it requires %s, which the change removes%s", what, advice)
 	case advice != "" || c.IsComplete:
-		return fmt.Sprintf("it requires %s, which nothing in the repository provides%s", what, advice)
+		return fmt.Sprintf("it requires %s, which nothing is known to create%s", what, advice)
 	}
 	return ""
 }
 
-// decoration matches what people add to the name of an application, and the hash that kustomize adds.
-var decoration = regexp.MustCompile(`([-.](secrets?|config(map)?|cm|env|pvc|claim|svc|service|tls))*(-[245-9bcdfghkmt]{10})?$|[-_.]`)
+// unlistedProvider returns a file beside a reference that has its target, or "". A plain Secret may be an example.
+func (c *ObjectsChange) unlistedProvider(r reference) string {
+	for _, o := range c.Beside(r.from.File) {
+		o.Namespace = r.Namespace
+		if o.Kind.Kind != secret && Provides([]*Object{o}, r.Target) {
+			return filepath.Base(o.File)
+		}
+	}
+	return ""
+}
 
-// similarName returns the name of a target that a reference may have meant, or "". One that its object uses, too, is another.
+var (
+	// decoration matches what people add to the name of an application, and the hash that kustomize adds.
+	decoration = regexp.MustCompile(`([-.](secrets?|config(map)?|cm|env|pvc|claim|svc|service|tls))*(-[245-9bcdfghkmt]{10})?$`)
+	digits     = regexp.MustCompile(`\d`)
+)
+
+// similarName returns the names of the targets that a reference may have meant, or "". Secrets and Services often come from
+// elsewhere, so their names must be closer.
 func (in *inventory) similarName(r reference) string {
 	var similar []string
-	withoutDigits := strings.NewReplacer(strings.Split("0,,1,,2,,3,,4,,5,,6,,7,,8,,9,", ",")...).Replace
+	stem := decoration.ReplaceAllString(r.Name, "")
 	for other, providers := range in.providers {
-		isUsed := func(own reference) bool { return own.from == r.from && own.Target == other }
 		if other.Kind != r.Kind || other.Namespace != r.Namespace {
 			continue
 		}
-		isTypo := manifests.IsMisspelling(r.Name, other.Name) && withoutDigits(r.Name) != withoutDigits(other.Name)
-		hasSameStem := decoration.ReplaceAllString(r.Name, "") == decoration.ReplaceAllString(other.Name, "")
-		if (isTypo || hasSameStem || providers[0].Name == r.Name) && !slices.ContainsFunc(in.references, isUsed) {
+		users := lists.Filter(in.references, func(used reference) bool { return used.Target == other })
+		isTypo := manifests.IsMisspelling(r.Name, other.Name) && digits.ReplaceAllString(r.Name, "") != digits.ReplaceAllString(other.Name, "")
+		switch {
+		case r.Kind == secret && slices.ContainsFunc(users, func(used reference) bool { return used.from == r.from }):
+		case isTypo, stem == decoration.ReplaceAllString(other.Name, ""), providers[0].Name == r.Name,
+			r.Kind == service && len(users) == 0 && strings.HasSuffix(r.Name, "-"+other.Name),
+			(r.Kind == configMap || r.Kind == claim) && len(users) == 0 && strings.HasPrefix(other.Name, stem+"-"):
 			similar = append(similar, other.Name)
 		}
 	}
@@ -131,7 +157,7 @@ func (in *inventory) similarName(r reference) string {
 var (
 	// createsNoTargets matches the groups of custom resources whose controllers create no targets, or only those of provided.
 	createsNoTargets = regexp.MustCompile(`(fluxcd\.io|argoproj\.io|k8s\.io|traefik\.io|containo\.us|cilium\.io|keda\.sh|backube|bitnami\.com)$|` +
-		`^cert-manager\.io$|Monitor\.|Rule\.|^ExternalSecret\.|^Certificate\.|^GrafanaDa|Policy\.`)
+		`^cert-manager\.io$|(Monitor|Rule|Policy|SecretStore|PushSecret|^ExternalSecret)\.|^GrafanaDa`)
 	// copyingAnnotation matches the annotations for which controllers create or copy Secrets and ConfigMaps.
 	copyingAnnotation = regexp.MustCompile(`"(reflector|replicator|kubed)\.|cert-manager\.io/(cluster-)?issuer"|/tls-acme"|serving-cert-secret-name"`)
 )

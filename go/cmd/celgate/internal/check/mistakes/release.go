@@ -33,6 +33,8 @@ type release struct {
 	// defaults and mentions are those of all charts, by their paths.
 	defaults map[string]any
 	mentions sets.Set[string]
+	// actions are those of all templates.
+	actions sets.Set[string]
 	// apiVersions are those that the templates ask for.
 	apiVersions []string
 	// outputs has the output for the unedited values on each occasion.
@@ -47,7 +49,7 @@ var occasions = []occasion{{hasAllAPIs: true}, {}, {isUpgrade: true}}
 func newRelease(captured *charts.Captured, kubeVersion common.KubeVersion) *release {
 	r := &release{
 		Captured: captured, kubeVersion: kubeVersion,
-		defaults: map[string]any{}, mentions: sets.New[string](), outputs: map[occasion]func() (string, error){},
+		defaults: map[string]any{}, mentions: sets.New[string](), actions: sets.New[string](), outputs: map[occasion]func() (string, error){},
 	}
 	c := r.Load()
 	if r.IsLocal {
@@ -63,6 +65,7 @@ func newRelease(captured *charts.Captured, kubeVersion common.KubeVersion) *rele
 }
 
 var (
+	action     = regexp.MustCompile(`\{\{[^}]*`)
 	mention    = regexp.MustCompile(`\.Values\.([\w.]+)`)
 	apiVersion = regexp.MustCompile(`Has "([^"]+)"`)
 )
@@ -86,23 +89,24 @@ func (r *release) index(c *chart.Chart, prefix string) (mentioned []string) {
 	}
 	walk(c.Values, nil, func(path diagnosis.Path, value any) { r.defaults[inRelease(path.String())] = value })
 	for _, file := range c.Templates {
-		for _, found := range mention.FindAllSubmatch(file.Data, -1) {
-			mentioned = append(mentioned, inRelease(string(found[1])))
-		}
-		for _, found := range apiVersion.FindAllSubmatch(file.Data, -1) {
-			r.apiVersions = lists.AppendNew(r.apiVersions, string(found[1]))
+		for _, text := range action.FindAllString(string(file.Data), -1) {
+			r.actions.Insert(text)
+			for _, found := range mention.FindAllStringSubmatch(text, -1) {
+				mentioned = append(mentioned, inRelease(found[1]))
+			}
+			for _, found := range apiVersion.FindAllStringSubmatch(text, -1) {
+				r.apiVersions = lists.AppendNew(r.apiVersions, found[1])
+			}
 		}
 	}
 	r.mentions.Insert(mentioned...)
 	return mentioned
 }
 
-func (r *release) hasDefault(path string) bool {
-	_, ok := r.defaults[path]
-	return ok
+func (r *release) knows(path string) bool {
+	_, hasDefault := r.defaults[path]
+	return hasDefault || r.mentions.Has(path)
 }
-
-func (r *release) knows(path string) bool { return r.hasDefault(path) || r.mentions.Has(path) }
 
 // render returns the output of all templates, and the names of the files in crds/.
 func (r *release) render(o occasion, edit func(values map[string]any)) (string, error) {

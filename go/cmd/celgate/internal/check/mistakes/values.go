@@ -95,24 +95,31 @@ func compareValues(old, r *release) *ValuesResult {
 	return result
 }
 
-// suspects returns the paths of the scalars that the change sets, or that only the old chart names. Those that the chart
-// does not name come first.
+// suspects returns the paths of the scalars that the change sets, or whose keys are in actions that the new chart lacks.
+// Those that the chart does not name come first.
 func (r *release) suspects(old *release) []diagnosis.Path {
 	var leaves []diagnosis.Path
+	rewritten := strings.Join(old.actions.Difference(r.actions).UnsortedList(), " ")
 	walk(r.Values, nil, func(path diagnosis.Path, value any) {
-		isDropped := func(p string) bool {
-			return old.hasDefault(p) && !r.hasDefault(p) || old.mentions.Has(p) && !r.mentions.Has(p)
-		}
+		isDropped := func(p string) bool { return old.knows(p) && !r.knows(p) }
 		switch {
 		case diagnosis.Scalar(value) == nil, value == "", value == r.defaults[path.String()], r.isSwitchedOff(path):
 		case r.IsPartial && r.knows(path.String()): // an unknown value may switch it on
 		case value == path.In(r.own) && slices.ContainsFunc(prefixes(path), r.ownMentions.Has): // a chart offers it
-		case value != path.In(old.Values), slices.ContainsFunc(prefixes(path), isDropped):
+		case value != path.In(old.Values), slices.ContainsFunc(prefixes(path), isDropped), strings.Contains(rewritten, "."+ownKey(path)):
 			leaves = append(leaves, path)
 		}
 	})
 	isKnown := lists.Index(leaves, func(path diagnosis.Path) bool { return r.knows(path.String()) })
 	return append(isKnown[false], isKnown[true]...)
+}
+
+// ownKey returns the last key of a path that is not among those that all charts have.
+func ownKey(path diagnosis.Path) string {
+	for len(path) > 1 && slices.Contains([]string{"enabled", "name", "key"}, path.LastKey()) {
+		path = path[:len(path)-1]
+	}
+	return path.LastKey()
 }
 
 func prefixes(path diagnosis.Path) (all []string) {
@@ -176,7 +183,7 @@ func (r *release) describe(path, leaf diagnosis.Path, wasRead bool) string {
 		return text + ". It may need another value to switch it on"
 	}
 	for end := len(path); end <= len(leaf); end++ {
-		if similar := r.similarKey(leaf[:end].Keys()); similar != "" {
+		if similar := r.similarKey(leaf[:end].Keys()); similar != "" && (end == len(path) || strings.Contains(similar, ".")) {
 			return text + ". Did you mean " + similar + "?"
 		}
 	}
