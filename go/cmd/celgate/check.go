@@ -20,6 +20,7 @@ import (
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/settings"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/output/report"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/support/display"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/support/lists"
 )
 
 func newCheckCommand(s *settings.Settings) *cobra.Command {
@@ -88,10 +89,7 @@ func check(command *cobra.Command, s *settings.Settings, paths []string, markdow
 		return findings.Incomplete, err
 	}
 	defer closeBase()
-	out, err := newCheckReport(command, s, markdown)
-	if err != nil {
-		return findings.Incomplete, err
-	}
+	out := newCheckReport(command, s, markdown)
 	p := newPipeline(command, s)
 	defer p.Close()
 	write := func(v *assessment.Verdict, d *deployment.Deployment, _ *apiserver.Server) error {
@@ -114,11 +112,6 @@ func check(command *cobra.Command, s *settings.Settings, paths []string, markdow
 	if err := summary.NeedObjects(); err != nil {
 		return findings.Incomplete, err
 	}
-	for _, m := range summary.Comparison.Mistakes {
-		if err := out.Add(m.Result()); err != nil {
-			return findings.Incomplete, err
-		}
-	}
 	if err := writeSummary(command, s, out, summary); err != nil {
 		return findings.Incomplete, fmt.Errorf("writing the summary: %w", err)
 	}
@@ -138,19 +131,19 @@ func pathsToCheck(command *cobra.Command, paths []string) []string {
 }
 
 // newCheckReport returns the writer for findings. With -o yaml, stdout has only objects.
-func newCheckReport(command *cobra.Command, s *settings.Settings, markdown io.Writer) (out report.Writer, err error) {
+func newCheckReport(command *cobra.Command, s *settings.Settings, markdown io.Writer) (out report.Writer) {
 	switch s.Output {
 	case "markdown":
-		return report.NewMarkdown(markdown), nil
+		return report.NewMarkdown(markdown)
 	case "yaml":
-		out, err = report.New("text", command.ErrOrStderr(), false)
+		out = report.New("text", command.ErrOrStderr(), false)
 	default:
-		out, err = newReport(command, s)
+		out = newReport(command, s)
 	}
-	if err != nil || s.Report == "" {
-		return out, err
+	if s.Report == "" {
+		return out
 	}
-	return report.Both{First: out, Second: report.NewMarkdown(markdown)}, nil
+	return report.Both{First: out, Second: report.NewMarkdown(markdown)}
 }
 
 // writeMarkdown serves -o markdown and --report, also if the settings could not be resolved.
@@ -170,7 +163,8 @@ func writeMarkdown(command *cobra.Command, s *settings.Settings, markdown []byte
 }
 
 func writeSummary(command *cobra.Command, s *settings.Settings, out report.Writer, summary *findings.Summary) (err error) {
-	for _, result := range summary.StrictResults() {
+	mistakes := lists.Map(summary.Comparison.Mistakes, findings.Mistake.Result)
+	for _, result := range append(mistakes, summary.StrictResults()...) {
 		if err := out.Add(result); err != nil {
 			return err
 		}

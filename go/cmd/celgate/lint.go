@@ -142,10 +142,7 @@ func configuredCRDs(command *cobra.Command, s *settings.Settings) []*manifests.D
 
 // writeFindings writes the report. Human-readable output combines identical findings.
 func writeFindings(command *cobra.Command, s *settings.Settings, options *lint.Options) error {
-	out, err := newReport(command, s)
-	if err != nil {
-		return err
-	}
+	out := newReport(command, s)
 	found, checked, err := lint.Run(command.Context(), options)
 	if err != nil {
 		return err

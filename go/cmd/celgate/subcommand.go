@@ -84,7 +84,7 @@ func newPipeline(command *cobra.Command, s *settings.Settings) *pipeline.Pipelin
 	return pipeline.New(s, display.NewProgress(command.ErrOrStderr(), updatesLine))
 }
 
-func newReport(command *cobra.Command, s *settings.Settings) (report.Writer, error) {
+func newReport(command *cobra.Command, s *settings.Settings) report.Writer {
 	return report.New(s.Output, command.OutOrStdout(), colour())
 }
 

@@ -79,10 +79,7 @@ The exit status is 0 if all tests pass, 1 if any fails, and 2 if they cannot run
 }
 
 func runTests(command *cobra.Command, s *settings.Settings, run *suite.Run) error {
-	out, err := newReport(command, s)
-	if err != nil {
-		return err
-	}
+	out := newReport(command, s)
 	results := &testResults{}
 	run.Notes = command.ErrOrStderr()
 	run.Report = func(r redact.Safe[report.Result]) error {

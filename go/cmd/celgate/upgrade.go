@@ -92,10 +92,7 @@ func resolveForUpgrade(command *cobra.Command, s *settings.Settings, paths []str
 }
 
 func writeChanges(command *cobra.Command, s *settings.Settings, options upgrade.Options) error {
-	out, err := newReport(command, s)
-	if err != nil {
-		return err
-	}
+	out := newReport(command, s)
 	p := newPipeline(command, s)
 	changes, summary, err := upgrade.Run(command.Context(), p, options)
 	p.Close()

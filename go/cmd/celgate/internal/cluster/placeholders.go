@@ -3,7 +3,6 @@ package cluster
 import (
 	"bytes"
 	"encoding/base64"
-	"encoding/json"
 	"encoding/pem"
 	"maps"
 	"strings"
@@ -13,6 +12,7 @@ import (
 	utiljson "k8s.io/apimachinery/pkg/util/json"
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/charts"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/input/manifests"
 )
 
 // isRealSecret reports whether a Secret may have values from a real cluster.
@@ -68,6 +68,5 @@ func restoreValues(body []byte, old *unstructured.Unstructured) []byte {
 			plain[key] = string(decoded)
 		}
 	}
-	restored, _ := json.Marshal(sent) // it was decoded from JSON
-	return restored
+	return manifests.Encode(sent)
 }

@@ -10,6 +10,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/client-go/tools/cache"
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster/apiserver"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster/diagnosis"
@@ -103,11 +104,7 @@ func (v *Response) Object() string {
 	if v.Entry.Failure != nil && v.Kind == "" {
 		return v.Entry.Failure.What
 	}
-	name := v.Name
-	if v.Namespace != "" {
-		name = v.Namespace + "/" + name
-	}
-	return v.Kind + " " + name
+	return v.Kind + " " + cache.NewObjectName(v.Namespace, v.Name).String()
 }
 
 // Denial returns the violation that the server's message reports, if a policy denied the request.

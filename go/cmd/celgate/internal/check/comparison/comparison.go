@@ -37,7 +37,7 @@ type Side struct {
 	Target deployer.Target
 	// Plain has the plain files. Build returns the other deployments, once the cluster has those.
 	Plain *deployment.Deployment
-	Build func() iter.Seq[*deployment.Deployment]
+	Build func() []*deployment.Deployment
 
 	pool *cluster.Pool
 }

@@ -11,6 +11,7 @@ import (
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/check/assessment"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster/diagnosis"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/deployment"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/kube/objectdiff"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/support/lists"
@@ -143,13 +144,7 @@ func stepTo(list []any, index int) any {
 }
 
 // at returns the value below some keys, or nil.
-func at(value any, keys ...string) any {
-	for _, key := range keys {
-		fields, _ := value.(map[string]any)
-		value = fields[key]
-	}
-	return value
-}
+func at(value any, keys ...any) any { return diagnosis.Path(keys).In(value) }
 
 // isWithin reports whether the field is at or below a path that has no list indexes, such as spec.template.
 func (f field) isWithin(path string) bool {

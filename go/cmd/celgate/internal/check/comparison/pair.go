@@ -106,7 +106,7 @@ func (c *Comparison) build(ctx context.Context, side *Side) ([]version, error) {
 	if err := c.DeployerOf(side.Plain).Deploy(ctx, side.Plain, &target); err != nil {
 		return nil, err
 	}
-	for d := range side.Build() {
+	for _, d := range side.Build() {
 		all = append(all, c.describe(ctx, side, d))
 	}
 	return all, nil

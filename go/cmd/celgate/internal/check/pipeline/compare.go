@@ -3,7 +3,6 @@ package pipeline
 import (
 	"context"
 	"fmt"
-	"iter"
 	"path/filepath"
 	"slices"
 
@@ -110,12 +109,12 @@ func (r *run) newComparison(old, current *comparison.Side) *comparison.Compariso
 
 func (r *run) side(ctx context.Context, p *Pipeline, content *Content, c *cluster.Cluster) *comparison.Side {
 	target := p.targetFor(ctx, c, content, r.Observer)
-	build := func() iter.Seq[*deployment.Deployment] {
+	build := func() []*deployment.Deployment {
 		built := slices.Collect(content.Build(ctx, c))
 		for _, d := range built { // what the change cannot affect gets no verdict
 			content.noteForeignPolicies(d.Entries...)
 		}
-		return slices.Values(built)
+		return built
 	}
 	return &comparison.Side{Workspace: content.Workspace, Target: target, Plain: content.Plain, Build: build}
 }

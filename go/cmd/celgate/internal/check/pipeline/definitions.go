@@ -54,7 +54,7 @@ func (r *existingReader) buildDefinitions(ctx context.Context, source settings.D
 	case source.Path != "":
 		return r.buildPath(ctx, source.Path, existingWorkspace(r.settings, source.Path, deployer.FindingCRDs))
 	}
-	text, err := r.settings.ReadDownload(source.URL)
+	text, err := r.settings.Downloads.Read(pulled.Reference{Kind: pulled.File, URL: source.URL})
 	place := manifests.Place{File: r.settings.File, Line: 1}
 	if errors.Is(err, pulled.ErrMissing) {
 		failure := &deployment.Failure{Place: place, What: "document", Cause: cause.NeedsDownload, Text: err.Error(), Needs: "`celgate pull`"}

@@ -1,7 +1,6 @@
 package pipeline
 
 import (
-	"iter"
 	"slices"
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/check/assessment"
@@ -33,15 +32,15 @@ func withoutLeftovers(side *comparison.Side, old *deployer.Workspace) {
 		return !file.Named && old.Managed[files.Canonical(file.Name)] && isReadable(file) && isLeftover(file.Name)
 	})
 	build := side.Build
-	side.Build = func() iter.Seq[*deployment.Deployment] {
-		rest := slices.DeleteFunc(slices.Collect(build()), func(d *deployment.Deployment) bool {
+	side.Build = func() []*deployment.Deployment {
+		rest := slices.DeleteFunc(build(), func(d *deployment.Deployment) bool {
 			return !old.EntryPoints[files.Canonical(d.FoundAt)] && isLeftover(d.FoundAt) // a mistake may keep an entry point from being recognized
 		})
 		if len(names) > 0 {
 			slices.Sort(names)
 			w.Repository.Warn("these are not checked, as no build of Flux or Argo CD reaches them any more: " + display.Names(slices.Compact(names)))
 		}
-		return slices.Values(rest)
+		return rest
 	}
 }
 

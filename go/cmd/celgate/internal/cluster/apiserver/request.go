@@ -44,7 +44,7 @@ type Request struct {
 
 // httpRequest returns the request as a client would send it.
 func (r *Request) httpRequest(ctx context.Context) (*http.Request, error) {
-	sent, err := http.NewRequestWithContext(ctx, r.Method, r.url(), bytes.NewReader(r.Body))
+	sent, err := http.NewRequestWithContext(ctx, r.Method, r.URL(), bytes.NewReader(r.Body))
 	if err != nil {
 		return nil, err
 	}
@@ -72,7 +72,8 @@ func impersonate(r *http.Request, sender *user.DefaultInfo) {
 // administrator is the user of kubectl after `kubeadm init`.
 var administrator = &user.DefaultInfo{Name: "kubernetes-admin", Groups: []string{user.SystemPrivilegedGroup, user.AllAuthenticated}}
 
-func (r *Request) url() string {
+// URL returns the path and the query.
+func (r *Request) URL() string {
 	parts := []string{root(r.Resource.GroupVersion()), r.Resource.Group, r.Resource.Version}
 	if r.Namespace != "" {
 		parts = append(parts, "namespaces", r.Namespace)

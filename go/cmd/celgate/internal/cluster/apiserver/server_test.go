@@ -216,7 +216,7 @@ func b2i(b bool) int {
 // answer sends the same request to the real server.
 func (r *real) answer(t *testing.T, request *Request) *Answer {
 	t.Helper()
-	sent, err := http.NewRequest(request.Method, r.config.Host+request.url(), bytes.NewReader(request.Body))
+	sent, err := http.NewRequest(request.Method, r.config.Host+request.URL(), bytes.NewReader(request.Body))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -330,7 +330,7 @@ func TestSameAnswersAsServer(t *testing.T) {
 			}
 			want := server.answer(t, request)
 			if problem := contradiction(&got.Evaluated, want, nil); problem != "" {
-				t.Errorf("request %d: %s %s: the trace does not imply the server's answer: %s", i, request.Method, request.url(), problem)
+				t.Errorf("request %d: %s %s: the trace does not imply the server's answer: %s", i, request.Method, request.URL(), problem)
 			}
 			if want.Status != nil {
 				codes[want.Status.Code]++
@@ -343,7 +343,7 @@ func TestSameAnswersAsServer(t *testing.T) {
 				continue
 			}
 			if different++; different <= 20 {
-				t.Errorf("request %d: %s %s as %q\n%s\n%s", i, request.Method, request.url(), request.User, request.Body, difference(got.text(), want.text()))
+				t.Errorf("request %d: %s %s as %q\n%s\n%s", i, request.Method, request.URL(), request.User, request.Body, difference(got.text(), want.text()))
 			}
 		}
 		ours.Close()

@@ -199,7 +199,7 @@ func TestTraceImpliesAnswer(t *testing.T) {
 				}
 				if problem := contradiction(&answer.Evaluated, answer, answer.Annotations); problem != "" {
 					failures++
-					t.Errorf("request %d, upstream %t: %s %s: %s", first+i, server.Upstream, request.Method, request.url(), problem)
+					t.Errorf("request %d, upstream %t: %s %s: %s", first+i, server.Upstream, request.Method, request.URL(), problem)
 				}
 				traces[engine] = strings.Join(describe(t, server, &answer.Evaluated), "\n")
 				for _, evaluation := range answer.Trace.Evaluations {
@@ -208,7 +208,7 @@ func TestTraceImpliesAnswer(t *testing.T) {
 			}
 			if traces[0] != traces[1] {
 				failures++
-				t.Errorf("request %d: %s %s\n%s\n%s", first+i, request.Method, request.url(), request.Body, difference(traces[0], traces[1]))
+				t.Errorf("request %d: %s %s\n%s\n%s", first+i, request.Method, request.URL(), request.Body, difference(traces[0], traces[1]))
 			}
 			if failures > 5 {
 				t.FailNow()

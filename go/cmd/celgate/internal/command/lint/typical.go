@@ -2,8 +2,6 @@ package lint
 
 import (
 	"context"
-	"crypto/sha256"
-	"encoding/json"
 	"fmt"
 	"maps"
 	"regexp"
@@ -15,6 +13,7 @@ import (
 	"k8s.io/apimachinery/pkg/labels"
 	plugincel "k8s.io/apiserver/pkg/admission/plugin/cel"
 
+	"github.com/celgate/celgate/go/cmd/celgate/internal/input/deployment"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/manifests"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/kube/policyset"
 )
@@ -127,12 +126,6 @@ func ParamDigests(p *policyset.Policy, documents []*manifests.Document) (digests
 	return digests
 }
 
-// Digest identifies a value that was decoded from JSON, or that consists of such values.
-func Digest(value any) string {
-	text, _ := json.Marshal(value) // it was decoded from JSON
-	return fmt.Sprintf("%x", sha256.Sum256(text))
-}
-
 // distinctParams returns the params that a binding selects. If binding is nil, it returns the objects that look like params.
 func distinctParams(p *policyset.Policy, binding *v1.ValidatingAdmissionPolicyBindingSpec, documents []*manifests.Document) (params []typicalParam) {
 	if p.Spec.ParamKind == nil {
@@ -151,7 +144,7 @@ func distinctParams(p *policyset.Policy, binding *v1.ValidatingAdmissionPolicyBi
 		if !reads.Includes(policyset.Path{plugincel.ParamsVarName, "metadata"}) && !p.Mentions(metadataTest) {
 			delete(content, "metadata") // overlays often differ only in the namespace
 		}
-		if digest := Digest(content); !seen[digest] {
+		if digest := deployment.Digest(content); !seen[digest] {
 			seen[digest] = true
 			params = append(params, typicalParam{d.Object, digest})
 		}

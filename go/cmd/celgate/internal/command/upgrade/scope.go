@@ -154,7 +154,7 @@ func (u *run) describePolicy(policy *policyset.Policy) (*subject, error) {
 	described := &subject{Policy: policy, place: d.Place, params: lint.ParamDigests(policy, u.current.documents)}
 	for _, other := range u.current.documents {
 		if isCRDFor(policy, other) {
-			described.crds = append(described.crds, lint.Digest(other.Object.Object["spec"]))
+			described.crds = append(described.crds, deployment.Digest(other.Object.Object["spec"]))
 		}
 	}
 	if d.Line == 0 || d.Rendered {

@@ -10,6 +10,7 @@ import (
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/command/lint"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/command/upgrade/sides"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/input/deployment"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/manifests"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/kube/policyset"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/support/lists"
@@ -47,12 +48,12 @@ type subject struct {
 // addSubject adds a policy to a scope, and checks it if it is new. It identifies the policy by its content, because overlays
 // patch a policy without changing its name or its place.
 func (c *comparison) addSubject(scope *scope, s *subject) error {
-	s.definition = lint.Digest([]any{s.Kind(), s.Name, s.Spec, s.Mutations})
+	s.definition = deployment.Digest(s.Kind(), s.Name, s.Spec, s.Mutations)
 	parts := []any{s.definition, s.params, s.crds}
 	for _, binding := range s.Bindings {
 		parts = append(parts, binding.Spec)
 	}
-	digest := lint.Digest(parts)
+	digest := deployment.Digest(parts)
 	if c.byDigest[digest] == nil {
 		c.byDigest[digest] = s
 		c.subjects = append(c.subjects, s)

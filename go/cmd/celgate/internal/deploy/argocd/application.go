@@ -7,7 +7,6 @@ import (
 	"bytes"
 	"cmp"
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"maps"
@@ -87,7 +86,7 @@ func build(ctx context.Context, env *gitops.Environment, document *manifests.Doc
 }
 
 func (a *application) decode(document *manifests.Document) error {
-	encoded := encode(document.Object.Object["spec"])
+	encoded := manifests.Encode(document.Object.Object["spec"])
 	unknown, err := kjson.UnmarshalStrict(encoded, &a.ApplicationSpec, kjson.DisallowUnknownFields)
 	err = cmp.Or(err, errors.Join(unknown...)) // the known fields are decoded in any case
 	a.Normalize()
@@ -226,11 +225,6 @@ func (a *application) removeDuplicates() {
 		}
 	}
 	a.tasks = kept
-}
-
-func encode(value any) []byte {
-	encoded, _ := json.Marshal(value) // it was decoded from JSON
-	return encoded
 }
 
 var validRef = regexp.MustCompile(`^[\w-]*$`)

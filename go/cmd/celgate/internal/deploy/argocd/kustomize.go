@@ -82,7 +82,7 @@ func (r *renderer) edit(file string, options *api.Kustomize) ([]byte, error) {
 		return nil, nil // the build reports it, with its line
 	}
 	var patches []types.Patch
-	if err := yaml.UnmarshalStrict(encode(options.Patches), &patches); err != nil {
+	if err := yaml.UnmarshalStrict(manifests.Encode(options.Patches), &patches); err != nil {
 		return nil, fmt.Errorf("kustomize.patches: %w", err)
 	}
 	k.Patches = append(k.Patches, patches...)

@@ -41,7 +41,7 @@ func (a *application) findProject(env *gitops.Environment) *project {
 	if found == nil && p.name != "default" && !slices.ContainsFunc(env.List(key.GroupKind, nil), hasName) {
 		a.result.Needs = append(a.result.Needs, key)
 	}
-	if found == nil || len(found.Unresolved) > 0 || json.Unmarshal(encode(found.Object.Object["spec"]), p) != nil {
+	if found == nil || len(found.Unresolved) > 0 || json.Unmarshal(manifests.Encode(found.Object.Object["spec"]), p) != nil {
 		return nil
 	}
 	p.file = found.File

@@ -15,6 +15,7 @@ import (
 	"github.com/celgate/celgate/go/cmd/celgate/internal/deploy/kustomize"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/deploy/sourcetree"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/files"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/input/manifests"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/settings"
 )
 
@@ -62,8 +63,8 @@ func TestObjectsAreThoseOfArgoCD(t *testing.T) {
 		for _, rendered := range output.Tasks {
 			objects = append(objects, json.RawMessage(rendered.JSON))
 		}
-		if c.IsRefused != (len(output.Problems) > 0) || !bytes.Equal(encode(objects), encode(c.Objects)) {
-			t.Errorf("%s\ngot  %s, problems: %v\nwant %s, refused: %t", encode(c.Source), encode(objects), output.Problems, encode(c.Objects), c.IsRefused)
+		if c.IsRefused != (len(output.Problems) > 0) || !bytes.Equal(manifests.Encode(objects), manifests.Encode(c.Objects)) {
+			t.Errorf("%s\ngot  %s, problems: %v\nwant %s, refused: %t", manifests.Encode(c.Source), manifests.Encode(objects), output.Problems, manifests.Encode(c.Objects), c.IsRefused)
 		}
 	}
 }

@@ -107,7 +107,7 @@ func (r *renderer) render() error {
 			return fmt.Errorf("%s: %w", path.Join(r.dir, name), err)
 		}
 	}
-	r.ReadsRevision = bytes.Contains(encode(r.Source), []byte("ARGOCD_APP_REVISION"))
+	r.ReadsRevision = bytes.Contains(manifests.Encode(r.Source), []byte("ARGOCD_APP_REVISION"))
 	if s := r.Source; len(toolsOf(&s)) == 0 || s.Plugin != nil && s.Plugin.Name == "" {
 		if plugin := r.discover(); plugin != "" {
 			return r.renderPlugin(plugin)
@@ -168,7 +168,7 @@ func (r *renderer) override(name string) error {
 	if err != nil {
 		return err
 	}
-	merged, err := jsonpatch.MergePatch(encode(r.Source), patch)
+	merged, err := jsonpatch.MergePatch(manifests.Encode(r.Source), patch)
 	if err != nil {
 		return err
 	}

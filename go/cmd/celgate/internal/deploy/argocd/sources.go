@@ -207,7 +207,7 @@ type cachedOutput struct {
 // render runs a request, unless its output is known. An Application is built again when its AppProject or argocd-cm
 // appears, which seldom changes what its sources render. The caller must not change the output.
 func (a *application) render(ctx context.Context, env *gitops.Environment, request renderRequest) (*rendered, error) {
-	key := renderKey(encode(request))
+	key := renderKey(manifests.Encode(request))
 	kinds, dependOnKinds := env.Kinds(a.result.Destination)
 	request.Options = kustomize.OptionsOf(a.settings)
 	// As in Argo CD's APIResourcesToStrings.

@@ -8,7 +8,6 @@ package deployer
 import (
 	"cmp"
 	"context"
-	"slices"
 	"sync"
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster"
@@ -151,16 +150,6 @@ func ForHook(entry deployment.Entry, request cluster.Request) cluster.Request {
 		request.ForceConflicts = false
 	}
 	return request
-}
-
-// AllowForDownloads treats the cluster as incomplete while a deployment lacks downloads. They may have the namespaces and
-// the ServiceAccounts that its other objects need.
-func (t *Target) AllowForDownloads(d *deployment.Deployment) (restore func()) {
-	isMissing := func(entry deployment.Entry) bool { return entry.Failure != nil && len(entry.Failure.Downloads) > 0 }
-	if !slices.ContainsFunc(d.Entries, isMissing) {
-		return func() {}
-	}
-	return t.AllowForUnknown()
 }
 
 // AllowForUnknown treats the cluster as incomplete.

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"crypto/sha256"
-	"encoding/json"
 	"fmt"
 	"slices"
 	"strings"
@@ -278,7 +277,4 @@ func convertPatches(step map[string]any) {
 	}
 }
 
-func asJSON(value any) string {
-	text, _ := json.Marshal(value) // it was decoded from JSON
-	return string(text)
-}
+func asJSON(value any) string { return string(manifests.Encode(value)) }

@@ -4,7 +4,6 @@ package flux
 import (
 	"cmp"
 	"context"
-	"encoding/json"
 	"slices"
 	"strings"
 
@@ -30,7 +29,7 @@ const addWith = "Add them with --with FILE"
 // decode fills the name, the namespace and the spec of one of Flux's types. If it cannot, it returns the unit's result.
 func decode(d *manifests.Document, typed any) *gitops.Result {
 	metadata := map[string]string{"name": d.Object.GetName(), "namespace": cmp.Or(d.Object.GetNamespace(), systemNamespace)}
-	encoded, _ := json.Marshal(map[string]any{"metadata": metadata, "spec": d.Object.Object["spec"]}) // it was decoded from JSON
+	encoded := manifests.Encode(map[string]any{"metadata": metadata, "spec": d.Object.Object["spec"]})
 	unknown, err := kjson.UnmarshalStrict(encoded, typed)
 	switch key := gitops.KeyOf(d.Object); {
 	case err != nil:

@@ -7,7 +7,6 @@ import (
 	"errors"
 	"net/http"
 	"net/url"
-	"path"
 	"strings"
 
 	"github.com/fluxcd/pkg/ssa"
@@ -19,6 +18,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster/apiserver"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/deployment"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/manifests"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/kube/kubeclient"
@@ -115,16 +115,11 @@ func (c *updateClient) forward(ctx context.Context, method, contentType string, 
 }
 
 func (c *updateClient) uri() string {
-	resource := c.mapping.Resource
-	prefix := path.Join("/apis", resource.Group, resource.Version)
-	if resource.Group == "" {
-		prefix = path.Join("/api", resource.Version)
-	}
+	r := apiserver.Request{Resource: c.mapping.Resource, Name: c.document.Object.GetName(), Query: url.Values{"fieldManager": {owner.Field}}}
 	if c.mapping.Scope.Name() == meta.RESTScopeNameNamespace {
-		prefix = path.Join(prefix, "namespaces", c.document.Object.GetNamespace())
+		r.Namespace = c.document.Object.GetNamespace()
 	}
-	uri := url.URL{Path: path.Join(prefix, resource.Resource, c.document.Object.GetName()), RawQuery: "fieldManager=" + owner.Field}
-	return uri.RequestURI()
+	return r.URL()
 }
 
 // answerOf gives Flux the server's object or error. Both arguments may be nil.

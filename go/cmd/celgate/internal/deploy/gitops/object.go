@@ -1,7 +1,6 @@
 package gitops
 
 import (
-	"encoding/json"
 	"fmt"
 	"slices"
 
@@ -47,8 +46,7 @@ type Object struct {
 
 // NewObject encodes a document.
 func NewObject(document *manifests.Document) Object {
-	encoded, _ := json.Marshal(document.Object.Object) // it was decoded from JSON
-	o := Object{Key: KeyOf(document.Object), Origin: *document, JSON: string(encoded)}
+	o := Object{Key: KeyOf(document.Object), Origin: *document, JSON: string(manifests.Encode(document.Object.Object))}
 	o.Origin.Object = nil
 	o.APIVersion = document.Object.GetAPIVersion()
 	o.GenerateName = document.Object.GetGenerateName()

@@ -1,7 +1,6 @@
 package gitops
 
 import (
-	"encoding/json"
 	"fmt"
 	"maps"
 	"regexp"
@@ -11,6 +10,7 @@ import (
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/deploy/deployer"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/deployment"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/input/manifests"
 )
 
 // This file is for changes that involve two units, which their controllers deploy at the same time.
@@ -101,8 +101,7 @@ func fieldsOf(v *deployer.Delivery) sets.Set[string] {
 	}
 	content := maps.Clone(v.Entry.Document.Object.Object)
 	delete(content, "metadata")
-	text, _ := json.Marshal(content) // it was decoded from JSON
-	return keysIn(string(text))
+	return keysIn(string(manifests.Encode(content)))
 }
 
 // newFieldsOf returns the keys that only the new version of a CRD has.

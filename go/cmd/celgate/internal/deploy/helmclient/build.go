@@ -2,7 +2,6 @@ package helmclient
 
 import (
 	"cmp"
-	"encoding/json"
 	"errors"
 	"io"
 	"slices"
@@ -16,6 +15,8 @@ import (
 	release "helm.sh/helm/v4/pkg/release/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/cli-runtime/pkg/resource"
+
+	"github.com/celgate/celgate/go/cmd/celgate/internal/input/manifests"
 )
 
 // Build implements kube.Interface. Helm does not say what the text is, but asks in a fixed order:
@@ -120,7 +121,7 @@ func (c *client) build(m Manifest, validate bool) (objects kube.ResourceList, is
 
 func (c *client) announce(path string, objects kube.ResourceList) {
 	for _, info := range objects {
-		encoded, _ := json.Marshal(info.Object.(*unstructured.Unstructured).Object) // it was decoded from JSON
+		encoded := manifests.Encode(info.Object.(*unstructured.Unstructured).Object)
 		Add.Send(Object{path, encoded})
 		info.Client = newObjectClient(info.Client, c.objects, c.phase)
 		c.objects++

@@ -4,6 +4,7 @@ package kubectl
 import (
 	"context"
 	"path/filepath"
+	"slices"
 	"sync"
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster"
@@ -61,8 +62,10 @@ func PlainFiles(sources []manifests.Source) *deployment.Deployment {
 
 // Deploy implements deployer.Deployer.
 func (*Deployer) Deploy(ctx context.Context, d *deployment.Deployment, target *deployer.Target) error {
-	restore := target.AllowForDownloads(d)
-	defer restore()
+	isMissing := func(entry deployment.Entry) bool { return entry.Failure != nil && len(entry.Failure.Downloads) > 0 }
+	if slices.ContainsFunc(d.Entries, isMissing) {
+		defer target.AllowForUnknown()() // the downloads may have the namespaces and ServiceAccounts of other objects
+	}
 	request := target.Request
 	request.InFileOrder = true
 	// Plain files may be alternatives, such as examples or one file for each environment, so none updates another.

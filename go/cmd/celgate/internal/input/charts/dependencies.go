@@ -1,7 +1,6 @@
 package charts
 
 import (
-	"encoding/json"
 	"errors"
 	"fmt"
 	"path/filepath"
@@ -11,6 +10,7 @@ import (
 	chart "helm.sh/helm/v4/pkg/chart/v2"
 	chartutil "helm.sh/helm/v4/pkg/chart/v2/util"
 
+	"github.com/celgate/celgate/go/cmd/celgate/internal/input/manifests"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/pulled"
 )
 
@@ -115,6 +115,5 @@ func isLockCurrent(lock *chart.Lock, declared []*chart.Dependency) bool {
 }
 
 func digestOf(dependencies any) string {
-	text, _ := json.Marshal(dependencies) // they were decoded from JSON
-	return pulled.Digest(text)
+	return pulled.Digest(manifests.Encode(dependencies))
 }

@@ -3,7 +3,6 @@ package charts
 import (
 	"bytes"
 	"cmp"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"maps"
@@ -16,6 +15,8 @@ import (
 	"helm.sh/helm/v4/pkg/chart/common"
 	chart "helm.sh/helm/v4/pkg/chart/v2"
 	release "helm.sh/helm/v4/pkg/release/v1"
+
+	"github.com/celgate/celgate/go/cmd/celgate/internal/input/manifests"
 )
 
 // Template has the arguments of `helm template`.
@@ -97,7 +98,7 @@ func (t Template) releaseName(functions template.FuncMap) (string, error) {
 // file or value can be a template.
 func MayReadAPIVersions(c *chart.Chart, values map[string]any) bool {
 	field := []byte("APIVersions")
-	encoded, _ := json.Marshal([]any{values, c.Values}) // they were decoded from YAML
+	encoded := manifests.Encode([]any{values, c.Values})
 	return bytes.Contains(encoded, field) ||
 		slices.ContainsFunc(slices.Concat(c.Templates, c.Files), func(file *common.File) bool { return bytes.Contains(file.Data, field) }) ||
 		slices.ContainsFunc(c.Dependencies(), func(subchart *chart.Chart) bool { return MayReadAPIVersions(subchart, nil) })

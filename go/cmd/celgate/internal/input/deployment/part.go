@@ -3,7 +3,6 @@ package deployment
 import (
 	"context"
 	"crypto/sha256"
-	"encoding/json"
 	"fmt"
 
 	"k8s.io/apimachinery/pkg/runtime/schema"
@@ -72,12 +71,11 @@ type Manifest struct {
 
 // ManifestOf encodes a document.
 func ManifestOf(d *manifests.Document) Manifest {
-	encoded, _ := json.Marshal(d.Object.Object) // it was decoded from JSON
+	encoded := manifests.Encode(d.Object.Object)
 	return Manifest{d.Object.GroupVersionKind().GroupKind(), d.Object.GetNamespace(), d.Object.GetName(), d.File, string(encoded)}
 }
 
 // Digest returns a short text that differs if the JSON of the values does.
 func Digest(values ...any) string {
-	encoded, _ := json.Marshal(values) // they are plain data
-	return fmt.Sprintf("%x", sha256.Sum256(encoded))
+	return fmt.Sprintf("%x", sha256.Sum256(manifests.Encode(values)))
 }

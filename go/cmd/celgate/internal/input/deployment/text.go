@@ -1,7 +1,6 @@
 package deployment
 
 import (
-	"encoding/json"
 	"strings"
 
 	"k8s.io/apimachinery/pkg/runtime/schema"
@@ -47,8 +46,7 @@ func (t Text) read(kinds []string, yield func(Entry) bool) {
 func (d *Deployment) DefinitionTexts() []Text {
 	texts := d.Texts
 	for _, entry := range d.OfKinds([]string{DefinitionKind}) {
-		encoded, _ := json.Marshal(entry.Document.Object.Object) // it was decoded from JSON
-		texts = append(texts, Text{Place: entry.Document.Place, Content: string(encoded)})
+		texts = append(texts, Text{Place: entry.Document.Place, Content: ManifestOf(entry.Document).JSON})
 	}
 	return texts
 }

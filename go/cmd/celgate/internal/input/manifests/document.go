@@ -276,3 +276,9 @@ func decodingError(value []byte, err error) error {
 	}
 	return errors.New(strings.TrimPrefix(err.Error(), "unable to decode "+strconv.Quote(streamName)+": "))
 }
+
+// Encode returns the JSON of a value that was decoded from JSON or YAML, or that is other plain data. That cannot fail.
+func Encode(value any) []byte {
+	encoded, _ := json.Marshal(value)
+	return encoded
+}

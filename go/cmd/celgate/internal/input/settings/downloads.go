@@ -19,11 +19,6 @@ func (s *Settings) ChartSource(c Chart) charts.Source {
 	return source
 }
 
-// ReadDownload returns a file from the cache. The error wraps pulled.ErrMissing if it is not pulled.
-func (s *Settings) ReadDownload(url string) ([]byte, error) {
-	return s.Downloads.Read(pulled.Reference{Kind: pulled.File, URL: url})
-}
-
 // readLock finds and reads the lock file. It is beside celgate.yaml, so that a pull request cannot choose the versions for
 // the settings of a protected checkout.
 func (s *Settings) readLock() error {

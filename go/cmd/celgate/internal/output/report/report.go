@@ -121,21 +121,18 @@ func (b Both) Close(summary redact.Safe[Summary]) error {
 // Formats are the values of --output.
 var Formats = []string{"text", "json", "junit", "sarif", "github"}
 
-// New returns the writer for a format.
-func New(format string, out io.Writer, colour bool) (Writer, error) {
+// New returns the writer for one of Formats.
+func New(format string, out io.Writer, colour bool) Writer {
 	switch format {
-	case "text":
-		return &text{out: out, colour: colour}, nil
 	case "json":
-		return &jsonWriter{out: out}, nil
+		return &jsonWriter{out: out}
 	case "junit":
-		return &junitWriter{out: out}, nil
+		return &junitWriter{out: out}
 	case "sarif":
 		run := sarif.NewRunWithInformationURI("celgate", "https://github.com/celgate/celgate")
-		return &sarifWriter{out: out, run: run}, nil
+		return &sarifWriter{out: out, run: run}
 	case "github":
-		return &github{text{out: out}}, nil
-	default:
-		return nil, fmt.Errorf("--output=%s must be one of %s", format, strings.Join(Formats, ", "))
+		return &github{text{out: out}}
 	}
+	return &text{out: out, colour: colour}
 }

@@ -11,7 +11,8 @@ import (
 
 func TestOnlyLargeGroupsAreCombined(t *testing.T) {
 	var output strings.Builder
-	out, err := New("text", &output, false)
+	var err error
+	out := New("text", &output, false)
 	for i, group := range strings.Fields("few many many few many many") {
 		err = errors.Join(err, out.Add(redact.Hide(Result{Place: manifests.Place{File: "f", Line: i + 1}, Level: Error, Title: group, Outcome: "denied", Text: Say("why"), Group: group}, nil)))
 	}

@@ -6,7 +6,6 @@ import (
 	"bytes"
 	"cmp"
 	"context"
-	"encoding/json"
 	"strings"
 	"sync"
 
@@ -62,7 +61,7 @@ func (r *request) openSource(at location) (*sourcetree.FS, error) {
 }
 
 func build(ctx context.Context, env *gitops.Environment, set *manifests.Document) *gitops.Result {
-	encoded, _ := json.Marshal(set.Object.Object["spec"]) // it was decoded from JSON
+	encoded := manifests.Encode(set.Object.Object["spec"])
 	if set.Object.Object["sops"] != nil && bytes.Contains(encoded, []byte(manifests.Encrypted)) {
 		return gitops.Unchecked(cause.Encrypted, "SOPS has encrypted values of its spec")
 	}
