@@ -18,6 +18,7 @@ import (
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/settings"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/kube/kubeversion"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/support/display"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/support/lists"
 )
 
 // skipCause returns why the user does not want an object checked, or "".
@@ -107,10 +108,7 @@ func (c *Cluster) adviceFor(kind schema.GroupVersionKind) string {
 	served := c.server.Served()
 	mayBeCustom := mayBeCustom(kind)
 	similar := similarKinds(served, kind, mayBeCustom)
-	var names []string
-	for _, other := range similar {
-		names = append(names, fmt.Sprintf("%s of %s", other.Kind, other.GroupVersion()))
-	}
+	names := lists.Map(similar, func(k schema.GroupVersionKind) string { return k.Kind + " of " + k.GroupVersion().String() })
 	question := "Did you mean " + strings.Join(names, " or ") + "?"
 	switch {
 	case len(similar) > 0 && mayBeCustom && similar[0].Group != kind.Group:

@@ -13,8 +13,10 @@ import (
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/check/assessment"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster/diagnosis"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/cause"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/support/display"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/support/lists"
 )
 
 const failedBuilds = "kustomizations or charts that cannot be built"
@@ -82,11 +84,7 @@ func reasonOf(v *cluster.Response) any {
 	case v.Decision != cluster.Denied:
 		return v.Message
 	case len(v.Findings) > 0 && v.Findings[0].Field != "":
-		var messages []string
-		for _, f := range v.Findings {
-			messages = append(messages, f.Message)
-		}
-		return messages
+		return lists.Map(v.Findings, func(f diagnosis.Finding) string { return f.Message })
 	}
 	return withoutObject(v, v.Message)
 }

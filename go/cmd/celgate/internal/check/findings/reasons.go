@@ -32,10 +32,7 @@ const (
 
 // reasonText returns the reasons of a verdict, without those of its Pod.
 func reasonText(v *assessment.Verdict, d *Details, s *settings.Settings) report.Text {
-	var lines []string
-	for _, reason := range d.Exceptions {
-		lines = append(lines, "Exception: "+reason)
-	}
+	lines := lists.Map(d.Exceptions, func(reason string) string { return "Exception: " + reason })
 	lines = append(lines, d.Hint)
 	if s.All && v.Decision != cluster.Undecided {
 		lines = append(lines, violationLines(v, d)...)

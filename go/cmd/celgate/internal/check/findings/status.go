@@ -7,6 +7,7 @@ import (
 	"github.com/celgate/celgate/go/cmd/celgate/internal/output/redact"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/output/report"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/support/display"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/support/lists"
 )
 
 // Status is an exit status. A higher one takes precedence.
@@ -39,13 +40,8 @@ func (s *Summary) Status() Status {
 }
 
 // failingStrictly returns what is not checked and fails only because of --strict.
-func (s *Summary) failingStrictly() (failing []*Unchecked) {
-	for _, u := range s.Unchecked {
-		if s.settings.Strict && !u.isWaived() && !u.failsAnyway {
-			failing = append(failing, u)
-		}
-	}
-	return failing
+func (s *Summary) failingStrictly() []*Unchecked {
+	return lists.Filter(s.Unchecked, func(u *Unchecked) bool { return s.settings.Strict && !u.isWaived() && !u.failsAnyway })
 }
 
 var verdicts = map[Status]string{Passed: "passed", Failed: "failed", Incomplete: "incomplete"}

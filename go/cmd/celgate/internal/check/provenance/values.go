@@ -1,6 +1,7 @@
 package provenance
 
 import (
+	"cmp"
 	"fmt"
 	"path/filepath"
 	"slices"
@@ -143,12 +144,7 @@ func (t *tracer) emptyValues(path diagnosis.Path, c clue) []*node {
 	entries := best(t.at(path[:last+1], nil, t.isValues, lacksValue), c.resemblance())
 	return lists.Map(entries, func(entry *node) *node {
 		n, missing := entry.descend(path[last+1:])
-		for _, field := range n.fields() {
-			if isMisspelt(field.key, missing) {
-				return field
-			}
-		}
-		return n
+		return cmp.Or(lists.Find(n.fields(), func(field *node) bool { return isMisspelt(field.key, missing) }), n)
 	})
 }
 

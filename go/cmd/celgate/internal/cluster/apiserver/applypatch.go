@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"math"
 	"slices"
+	"strings"
 	"sync"
 	"unicode"
 
@@ -81,10 +82,5 @@ func survivesYAML(value any, depth int) bool {
 
 // isPlainText is false for the control characters that JSON does not escape. YAML rejects them, or takes them for line breaks.
 func isPlainText(text string) bool {
-	for _, r := range text {
-		if r > '~' && !unicode.IsGraphic(r) {
-			return false
-		}
-	}
-	return true
+	return !strings.ContainsFunc(text, func(r rune) bool { return r > '~' && !unicode.IsGraphic(r) })
 }

@@ -165,11 +165,8 @@ func (s *Server) Defines(kind schema.GroupKind) bool {
 }
 
 // CustomKinds returns the kinds of the CRDs of a group.
-func (s *Server) CustomKinds(group string) (all []string) {
-	for _, definition := range s.definitionsBy(byGroup, group) {
-		all = append(all, definition.Spec.Names.Kind)
-	}
-	return all
+func (s *Server) CustomKinds(group string) []string {
+	return lists.Map(s.definitionsBy(byGroup, group), func(d *apiextensionsv1.CustomResourceDefinition) string { return d.Spec.Names.Kind })
 }
 
 // DefinesAny reports whether a condition holds for the group and kind of any CRD.

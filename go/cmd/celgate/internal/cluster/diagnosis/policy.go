@@ -248,9 +248,7 @@ func (b *blame) finding(scope Path, failure *trace.Failure, extent extent) []Fin
 		breach.detail = b.withoutName(failure.Message)
 	}
 	suspects, isSole := b.suspects(scope)
-	for _, path := range suspects {
-		f.Suspects = append(f.Suspects, inManifest(path))
-	}
+	f.Suspects = append(f.Suspects, lists.Map(suspects, inManifest)...)
 	if len(suspects) == 1 {
 		f = f.Suspects[0]
 		f.Suspects = []Finding{f}

@@ -138,11 +138,7 @@ func TestDirOf(path string) string {
 
 // Exclusions returns the patterns so far, for the working directory.
 func (d *Draft) Exclusions() (files.Patterns, error) {
-	var patterns []string
-	for path := range d.excluded {
-		patterns = append(patterns, files.Literal(path))
-	}
-	return files.ParsePatterns(patterns, ".")
+	return files.ParsePatterns(lists.Map(slices.Sorted(maps.Keys(d.excluded)), files.Literal), ".")
 }
 
 // isTemplate reports whether a file fails because a program has yet to fill it in. A manifest may also have a template in a

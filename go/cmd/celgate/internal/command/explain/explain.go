@@ -112,10 +112,7 @@ func (e *Explainer) Explain(ctx context.Context, request *apiserver.Evaluated) (
 	if err != nil {
 		return nil, fmt.Errorf("finding the values of Secrets: %w", err)
 	}
-	evaluations := map[*policyset.Policy][]*trace.Evaluation{}
-	for _, evaluation := range request.Trace.Evaluations {
-		evaluations[policies.Of(evaluation)] = append(evaluations[policies.Of(evaluation)], evaluation)
-	}
+	evaluations := lists.Index(request.Trace.Evaluations, policies.Of)
 	for _, policy := range policies.Policies {
 		if e.Only != "" && policy.Name != e.Only {
 			continue

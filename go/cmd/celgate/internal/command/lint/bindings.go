@@ -9,6 +9,8 @@ import (
 	v1 "k8s.io/api/admissionregistration/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+
+	"github.com/celgate/celgate/go/cmd/celgate/internal/support/lists"
 )
 
 // checkBound reports a policy that no binding names.
@@ -80,12 +82,8 @@ func (l *linter) paramOf(p *policy, b *binding) *unstructured.Unstructured {
 	if p.Spec.ParamKind == nil || b == nil || b.Spec.ParamRef == nil || b.Spec.ParamRef.Name == "" {
 		return nil
 	}
-	for _, param := range l.paramCandidates(p, b.Spec.ParamRef) {
-		if param.GetName() == b.Spec.ParamRef.Name {
-			return param
-		}
-	}
-	return nil
+	isNamed := func(param *unstructured.Unstructured) bool { return param.GetName() == b.Spec.ParamRef.Name }
+	return lists.Find(l.paramCandidates(p, b.Spec.ParamRef), isNamed)
 }
 
 // checkOverlap reports a binding that selects nothing its policy matches.

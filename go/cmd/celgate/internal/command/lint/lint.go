@@ -120,10 +120,7 @@ var combinedEffects = map[string]string{
 func Combine(findings []Finding) (combined []Finding) {
 	type key struct{ rule, kind, effect, advice string }
 	keyOf := func(f Finding) key { return key{f.Rule, f.Kind, cmp.Or(combinedEffects[f.Rule], f.Effect), f.Advice} }
-	groups := map[key][]Finding{}
-	for _, f := range findings {
-		groups[keyOf(f)] = append(groups[keyOf(f)], f)
-	}
+	groups := lists.Index(findings, keyOf)
 	for _, f := range findings {
 		group := groups[keyOf(f)]
 		var names, places []string

@@ -12,6 +12,7 @@ import (
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/kube/policyset"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/support/display"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/support/lists"
 )
 
 // OrCall is a call of or or orValue on a value that is not optional. It compiles because the value's type is dyn.
@@ -107,11 +108,8 @@ func (f *orFinder) shapeOf(e celast.Expr, names scope) shape {
 	return when(allPlain(f.shapesOf(parts, names)), plain)
 }
 
-func (f *orFinder) shapesOf(all []celast.Expr, names scope) (shapes []shape) {
-	for _, e := range all {
-		shapes = append(shapes, f.shapeOf(e, names))
-	}
-	return shapes
+func (f *orFinder) shapesOf(all []celast.Expr, names scope) []shape {
+	return lists.Map(all, func(e celast.Expr) shape { return f.shapeOf(e, names) })
 }
 
 func allPlain(shapes []shape) bool {

@@ -95,7 +95,7 @@ func (s *stage) clear() {
 }
 
 // selected returns the requests with labels that satisfy the selectors, or none if these contradict each other.
-func (s *stage) selected(trials []*Request) (selected []*Request) {
+func (s *stage) selected(trials []*Request) []*Request {
 	ofPolicy := s.policy.Spec.MatchConstraints
 	ofBinding := &v1.MatchResources{}
 	if s.binding != nil && s.binding.valid {
@@ -106,10 +106,7 @@ func (s *stage) selected(trials []*Request) (selected []*Request) {
 	if !hasObject || !hasNamespace {
 		return nil
 	}
-	for _, t := range trials {
-		selected = append(selected, t.labelled(ofObject, ofNamespace))
-	}
-	return selected
+	return lists.Map(trials, func(t *Request) *Request { return t.labelled(ofObject, ofNamespace) })
 }
 
 // meetingConditions returns copies of the trials of a mutating policy that are edited to meet its match conditions.

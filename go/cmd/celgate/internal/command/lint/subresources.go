@@ -10,6 +10,9 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/util/sets"
 	plugincel "k8s.io/apiserver/pkg/admission/plugin/cel"
+
+	"github.com/celgate/celgate/go/cmd/celgate/internal/kube/policyset"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/support/lists"
 )
 
 // bypass is a subresource through which fields of an object can change without a request to the resource itself.
@@ -207,10 +210,7 @@ func (p *policy) scaleAdvice(resource string) string {
 }
 
 // pathsOf returns the fields of object that an expression and its variables read, such as spec.replicas.
-func (x *expression) pathsOf(p *policy) (paths []string) {
+func (x *expression) pathsOf(p *policy) []string {
 	all, _ := p.ReadsOf(x.Text).Below(plugincel.ObjectVarName)
-	for _, path := range all {
-		paths = append(paths, strings.Join(path, "."))
-	}
-	return paths
+	return lists.Map(all, func(path policyset.Path) string { return strings.Join(path, ".") })
 }

@@ -10,6 +10,7 @@ import (
 	v1 "k8s.io/api/admissionregistration/v1"
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/support/lists"
 	"github.com/celgate/celgate/go/internal/trace"
 )
 
@@ -106,16 +107,11 @@ func (t *Test) observe(o *objectResult) (Expectation, []string) {
 	if o.Decision == cluster.Denied && (t.Policy == "" || !byPolicy || denial.Mutating) {
 		return Denied, []string{o.Message}
 	}
-	var warnings, annotations []string
-	for _, violation := range t.own(o, v1.Warn) {
-		warnings = append(warnings, violation.WarningText())
-	}
+	warnings := lists.Map(t.own(o, v1.Warn), trace.Violation.WarningText)
 	if t.Expect == Warned && t.Policy == "" {
 		warnings = append(o.ServerWarnings(), warnings...)
 	}
-	for _, violation := range t.own(o, v1.Audit) {
-		annotations = append(annotations, violation.Message)
-	}
+	annotations := lists.Map(t.own(o, v1.Audit), func(violation trace.Violation) string { return violation.Message })
 	annotations = append(annotations, t.annotations(o)...)
 	switch {
 	case len(warnings) > 0:

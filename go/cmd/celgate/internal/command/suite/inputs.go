@@ -15,17 +15,14 @@ import (
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/manifests"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/repository"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/settings"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/support/lists"
 )
 
 // AddTo returns settings with the suite's existing objects added.
 func (s *Suite) AddTo(base settings.Settings) *settings.Settings {
 	base.Complete = base.Complete || s.Complete
-	for _, path := range s.Policies {
-		base.Policies = append(slices.Clip(base.Policies), s.relative(path))
-	}
-	for _, path := range s.With {
-		base.With = append(slices.Clip(base.With), s.relative(path))
-	}
+	base.Policies = append(slices.Clip(base.Policies), lists.Map(s.Policies, s.relative)...)
+	base.With = append(slices.Clip(base.With), lists.Map(s.With, s.relative)...)
 	return &base
 }
 

@@ -13,14 +13,12 @@ import (
 	"github.com/celgate/celgate/go/cmd/celgate/internal/deploy/kubectl"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/manifests"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/repository"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/support/lists"
 )
 
 // compareSuites returns the files of all suites. The value is true for those with policies, which also apply to other files.
 func (u *run) compareSuites(ctx context.Context, content *pipeline.Content) (used map[string]bool, err error) {
-	var names []string
-	for _, source := range content.Plain.Files {
-		names = append(names, source.Name)
-	}
+	names := lists.Map(content.Plain.Files, func(source manifests.Source) string { return source.Name })
 	for _, skipped := range content.Repository.Account().Skipped {
 		if skipped.Reason == repository.NoObjects {
 			names = append(names, skipped.File)

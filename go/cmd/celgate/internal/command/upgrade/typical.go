@@ -12,6 +12,7 @@ import (
 	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/command/lint"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/command/upgrade/sides"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/input/deployment"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/manifests"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/settings"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/kube/policyset"
@@ -102,11 +103,8 @@ func isCRDFor(policy *policyset.Policy, d *manifests.Document) bool {
 // loadOnlyCRDs gives the sides a cluster that has nothing but the CRDs among documents.
 func (u *run) loadOnlyCRDs(ctx context.Context, documents []*manifests.Document) error {
 	empty := &cluster.Description{Cluster: settings.Cluster{Complete: true}}
-	for _, d := range documents {
-		if d.Object.GetKind() == "CustomResourceDefinition" {
-			empty.With = append(empty.With, d)
-		}
-	}
+	isDefinition := func(d *manifests.Document) bool { return d.Object.GetKind() == deployment.DefinitionKind }
+	empty.With = append(empty.With, lists.Filter(documents, isDefinition)...)
 	u.current = newScope("", false)
 	_, _, err := u.pair.Do(ctx, &sides.Call{Cluster: empty})
 	return err

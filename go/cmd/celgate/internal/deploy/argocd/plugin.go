@@ -18,6 +18,7 @@ import (
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/cause"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/manifests"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/settings"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/support/lists"
 )
 
 // renderPlugin runs the tool that the settings put in the place of a config management plugin.
@@ -65,7 +66,7 @@ func hasPlugins(o *gitops.Object) bool {
 }
 
 // discoveryRules returns the rules in the order of Argo CD's DetectConfigManagementPlugin, which is that of the plugins' sockets.
-func (a *application) discoveryRules(env *gitops.Environment) (rules []discoveryRule) {
+func (a *application) discoveryRules(env *gitops.Environment) []discoveryRule {
 	ofChart := env.Get(gitops.Key{GroupKind: schema.GroupKind{Kind: "ConfigMap"}, Namespace: a.installation.namespace, Name: "argocd-cmp-cm"})
 	bySocket := map[string]discoveryRule{}
 	for _, d := range append(env.InstalledSettings(), ofChart) {
@@ -79,10 +80,7 @@ func (a *application) discoveryRules(env *gitops.Environment) (rules []discovery
 			}
 		}
 	}
-	for _, socket := range slices.Sorted(maps.Keys(bySocket)) {
-		rules = append(rules, bySocket[socket])
-	}
-	return rules
+	return lists.Map(slices.Sorted(maps.Keys(bySocket)), func(socket string) discoveryRule { return bySocket[socket] })
 }
 
 // parsePlugin returns false unless a text configures a plugin with discovery.

@@ -19,6 +19,7 @@ import (
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/charts"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/deployment"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/pulled"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/support/lists"
 )
 
 // chartBuild says how source-controller makes a chart. Its methods run in a worker.
@@ -130,9 +131,7 @@ func contentOf(c *chart.Chart) string {
 	for _, file := range c.Raw {
 		digests = append(digests, deployment.Digest(file.Name, file.Data))
 	}
-	for _, dependency := range c.Dependencies() {
-		digests = append(digests, contentOf(dependency))
-	}
+	digests = append(digests, lists.Map(c.Dependencies(), contentOf)...)
 	slices.Sort(digests)
 	return deployment.Digest(digests)
 }

@@ -12,6 +12,7 @@ import (
 	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/cause"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/manifests"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/support/lists"
 )
 
 // This file tells what depends on the unknown values of a release.
@@ -127,11 +128,8 @@ const giveStandIns = "Give examples under `variables` in celgate.yaml"
 
 // describeUnknown names all that is unknown, or returns "".
 func (v *releaseValues) describeUnknown() string {
-	names := slices.Clone(v.Lacking)
-	for _, name := range v.unknownLeaves().variables {
-		names = append(names, "${"+name+"}")
-	}
-	return strings.Join(names, ", ")
+	variables := lists.Map(v.unknownLeaves().variables, unknownValue)
+	return strings.Join(slices.Concat(v.Lacking, variables), ", ")
 }
 
 // allowForLacking makes a denial undecided if it is only for empty fields, which a lacking document may fill.

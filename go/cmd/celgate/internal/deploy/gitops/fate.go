@@ -192,5 +192,5 @@ func (u *unit) has(key Key) bool {
 
 // ownerOf returns an old unit that deploys an object to a destination, or nil. The objects of an entry point may have one, too.
 func (t *Transition) ownerOf(key Key, destination string, except *unit) *unit {
-	return cmp.Or(lists.Filter(t.old.units, func(u *unit) bool { return u != except && u.destination() == destination && u.has(key) })...)
+	return lists.Find(t.old.units, func(u *unit) bool { return u != except && u.destination() == destination && u.has(key) })
 }

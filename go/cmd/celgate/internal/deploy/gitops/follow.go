@@ -189,12 +189,7 @@ func (w *follower) keepSettings(next *states) {
 
 // cached returns a build that holds for a unit now, or nil.
 func (w *follower) cached(u *unit) *build {
-	for _, b := range w.builds[u.input()] {
-		if b.holdsIn(w.states.byDestination[u.home]) {
-			return b
-		}
-	}
-	return nil
+	return lists.Find(w.builds[u.input()], func(b *build) bool { return b.holdsIn(w.states.byDestination[u.home]) })
 }
 
 // updateManaged reports whether a unit of the entry has a new version.

@@ -11,6 +11,7 @@ import (
 	"github.com/celgate/celgate/go/cmd/celgate/internal/deploy/deployer"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/deployment"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/manifests"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/support/lists"
 )
 
 // This file is for changes that involve two units, which their controllers deploy at the same time.
@@ -20,12 +21,9 @@ func (t *Transition) currentUnitOf(v *deployer.Delivery) *unit {
 	if t.current == nil || len(v.Chain) == 0 {
 		return nil
 	}
-	for _, u := range t.current.selected {
-		if u.Origin.Place == v.Chain[len(v.Chain)-1].Place && slices.Equal(u.chain(), v.Chain) {
-			return u
-		}
-	}
-	return nil
+	return lists.Find(t.current.selected, func(u *unit) bool {
+		return u.Origin.Place == v.Chain[len(v.Chain)-1].Place && slices.Equal(u.chain(), v.Chain)
+	})
 }
 
 // Frees implements deployer.Transition. A unit that fails neither prunes its children, nor lets those run that depend on it.

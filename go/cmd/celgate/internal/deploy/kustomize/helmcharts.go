@@ -129,9 +129,7 @@ func (f *buildFiles) loadChart(dir, local string, h types.HelmChart) (c *chart.C
 	default:
 		c, err = l.LoadRemote(pulled.ChartReference(h.Repo, h.Name, h.Version))
 	}
-	for _, name := range l.Read {
-		f.read = append(f.read, f.canonical(name))
-	}
+	f.read = append(f.read, lists.Map(l.Read, f.canonical)...)
 	if err == nil && len(l.Missing) > 0 {
 		f.missing = lists.AppendNew(f.missing, l.Missing...)
 		return nil, pulled.ErrMissing

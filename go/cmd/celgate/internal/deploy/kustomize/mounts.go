@@ -17,6 +17,7 @@ import (
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/charts"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/files"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/pulled"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/support/lists"
 )
 
 // mountRoot does not exist on the disk.
@@ -50,12 +51,7 @@ func (f *buildFiles) addMount(m *mount) string {
 
 // mountOf returns nil for a path on the disk.
 func (f *buildFiles) mountOf(path string) *mount {
-	for _, m := range f.mounts {
-		if files.Within(m.dir, path) {
-			return m
-		}
-	}
-	return nil
+	return lists.Find(f.mounts, func(m *mount) bool { return files.Within(m.dir, path) })
 }
 
 // resolve returns the name of a path in the tree.

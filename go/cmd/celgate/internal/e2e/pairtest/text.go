@@ -6,6 +6,8 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+
+	"github.com/celgate/celgate/go/cmd/celgate/internal/support/lists"
 )
 
 // Text is a pattern with a choice for each place. A place is written «a|b|!c», and a choice with ! is invalid. A choice that
@@ -38,11 +40,8 @@ func (t *Text) String() string {
 	})
 }
 
-func (t *Text) places() (all [][]string) {
-	for _, match := range place.FindAllStringSubmatch(t.pattern, -1) {
-		all = append(all, strings.Split(match[1], "|"))
-	}
-	return all
+func (t *Text) places() [][]string {
+	return lists.Map(place.FindAllStringSubmatch(t.pattern, -1), func(match []string) []string { return strings.Split(match[1], "|") })
 }
 
 // Choose selects each choice in the first place that has it.

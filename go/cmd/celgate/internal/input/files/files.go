@@ -14,6 +14,8 @@ import (
 	"slices"
 	"sync"
 	"syscall"
+
+	"github.com/celgate/celgate/go/cmd/celgate/internal/support/lists"
 )
 
 // Stdin is the name of standard input.
@@ -105,12 +107,7 @@ func (f *FS) Allowed() []string {
 func (f *FS) Contains(name string) bool { return rootOf(f.Allowed(), Canonical(name)) != "" }
 
 func rootOf(roots []string, path string) string {
-	for _, root := range roots {
-		if Within(root, path) {
-			return root
-		}
-	}
-	return ""
+	return lists.Find(roots, func(root string) bool { return Within(root, path) })
 }
 
 // open opens a file or directory. os.Root rejects absolute symlinks, so they are resolved first. It still keeps a

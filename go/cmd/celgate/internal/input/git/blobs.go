@@ -19,6 +19,7 @@ import (
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/files"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/manifests"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/support/display"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/support/lists"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/support/parallel"
 )
 
@@ -31,10 +32,7 @@ const (
 
 // addBlobs takes the unchanged files from the working tree, which has to be read anyway, and the others from git.
 func (c *Copy) addBlobs(w *workingTree, blobs []entry) error {
-	byDir := map[string][]entry{}
-	for _, e := range blobs {
-		byDir[path.Dir(e.name)] = append(byDir[path.Dir(e.name)], e)
-	}
+	byDir := lists.Index(blobs, func(e entry) string { return path.Dir(e.name) })
 	copyDir := func(_ context.Context, dir string) []entry { return c.addUnchanged(w, dir, byDir[dir]) }
 	var others []entry
 	for rest := range parallel.Map(context.Background(), slices.Values(slices.Sorted(maps.Keys(byDir))), parallel.Width(), copyDir) {

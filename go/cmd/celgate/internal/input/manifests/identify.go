@@ -11,6 +11,8 @@ import (
 
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/client-go/kubernetes/scheme"
+
+	"github.com/celgate/celgate/go/cmd/celgate/internal/support/lists"
 )
 
 // foreignError reports a document that is meant for another program, such as a Helm chart's values.
@@ -113,12 +115,7 @@ func similarKey(fields map[string]json.RawMessage, name string) string {
 	if fields[name] != nil {
 		return name
 	}
-	for _, key := range slices.Sorted(maps.Keys(fields)) {
-		if IsMisspelling(key, name) {
-			return key
-		}
-	}
-	return ""
+	return lists.Find(slices.Sorted(maps.Keys(fields)), func(key string) bool { return IsMisspelling(key, name) })
 }
 
 // IsMisspelling reports whether word differs from name only in case and at most one typo: a substituted, missing or

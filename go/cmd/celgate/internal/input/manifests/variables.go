@@ -6,6 +6,8 @@ import (
 	"strings"
 
 	"github.com/fluxcd/pkg/envsubst"
+
+	"github.com/celgate/celgate/go/cmd/celgate/internal/support/lists"
 )
 
 // Variables are the values for ${NAME}, in files that no Flux Kustomization deploys. With nil, nothing is substituted.
@@ -19,14 +21,11 @@ var (
 )
 
 // VariablesIn returns the names of the variables in a text.
-func VariablesIn(text string) (names []string) {
+func VariablesIn(text string) []string {
 	if !strings.Contains(text, "${") {
 		return nil
 	}
-	for _, match := range variableName.FindAllStringSubmatch(text, -1) {
-		names = append(names, match[1])
-	}
-	return names
+	return lists.Map(variableName.FindAllStringSubmatch(text, -1), func(match []string) string { return match[1] })
 }
 
 // MayExpandTo reports whether some values for the variables of a text turn it into another text. Those that both have stay as they are.

@@ -103,12 +103,7 @@ func (r *Repository) Claim(file *File, reason Reason) {
 
 // At returns the file with a File.Path, or nil.
 func (r *Repository) At(path string) *File {
-	for _, file := range r.byPath[path] {
-		if file.Path == path {
-			return file
-		}
-	}
-	return nil
+	return lists.Find(r.byPath[path], func(file *File) bool { return file.Path == path })
 }
 
 // Below returns the canonical paths of the files below a canonical directory.

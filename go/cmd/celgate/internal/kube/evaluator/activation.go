@@ -19,6 +19,8 @@ import (
 	"k8s.io/apiserver/pkg/cel/common"
 	"k8s.io/apiserver/pkg/cel/lazy"
 	"k8s.io/apiserver/pkg/cel/library"
+
+	"github.com/celgate/celgate/go/cmd/celgate/internal/support/lists"
 )
 
 // Input is what expressions can read.
@@ -55,10 +57,7 @@ func (c *Compiler) NewActivation(ctx context.Context, in *Input) (*Activation, e
 	for _, variable := range c.Variables {
 		variables.Append(variable.Name, func(*lazy.MapValue) ref.Val { return a.evaluateVariable(variable) })
 	}
-	var unknown []*cel.AttributePatternType
-	for _, name := range in.Unknown {
-		unknown = append(unknown, cel.AttributePattern(name))
-	}
+	unknown := lists.Map(in.Unknown, cel.AttributePattern)
 	user := in.Request.GetUserInfo()
 	request := plugincel.CreateAdmissionRequest(in.Request.Attributes,
 		metav1.GroupVersionResource(in.Resource), metav1.GroupVersionKind(in.Request.VersionedKind))

@@ -13,13 +13,12 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/client-go/rest"
+
+	"github.com/celgate/celgate/go/cmd/celgate/internal/support/lists"
 )
 
-func resources(group string, names ...string) (all []schema.GroupResource) {
-	for _, name := range names {
-		all = append(all, schema.GroupResource{Group: group, Resource: name})
-	}
-	return all
+func resources(group string, names ...string) []schema.GroupResource {
+	return lists.Map(names, func(name string) schema.GroupResource { return schema.GroupResource{Group: group, Resource: name} })
 }
 
 // Resources whose objects affect the admission of other objects. A new list belongs in the ClusterRole of

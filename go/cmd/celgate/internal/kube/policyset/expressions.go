@@ -10,6 +10,8 @@ import (
 	celast "github.com/google/cel-go/common/ast"
 	"github.com/google/cel-go/parser"
 	v1 "k8s.io/api/admissionregistration/v1"
+
+	"github.com/celgate/celgate/go/cmd/celgate/internal/support/lists"
 )
 
 // Role is what a policy uses an expression for.
@@ -66,12 +68,7 @@ func (p *Policy) Expressions() (all []Expression) {
 
 // Expression returns the text of the expression in a field, or "".
 func (p *Policy) Expression(field string) string {
-	for _, e := range p.Expressions() {
-		if e.Field == field {
-			return e.Text
-		}
-	}
-	return ""
+	return lists.Find(p.Expressions(), func(e Expression) bool { return e.Field == field }).Text
 }
 
 // Mentions reports whether the text of an expression that takes part in decisions matches a pattern.

@@ -165,10 +165,8 @@ func (s *Set) MayMatch(resource schema.GroupResource) bool {
 }
 
 // Names returns the sorted names of all policies.
-func (s *Set) Names() (names []string) {
-	for _, p := range s.Policies {
-		names = append(names, p.Name)
-	}
+func (s *Set) Names() []string {
+	names := lists.Map(s.Policies, func(p *Policy) string { return p.Name })
 	slices.Sort(names)
 	return slices.Compact(names)
 }

@@ -75,10 +75,7 @@ func (p *plan) add(c *Change) {
 // combineUpdates makes one step of many equal updates. A new version of a chart changes a label of each of its objects.
 func (p *plan) combineUpdates() {
 	key := func(s *step) string { return fmt.Sprint(s.Group, s.places) }
-	equal := map[string][]*step{}
-	for _, s := range p.byType[deployment.Updated] {
-		equal[key(s)] = append(equal[key(s)], s)
-	}
+	equal := lists.Index(p.byType[deployment.Updated], key)
 	var kept []*step
 	for _, s := range p.byType[deployment.Updated] {
 		if all := equal[key(s)]; s.Group == "" || s.Note != "" || len(all) <= examples || s == all[0] {

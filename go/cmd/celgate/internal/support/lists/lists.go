@@ -8,6 +8,14 @@ func Filter[T any](all []T, keep func(T) bool) []T {
 	return slices.DeleteFunc(slices.Clone(all), func(element T) bool { return !keep(element) })
 }
 
+// Find returns the first element for which a condition holds, or the zero value.
+func Find[T any](all []T, holds func(T) bool) (found T) {
+	if at := slices.IndexFunc(all, holds); at >= 0 {
+		return all[at]
+	}
+	return found
+}
+
 // Map returns the result of convert for each element, or nil if there is none.
 func Map[From, To any](all []From, convert func(From) To) (converted []To) {
 	for _, element := range all {

@@ -152,10 +152,7 @@ func (g *generation) checkClusters(applications int) error {
 
 // addValid adds the Applications that the controller creates, in its order.
 func (g *generation) addValid(all []*api.Application) {
-	byName := map[string][]*api.Application{}
-	for _, app := range all {
-		byName[app.Name] = append(byName[app.Name], app)
-	}
+	byName := lists.Index(all, func(app *api.Application) string { return app.Name })
 	for _, name := range slices.Sorted(maps.Keys(byName)) {
 		if err := validate(byName[name]); err != nil {
 			g.report(err)
