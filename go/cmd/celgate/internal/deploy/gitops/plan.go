@@ -3,13 +3,18 @@ package gitops
 import (
 	"cmp"
 	"context"
+	"fmt"
 	"maps"
 	"regexp"
 	"slices"
 
+	"k8s.io/apimachinery/pkg/util/sets"
+
 	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/deploy/deployer"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/deployment"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/input/files"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/input/manifests"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/kube/policyset"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/support/lists"
 )
@@ -187,4 +192,87 @@ func (r *rollout) definitions() (texts []deployment.Text) {
 		}
 	}
 	return texts
+}
+
+// selectUnits returns the units that the checked paths may affect, in order.
+func (f *finder) selectUnits(o *order) []*unit {
+	if f.isChecked(f.Settings.Scope) || slices.ContainsFunc(o.points, func(p point) bool { return !p.isFile() && f.isChecked(p.file) }) {
+		return o.sorted
+	}
+	withChildren := map[*unit]bool{}
+	for _, u := range o.units { // parents come first
+		first := cmp.Or(o.firstVersionOf(u), u.Object)
+		withChildren[u] = withChildren[u.parent] || f.isChecked(u.path()) || f.isChecked(first.path()) ||
+			slices.ContainsFunc(f.checked, func(path string) bool { return f.mayChangeChildren(u, o.children[u], path) })
+	}
+	return lists.Filter(o.sorted, func(u *unit) bool { return withChildren[u] || slices.ContainsFunc(u.inputs(), f.isChecked) })
+}
+
+func (o *Object) path() string { return files.Canonical(o.Origin.File) }
+
+func (u *unit) inputs() []string { return slices.Concat(u.Claimed, u.Used) }
+
+// mayChangeChildren reports whether a path may have patches or values for any child of a unit. A part of the unit with
+// children of its own, such as the directory of one app, changes only those, unless it has a component or a file that only others list.
+func (f *finder) mayChangeChildren(u *unit, children []*unit, path string) bool {
+	isInside := func(other string) bool { return files.Within(path, other) }
+	if !slices.ContainsFunc(u.inputs(), isInside) {
+		return false
+	}
+	if len(u.Claimed) > 0 && isInside(u.Claimed[0]) {
+		return true
+	}
+	childPaths := lists.Map(children, (*unit).path)
+	sealed := sets.New(childPaths...)
+	set := f.Kustomizations()
+	for _, k := range set.All {
+		if !k.IsComponent {
+			sealed.Insert(k.Path, k.File.Path).Insert(set.FilesOf(k)...)
+		}
+	}
+	hasChildren := slices.ContainsFunc(childPaths, isInside)
+	return slices.ContainsFunc(u.inputs(), func(input string) bool { return isInside(input) && (!hasChildren || !sealed.Has(input)) })
+}
+
+// firstVersionOf returns the object of an entry point that starts a unit, which may then have replaced it, or nil.
+func (e *entry) firstVersionOf(u *unit) *Object {
+	namesakes := lists.Filter(e.objects, func(o Object) bool { return u.parent == nil && o.Key == u.Key })
+	if len(namesakes) != 1 { // several are for different clusters
+		return nil
+	}
+	return &namesakes[0]
+}
+
+// ownership says that a unit deploys an object. A cluster-scoped object may have a namespace, too.
+type ownership struct {
+	unit      *unit
+	namespace string
+}
+
+// indexOwners leaves out what Argo CD does not track, hooks, and units with one name, which are for different clusters.
+func (r *rollout) indexOwners() {
+	r.owners = map[Key][]ownership{}
+	for o, u := range r.all {
+		if u == nil || !u.controller.IsExclusive || r.prefixOf(u) != "" {
+			continue
+		}
+		if !o.IsImplied && !o.IsHook && o.Key.Kind != deployment.DefinitionKind && len(manifests.VariablesIn(o.Key.String())) == 0 {
+			key := Key{GroupKind: o.Key.GroupKind, Name: o.Key.Name}
+			r.owners[key] = append(r.owners[key], ownership{u, o.Key.Namespace})
+		}
+	}
+}
+
+// warnIfShared mirrors the SharedResourceWarning of Argo CD's CompareAppState. The first owner gets no warning.
+func (r *rollout) warnIfShared(u *unit, v *deployer.Delivery) {
+	if v.Entry.Document == nil || v.Decision != cluster.Admitted {
+		return
+	}
+	key := sentKey(v)
+	owners := lists.Filter(r.owners[Key{GroupKind: key.GroupKind, Name: key.Name}], func(o ownership) bool {
+		return key.Namespace == "" || o.namespace == key.Namespace
+	})
+	if slices.IndexFunc(owners, func(o ownership) bool { return o.unit == u }) > 0 {
+		v.Warn(fmt.Sprintf("both %s and %s deploy it, and overwrite each other. Remove it from one of them", owners[0].unit.title(), u.title()))
+	}
 }

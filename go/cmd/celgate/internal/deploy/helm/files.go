@@ -1,13 +1,20 @@
 package helm
 
 import (
+	"bytes"
 	"fmt"
+	"os"
 	"path/filepath"
 	"regexp"
+	"slices"
+	"strings"
+	"sync"
 
+	"helm.sh/helm/v4/pkg/ignore"
 	"sigs.k8s.io/yaml"
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/deploy/deployer"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/deploy/kustomize"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/charts"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/files"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/manifests"
@@ -107,4 +114,87 @@ func readMetadata(fsys *files.FS, file string) (metadata chartMetadata, err erro
 	}
 	_ = yaml.Unmarshal(text, &metadata) // it has the fields that are valid
 	return metadata, nil
+}
+
+// claimAccessories claims the manifests in those directories of charts that nobody applies as they are. Other manifests
+// beside a chart, such as policies, are plain files.
+func claimAccessories(fsys *files.FS, r *repository.Repository, charts []*repository.File) {
+	isChart := map[string]bool{}
+	for _, file := range charts {
+		isChart[filepath.Dir(file.Path)] = true
+	}
+	isAccessory := map[string]bool{}
+	for _, file := range r.Unclaimed() {
+		for dir := range files.Ancestors(file.Path) {
+			if _, isKnown := isAccessory[dir]; !isKnown {
+				isAccessory[dir] = isChart[filepath.Dir(dir)] && !r.IsNamed(dir) &&
+					(isUnpackagedExample(fsys, dir) || readsFrom(fsys, filepath.Join(filepath.Dir(dir), "templates"), filepath.Base(dir)))
+			}
+			if isAccessory[dir] && !slices.Contains(kustomize.FileNames, filepath.Base(file.Name)) {
+				r.ClaimData(file, repository.NotATemplate)
+			}
+		}
+	}
+}
+
+var examples = regexp.MustCompile(`^(examples?|samples?|tests?|e2e|docs)$`)
+
+// isUnpackagedExample reports whether a directory has examples or tests, and the chart's .helmignore lists it.
+func isUnpackagedExample(fsys *files.FS, dir string) bool {
+	text, _ := fsys.ReadFile(filepath.Join(filepath.Dir(dir), ignore.HelmIgnore)) // loading the chart reports errors
+	info, err := os.Stat(dir)
+	if err != nil || len(text) > maxParsed || !examples.MatchString(info.Name()) {
+		return false
+	}
+	rules, err := ignore.Parse(bytes.NewReader(text))
+	return err == nil && rules.Ignore(info.Name(), info)
+}
+
+// readsFrom reports whether a template below dir uses .Files, and has a path that begins with a name.
+func readsFrom(fsys *files.FS, dir, name string) bool {
+	entries, _ := fsys.ReadDir(dir) // loading the chart reports errors
+	return slices.ContainsFunc(entries, func(entry os.DirEntry) bool {
+		if entry.IsDir() {
+			return readsFrom(fsys, filepath.Join(dir, entry.Name()), name)
+		}
+		text, _ := fsys.ReadFile(filepath.Join(dir, entry.Name()))
+		return bytes.Contains(text, []byte(".Files.")) && bytes.Contains(text, []byte(`"`+name+"/"))
+	})
+}
+
+// templateIn returns the file in a chart's directory for a path such as shop/templates/web.yaml, or "".
+func templateIn(dir, path string) string {
+	if _, inner, _ := strings.Cut(path, "/"); filepath.IsLocal(inner) && files.Exists(filepath.Join(dir, inner)) {
+		return filepath.Join(dir, inner)
+	}
+	return ""
+}
+
+// TemplateFinder returns a manifests.Reader.Template for a pipe from `helm template`. Its paths begin with the chart's
+// name and not with its directory.
+func TemplateFinder(fsys *files.FS) func(path string) string {
+	charts := sync.OnceValue(func() map[string][]string { return chartsByName(fsys) })
+	return func(path string) string {
+		name, _, _ := strings.Cut(path, "/")
+		for _, dir := range charts()[name] {
+			if file := templateIn(dir, path); file != "" {
+				return file
+			}
+		}
+		return path
+	}
+}
+
+// chartsByName returns the directories of the charts up to three levels below the working directory.
+func chartsByName(fsys *files.FS) map[string][]string {
+	byName := map[string][]string{}
+	for depth := range 4 {
+		found, _ := filepath.Glob(strings.Repeat("*/", depth) + ChartFile) // the pattern is valid
+		for _, file := range found {
+			if metadata, err := readMetadata(fsys, file); err == nil {
+				byName[metadata.Name] = append(byName[metadata.Name], filepath.Dir(file))
+			}
+		}
+	}
+	return byName
 }

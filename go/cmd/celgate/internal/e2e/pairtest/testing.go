@@ -2,7 +2,9 @@ package pairtest
 
 import (
 	"cmp"
+	"maps"
 	"os"
+	"slices"
 	"strconv"
 	"testing"
 )
@@ -27,3 +29,17 @@ func Number(t *testing.T, variable string, fallback int) int {
 
 // Seed returns the value of CELGATE_SEED.
 func Seed(t *testing.T) uint64 { return uint64(Number(t, "CELGATE_SEED", 1)) }
+
+// LogSums adds up and logs what the cases of a test have counted.
+func LogSums(t *testing.T, all []map[string]int) map[string]int {
+	sums := map[string]int{}
+	for _, counts := range all {
+		for what, count := range counts {
+			sums[what] += count
+		}
+	}
+	for _, what := range slices.Sorted(maps.Keys(sums)) {
+		t.Logf("%8d %s", sums[what], what)
+	}
+	return sums
+}
