@@ -65,11 +65,8 @@ type rendered struct {
 	KustomizeVersion string
 }
 
-// ObjectCount is for the debug log.
-func (r *rendered) ObjectCount() int { return len(r.Tasks) }
-
-// HasFailed is for the debug log.
-func (r *rendered) HasFailed() bool { return len(r.Problems) > 0 }
+// Outcome is for the debug log.
+func (r *rendered) Outcome() (objects int, failed bool) { return len(r.Tasks), len(r.Problems) > 0 }
 
 var renderTask = worker.Register("rendering the Application", func(_ context.Context, request *renderRequest) (*rendered, error) {
 	output := request.run()

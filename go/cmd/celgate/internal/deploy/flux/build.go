@@ -53,11 +53,8 @@ type buildReply struct {
 	UnknownField string
 }
 
-// ObjectCount is for the debug log.
-func (r *buildReply) ObjectCount() int { return len(r.Objects) }
-
-// HasFailed is for the debug log.
-func (r *buildReply) HasFailed() bool { return len(r.Failures) > 0 }
+// Outcome is for the debug log.
+func (r *buildReply) Outcome() (objects int, failed bool) { return len(r.Objects), len(r.Failures) > 0 }
 
 func (r *buildReply) fail(place manifests.Place, err error) {
 	r.Failures = append(r.Failures, &deployment.Failure{Place: place, Cause: cause.BuildFailed, Text: err.Error()})

@@ -67,9 +67,9 @@ type renderedRelease struct {
 	Derived map[string][][]string
 }
 
-// HasFailed is for the debug log.
-func (reply *renderedRelease) HasFailed() bool {
-	return reply.Fatal != "" || reply.Error != "" || len(reply.Downloads) > 0
+// Outcome is for the debug log. The reply may have only some of the objects.
+func (reply *renderedRelease) Outcome() (objects int, failed bool) {
+	return -1, reply.Fatal != "" || reply.Error != "" || len(reply.Downloads) > 0
 }
 
 // releaseBudget is the memory in which a worker handles typical releases. Post-rendering makes much garbage.

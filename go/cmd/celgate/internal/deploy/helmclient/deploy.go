@@ -26,11 +26,8 @@ type Deployed struct {
 	LacksCharts bool
 }
 
-// ObjectCount includes hooks and CRDs.
-func (d *Deployed) ObjectCount() int { return d.Objects }
-
-// HasFailed reports whether a download is missing. Helm's own failures are errors.
-func (d *Deployed) HasFailed() bool { return d.LacksCharts }
+// Outcome counts hooks and CRDs, too. Only a missing download is a failure, as Helm's own are errors.
+func (d *Deployed) Outcome() (objects int, failed bool) { return d.Objects, d.LacksCharts }
 
 // deploy does what Helm's command line does around its actions.
 func deploy(_ context.Context, r *Release) (*Deployed, error) {

@@ -39,11 +39,10 @@ type Rendered struct {
 	Error string
 }
 
-// ObjectCount is for the debug log.
-func (r *Rendered) ObjectCount() int { return len(r.CRDs) + len(r.Hooks) + len(r.Manifest) }
-
-// HasFailed is for the debug log.
-func (r *Rendered) HasFailed() bool { return r.Error != "" || len(r.Missing) > 0 }
+// Outcome is for the debug log.
+func (r *Rendered) Outcome() (objects int, failed bool) {
+	return len(r.CRDs) + len(r.Hooks) + len(r.Manifest), r.Error != "" || len(r.Missing) > 0
+}
 
 // RenderTask is like `helm template`.
 var RenderTask = worker.Register("helm template", render)

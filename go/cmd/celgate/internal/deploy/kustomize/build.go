@@ -64,11 +64,8 @@ type Result struct {
 	tree *sourcetree.FS
 }
 
-// ObjectCount is for the debug log.
-func (r *Result) ObjectCount() int { return len(r.Objects) }
-
-// HasFailed is for the debug log.
-func (r *Result) HasFailed() bool { return r.Failure != nil }
+// Outcome is for the debug log.
+func (r *Result) Outcome() (objects int, failed bool) { return len(r.Objects), r.Failure != nil }
 
 // Object is a built object.
 type Object struct {

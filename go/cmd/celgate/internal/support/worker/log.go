@@ -7,20 +7,20 @@ import (
 	"github.com/celgate/celgate/go/cmd/celgate/internal/support/debuglog"
 )
 
-// The reply of a task tells the debug log more if it implements these interfaces.
-type (
-	counted  interface{ ObjectCount() int }
-	fallible interface{ HasFailed() bool }
-)
+// described is a reply that tells the debug log more. objects is negative if their number is not known.
+type described interface {
+	Outcome() (objects int, failed bool)
+}
 
-// logTask logs a task that has ended. A task whose reply has one of the interfaces must return a reply or an error.
+// logTask logs a task that has ended. A task whose reply is described must return a reply or an error.
 func logTask(ctx context.Context, name string, started time.Time, reply any, failed bool) {
 	attributes := []any{"step", name}
-	if reply, ok := reply.(counted); ok && !failed {
-		attributes = append(attributes, "objects", reply.ObjectCount())
+	objects := -1
+	if reply, ok := reply.(described); ok && !failed {
+		objects, failed = reply.Outcome()
 	}
-	if reply, ok := reply.(fallible); ok && !failed {
-		failed = reply.HasFailed()
+	if objects >= 0 {
+		attributes = append(attributes, "objects", objects)
 	}
 	debuglog.Done(ctx, "build", started, append(attributes, "failed", failed)...)
 }

@@ -48,11 +48,10 @@ type reply struct {
 	EmptyGenerators []int
 }
 
-// ObjectCount is for the debug log.
-func (r *reply) ObjectCount() int { return len(r.Applications) }
-
-// HasFailed is for the debug log.
-func (r *reply) HasFailed() bool { return len(r.Failures)+len(r.Unchecked) > 0 }
+// Outcome is for the debug log.
+func (r *reply) Outcome() (objects int, failed bool) {
+	return len(r.Applications), len(r.Failures)+len(r.Unchecked) > 0
+}
 
 // generation generates the Applications of one ApplicationSet. It runs in a worker.
 type generation struct {
