@@ -88,14 +88,20 @@ func (c *Comparison) findBrokenReferences(p *pair) (wanted []string) {
 	changed := differingParts(p.base, p.fresh).Union(p.changed)
 	failures := c.ownFailures(p.fresh, p.base)
 	known := lists.Filter(p.base, func(old *verdict) bool { return c.hiddenBy(p, old, failures) == nil })
+	byDir := map[string][]*mistakes.Object{}
 	change := &mistakes.ObjectsChange{
 		Old: c.sentObjects(known, changed), New: c.sentObjects(p.fresh, changed),
 		All: func() []*mistakes.Object {
 			return append(c.sentObjects(p.fresh, p.selected), c.listedObjects(p.current, p.selected.Clone().Delete(deployment.Unsent))...)
 		},
 		ExistsElsewhere: func(target mistakes.Target, isLost bool) bool { return c.existsElsewhere(p, target, isLost) },
-		Beside:          c.objectsBeside,
-		IsComplete:      c.New.Workspace.Settings.Complete && !slices.ContainsFunc(p.fresh, isFailure),
+		Beside: func(dir string) []*mistakes.Object {
+			if _, isRead := byDir[dir]; !isRead {
+				byDir[dir] = c.objectsIn(dir)
+			}
+			return byDir[dir]
+		},
+		IsComplete: c.New.Workspace.Settings.Complete && !slices.ContainsFunc(p.fresh, isFailure),
 	}
 	broken := change.BrokenReferences()
 	p.mistakes = broken.Mistakes
@@ -135,11 +141,11 @@ func (c *Comparison) listedObjects(v version, skipped sets.Set[string]) (objects
 	return objects
 }
 
-func (c *Comparison) objectsBeside(file string) (objects []*mistakes.Object) {
+func (c *Comparison) objectsIn(dir string) (objects []*mistakes.Object) {
 	fsys := c.New.Workspace.Settings.Files
-	entries, _ := fsys.ReadDir(filepath.Dir(file)) // the result is only a hint
+	entries, _ := fsys.ReadDir(dir) // the result is only a hint
 	for _, entry := range lists.Filter(entries, func(entry fs.DirEntry) bool { return manifests.HasExtension(entry.Name()) }) {
-		text, _ := manifests.ReadText(fsys, filepath.Join(filepath.Dir(file), entry.Name()))
+		text, _ := manifests.ReadText(fsys, filepath.Join(dir, entry.Name()))
 		for document, err := range manifests.Read(entry.Name(), bytes.NewReader(text), nil) {
 			if err == nil {
 				objects = append(objects, &mistakes.Object{Manifest: deployment.ManifestOf(document)})

@@ -31,7 +31,6 @@ func (s *Summary) AddMistake(m mistakes.Mistake, source *diagnosis.Source) {
 	var subject settings.Subject
 	if m.Object != nil {
 		added.Subject = m.Object.Object()
-		added.Message = m.Object.AllSecrets().Redact(m.Message)
 		subject = m.Object.Subject()
 	} else {
 		unit := m.User.Builds[0].Unit

@@ -16,6 +16,7 @@ import (
 	"github.com/celgate/celgate/go/cmd/celgate/internal/check/assessment"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster/diagnosis"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/deployment"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/support/lists"
 )
 
 // Object is an object of one version of a deployment. Its namespace is not empty.
@@ -60,14 +61,20 @@ type provider struct {
 type inventory struct {
 	providers  map[Target][]provider
 	references []reference
+	users      map[Target][]reference
+	// creators may create further targets.
+	creators []*Object
 }
 
 func newInventory(objects []*Object) *inventory {
-	in := &inventory{providers: map[Target][]provider{}}
+	in := &inventory{providers: map[Target][]provider{}, creators: lists.Filter(objects, (*Object).mayCreateTargets)}
 	for _, o := range objects {
 		var content map[string]any
 		_ = utiljson.Unmarshal([]byte(o.JSON), &content) // it was encoded from such a map
 		if kind, name, entries := provided(o, content); kind != "" {
+			if strings.Contains(fmt.Sprint(entries), "${") || slices.Contains(in.creators, o) {
+				entries = nil
+			}
 			target := Target{kind, o.Namespace, name}
 			in.providers[target] = append(in.providers[target], provider{o, sets.New(entries...)})
 		}
@@ -75,6 +82,7 @@ func newInventory(objects []*Object) *inventory {
 			walk(content, nil, func(path diagnosis.Path, value any) { in.addReferences(o, path, value) })
 		}
 	}
+	in.users = lists.Index(in.references, func(r reference) Target { return r.Target })
 	return in
 }
 
@@ -114,8 +122,10 @@ func column(value any, field string) (texts []string) {
 func provided(o *Object, content map[string]any) (kind, name string, entries []string) {
 	spec := content["spec"]
 	switch o.Kind.String() {
-	case secret, configMap, claim:
-		return o.Kind.Kind, o.Name, keysOf(content["data"], content["stringData"], content["binaryData"])
+	case secret, claim:
+		return o.Kind.Kind, o.Name, keysOf(content["data"], content["stringData"])
+	case configMap: // unlike an empty Secret, an empty ConfigMap is seldom filled later
+		return configMap, o.Name, append(keysOf(content["data"], content["binaryData"]), "")
 	case service:
 		if textAt(spec, "externalName") != "" {
 			return service, o.Name, nil

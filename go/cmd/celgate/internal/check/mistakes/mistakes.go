@@ -14,7 +14,8 @@ import (
 
 // Mistake is a warning about a change. It is about either an object or a value.
 type Mistake struct {
-	Cause      cause.Cause
+	Cause cause.Cause
+	// Message has no secrets.
 	Message    string
 	Deployment *deployment.Deployment
 

@@ -16,7 +16,7 @@ func FieldConflicts(objects []*assessment.Verdict) (found []Mistake) {
 		if at(v.Entry.Document.Object.Object, field...) != nil {
 			path := diagnosis.Path(field)
 			message := fmt.Sprintf("%s takes over %s, so Helm's next upgrade fails with a conflict. Leave the field out", controller, path)
-			found = append(found, Mistake{Cause: cause.FieldConflict, Message: message, Object: v, Field: path})
+			found = append(found, Mistake{Cause: cause.FieldConflict, Message: v.Secrets.Redact(message), Object: v, Field: path})
 		}
 	}
 	for _, v := range objects {

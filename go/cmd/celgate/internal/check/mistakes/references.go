@@ -1,6 +1,7 @@
 package mistakes
 
 import (
+	"cmp"
 	"fmt"
 	"path/filepath"
 	"regexp"
@@ -14,8 +15,8 @@ import (
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/cause"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/deployment"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/manifests"
-	"github.com/celgate/celgate/go/cmd/celgate/internal/support/display"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/support/lists"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/support/secrets"
 )
 
 // ObjectsChange has the objects of a deployment.
@@ -25,8 +26,8 @@ type ObjectsChange struct {
 	All      func() []*Object
 	// ExistsElsewhere reports whether something outside the deployment has a target. isLost is true if the change removes it.
 	ExistsElsewhere func(target Target, isLost bool) bool
-	// Beside returns the objects of the files in the directory of a file.
-	Beside func(file string) []*Object
+	// Beside returns the objects of the files in a directory.
+	Beside func(dir string) []*Object
 	// IsComplete is true if a cluster has no other objects.
 	IsComplete bool
 }
@@ -62,35 +63,58 @@ func (c *ObjectsChange) BrokenReferences() (broken BrokenReferences) {
 		return broken
 	}
 
-	objects := c.All()
-	all := newInventory(objects)
+	all := newInventory(c.All())
 	// A Pod's references are found twice, and only once with their fields.
 	for _, group := range lists.GroupBy(all.references, func(r reference) any { return [2]any{r.need, r.from} }) {
 		r := slices.MaxFunc(group, func(a, b reference) int { return len(a.field) - len(b.field) })
 		isLost := old.satisfies(r.need)
-		if all.satisfies(r.need) || !isLost && !added.Has(r.need) || strings.Contains(r.Name+r.entry, "${") {
-			continue
-		}
-		creators := objects
+		exists := all.providers[r.Target] != nil
+		creators := all.creators
 		if isLost { // only a changed object can take over
-			creators = c.New
+			creators = current.creators
 		}
-		if all.providers[r.Target] == nil && (r.entry != "" || slices.ContainsFunc(creators, r.mayComeFrom) || c.ExistsElsewhere(r.Target, isLost)) {
+		switch {
+		case all.satisfies(r.need), !isLost && !added.Has(r.need), strings.Contains(r.Name+r.entry, "${"), r.Name == rootCA:
+			continue
+		case !exists && (r.entry != "" || slices.ContainsFunc(creators, r.mayComeFrom) || slices.ContainsFunc(old.providers[r.Target], isKept)):
 			continue
 		}
 		broken.Missing = append(broken.Missing, r.Target)
-		switch message := c.describe(r, all, isLost); {
-		case message == "":
-		case r.from.Verdict == nil:
-			broken.Unselected = append(broken.Unselected, r.from.Part)
-		default:
+		if message := c.describe(r, all, isLost); message != "" && (exists || !c.ExistsElsewhere(r.Target, isLost)) {
 			needsLine := !isLost || old.providers[r.Target][0].File == r.from.File
-			broken.Mistakes = append(broken.Mistakes, Mistake{
-				Cause: cause.BrokenReference, Message: message, Object: r.from.Verdict, Field: r.field, NeedsLine: needsLine,
-			})
+			broken.add(Mistake{Cause: cause.BrokenReference, Message: message, Object: r.from.Verdict, Field: r.field, NeedsLine: needsLine}, r, all)
 		}
 	}
 	return broken
+}
+
+// rootCA is the ConfigMap that each namespace has.
+const rootCA = "kube-root-ca.crt"
+
+// keepingAnnotation matches the annotations with which a user leaves an object in the cluster.
+var keepingAnnotation = regexp.MustCompile(`/resource-policy":"keep"|/prune":"disabled"|Prune=false`)
+
+func isKept(p provider) bool { return keepingAnnotation.MatchString(p.JSON) }
+
+// add needs the verdicts on all objects that the message names, as a name or a key may have a secret.
+func (b *BrokenReferences) add(m Mistake, r reference, all *inventory) {
+	named := []*Object{r.from}
+	for target, providers := range all.providers {
+		if target.Kind == r.Kind && target.Namespace == r.Namespace && strings.Contains(m.Message, target.Name) {
+			named = append(named, providers[0].Object)
+		}
+	}
+	unselected := lists.Filter(named, func(o *Object) bool { return o.Verdict == nil })
+	b.Unselected = append(b.Unselected, lists.Map(unselected, func(o *Object) string { return o.Part })...)
+	if len(unselected) > 0 {
+		return
+	}
+	hidden := &secrets.Values{}
+	for _, o := range named {
+		hidden.AddAll(o.Verdict.AllSecrets())
+	}
+	m.Message = hidden.Redact(m.Message)
+	b.Mistakes = append(b.Mistakes, m)
 }
 
 // describe returns "" for a new reference to an object that something else may create.
@@ -99,7 +123,8 @@ func (c *ObjectsChange) describe(r reference, all *inventory, isLost bool) strin
 	advice := ""
 	if r.entry != "" {
 		what = fmt.Sprintf("the %s %q of %s", map[bool]string{true: "port", false: "key"}[r.Kind == service], r.entry, what)
-		advice = ". It has " + display.Names(sets.List(all.providers[r.Target][0].entries))
+		entries := sets.List(all.providers[r.Target][0].entries.Clone().Delete(""))
+		advice = ". It has " + cmp.Or(strings.Join(entries, ", "), "none")
 	} else if file := c.unlistedProvider(r); file != "" {
 		advice = ". " + file + " has it, but is not deployed there"
 	} else if similar := all.similarName(r); similar != "" {
@@ -116,7 +141,7 @@ func (c *ObjectsChange) describe(r reference, all *inventory, isLost bool) strin
 
 // unlistedProvider returns a file beside a reference that has its target, or "". A plain Secret may be an example.
 func (c *ObjectsChange) unlistedProvider(r reference) string {
-	for _, o := range c.Beside(r.from.File) {
+	for _, o := range c.Beside(filepath.Dir(r.from.File)) {
 		o.Namespace = r.Namespace
 		if o.Kind.Kind != secret && Provides([]*Object{o}, r.Target) {
 			return filepath.Base(o.File)
@@ -127,8 +152,9 @@ func (c *ObjectsChange) unlistedProvider(r reference) string {
 
 var (
 	// decoration matches what people add to the name of an application, and the hash that kustomize adds.
-	decoration = regexp.MustCompile(`([-.](secrets?|config(map)?|cm|env|pvc|claim|svc|service|tls))*(-[245-9bcdfghkmt]{10})?$`)
-	digits     = regexp.MustCompile(`\d`)
+	decoration = regexp.MustCompile(`([-.](secrets?|config(map)?|cm|env|pvc|claim|svc|service))*(-[245-9bcdfghkmt]{10})?$`)
+	// variant matches what tells siblings apart, as in db-1 or db-ro.
+	variant = regexp.MustCompile(`\d|-\w\w?$`)
 )
 
 // similarName returns the names of the targets that a reference may have meant, or "". Secrets and Services often come from
@@ -140,8 +166,8 @@ func (in *inventory) similarName(r reference) string {
 		if other.Kind != r.Kind || other.Namespace != r.Namespace {
 			continue
 		}
-		users := lists.Filter(in.references, func(used reference) bool { return used.Target == other })
-		isTypo := manifests.IsMisspelling(r.Name, other.Name) && digits.ReplaceAllString(r.Name, "") != digits.ReplaceAllString(other.Name, "")
+		users := in.users[other]
+		isTypo := manifests.IsMisspelling(r.Name, other.Name) && variant.ReplaceAllString(r.Name, "") != variant.ReplaceAllString(other.Name, "")
 		switch {
 		case r.Kind == secret && slices.ContainsFunc(users, func(used reference) bool { return used.from == r.from }):
 		case isTypo, stem == decoration.ReplaceAllString(other.Name, ""), providers[0].Name == r.Name,
@@ -158,11 +184,17 @@ var (
 	// createsNoTargets matches the groups of custom resources whose controllers create no targets, or only those of provided.
 	createsNoTargets = regexp.MustCompile(`(fluxcd\.io|argoproj\.io|k8s\.io|traefik\.io|containo\.us|cilium\.io|keda\.sh|backube|bitnami\.com)$|` +
 		`^cert-manager\.io$|(Monitor|Rule|Policy|SecretStore|PushSecret|^ExternalSecret)\.|^GrafanaDa`)
-	// copyingAnnotation matches the annotations for which controllers create or copy Secrets and ConfigMaps.
-	copyingAnnotation = regexp.MustCompile(`"(reflector|replicator|kubed)\.|cert-manager\.io/(cluster-)?issuer"|/tls-acme"|serving-cert-secret-name"`)
+	// fillingAnnotation matches the annotations for which controllers create, copy or fill Secrets and ConfigMaps.
+	fillingAnnotation = regexp.MustCompile(`"(reflector|replicator|secret-generator|kubed)\.|/inject-\w+bundle"|cert-manager\.io/(cluster-)?issuer"|/tls-acme"|serving-cert-secret-name"`)
 )
 
-// mayComeFrom reports whether a controller may create the target for an object.
+// mayCreateTargets reports whether a controller may create targets for an object, or their names are not known.
+func (o *Object) mayCreateTargets() bool {
+	isKnown := apiserver.IsBuiltIn(o.Kind.Group) || createsNoTargets.MatchString(o.Kind.Group) || createsNoTargets.MatchString(o.Kind.String())
+	return !deployment.IsUnit(o.Kind) && (!isKnown || o.Kind.Kind == "StatefulSet" || strings.Contains(o.Name, "${") || fillingAnnotation.MatchString(o.JSON))
+}
+
+// mayComeFrom is for an object that may create targets.
 func (t Target) mayComeFrom(o *Object) bool {
 	isNamed := strings.Contains(o.JSON, strconv.Quote(t.Name))
 	switch {
@@ -170,10 +202,9 @@ func (t Target) mayComeFrom(o *Object) bool {
 		return manifests.MayExpandTo(o.Name, t.Name)
 	case o.Kind.Kind == "StatefulSet":
 		return t.Kind == claim && strings.Contains(t.Name, "-"+o.Name+"-")
-	case deployment.IsUnit(o.Kind):
-		return false
-	case apiserver.IsBuiltIn(o.Kind.Group) || createsNoTargets.MatchString(o.Kind.Group) || createsNoTargets.MatchString(o.Kind.String()):
-		return isNamed && t.Kind != service && t.Kind != claim && copyingAnnotation.MatchString(o.JSON)
+	case isNamed:
+		return t.Kind == secret || t.Kind == configMap || !fillingAnnotation.MatchString(o.JSON)
 	}
-	return isNamed || o.Namespace == t.Namespace && (strings.HasPrefix(t.Name, o.Name+"-") || strings.HasSuffix(t.Name, "-"+o.Name))
+	isNamedAfter := strings.HasPrefix(t.Name, o.Name+"-") || strings.HasSuffix(t.Name, "-"+o.Name)
+	return isNamedAfter && o.Namespace == t.Namespace && !fillingAnnotation.MatchString(o.JSON)
 }

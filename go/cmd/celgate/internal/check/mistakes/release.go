@@ -67,7 +67,7 @@ func newRelease(captured *charts.Captured, kubeVersion common.KubeVersion) *rele
 var (
 	action     = regexp.MustCompile(`\{\{[^}]*`)
 	mention    = regexp.MustCompile(`\.Values\.([\w.]+)`)
-	apiVersion = regexp.MustCompile(`Has "([^"]+)"`)
+	apiVersion = regexp.MustCompile(`"([\w.-]+/v\d[\w/]*)"`)
 )
 
 // index adds the paths that a chart knows, and returns those that its own templates name.

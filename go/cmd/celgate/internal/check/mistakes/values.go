@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"fmt"
-	"reflect"
 	"slices"
 	"strings"
 
@@ -47,8 +46,8 @@ type IgnoredValue struct {
 	ID, Message string
 	// Keys lead to it, without the indexes of lists.
 	Keys []string
-	// WasRead is true if the chart has changed, and not the value.
-	WasRead bool
+	// WasRead is true if the chart has changed, and not the value. MayBeOld is true if the release is new or renamed.
+	WasRead, MayBeOld bool
 }
 
 // ValuesTask finds the values that a change adds, edits or leaves behind, and that have no effect.
@@ -73,7 +72,7 @@ func compareValues(old, r *release) *ValuesResult {
 		value := leaf.In(r.Values)
 		id := deployment.Digest(leaf, value)
 		before := leaf.In(old.Values)
-		wasRead := reflect.DeepEqual(before, value)
+		wasRead := before == value
 		if tried == maxValues || len(reported) == maxIgnored || slices.ContainsFunc(reported, leaf.Overlaps) {
 			continue
 		}
@@ -82,14 +81,13 @@ func compareValues(old, r *release) *ValuesResult {
 			continue
 		}
 		tried++
-		isIgnored := r.ignores(leaf, another(value), occasions...) && r.ignores(leaf, nil, occasions...) &&
-			(before == nil || wasRead || r.ignores(leaf, before, occasions...))
-		if !isIgnored {
+		matters := func(other any) bool { return other != value && !r.ignores(leaf, other, occasions...) }
+		if slices.ContainsFunc(slices.Compact([]any{another(value), nil, diagnosis.Scalar(before), diagnosis.Scalar(leaf.In(r.own))}), matters) {
 			result.Read = append(result.Read, id)
 		} else if !wasRead || old.dependsOn(leaf) {
 			path := r.outermostIgnored(leaf)
 			reported = append(reported, path)
-			result.Ignored = append(result.Ignored, &IgnoredValue{id, r.describe(path, leaf, wasRead), path.Keys(), wasRead})
+			result.Ignored = append(result.Ignored, &IgnoredValue{id, r.describe(path, leaf, wasRead), path.Keys(), wasRead, old.Chart == nil})
 		}
 	}
 	return result

@@ -58,8 +58,9 @@ func (in *Inputs) locateValue(m mistakes.Mistake) *diagnosis.Source {
 		return n.isValueAt(keys) && (m.Value.WasRead || in.settings.Base.Differs(files.Canonical(n.file)))
 	})
 	nodes = best(nodes, func(n *node) int {
-		isEdited := func(inner *node) bool { return slices.Contains(in.read(n.file).edits(), inner.line) }
-		return 1 + rankOf(!m.Value.WasRead && slices.ContainsFunc(n.all(nil), isEdited))
+		edits := in.read(n.file).edits()
+		isEdited := slices.ContainsFunc(n.all(nil), func(inner *node) bool { return slices.Contains(edits, inner.line) })
+		return rankOf(isEdited && !m.Value.WasRead, isEdited || len(edits) == 0 || !m.Value.MayBeOld)
 	})
 	if len(nodes) == 0 {
 		return nil

@@ -18,7 +18,7 @@ var valuesKeys = []string{"values", "valuesObject", "valuesInline"}
 // isValues reports whether the paths of a chart's values begin at a node.
 func (n *node) isValues() bool {
 	isFile := n.parent == nil && !isTemplate(n.file) && !n.has("apiVersion")
-	isInConfigMap := strings.HasSuffix(n.key, ".yaml")
+	isInConfigMap := strings.HasSuffix(n.key, ".yaml") || strings.HasSuffix(n.key, ".yml")
 	return isFile || isInConfigMap || n.isParameter() || slices.Contains(valuesKeys, n.key)
 }
 
