@@ -296,6 +296,8 @@ func (c *comparison) compareEffect(f fate, effect string) {
 	stored := c.stored[f.id]
 	switch {
 	case f.after == nil || len(f.sent) == 0 || effect == "orphaned" || strings.HasSuffix(f.id, "-"):
+	case effect == "updated" && f.before != nil && f.before.GetUID() != f.after.GetUID():
+		c.counts["objects not compared, as the race of two Applications has recreated them"]++
 	case stored == nil && effect != "unchanged":
 		c.Errorf("%s is stored, but not printed", f.id)
 	case stored != nil:
