@@ -3,13 +3,13 @@ package main
 import (
 	"cmp"
 	"fmt"
+	"path/filepath"
 	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
 	"k8s.io/kubectl/pkg/util/term"
 
-	"github.com/celgate/celgate/go/cmd/celgate/internal/check/pipeline"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster/apiserver"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/command/lint"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/deploy/deployer"
@@ -82,13 +82,14 @@ func findLintSources(command *cobra.Command, s *settings.Settings, options *lint
 			linted.Claim(file, repository.Excluded)
 		}
 	}
-	rendered, err := renderCharts(command, s, linted)
-	if err != nil {
-		return fmt.Errorf("rendering a chart: %w", err)
-	}
-	options.Rendered = slices.DeleteFunc(rendered.Policies, func(d *manifests.Document) bool { return isExcludedFromLint(s, d.File) })
-	options.Policies = linted.Sources(s.Variables)
-	skipped = slices.DeleteFunc(append(skipped, rendered.Skipped...), func(f repository.SkippedFile) bool { return isExcludedFromLint(s, f.File) })
+	all := linted.Sources(s.Variables)
+	options.Rendered = slices.DeleteFunc(renderCharts(command, s, linted), func(d *manifests.Document) bool { return isExcludedFromLint(s, d.File) })
+	outsideCharts := lists.Index(linted.Sources(nil), func(source manifests.Source) string { return source.Name })
+	options.Policies = lists.Filter(all, func(source manifests.Source) bool { // a chart may keep its policies in files/
+		path := "/" + filepath.ToSlash(source.Name)
+		return outsideCharts[source.Name] != nil || strings.Contains(path, "/files/") && !strings.Contains(path, "/templates/")
+	})
+	skipped = slices.DeleteFunc(skipped, func(f repository.SkippedFile) bool { return isExcludedFromLint(s, f.File) })
 	warn(command, repository.Account{Skipped: skipped}.Unread()...)
 	if s.IsFromFile("with") {
 		options.CRDs = configuredCRDs(command, s)
@@ -110,18 +111,24 @@ func isExcludedFromLint(s *settings.Settings, name string) bool {
 	})
 }
 
-// renderCharts claims the files of the local charts, and returns the objects of all their releases as Policies.
-func renderCharts(command *cobra.Command, s *settings.Settings, linted *repository.Repository) (*pipeline.Existing, error) {
+// renderCharts claims the files of the local charts, and returns the objects of all their releases. Many charts need a
+// download or values, and few have policies, so a failure is only a warning.
+func renderCharts(command *cobra.Command, s *settings.Settings, linted *repository.Repository) (objects []*manifests.Document) {
 	p := newPipeline(command, s)
 	defer p.Close()
-	charts := *s
-	charts.Snapshot = ""
-	charts.With = nil
-	charts.Policies = nil
-	for _, release := range helm.Releases(&deployer.Workspace{Settings: s, Repository: linted, Existing: true}) {
-		charts.Policies = lists.AppendNew(charts.Policies, release.Path)
+	one := *s
+	one.Snapshot = ""
+	one.With = nil
+	releases := helm.Releases(&deployer.Workspace{Settings: s, Repository: linted, Existing: true})
+	for _, path := range slices.Compact(lists.Map(releases, func(release settings.Chart) string { return release.Path })) {
+		one.Policies = []string{path}
+		if rendered, err := p.ReadExisting(command.Context(), &one); err != nil {
+			warn(command, "the templates of "+path+" are not linted: "+err.Error())
+		} else {
+			objects = append(objects, rendered.Policies...)
+		}
 	}
-	return p.ReadExisting(command.Context(), &charts)
+	return objects
 }
 
 // configuredCRDs takes only the CRDs from the key `with`. Lint would take its other objects for all of their kinds.

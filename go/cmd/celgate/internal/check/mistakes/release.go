@@ -144,9 +144,10 @@ func (r *release) ignores(path diagnosis.Path, value any, on ...occasion) (isSam
 			continue
 		}
 		after, err := r.render(o, func(values map[string]any) { path.Set(values, value) })
-		if isSame = err == nil && after == before; !isSame {
-			break
+		if err != nil || after != before {
+			return false
 		}
+		isSame = true
 	}
 	return isSame
 }

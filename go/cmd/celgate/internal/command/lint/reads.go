@@ -13,6 +13,7 @@ import (
 	"github.com/google/cel-go/parser"
 	v1 "k8s.io/api/admissionregistration/v1"
 	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apimachinery/pkg/util/sets"
 	plugincel "k8s.io/apiserver/pkg/admission/plugin/cel"
 )
 
@@ -180,7 +181,7 @@ var (
 func checkInitContainers(l *linter, p *policy) {
 	for _, x := range p.expressions {
 		tree := x.Parse()
-		paths, _ := p.ReadsOf(p.restrictions(tree, tree.Expr(), false)...).Below(plugincel.ObjectVarName)
+		paths, _ := p.ReadsOf(p.restrictions(tree, tree.Expr(), false, sets.New[string]())...).Below(plugincel.ObjectVarName)
 		for _, path := range paths {
 			found := containerField.FindStringSubmatch(strings.Join(path, "."))
 			if x.Role == validation && found != nil && l.missesInitContainers(p, found[1], found[2]) {
@@ -194,17 +195,20 @@ func checkInitContainers(l *linter, p *policy) {
 
 // restrictions returns the texts of the conditions that an expression combines. It leaves out those that require some
 // element or are about one named container, because an init container cannot evade them.
-func (p *policy) restrictions(tree *celast.AST, e celast.Expr, negated bool) []string {
+func (p *policy) restrictions(tree *celast.AST, e celast.Expr, negated bool, seen sets.Set[string]) []string {
 	text, _ := parser.Unparse(e, tree.SourceInfo()) // an empty text reads nothing
 	at := slices.IndexFunc(p.Spec.Variables, func(v v1.Variable) bool { return text == "variables."+v.Name })
 	switch args := e.AsCall().Args(); {
+	case at >= 0 && seen.Has(fmt.Sprint(at, negated)): // variables that use each other twice would take exponential time
+		return nil
 	case at >= 0:
+		seen.Insert(fmt.Sprint(at, negated))
 		tree = p.expressions[at].Parse()
-		return p.restrictions(tree, tree.Expr(), negated)
+		return p.restrictions(tree, tree.Expr(), negated, seen)
 	case isCall(e, operators.LogicalNot):
-		return p.restrictions(tree, args[0], !negated)
+		return p.restrictions(tree, args[0], !negated, seen)
 	case isCall(e, branching...):
-		return append(p.restrictions(tree, args[len(args)-2], negated), p.restrictions(tree, args[len(args)-1], negated)...)
+		return append(p.restrictions(tree, args[len(args)-2], negated, seen), p.restrictions(tree, args[len(args)-1], negated, seen)...)
 	case !negated && isCall(e, operators.Exists, operators.ExistsOne), negated && isCall(e, operators.All), oneContainer.MatchString(text):
 		return nil
 	}

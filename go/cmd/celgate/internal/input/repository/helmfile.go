@@ -49,7 +49,9 @@ func (r *Repository) addHelmfile(file *File) {
 	text := helmfileComment.ReplaceAllString(helmfileAction.ReplaceAllString(string(content), "*"), "")
 	resolve := func(name string) string { return filepath.Join(filepath.Dir(file.Path), name) }
 	for _, match := range helmfileChart.FindAllStringSubmatch(text, -1) {
-		r.helmfileCharts = append(r.helmfileCharts, resolve(match[1]))
+		if strings.Trim(match[1], "*/") != "" { // otherwise it would match any chart
+			r.helmfileCharts = append(r.helmfileCharts, resolve(match[1]))
+		}
 	}
 	paths := lists.Map(helmfilePath.FindAllString(text, -1), resolve)
 	r.helmfileInputs = append(append(r.helmfileInputs, paths...), file.Path, resolve("helmfile.lock"))
