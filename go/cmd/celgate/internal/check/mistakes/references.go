@@ -76,7 +76,9 @@ func (c *ObjectsChange) BrokenReferences() (broken BrokenReferences) {
 		switch {
 		case all.satisfies(r.need), !isLost && !added.Has(r.need), strings.Contains(r.Name+r.entry, "${"), r.Name == rootCA:
 			continue
-		case !exists && (r.entry != "" || slices.ContainsFunc(creators, r.mayComeFrom) || slices.ContainsFunc(old.providers[r.Target], isKept)):
+		case !exists && (r.entry != "" || slices.ContainsFunc(old.providers[r.Target], isKept)):
+			continue
+		case !exists && slices.ContainsFunc(creators, r.mayComeFrom) && c.unlistedProvider(r) == "":
 			continue
 		}
 		broken.Missing = append(broken.Missing, r.Target)

@@ -141,7 +141,8 @@ func (r *release) isSwitchedOff(path diagnosis.Path) bool {
 func (r *release) prints(value any) bool {
 	text, _ := value.(string)
 	output, _ := r.outputs[occasions[0]]() // the deployer reports the error
-	return len(text) >= minDistinctive && strings.Contains(output, text)
+	follows := func(delimiter rune) bool { return strings.Contains(output, string(delimiter)+text) }
+	return len(text) >= minDistinctive && strings.ContainsFunc(` "':`, follows)
 }
 
 // dependsOn is false if a value only restates a default.
