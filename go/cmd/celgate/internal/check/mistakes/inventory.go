@@ -14,6 +14,7 @@ import (
 	podutil "k8s.io/kubernetes/pkg/api/v1/pod"
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/check/assessment"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster/apiserver"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster/diagnosis"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/deployment"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/support/lists"
@@ -157,7 +158,7 @@ var referenceFields = []struct {
 	kind    string
 	pattern *regexp.Regexp
 }{
-	{secret, regexp.MustCompile(`([sS]ecret(Key)?Ref|\.(volumes|sources)\.secret|\.imagePullSecrets|\.certificateRefs|^spec\.tls)$`)},
+	{secret, regexp.MustCompile(`([sS]ecret(KeyRef|Ref|s)?|\.certificateRefs|^spec\.tls)$`)},
 	{configMap, regexp.MustCompile(`([cC]onfigMap(Key)?Ref|\.(volumes|sources)\.configMap)$`)},
 	{claim, regexp.MustCompile(`\.persistentVolumeClaim$`)},
 	{service, regexp.MustCompile(`(\.backendRefs|([bB]ackend|clientConfig)\.service|^spec\.routes\.services)$`)},
@@ -170,6 +171,11 @@ func (in *inventory) addReferences(o *Object, path diagnosis.Path, value any) {
 	}
 	if fields["containers"] != nil {
 		in.addPodReferences(o, fields)
+	}
+	for _, key := range []string{"configSecret", "existingSecret"} {
+		if name := textAt(fields, key); name != "" && !apiserver.IsBuiltIn(o.Kind.Group) {
+			in.references = append(in.references, reference{need{Target: Target{secret, o.Namespace, name}}, o, append(slices.Clip(path), key)})
+		}
 	}
 	keys := strings.Join(path.Keys(), ".")
 	for _, field := range referenceFields {

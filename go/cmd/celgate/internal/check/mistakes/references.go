@@ -135,17 +135,19 @@ func (c *ObjectsChange) describe(r reference, all *inventory, isLost bool) strin
 	switch {
 	case isLost:
 		return fmt.Sprintf("it requires %s, which the change removes%s", what, advice)
+	case r.entry != "":
+		return fmt.Sprintf("it requires %s, which lacks it%s", what, advice)
 	case advice != "" || c.IsComplete:
 		return fmt.Sprintf("it requires %s, which nothing is known to create%s", what, advice)
 	}
 	return ""
 }
 
-// unlistedProvider returns a file beside a reference that has its target, or "". A plain Secret may be an example.
+// unlistedProvider returns a file beside a reference that has its target, or "". A Secret in plain text may be an example.
 func (c *ObjectsChange) unlistedProvider(r reference) string {
 	for _, o := range c.Beside(filepath.Dir(r.from.File)) {
 		o.Namespace = r.Namespace
-		if o.Kind.Kind != secret && Provides([]*Object{o}, r.Target) {
+		if (o.Kind.Kind != secret || strings.Contains(o.JSON, manifests.Encrypted)) && Provides([]*Object{o}, r.Target) {
 			return filepath.Base(o.File)
 		}
 	}

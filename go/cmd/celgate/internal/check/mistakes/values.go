@@ -176,9 +176,13 @@ func (r *release) outermostIgnored(leaf diagnosis.Path) diagnosis.Path {
 func (r *release) describe(path, leaf diagnosis.Path, wasRead bool) string {
 	text := fmt.Sprintf("the value %s has no effect: the chart %s renders the same without it", path, r.Name)
 	if wasRead {
-		text = fmt.Sprintf("the new version of the chart %s no longer reads the value %s", r.Name, path)
+		text = fmt.Sprintf("after this change, the chart %s no longer reads the value %s", r.Name, path)
 	}
-	if r.knows(path.String()) {
+	switch {
+	case !r.knows(path.String()):
+	case strings.Contains(strings.Join(path.Keys(), ""), "."):
+		return text + ". Helm does not split a key at its dots, so nest the keys"
+	default:
 		return text + ". It may need another value to switch it on"
 	}
 	for end := len(path); end <= len(leaf); end++ {

@@ -27,6 +27,11 @@ func (in *Inputs) Locate(m mistakes.Mistake) *diagnosis.Source {
 	if lines := t.locate(diagnosis.Finding{Path: m.Field, Value: value}, m.Object); len(lines) > 0 {
 		return &lines[0].Source
 	}
+	// The values of a packaged chart may have the name under any key.
+	lines := lists.Filter(t.nodes, func(n *node) bool { return n.value == value && t.isInValues(n) })
+	if len(lines) > 0 && t.hidden.IsPublic(lines[0].value) {
+		return &diagnosis.Source{Place: t.placeOf(lines[0].file, lines[0].line)}
+	}
 	if m.NeedsLine {
 		return nil
 	}
