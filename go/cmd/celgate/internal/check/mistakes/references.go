@@ -76,6 +76,8 @@ func (c *ObjectsChange) BrokenReferences() (broken BrokenReferences) {
 		switch {
 		case all.satisfies(r.need), !isLost && !added.Has(r.need), strings.Contains(r.Name+r.entry, "${"), r.Name == rootCA:
 			continue
+		case clusterWide.MatchString(r.from.Kind.Kind) && r.Namespace == r.from.Namespace: // its controller chooses the namespace
+			continue
 		case !exists && (r.entry != "" || slices.ContainsFunc(old.providers[r.Target], isKept)):
 			continue
 		case !exists && slices.ContainsFunc(creators, r.mayComeFrom) && c.unlistedProvider(r) == "":
@@ -92,6 +94,9 @@ func (c *ObjectsChange) BrokenReferences() (broken BrokenReferences) {
 
 // rootCA is the ConfigMap that each namespace has.
 const rootCA = "kube-root-ca.crt"
+
+// clusterWide matches kinds such as ClusterIssuer. Their CRDs are often not known.
+var clusterWide = regexp.MustCompile(`^Cluster[A-Z]`)
 
 // keepingAnnotation matches the annotations with which a user leaves an object in the cluster.
 var keepingAnnotation = regexp.MustCompile(`/resource-policy":"keep"|/prune":"disabled"|Prune=false`)
