@@ -171,7 +171,12 @@ func (c *Comparison) isLeftBehind(p *pair, old *verdict) bool {
 	case old.Cause == cause.UnknownKind, old.Decision == cluster.Denied && !p.journals[old.Part].Has(old.Response):
 		return false
 	}
-	return !c.New.Workspace.Settings.Exclude.Match(c.locate(old.File))
+	return !c.isExcluded(old.File)
+}
+
+// isExcluded reports whether the checked version excludes a file of either version.
+func (c *Comparison) isExcluded(name string) bool {
+	return c.New.Workspace.Settings.Exclude.Match(c.locate(name))
 }
 
 func isHook(v *verdict) bool { return v.Role == deployment.Hook }

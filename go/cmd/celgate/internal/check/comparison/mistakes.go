@@ -5,7 +5,6 @@ import (
 	"cmp"
 	"context"
 	"fmt"
-	"io/fs"
 	"path/filepath"
 	"slices"
 
@@ -13,6 +12,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/sets"
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/check/mistakes"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/deploy/deployer"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/cause"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/charts"
@@ -75,7 +75,7 @@ func (c *Comparison) Mistakes() (all []mistakes.Mistake) {
 	for _, p := range c.pairs {
 		for _, m := range p.mistakes {
 			m.Deployment = p.deployment()
-			if m.Value == nil || !read.Has(m.Value.ID) {
+			if m.Value == nil && !m.Object.Entry.Excluded || m.Value != nil && !read.Has(m.Value.ID) {
 				all = append(all, m)
 			}
 		}
@@ -87,7 +87,7 @@ func (c *Comparison) Mistakes() (all []mistakes.Mistake) {
 func (c *Comparison) findBrokenReferences(p *pair) (wanted []string) {
 	changed := differingParts(p.base, p.fresh).Union(p.changed)
 	failures := c.ownFailures(p.fresh, p.base)
-	known := lists.Filter(p.base, func(old *verdict) bool { return c.hiddenBy(p, old, failures) == nil })
+	known := lists.Filter(p.base, func(old *verdict) bool { return c.hiddenBy(p, old, failures) == nil && !c.isExcluded(old.File) })
 	byDir := map[string][]*mistakes.Object{}
 	change := &mistakes.ObjectsChange{
 		Old: c.sentObjects(known, changed), New: c.sentObjects(p.fresh, changed),
@@ -117,7 +117,7 @@ func (c *Comparison) findBrokenReferences(p *pair) (wanted []string) {
 }
 
 func isSent(v *verdict) bool {
-	return !isFailure(v) && !v.Entry.Excluded && v.Role != deployment.Record && v.Kind != deployment.DefinitionKind
+	return !isFailure(v) && v.Role != deployment.Record && v.Kind != deployment.DefinitionKind
 }
 
 // sentObjects returns the objects that a pass has sent for some parts.
@@ -144,9 +144,13 @@ func (c *Comparison) listedObjects(v version, skipped sets.Set[string]) (objects
 func (c *Comparison) objectsIn(dir string) (objects []*mistakes.Object) {
 	fsys := c.New.Workspace.Settings.Files
 	entries, _ := fsys.ReadDir(dir) // the result is only a hint
-	for _, entry := range lists.Filter(entries, func(entry fs.DirEntry) bool { return manifests.HasExtension(entry.Name()) }) {
-		text, _ := manifests.ReadText(fsys, filepath.Join(dir, entry.Name()))
-		for document, err := range manifests.Read(entry.Name(), bytes.NewReader(text), nil) {
+	for _, entry := range entries {
+		path := filepath.Join(dir, entry.Name())
+		if !manifests.HasExtension(path) || c.New.Workspace.Settings.Exclude.Match(path) {
+			continue
+		}
+		text, _ := manifests.ReadText(fsys, path)
+		for document, err := range manifests.Read(path, bytes.NewReader(text), nil) {
 			if err == nil {
 				objects = append(objects, &mistakes.Object{Manifest: deployment.ManifestOf(document)})
 			}
@@ -156,12 +160,17 @@ func (c *Comparison) objectsIn(dir string) (objects []*mistakes.Object) {
 }
 
 // existsElsewhere looks at the existing objects and at the other deployments. Those may be for other clusters, so a removed
-// target must be new there. The existing objects may have a removed target only because the base has it.
+// target must be new there. An existing object may be a copy of what the base has.
 func (c *Comparison) existsElsewhere(p *pair, target mistakes.Target, isLost bool) bool {
 	object := &unstructured.Unstructured{Object: map[string]any{
 		"apiVersion": "v1", "kind": target.Kind, "metadata": map[string]any{"namespace": target.Namespace, "name": target.Name},
 	}}
-	return !isLost && c.New.Target.Cluster.Has(object) || slices.ContainsFunc(c.pairs, func(other *pair) bool {
+	exists := false
+	_ = c.New.pool.Use(func(own *cluster.Cluster) error { // the passes report a copy that cannot be made
+		exists = own.Has(object)
+		return nil
+	})
+	return exists && !isLost || slices.ContainsFunc(c.pairs, func(other *pair) bool {
 		has := func(v version) bool { return mistakes.Provides(c.listedObjects(v, nil), target) }
 		mayShareCluster := other != p && (other.scope() != deployer.Cluster || p.scope() != deployer.Cluster)
 		return mayShareCluster && has(other.current) && (!isLost || !has(other.old))

@@ -14,6 +14,7 @@ import (
 
 // Locate returns the line of a mistake, or nil if it turns out to be none of the repository.
 func (in *Inputs) Locate(m mistakes.Mistake) *diagnosis.Source {
+	defer in.survive("a probable mistake")
 	if m.Value != nil {
 		return in.locateValue(m)
 	}

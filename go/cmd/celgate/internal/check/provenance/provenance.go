@@ -83,11 +83,7 @@ type tracer struct {
 
 // Trace returns the leads for a verdict on an object of a deployment.
 func (in *Inputs) Trace(v *assessment.Verdict, d *deployment.Deployment) Leads {
-	defer func() { // a verdict without its lines is better than none
-		if recover() != nil { // the value may quote a secret
-			in.warn("a bug in celgate keeps it from finding the lines to edit for " + v.Place.String() + ". Please report it")
-		}
-	}()
+	defer in.survive(v.Place.String())
 	rejected := rejectedPart(v)
 	if rejected == nil || v.Entry.Failure == nil && v.Entry.Document == nil {
 		return Leads{}
@@ -109,6 +105,13 @@ func (in *Inputs) Trace(v *assessment.Verdict, d *deployment.Deployment) Leads {
 	t.leads.Unset = slices.Compact(slices.Sorted(slices.Values(t.leads.Unset)))
 	t.listInputs()
 	return t.leads
+}
+
+// survive recovers from a panic, as a report without some lines is better than none.
+func (in *Inputs) survive(subject string) {
+	if recover() != nil { // the value may quote a secret
+		in.warn("a bug in celgate keeps it from finding the lines to edit for " + subject + ". Please report it")
+	}
 }
 
 // listInputs names the files that reach the object, unless a line or the result's title says enough.
