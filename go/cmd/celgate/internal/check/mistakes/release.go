@@ -2,6 +2,7 @@ package mistakes
 
 import (
 	"cmp"
+	"context"
 	"fmt"
 	"maps"
 	"regexp"
@@ -131,7 +132,7 @@ func (r *release) render(o occasion, edit func(values map[string]any)) (string, 
 	}
 	functions, restore := charts.RepeatableFunctions(r.Release, charts.Epoch)
 	defer restore()
-	rendered, err := engine.Engine{CustomTemplateFuncs: functions}.Render(c, top)
+	rendered, err := engine.Engine{CustomTemplateFuncs: functions}.RenderWithContext(context.Background(), c, top)
 	return fmt.Sprint(rendered, lists.Map(c.CRDObjects(), func(crd chart.CRD) string { return crd.Filename })), err
 }
 
