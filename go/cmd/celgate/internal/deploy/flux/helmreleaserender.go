@@ -287,10 +287,10 @@ var releaseInstallTask = worker.Register("installing the HelmRelease", func(ctx 
 })
 
 var (
-	// sharedKind matches the kinds that a published chart makes for the whole cluster, those of units and their sources, and
-	// the policies of other engines.
+	// sharedKind matches the kinds that a published chart makes for the whole cluster, and those of units and their sources.
+	// It begins with a literal, as the search through all charts is slow otherwise.
 	sharedKind = regexp.MustCompile(`kind["']?:\s*["']?(CustomResourceDefinition|Namespace|LimitRange|ResourceQuota|ServiceCIDR|\w+Class|(Validating|Mutating)\w+|` +
-		`Kustomization|Helm\w+|\w+Repository|Bucket|ArtifactGenerator|FluxInstance|ResourceSet|Application\w*|AppProject)\b|(kyverno\.io|gatekeeper\.sh)/v\d`)
+		`Kustomization|Helm\w+|\w+Repository|Bucket|ArtifactGenerator|FluxInstance|ResourceSet|Application\w*|AppProject)\b`)
 	// sharedValue matches the values for whole objects, and for node ports.
 	sharedValue = regexp.MustCompile(`apiVersion"?:|odePorts?":`)
 )
@@ -298,7 +298,10 @@ var (
 // needsTemplates reports whether the templates are worth rendering before the install. The other objects of a published chart,
 // such as its ConfigMaps, are visible only to the units that depend on its release.
 func (r *releaseRendering) needsTemplates(built *builtChart, v *releaseValues) bool {
-	isShared := func(text []byte) bool { return sharedKind.Match(text) || bytes.Contains(text, []byte(`"crds/`)) }
+	isShared := func(text []byte) bool {
+		has := func(marker string) bool { return bytes.Contains(text, []byte(marker)) }
+		return sharedKind.Match(text) || has(`"crds/`) || has("kyverno.io/v") || has("gatekeeper.sh/v")
+	}
 	return r.WantsAll || r.IsComplete || len(v.Secrets) > 0 || built.dir != "" || v.describeUnknown() != "" ||
 		sharedValue.MatchString(asJSON(v.Tree)) || helmclient.AnyFile(built.Chart, isShared)
 }
