@@ -162,17 +162,20 @@ func (c *Comparison) objectsIn(dir string) (objects []*mistakes.Object) {
 // existsElsewhere looks at the existing objects and at the other deployments. Those may be for other clusters, so a removed
 // target must be new there. An existing object may be a copy of what the base has.
 func (c *Comparison) existsElsewhere(p *pair, target mistakes.Target, isLost bool) bool {
-	object := &unstructured.Unstructured{Object: map[string]any{
-		"apiVersion": "v1", "kind": target.Kind, "metadata": map[string]any{"namespace": target.Namespace, "name": target.Name},
-	}}
-	exists := false
-	_ = c.New.pool.Use(func(own *cluster.Cluster) error { // the passes report a copy that cannot be made
-		exists = own.Has(object)
-		return nil
-	})
-	return exists && !isLost || slices.ContainsFunc(c.pairs, func(other *pair) bool {
+	return !isLost && c.isExisting(target) || slices.ContainsFunc(c.pairs, func(other *pair) bool {
 		has := func(v version) bool { return mistakes.Provides(c.listedObjects(v, nil), target) }
 		mayShareCluster := other != p && (other.scope() != deployer.Cluster || p.scope() != deployer.Cluster)
 		return mayShareCluster && has(other.current) && (!isLost || !has(other.old))
 	})
+}
+
+func (c *Comparison) isExisting(target mistakes.Target) (exists bool) {
+	object := &unstructured.Unstructured{Object: map[string]any{
+		"apiVersion": "v1", "kind": target.Kind, "metadata": map[string]any{"namespace": target.Namespace, "name": target.Name},
+	}}
+	_ = c.New.pool.Use(func(own *cluster.Cluster) error { // the passes report a copy that cannot be made
+		exists = own.Has(object)
+		return nil
+	})
+	return exists
 }

@@ -58,7 +58,7 @@ func (c *Comparison) warnings() int {
 
 // Result returns its entry in a report. JSON has it in the summary.
 func (m Mistake) Result() redact.Safe[report.Result] {
-	described := cause.Mistakes[slices.IndexFunc(cause.Mistakes, func(d cause.Description) bool { return d.Cause == m.Cause })]
+	described := lists.Find(cause.Mistakes, func(d cause.Description) bool { return d.Cause == m.Cause })
 	r := report.Result{
 		Place: m.Place, Level: report.Warning, Title: m.Subject, Outcome: "probable mistake", Baseline: report.NewFinding,
 		Rule: string(m.Cause), RuleDescription: described.Text, Text: report.Say("Warning: " + m.Message + " (" + string(m.Cause) + ")"),

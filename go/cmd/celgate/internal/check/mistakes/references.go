@@ -129,7 +129,11 @@ func (c *ObjectsChange) describe(r reference, all *inventory, isLost bool) strin
 	what := fmt.Sprintf("the %s %s/%s", r.Kind, r.Namespace, r.Name)
 	advice := ""
 	if r.entry != "" {
-		what = fmt.Sprintf("the %s %q of %s", map[bool]string{true: "port", false: "key"}[r.Kind == service], r.entry, what)
+		noun := "key"
+		if r.Kind == service {
+			noun = "port"
+		}
+		what = fmt.Sprintf("the %s %q of %s", noun, r.entry, what)
 		entries := sets.List(all.providers[r.Target][0].entries.Clone().Delete(""))
 		advice = ". It has " + cmp.Or(strings.Join(entries, ", "), "none")
 	} else if file := c.unlistedProvider(r); file != "" {

@@ -75,7 +75,10 @@ var (
 func (r *release) index(c *chart.Chart, prefix string) (mentioned []string) {
 	for _, subchart := range c.Dependencies() {
 		listed := lists.Filter(c.Metadata.Dependencies, func(d *chart.Dependency) bool { return d.Name == subchart.Name() })
-		for _, d := range append(listed, &chart.Dependency{})[:max(len(listed), 1)] { // one in charts/ need not be listed
+		if len(listed) == 0 { // one in charts/ need not be listed
+			r.index(subchart, prefix+subchart.Name()+".")
+		}
+		for _, d := range listed {
 			r.index(subchart, prefix+cmp.Or(d.Alias, subchart.Name())+".")
 		}
 	}

@@ -18,11 +18,7 @@ func (in *Inputs) Locate(m mistakes.Mistake) *diagnosis.Source {
 	if m.Value != nil {
 		return in.locateValue(m)
 	}
-	builds := m.Object.Builds
-	if builds == nil {
-		builds = m.Deployment.Builds
-	}
-	t := in.newTracer(m.Object, builds)
+	t := in.newTracer(m.Object, buildsOf(m.Object, m.Deployment))
 	t.findEdits()
 	value := diagnosis.Scalar(m.Field.In(m.Object.Entry.Document.Object.Object))
 	if lines := t.locate(diagnosis.Finding{Path: m.Field, Value: value}, m.Object); len(lines) > 0 {

@@ -88,10 +88,7 @@ func (in *Inputs) Trace(v *assessment.Verdict, d *deployment.Deployment) Leads {
 	if rejected == nil || v.Entry.Failure == nil && v.Entry.Document == nil {
 		return Leads{}
 	}
-	builds := v.Builds
-	if builds == nil {
-		builds = d.Builds
-	}
+	builds := buildsOf(v, d)
 	t := in.newTracer(v, builds)
 	if v.Effect != nil && !rejected.Existing {
 		t.findEdits()
@@ -105,6 +102,14 @@ func (in *Inputs) Trace(v *assessment.Verdict, d *deployment.Deployment) Leads {
 	t.leads.Unset = slices.Compact(slices.Sorted(slices.Values(t.leads.Unset)))
 	t.listInputs()
 	return t.leads
+}
+
+// buildsOf returns the builds of an object's route, or else those of its deployment.
+func buildsOf(v *assessment.Verdict, d *deployment.Deployment) []deployment.Build {
+	if v.Builds == nil {
+		return d.Builds
+	}
+	return v.Builds
 }
 
 // survive recovers from a panic, as a report without some lines is better than none.

@@ -64,11 +64,7 @@ func (h *helmRelease) capture(ctx context.Context) ([]charts.Captured, error) {
 }
 
 var releaseCaptureTask = worker.Register("loading the values of the HelmRelease", func(ctx context.Context, r *releaseInstall) (*[]charts.Captured, error) {
-	built, err := r.Chart.load()
-	if err != nil {
-		return nil, err
-	}
-	values, err := r.Sources.compose(ctx, r.Flux)
+	built, values, err := r.load(ctx)
 	if err != nil {
 		return nil, err
 	}

@@ -272,13 +272,18 @@ type releaseInstall struct {
 	Sources valueSources
 }
 
-var releaseInstallTask = worker.Register("installing the HelmRelease", func(ctx context.Context, r *releaseInstall) (*helmclient.Deployed, error) {
-	startup.Economize(releaseBudget)
+func (r *releaseInstall) load(ctx context.Context) (*builtChart, *releaseValues, error) {
 	built, err := r.Chart.load()
 	if err != nil {
-		return nil, err
+		return nil, nil, err
 	}
 	values, err := r.Sources.compose(ctx, r.Flux)
+	return built, values, err
+}
+
+var releaseInstallTask = worker.Register("installing the HelmRelease", func(ctx context.Context, r *releaseInstall) (*helmclient.Deployed, error) {
+	startup.Economize(releaseBudget)
+	built, values, err := r.load(ctx)
 	if err != nil {
 		return nil, err
 	}

@@ -5,6 +5,7 @@ import (
 
 	chart "helm.sh/helm/v4/pkg/chart/v2"
 
+	"github.com/celgate/celgate/go/cmd/celgate/internal/input/manifests"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/support/lists"
 )
 
@@ -37,7 +38,7 @@ func (e encodedChart) decode() *chart.Chart {
 // With adds a chart that Helm has not changed yet.
 func (c Captured) With(loaded *chart.Chart) Captured {
 	c.Name = loaded.Name()
-	c.Chart, _ = json.Marshal(encodeChart(loaded)) // it was decoded from YAML
+	c.Chart = manifests.Encode(encodeChart(loaded))
 	return c
 }
 
