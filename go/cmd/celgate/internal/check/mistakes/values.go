@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"math"
 	"slices"
 	"strings"
 
@@ -157,7 +158,7 @@ func another(value any) any {
 	case bool:
 		return !value
 	case float64:
-		return 2*value + 1
+		return 2*math.Abs(value) + 1
 	}
 	text := fmt.Sprint(value)
 	return cmp.Or(map[string]string{"true": "false", "false": "true"}[text], "x"+text)
