@@ -75,7 +75,7 @@ func (p *pair) doubt(v *verdict) {
 	if reason == "" || isFailure(v) {
 		return
 	}
-	if !isRemoval(v) {
+	if !isRemoval(v) || v.IsRejected() {
 		v.Effect = &assessment.Effect{Type: deployment.UnknownEffect, Reason: reason}
 	}
 	if v.IsRejected() && !slices.ContainsFunc(p.fresh, func(fresh *verdict) bool { return fresh.Part == v.Part && fresh.IsRejected() }) {

@@ -58,6 +58,9 @@ func (c *Comparison) compareValues(ctx context.Context, p *pair, old, user *depl
 		if err != nil {
 			return err
 		}
+		if result.Untried > 0 {
+			p.warnings = append(p.warnings, fmt.Sprintf("%s has too many changed values to try whether each has an effect: %d not tried", user.Title, result.Untried))
+		}
 		p.readValues = append(p.readValues, result.Read...)
 		for _, value := range result.Ignored {
 			p.mistakes = append(p.mistakes, mistakes.Mistake{Cause: cause.IgnoredValue, Message: value.Message, Value: value, User: user})

@@ -84,9 +84,9 @@ func (c *ObjectsChange) BrokenReferences() (broken BrokenReferences) {
 			continue
 		}
 		broken.Missing = append(broken.Missing, r.Target)
-		if message := c.describe(r, all, isLost); message != "" && (exists || !c.ExistsElsewhere(r.Target, isLost)) {
+		if message, advice := c.describe(r, all, isLost); message != "" && (exists || !c.ExistsElsewhere(r.Target, isLost)) {
 			needsLine := !isLost || old.providers[r.Target][0].File == r.from.File
-			broken.add(Mistake{Cause: cause.BrokenReference, Message: message, Object: r.from.Verdict, Field: r.field, NeedsLine: needsLine}, r, all)
+			broken.add(Mistake{Cause: cause.BrokenReference, Message: message, Object: r.from.Verdict, Field: r.field, NeedsLine: needsLine}, advice, r, all)
 		}
 	}
 	return broken
@@ -103,31 +103,32 @@ var keepingAnnotation = regexp.MustCompile(`/resource-policy":"keep"|/prune":"di
 
 func isKept(p provider) bool { return keepingAnnotation.MatchString(p.JSON) }
 
-// add needs the verdicts on all objects that the message names, as a name or a key may have a secret.
-func (b *BrokenReferences) add(m Mistake, r reference, all *inventory) {
+// add needs the verdicts on the objects that it names, as a name or a key may have a secret. Otherwise it omits the advice.
+func (b *BrokenReferences) add(m Mistake, advice string, r reference, all *inventory) {
 	named := []*Object{r.from}
 	for target, providers := range all.providers {
-		if target.Kind == r.Kind && target.Namespace == r.Namespace && strings.Contains(m.Message, target.Name) {
+		if target.Kind == r.Kind && target.Namespace == r.Namespace && strings.Contains(m.Message+advice, target.Name) {
 			named = append(named, providers[0].Object)
 		}
 	}
-	unselected := lists.Filter(named, func(o *Object) bool { return o.Verdict == nil })
-	b.Unselected = append(b.Unselected, lists.Map(unselected, func(o *Object) string { return o.Part })...)
-	if len(unselected) > 0 {
-		return
-	}
 	hidden := &secrets.Values{}
 	for _, o := range named {
-		hidden.AddAll(o.Verdict.AllSecrets())
+		if o.Verdict == nil {
+			b.Unselected = append(b.Unselected, o.Part)
+			advice = ""
+		} else {
+			hidden.AddAll(o.Verdict.AllSecrets())
+		}
 	}
-	m.Message = hidden.Redact(m.Message)
-	b.Mistakes = append(b.Mistakes, m)
+	if m.Object != nil {
+		m.Message = hidden.Redact(m.Message + advice)
+		b.Mistakes = append(b.Mistakes, m)
+	}
 }
 
 // describe returns "" for a new reference to an object that something else may create.
-func (c *ObjectsChange) describe(r reference, all *inventory, isLost bool) string {
+func (c *ObjectsChange) describe(r reference, all *inventory, isLost bool) (message, advice string) {
 	what := fmt.Sprintf("the %s %s/%s", r.Kind, r.Namespace, r.Name)
-	advice := ""
 	if r.entry != "" {
 		noun := "key"
 		if r.Kind == service {
@@ -143,13 +144,13 @@ func (c *ObjectsChange) describe(r reference, all *inventory, isLost bool) strin
 	}
 	switch {
 	case isLost:
-		return fmt.Sprintf("it requires %s, which the change removes%s", what, advice)
+		message = "it requires " + what + ", which the change removes"
 	case r.entry != "":
-		return fmt.Sprintf("it requires %s, which lacks it%s", what, advice)
+		message = "it requires " + what + ", which lacks it"
 	case advice != "" || c.IsComplete:
-		return fmt.Sprintf("it requires %s, which nothing is known to create%s", what, advice)
+		message = "it requires " + what + ", which nothing is known to create"
 	}
-	return ""
+	return message, advice
 }
 
 // unlistedProvider returns a file beside a reference that has its target, or "". A Secret in plain text may be an example.

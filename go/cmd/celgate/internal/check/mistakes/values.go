@@ -40,6 +40,8 @@ type ValuesResult struct {
 	Ignored []*IgnoredValue
 	// Read has the IDs of the others. A file of values may serve several releases, of which one needs the value.
 	Read []string
+	// Untried counts those beyond the limits.
+	Untried int
 }
 
 // IgnoredValue is a value, or a map of them, that does not change what a chart renders.
@@ -74,11 +76,14 @@ func compareValues(old, r *release) *ValuesResult {
 		id := deployment.Digest(leaf, value)
 		before := leaf.In(old.Values)
 		wasRead := before == value
-		if tried == maxValues || len(reported) == maxIgnored || slices.ContainsFunc(reported, leaf.Overlaps) {
+		switch {
+		case slices.ContainsFunc(reported, leaf.Overlaps):
 			continue
-		}
-		if len(suspects) > fewValues && r.prints(value) {
+		case len(suspects) > fewValues && r.prints(value):
 			result.Read = append(result.Read, id)
+			continue
+		case tried == maxValues || len(reported) == maxIgnored:
+			result.Untried++
 			continue
 		}
 		tried++

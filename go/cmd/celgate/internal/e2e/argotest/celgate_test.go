@@ -11,7 +11,7 @@ import (
 // result is an element of celgate's JSON output.
 type result struct {
 	Kind, Namespace, Name, Decision, Cause, Message, Phase string
-	Existing, Excepted                                     bool
+	Existing                                               bool
 	Warnings                                               []string
 	Chain                                                  []struct{ Name string }
 	Effect                                                 struct{ Type, Reason string }
@@ -24,9 +24,9 @@ func (r result) application() string {
 	return r.Chain[len(r.Chain)-1].Name
 }
 
-// isHypothetical reports whether a denial is about a new cluster or one with older commits, and not about the sync.
+// isHypothetical reports whether a denial is about a new cluster, and not about the sync.
 func (r result) isHypothetical() bool {
-	return strings.HasPrefix(r.Effect.Reason, "it could not be created again") || r.Excepted
+	return strings.HasPrefix(r.Effect.Reason, "it could not be created again")
 }
 
 // report is what celgate says about a pair. Its maps are by ID.

@@ -143,8 +143,8 @@ func (c *comparison) compareSync(name string, sync *syncResult) {
 	case slices.ContainsFunc(sync.Resources, func(r resourceResult) bool { return r.hasFailed() && c.unchecked[id(r.Kind, r.Namespace, r.Name)] }),
 		strings.Contains(sync.Error, "ComparisonError") && c.hasUnchecked(name):
 		c.counts["Applications that fail for an object that celgate reports as not checked"]++
-	case c.racing[name]:
-		c.counts["Applications that fail, and for which celgate reports a race"]++
+	case c.racing[name] && strings.Contains(sync.Error, "must not be deleted"):
+		c.counts["Applications that fail to recreate an object in a race that celgate reports"]++
 	case c.isExcused(name):
 		c.counts["Applications skipped, as they need another that fails, or only the requested sync fails"]++
 	default:
