@@ -70,7 +70,7 @@ func (r *rollout) partsOf(w *deployer.Workspace, u *unit, target deployer.Target
 			part.RunsWith = all.ID
 		}
 		part.IsSparedIfEqual = o.IsReplaced && u.SendsOnlyChanges
-		all.Inputs += deployment.Digest(o.JSON, part.RunsWith)
+		all.Inputs += deployment.Digest(o.JSON, o.IsReplaced, o.IsReplaced && u.SendsOnlyChanges)
 		parts = append(parts, part)
 	}
 	return append(parts, own, all)

@@ -75,10 +75,7 @@ func (s state) fails(application string) bool {
 	return s.Syncs[application] != nil && s.Syncs[application].Error != ""
 }
 
-var (
-	lacksPrerequisite = regexp.MustCompile(`could not find the requested resource|no matches for kind|namespaces \S+ not found`)
-	resendingOptions  = regexp.MustCompile(`Replace=true|ApplyOutOfSyncOnly=true`)
-)
+var lacksPrerequisite = regexp.MustCompile(`could not find the requested resource|no matches for kind|namespaces \S+ not found`)
 
 // isExcused reports whether celgate need not see the failure of an Application. It goes on after the failure of another,
 // and expects no sync after a change of the Application that has no bearing on which objects are replaced.
@@ -96,8 +93,11 @@ func (c *comparison) isExcused(name string) bool {
 			return true // it must replace an object that the other has not pruned
 		}
 	}
-	options := func(version *commit) []string { return resendingOptions.FindAllString(version.applications[name], -1) }
-	return c.New.Syncs[name].WasRequested && c.old.objects[name] == c.new.objects[name] && slices.Equal(options(c.old), options(c.new))
+	toggles := func(option string) bool {
+		return strings.Contains(c.old.applications[name], option) != strings.Contains(c.new.applications[name], option)
+	}
+	replacesOthers := toggles("Replace=true") || toggles("ApplyOutOfSyncOnly=true") && strings.Contains(c.new.inputsOf(name), "Replace=true")
+	return c.New.Syncs[name].WasRequested && c.old.objects[name] == c.new.objects[name] && !replacesOthers
 }
 
 // compareStatus checks that a change that breaks a working cluster fails. compareSync finds the false failures.
