@@ -52,33 +52,19 @@ type htmlPolicy struct {
 type htmlRow struct {
 	row
 	Names []string
-	// More is the number of omitted names.
-	More int
+	// Count is the number of findings, and More that of omitted names.
+	Count, More int
 }
-
-// Count is the number of findings.
-func (r *htmlRow) Count() int { return len(r.Names) + r.More }
 
 func rowsOf(findings []row) (rows []*htmlRow, hidden int) {
 	type key struct{ namespace, kind, text, effect string }
-	known := map[key]*htmlRow{}
-	for _, f := range findings {
-		k := key{f.Namespace, f.Kind, f.Text, f.Effect}
-		row := known[k]
-		switch {
-		case row == nil && len(rows) == maxRows:
-			hidden++
+	for _, group := range lists.GroupBy(findings, func(f row) key { return key{f.Namespace, f.Kind, f.Text, f.Effect} }) {
+		if len(rows) == maxRows {
+			hidden += len(group)
 			continue
-		case row == nil:
-			row = &htmlRow{row: f}
-			known[k] = row
-			rows = append(rows, row)
 		}
-		if len(row.Names) < maxNames {
-			row.Names = append(row.Names, f.Name)
-		} else {
-			row.More++
-		}
+		names := lists.Map(group[:min(len(group), maxNames)], func(f row) string { return f.Name })
+		rows = append(rows, &htmlRow{row: group[0], Names: names, Count: len(group), More: len(group) - len(names)})
 	}
 	return rows, hidden
 }

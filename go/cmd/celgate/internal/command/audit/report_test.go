@@ -165,7 +165,7 @@ func TestRowsJoinObjectsWithOneMessage(t *testing.T) {
 		findings = append(findings, row{Subject: web, Text: "same"})
 	}
 	rows, hidden := rowsOf(append(findings, row{Subject: web, Text: "other"}))
-	if len(rows) != 2 || rows[0].Count() != maxNames+5 || rows[0].More != 5 || hidden != 0 {
+	if len(rows) != 2 || rows[0].Count != maxNames+5 || rows[0].More != 5 || hidden != 0 {
 		t.Errorf("%d rows, %d hidden: %+v", len(rows), hidden, rows[0])
 	}
 }

@@ -8,6 +8,7 @@ import (
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster/apiserver"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/kube/objectdiff"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/support/lists"
 )
 
 // Subject identifies the object, operation and binding of a finding or mutation.
@@ -33,11 +34,7 @@ func (m *Mutation) Text() string {
 	if len(m.Changes) == 0 {
 		return "changes " + strings.Join(m.Fields, ", ")
 	}
-	var lines []string
-	for _, change := range m.Changes {
-		lines = append(lines, change.Lines()...)
-	}
-	return strings.Join(lines, "; ")
+	return strings.Join(slices.Concat(lists.Map(m.Changes, objectdiff.Change.Lines)...), "; ")
 }
 
 // Finding is an object that violates a policy.

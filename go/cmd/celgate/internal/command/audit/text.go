@@ -132,12 +132,7 @@ func clean(p *Policy) bool    { return p.Matched && !eventful(p) }
 
 // names returns the sorted names of the policies that satisfy a predicate.
 func (r *Result) names(of func(*Policy) bool) []string {
-	var names []string
-	for _, p := range r.All() {
-		if of(p) {
-			names = append(names, p.Name)
-		}
-	}
+	names := lists.Map(lists.Filter(r.All(), of), func(p *Policy) string { return p.Name })
 	slices.Sort(names)
 	return names
 }

@@ -56,13 +56,8 @@ func (w *writer) decide(key, value, comment string) {
 }
 
 // paths returns the path of each note for which a condition holds.
-func (w *writer) paths(holds func(note) bool) (paths []string) {
-	for _, n := range w.notes {
-		if holds(n) {
-			paths = append(paths, n.path)
-		}
-	}
-	return paths
+func (w *writer) paths(holds func(note) bool) []string {
+	return lists.Map(lists.Filter(w.notes, holds), func(n note) string { return n.path })
 }
 
 func distinct(names []string) []string { return slices.Compact(slices.Sorted(slices.Values(names))) }
@@ -90,11 +85,7 @@ func (w *writer) writeCluster() {
 }
 
 func (w *writer) writeVariables() {
-	var variables []string
-	for _, n := range w.notes {
-		variables = append(variables, n.variables...)
-	}
-	variables = distinct(variables)
+	variables := distinct(slices.Concat(lists.Map(w.notes, func(n note) []string { return n.variables })...))
 	if len(variables) > 0 {
 		var lines strings.Builder
 		for _, name := range variables {

@@ -30,15 +30,13 @@ func (e *Explanation) Text(full bool) string {
 	policies := lists.Filter(all, func(p *Policy) bool { return p.violated })
 	policies = append(policies, lists.Filter(all, func(p *Policy) bool { return !p.violated })...)
 	var paragraphs, closing []string
-	groups := map[string][]string{}
-	for _, p := range policies {
-		groups[p.summary()] = append(groups[p.summary()], p.Name)
-	}
+	groups := lists.Index(policies, (*Policy).summary)
 	shortened := false
 	for _, p := range policies {
 		summary := p.summary()
-		if names := groups[summary]; summary != "" && !full && (p.uneventful || len(names) > maxSameReason) {
-			if names[0] == p.Name {
+		if group := groups[summary]; summary != "" && !full && (p.uneventful || len(group) > maxSameReason) {
+			if group[0].Name == p.Name {
+				names := lists.Map(group, func(p *Policy) string { return p.Name })
 				closing = append(closing,
 					display.Shorten(fmt.Sprintf("%s: %s", display.Count(len(names), "policy", "policies"), summary), maxLine),
 					"  "+display.Shorten(display.Names(names), maxLine))

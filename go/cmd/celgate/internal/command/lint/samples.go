@@ -13,6 +13,7 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/utils/ptr"
 	"sigs.k8s.io/yaml"
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster/apiserver"
@@ -186,23 +187,17 @@ func valueOf(props *apiextensionsv1.JSONSchemaProps, depth int) any {
 		return object
 	case "array":
 		list := []any{}
-		for props.MinItems != nil && int64(len(list)) < min(*props.MinItems, 10) && props.Items != nil && props.Items.Schema != nil {
+		for int64(len(list)) < min(ptr.Deref(props.MinItems, 0), 10) && props.Items != nil && props.Items.Schema != nil {
 			list = append(list, valueOf(props.Items.Schema, depth-1))
 		}
 		return list
 	case "string":
-		length := int64(1)
-		if props.MinLength != nil {
-			length = min(max(length, *props.MinLength), 1000)
-		}
-		return strings.Repeat("a", int(length))
+		length := max(ptr.Deref(props.MinLength, 0), 1)
+		return strings.Repeat("a", int(min(length, 1000)))
 	case "boolean":
 		return false
 	default:
-		if props.Minimum != nil {
-			return int64(*props.Minimum) + 1
-		}
-		return int64(1)
+		return int64(ptr.Deref(props.Minimum, 0)) + 1
 	}
 }
 

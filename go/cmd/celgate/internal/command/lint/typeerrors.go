@@ -168,10 +168,7 @@ func checkFields(l *linter, p *policy) {
 			if unknown.unknownField == "" || !l.isEverywhere(p, x, kinds, &unknown) {
 				continue
 			}
-			names := make([]string, len(kinds))
-			for i, kind := range kinds {
-				names[i] = kind.Kind
-			}
+			names := lists.Map(kinds, func(kind schema.GroupVersionKind) string { return kind.Kind })
 			l.report(p.document, UnknownField, x.Field, unknown.line,
 				fmt.Sprintf("%s has no field %s there: has() is always false, and reading it fails", strings.Join(names, ", "), unknown.unknownField),
 				"correct the name. `kubectl explain` lists the fields")

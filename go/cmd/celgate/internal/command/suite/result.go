@@ -10,6 +10,7 @@ import (
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/kube/objectdiff"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/support/lists"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/support/secrets"
 )
 
@@ -72,7 +73,8 @@ func differencesOf(hidden *secrets.Values, path []any, expected, actual any) (fo
 			case at >= 0:
 				found = append(found, differencesOf(hidden, append(slices.Clip(path), at), element, actual[at])...)
 			case objectdiff.Name(element) != "":
-				found = append(found, difference{fmt.Sprintf("%s in %s", objectdiff.Name(element), objectdiff.PathText(path)), short(hidden, names(actual))})
+				names := lists.Map(actual, func(other any) any { return objectdiff.Name(other) })
+				found = append(found, difference{fmt.Sprintf("%s in %s", objectdiff.Name(element), objectdiff.PathText(path)), short(hidden, names)})
 			default:
 				found = append(found, difference{fmt.Sprintf("%s in %s", short(hidden, element), objectdiff.PathText(path)), shown()})
 			}
@@ -96,14 +98,6 @@ func find(expected any, list []any) int {
 		return slices.IndexFunc(list, func(element any) bool { return objectdiff.Name(element) == name })
 	}
 	return slices.IndexFunc(list, func(element any) bool { return satisfies(expected, element) })
-}
-
-func names(list []any) []any {
-	found := make([]any, len(list))
-	for i, element := range list {
-		found[i] = objectdiff.Name(element)
-	}
-	return found
 }
 
 // maxText is the length at which values are truncated.

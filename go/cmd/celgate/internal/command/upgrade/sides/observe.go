@@ -10,7 +10,9 @@ import (
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster/apiserver"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/kube/objectdiff"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/kube/policyset"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/support/lists"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/support/secrets"
 	"github.com/celgate/celgate/go/internal/trace"
 )
@@ -54,10 +56,7 @@ func outcomesOf(server *apiserver.Server, evaluated *apiserver.Evaluated, policy
 	case e.State == trace.ConditionsFailed:
 		outcomes[ConditionsField] = Outcome{IsError: true, Text: "an error in a match condition"}
 	case len(e.Annotations) > 0:
-		var values []string
-		for _, annotation := range e.Annotations {
-			values = append(values, fmt.Sprintf("%s: %s", annotation.Key, annotation.Value))
-		}
+		values := lists.Map(e.Annotations, func(a trace.Annotation) string { return a.Key + ": " + a.Value })
 		outcomes[AnnotationsField] = Outcome{Text: strings.Join(values, "; ")}
 	}
 	for i, mutation := range e.Mutations {
@@ -65,10 +64,7 @@ func outcomesOf(server *apiserver.Server, evaluated *apiserver.Evaluated, policy
 		if err != nil {
 			return nil, err
 		}
-		var lines []string
-		for _, change := range stored {
-			lines = append(lines, change.Lines()...)
-		}
+		lines := slices.Concat(lists.Map(stored, objectdiff.Change.Lines)...)
 		if len(lines) > 0 {
 			outcomes[fieldOf(policy, e, i)] = Outcome{Text: strings.Join(lines, "; ")}
 		}
