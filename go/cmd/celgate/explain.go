@@ -90,7 +90,12 @@ func explainTree(command *cobra.Command, p *pipeline.Pipeline, s *settings.Setti
 	for _, route := range summary.Routes {
 		tree.AddRoute(route)
 	}
-	if err := writeTree(command.OutOrStdout(), tree, s.Output); err != nil {
+	if s.Output == "json" {
+		err = writeJSONLine(command.OutOrStdout(), tree)
+	} else {
+		_, err = fmt.Fprint(command.OutOrStdout(), tree)
+	}
+	if err != nil {
 		return fmt.Errorf("writing the tree: %w", err)
 	}
 	fmt.Fprint(command.ErrOrStderr(), summary.Notes())
@@ -98,14 +103,6 @@ func explainTree(command *cobra.Command, p *pipeline.Pipeline, s *settings.Setti
 		return exit(findings.Incomplete)
 	}
 	return summary.NeedObjects()
-}
-
-func writeTree(out io.Writer, tree *findings.Tree, format string) error {
-	if format != "json" {
-		_, err := fmt.Fprint(out, tree)
-		return err
-	}
-	return writeJSONLine(out, tree)
 }
 
 func writeJSONLine(out io.Writer, value any) error {

@@ -110,13 +110,8 @@ func writeChanges(command *cobra.Command, s *settings.Settings, options upgrade.
 	if err := out.Close(summary.ForReport()); err != nil {
 		return fmt.Errorf("writing the summary: %w", err)
 	}
-	switch {
-	case summary.Decisions > 0:
-		return exit(findings.Failed)
-	case summary.Unknown > 0:
-		return exit(findings.Incomplete)
-	case summary.Risks > 0 && s.FailOn == settings.FailOnWarn:
+	if summary.Decisions > 0 {
 		return exit(findings.Failed)
 	}
-	return nil
+	return exitIf(summary.Unknown > 0, summary.Risks > 0 && s.FailOn == settings.FailOnWarn)
 }

@@ -64,19 +64,14 @@ func (t *Test) compare(o *objectResult) string {
 	denial, byPolicy := o.Denial()
 	switch {
 	case t.Policy != "" && len(t.own(o, v1.Deny)) > 0:
-	case t.Policy != "" && (byPolicy || !t.hasMutated(o)):
-		return fmt.Sprintf("%s does not deny %s, but %s\n%s", t.Policy, o.Object(), denier(denial, byPolicy), said)
+	case t.Policy != "" && byPolicy:
+		return fmt.Sprintf("%s does not deny %s, but policy %s\n%s", t.Policy, o.Object(), denial.Policy, said)
+	case t.Policy != "" && !t.hasMutated(o):
+		return fmt.Sprintf("%s does not deny %s, but the server itself\n%s", t.Policy, o.Object(), said)
 	case !byPolicy && t.Message == "":
 		return fmt.Sprintf("no policy denies %s; the server itself does. Set `message` if that is intended\n%s", o.Object(), said)
 	}
 	return ""
-}
-
-func denier(denial trace.Violation, byPolicy bool) string {
-	if byPolicy {
-		return "policy " + denial.Policy
-	}
-	return "the server itself"
 }
 
 // own returns the violations of the policies under test that have the given action.

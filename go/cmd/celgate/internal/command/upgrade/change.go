@@ -136,10 +136,8 @@ func (c *Change) rank() int {
 
 func (c *Change) level() report.Level { return kinds[c.rank()].level }
 
-func sortChanges(changes []*Change) {
-	slices.SortStableFunc(changes, func(a, b *Change) int {
-		return cmp.Or(cmp.Compare(a.rank(), b.rank()), cmp.Compare(a.File, b.File), cmp.Compare(a.Line, b.Line), cmp.Compare(a.Object, b.Object))
-	})
+func compareChanges(a, b *Change) int {
+	return cmp.Or(cmp.Compare(a.rank(), b.rank()), cmp.Compare(a.File, b.File), cmp.Compare(a.Line, b.Line), cmp.Compare(a.Object, b.Object))
 }
 
 // maxOutcome is the length at which the text output truncates an outcome. Errors quote whole expressions.

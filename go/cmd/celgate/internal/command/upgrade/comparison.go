@@ -65,7 +65,7 @@ func (c *comparison) finish() {
 		c.warn("policies without a binding are tried on typical objects, but not on yours: " + display.Names(unbound))
 	}
 	c.reportGaps(subjects)
-	sortChanges(c.changes)
+	slices.SortStableFunc(c.changes, compareChanges)
 	for _, change := range c.changes {
 		c.locate(change)
 		c.summary.count(change)
