@@ -52,9 +52,9 @@ The exit status is 0 if no decision changes, 1 if any does, and 2 if that cannot
 		},
 	}
 	flags := command.Flags()
-	flags.Var((*settings.Version)(&s.Kubernetes), "from",
+	flags.Var(settings.VersionFlag(&s.Kubernetes), "from",
 		"The current version, like --kubernetes. Defaults to that of celgate.yaml, the snapshot or the cluster, or the one before --to")
-	flags.Var((*settings.Version)(&options.To), "to", "The new version, such as 1.37")
+	flags.Var(settings.VersionFlag(&options.To), "to", "The new version, such as 1.37")
 	s.AddPipelineFlags(flags)
 	s.AddOutputFlag(flags, report.Formats...)
 	flags.Lookup("namespace").Usage = "Namespace for objects that specify none. Of a cluster's objects, compare only those in this namespace"

@@ -54,7 +54,7 @@ func (b *Base) readFile(fsys *files.FS) *file {
 	s := b.current
 	if scope := b.counterpart(s.Scope); b.isProtected() && scope != "" {
 		// It is read again, as it may list charts and entry points that only the base has.
-		f, _ := readFile(fsys, s.File, scope) // with an error, the current settings apply
+		f, _ := readFile(fsys, &file{name: s.File, scope: scope}) // with an error, the current settings apply
 		return f
 	}
 	if !s.UsesConfig() || b.isProtected() {
@@ -71,7 +71,7 @@ func (b *Base) readFile(fsys *files.FS) *file {
 	if !b.IsDirectory {
 		own.locate = func(path string) string { return cmp.Or(b.counterpart(b.toCurrent(path)), b.toCurrent(path)) }
 	}
-	f, err := own.read(fsys)
+	f, err := readFile(fsys, own)
 	if err != nil && b.IsDirectory {
 		b.warnf("the old version gets the current settings: %s", err)
 	} else if err != nil {

@@ -92,12 +92,8 @@ func findAbove(dir string, fileIn func(dir string) string) string {
 	}
 }
 
-// readFile reads and validates a file.
-func readFile(fsys *files.FS, name, scope string) (*file, error) {
-	return (&file{name: name, scope: scope}).read(fsys)
-}
-
-func (f *file) read(fsys *files.FS) (*file, error) {
+// readFile completes and validates a file that has its name and its scope.
+func readFile(fsys *files.FS, f *file) (*file, error) {
 	text, err := manifests.ReadText(fsys, f.name)
 	if err != nil {
 		return nil, err
@@ -213,13 +209,11 @@ func (f *file) checkChoices() error {
 }
 
 func (f *file) parseVersion() error {
-	var text string
-	if f.decode("kubernetes", &text) != nil {
-		text = string(f.Kubernetes)
+	if f.decode("kubernetes", &f.versionText) != nil {
+		f.versionText = string(f.Kubernetes)
 	}
-	f.versionText = text
-	if err := (*Version)(&f.version).Set(text); err != nil {
-		return fmt.Errorf("kubernetes is %s: %w", text, err)
+	if err := VersionFlag(&f.version).Set(f.versionText); err != nil {
+		return fmt.Errorf("kubernetes is %s: %w", f.versionText, err)
 	}
 	return nil
 }

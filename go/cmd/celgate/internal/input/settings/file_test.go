@@ -77,7 +77,7 @@ func TestSchemaAgreesWithRead(t *testing.T) {
 				t.Fatal(err)
 			}
 		}
-		if _, err := readFile(files.New(dir), filepath.Join(dir, FileName), dir); (err == nil) != valid {
+		if _, err := readFile(files.New(dir), &file{name: filepath.Join(dir, FileName), scope: dir}); (err == nil) != valid {
 			t.Errorf("%s: Read gives %v", text, err)
 		}
 		value, err := yaml.YAMLToJSON([]byte(text))

@@ -22,7 +22,7 @@ type arguments struct {
 func (s *Settings) AddVersionFlag(flags *pflag.FlagSet) {
 	parse := func(text string) error {
 		s.KubernetesText = text
-		return (*Version)(&s.Kubernetes).Set(text)
+		return VersionFlag(&s.Kubernetes).Set(text)
 	}
 	flags.Var(&parsedFlag{"version", "", parse}, "kubernetes", fmt.Sprintf(
 		"Version of Kubernetes to answer as, from %s to %s. Defaults to that of %s, then of the snapshot or the cluster, then to the one in --version",
@@ -147,23 +147,12 @@ func (s *Settings) parseMemory(text string) error {
 	return nil
 }
 
-// Version is a flag for a version of Kubernetes. It is zero unless it is set.
-type Version kubeversion.Minor
-
-// Set implements pflag.Value.
-func (v *Version) Set(text string) error {
-	if text == "" {
-		return nil
-	}
-	return (*kubeversion.Minor)(v).UnmarshalText([]byte(text))
+// VersionFlag returns a flag for a version of Kubernetes. An empty text leaves the version as it is.
+func VersionFlag(version *kubeversion.Minor) pflag.Value {
+	return &parsedFlag{"version", "", func(text string) error {
+		if text == "" {
+			return nil
+		}
+		return version.UnmarshalText([]byte(text))
+	}}
 }
-
-func (v *Version) String() string {
-	if *v == 0 {
-		return ""
-	}
-	return kubeversion.Minor(*v).String()
-}
-
-// Type implements pflag.Value.
-func (*Version) Type() string { return "version" }

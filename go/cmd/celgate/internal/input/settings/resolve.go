@@ -173,7 +173,7 @@ func (s *Settings) applyFile(in Invocation) error {
 	if files.Canonical(s.Scope) != s.Scope {
 		return fmt.Errorf("%s describes the directory %s, which must not be a symlink", s.File, files.Relative(s.Root, s.Scope))
 	}
-	f, err := readFile(s.Files, s.File, s.Scope)
+	f, err := readFile(s.Files, &file{name: s.File, scope: s.Scope})
 	if err != nil {
 		return err
 	}
