@@ -212,8 +212,13 @@ func (f *buildFiles) prepare(path string, text []byte) ([]byte, error) {
 // inlineTexts returns the strings of a kustomization that can be YAML.
 func inlineTexts(k *types.Kustomization) []string {
 	texts := slices.Concat(k.Transformers, k.Generators, k.Validators)
-	for _, patch := range PatchesOf(k) {
-		texts = append(texts, patch.Patch, patch.Path) // kustomize first tries to parse a path of patchesStrategicMerge
+	//lint:ignore SA1019 kustomize still reads this field
+	for _, patch := range slices.Concat(k.Patches, k.PatchesJson6902) {
+		texts = append(texts, patch.Patch, patch.Path)
+	}
+	//lint:ignore SA1019 kustomize still reads this field
+	for _, patch := range k.PatchesStrategicMerge {
+		texts = append(texts, string(patch)) // kustomize first tries to parse even a path
 	}
 	return texts
 }

@@ -108,18 +108,3 @@ func sourcesOf(generator types.GeneratorArgs) []string {
 
 // pathOfSource returns the path in a generator's "path" or "key=path".
 func pathOfSource(source string) string { return source[strings.Index(source, "=")+1:] }
-
-// PatchesOf returns the patches of a kustomization, also those of the deprecated fields.
-func PatchesOf(k *types.Kustomization) []types.Patch {
-	//lint:ignore SA1019 kustomize still reads this field
-	patches := slices.Concat(k.Patches, k.PatchesJson6902)
-	//lint:ignore SA1019 kustomize still reads this field
-	for _, written := range k.PatchesStrategicMerge {
-		if strings.Contains(string(written), ":") {
-			patches = append(patches, types.Patch{Patch: string(written)})
-		} else {
-			patches = append(patches, types.Patch{Path: string(written)})
-		}
-	}
-	return patches
-}

@@ -26,18 +26,13 @@ type part struct {
 // NewLocator returns the locator for a file.
 func NewLocator(fsys *files.FS, name string) (*Locator, error) {
 	text, err := ReadText(fsys, name)
-	return LocatorOf(text), err
-}
-
-// LocatorOf returns the locator for the text of a file.
-func LocatorOf(text []byte) *Locator {
 	l := &Locator{}
-	for chunk, err := range Split(text) {
-		if err == nil {
+	for chunk, splitErr := range Split(text) {
+		if splitErr == nil {
 			l.parts = append(l.parts, part{chunk.Line, sync.OnceValue(func() []Fields { return parseFields(chunk) })})
 		}
 	}
-	return l
+	return l, err
 }
 
 func parseFields(chunk Chunk) []Fields {
@@ -64,13 +59,9 @@ func objectsIn(nodes []*yamlv3.Node, before int) (objects []Fields) {
 	return objects
 }
 
-func (l *Locator) after(line int) int {
-	return sort.Search(len(l.parts), func(i int) bool { return l.parts[i].line > line })
-}
-
 // Locate returns the fields of a document that was read from the file, even if a build has renamed it.
 func (l *Locator) Locate(d *Document) Fields {
-	next := l.after(d.Line)
+	next := sort.Search(len(l.parts), func(i int) bool { return l.parts[i].line > d.Line })
 	if next == 0 {
 		return Fields{}
 	}

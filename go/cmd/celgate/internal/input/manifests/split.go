@@ -52,24 +52,18 @@ var errTooLarge = fmt.Errorf("the document is larger than %d MiB", maxDocument>>
 // errSeparator is for a document that begins on the separator's line, which kubectl rejects.
 var errSeparator = errors.New("invalid Yaml document separator: the line has text after ---")
 
-// inUTF8 returns a reader that converts a stream to UTF-8.
+// inUTF8 returns a reader that converts a stream to UTF-8. Windows writes UTF-16, mostly with a byte-order mark.
 func inUTF8(stream io.Reader) *bufio.Reader {
 	buffered := bufio.NewReader(stream)
-	return bufio.NewReader(transform.NewReader(buffered, decoder(buffered)))
-}
-
-// decoder returns the decoder to UTF-8. Windows writes UTF-16, mostly with a byte-order mark.
-func decoder(stream *bufio.Reader) transform.Transformer {
-	start, _ := stream.Peek(2)
-	if len(start) == 2 {
-		switch {
-		case start[0] == 0 && start[1] != 0:
-			return unicode.UTF16(unicode.BigEndian, unicode.IgnoreBOM).NewDecoder()
-		case start[0] != 0 && start[1] == 0:
-			return unicode.UTF16(unicode.LittleEndian, unicode.IgnoreBOM).NewDecoder()
-		}
+	decoder := unicode.BOMOverride(transform.Nop)
+	switch start, _ := buffered.Peek(2); {
+	case len(start) < 2:
+	case start[0] == 0 && start[1] != 0:
+		decoder = unicode.UTF16(unicode.BigEndian, unicode.IgnoreBOM).NewDecoder()
+	case start[0] != 0 && start[1] == 0:
+		decoder = unicode.UTF16(unicode.LittleEndian, unicode.IgnoreBOM).NewDecoder()
 	}
-	return unicode.BOMOverride(transform.Nop)
+	return bufio.NewReader(transform.NewReader(buffered, decoder))
 }
 
 // chunksOf returns the texts between the separators of a stream, without ContentLine. Lines end with \n. It ends at the

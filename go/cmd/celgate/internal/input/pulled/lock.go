@@ -145,8 +145,6 @@ func (l Lock) Write(fsys *files.FS, name string) error {
 	text := bytes.NewBufferString("# Written by `celgate pull`. Commit this file.\n")
 	encoder := yamlv3.NewEncoder(text)
 	encoder.SetIndent(2)
-	if err := encoder.Encode(lockFile{lockFormat, sorted}); err != nil {
-		return fmt.Errorf("encoding %s: %w", name, err)
-	}
+	_ = encoder.Encode(lockFile{lockFormat, sorted}) // strings always encode
 	return fsys.WriteFile(name, text.Bytes())
 }

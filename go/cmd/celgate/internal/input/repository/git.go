@@ -114,15 +114,11 @@ func Branches(root string) (names []string) {
 // IgnoredByGit returns the sorted relative paths of the untracked files and directories that git ignores in a canonical
 // directory. There are none without git. It is safe for concurrent use.
 func (r *Repository) IgnoredByGit(root string) []string {
-	list, _ := r.ignoredByRoot.LoadOrStore(root, sync.OnceValue(func() []string { return listIgnored(root) }))
+	list, _ := r.ignoredByRoot.LoadOrStore(root, sync.OnceValue(func() []string {
+		listed, _ := git.Run(root, "ls-files", "-z", "--others", "--ignored", "--directory", "--exclude-per-directory=.gitignore")
+		return slices.Sorted(slices.Values(lists.Map(git.Records(listed), filepath.Clean)))
+	}))
 	return list.(func() []string)()
-}
-
-func listIgnored(root string) []string {
-	listed, _ := git.Run(root, "ls-files", "-z", "--others", "--ignored", "--directory", "--exclude-per-directory=.gitignore")
-	names := lists.Map(git.Records(listed), filepath.Clean)
-	slices.Sort(names)
-	return names
 }
 
 // Submodules returns the relative paths of the submodules of a checkout. There are none without git.
