@@ -140,7 +140,7 @@ func (a *applier) apply(ctx context.Context, target *deployer.Target, object *pr
 // ServiceAccounts and Roles are in the last stage, unless a flag moves them.
 func (a *applier) pendingFor(object *preparedObject, all []cluster.Pending) (pending []cluster.Pending) {
 	for _, p := range all {
-		isEarlier := a.flags.isInCustomStage(p.Via.GroupKind) && !a.flags.isInCustomStage(object.Key.GroupKind)
+		isEarlier := a.flags.customStage.Has(p.Via.GroupKind) && !a.flags.customStage.Has(object.Key.GroupKind)
 		isRetried := p.Kind == "ServiceAccount" && object.Key.Kind != "Pod" // by the controller of a workload
 		if !isEarlier && !isRetried {
 			p.Advice = cmp.Or(p.Advice, "Flux tries all objects of a Kustomization in a dry run first. Split the Kustomization, and order the parts with dependsOn")

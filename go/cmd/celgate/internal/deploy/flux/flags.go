@@ -11,6 +11,7 @@ import (
 	appsv1 "k8s.io/api/apps/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apimachinery/pkg/util/sets"
 	"k8s.io/apimachinery/pkg/util/version"
 	"k8s.io/apiserver/pkg/authentication/serviceaccount"
 	"k8s.io/utils/ptr"
@@ -25,7 +26,7 @@ type controllerFlags struct {
 	noCrossNamespaceRefs, strictSubstitution bool
 	helm3Defaults, noDigestTracking          bool
 	noRemoteBases, updatesCRDs               bool
-	customStage                              map[schema.GroupKind]struct{}
+	customStage                              sets.Set[schema.GroupKind]
 }
 
 // imageThatUpdatesCRDs matches 1.5.0 to 1.6.4, whose server-side apply also updates CRDs under the policy Create.
@@ -63,18 +64,14 @@ func (f *controllerFlags) read(installed *appsv1.Deployment) {
 		_ = flags.Parse(container.Args) // it has the flags that are valid
 		f.updatesCRDs = f.updatesCRDs || imageThatUpdatesCRDs.MatchString(container.Image)
 	}
-	f.customStage, _ = ssautils.ParseGroupKindSet(*customStage) // the controller does not start with an invalid list
+	kinds, _ := ssautils.ParseGroupKindSet(*customStage) // the controller does not start with an invalid list
+	f.customStage = sets.KeySet(kinds)
 	if isStrict, err := strconv.ParseBool((*gates)["StrictPostBuildSubstitutions"]); err == nil {
 		f.strictSubstitution = isStrict
 	}
 	helm3Defaults, _ := strconv.ParseBool((*gates)["UseHelm3Defaults"]) // both are off by default
 	f.helm3Defaults = f.helm3Defaults || helm3Defaults
 	f.noDigestTracking, _ = strconv.ParseBool((*gates)["DisableChartDigestTracking"])
-}
-
-func (f controllerFlags) isInCustomStage(kind schema.GroupKind) bool {
-	_, found := f.customStage[kind]
-	return found
 }
 
 // asServiceAccount adapts a request to the account that the controller impersonates for a unit, unless the user has chosen another.

@@ -8,6 +8,7 @@ import (
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apimachinery/pkg/util/sets"
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster"
 )
@@ -50,7 +51,7 @@ func TestFlagsOfControllers(t *testing.T) {
 			controllerFlags{helm3Defaults: true, noDigestTracking: true}},
 		"a custom stage has kinds with and without a group": {
 			"", "--custom-apply-stage-kinds=apps/Deployment,ServiceAccount",
-			controllerFlags{customStage: map[schema.GroupKind]struct{}{
+			controllerFlags{customStage: sets.Set[schema.GroupKind]{
 				{Group: "apps", Kind: "Deployment"}: {}, {Kind: "ServiceAccount"}: {},
 			}}},
 	} {

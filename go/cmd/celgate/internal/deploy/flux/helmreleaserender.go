@@ -157,7 +157,7 @@ func (r *releaseRendering) traceUnknown(rendered *helmclient.Rendered, reply *re
 	case len(u.variables) > 0:
 		reply.Derived = map[string][][]string{}
 		reply.compare(rendered, r.renderWith(v.withSample(sample)))
-		shown := v.unresolvedIn(fmt.Sprint(rendered.Manifest, rendered.Hooks))
+		shown := namesAmong(v.Unresolved, fmt.Sprint(rendered.Manifest, rendered.Hooks))
 		if !sets.New(shown...).HasAll(u.whole...) { // one may be a condition
 			reply.compare(rendered, r.renderWith(v.withSample("")))
 		}

@@ -103,7 +103,7 @@ func (v *releaseValues) knownDocument(ref helmv2.ValuesReference, text *string) 
 	}
 	values, err := common.ReadValues([]byte(*text))
 	isEncrypted := strings.Contains(*text, manifests.Encrypted)
-	if err != nil && (isEncrypted || len(v.unresolvedIn(*text)) > 0) {
+	if err != nil && (isEncrypted || len(namesAmong(v.Unresolved, *text)) > 0) {
 		return v.lack(ref)
 	}
 	if !isEncrypted {

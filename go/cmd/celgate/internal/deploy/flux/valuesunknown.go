@@ -11,7 +11,6 @@ import (
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/cause"
-	"github.com/celgate/celgate/go/cmd/celgate/internal/input/manifests"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/support/lists"
 )
 
@@ -19,10 +18,6 @@ import (
 
 // leftVariable matches a variable, whose default may be another one.
 var leftVariable = regexp.MustCompile(`\$\{(?:\$\{[^{}]*\}|[^{}])+\}`)
-
-func (v *releaseValues) unresolvedIn(text string) []string {
-	return slices.DeleteFunc(manifests.VariablesIn(text), func(name string) bool { return !slices.Contains(v.Unresolved, name) })
-}
 
 // unknownLeaves describes the values with variables.
 type unknownLeaves struct {
@@ -37,7 +32,7 @@ func (v *releaseValues) unknownLeaves() (u unknownLeaves) {
 	mapLeaves(v.Tree, nil, func(path []string, leaf any) any {
 		text, _ := leaf.(string)
 		pointer := "/" + escaper.Replace(strings.Join(path, "\x00"))
-		names := v.unresolvedIn(pointer + text)
+		names := namesAmong(v.Unresolved, pointer+text)
 		if len(names) == 0 {
 			u.known = append(u.known, pointer)
 			return leaf
@@ -56,7 +51,7 @@ func (v *releaseValues) unknownLeaves() (u unknownLeaves) {
 // withSample returns the values with a text in place of each variable.
 func (v *releaseValues) withSample(sample string) map[string]any {
 	return mapLeaves(v.Tree, nil, func(_ []string, leaf any) any {
-		if text, _ := leaf.(string); len(v.unresolvedIn(text)) > 0 {
+		if text, _ := leaf.(string); len(namesAmong(v.Unresolved, text)) > 0 {
 			return leftVariable.ReplaceAllString(text, sample)
 		}
 		return leaf
@@ -71,7 +66,7 @@ func (v *releaseValues) certainViolations(message string) []string {
 	u := v.unknownLeaves()
 	return certainAmong(violationLine.FindAllStringSubmatch(message, -1), func(pointer, text string) bool {
 		isAt := func(other string) bool { return pointer != "" && strings.HasSuffix(other, pointer) }
-		if slices.ContainsFunc(u.pointers, isAt) || len(v.unresolvedIn(text)) > 0 {
+		if slices.ContainsFunc(u.pointers, isAt) || len(namesAmong(v.Unresolved, text)) > 0 {
 			return false
 		}
 		return len(v.Lacking) == 0 || slices.ContainsFunc(u.known, isAt) || strings.HasPrefix(text, "additional properties")
@@ -101,7 +96,7 @@ func certainAmong(lines [][]string, isCertain func(pointer, text string) bool, a
 func (v *releaseValues) derivedFields(value, sampled any, path []string) (fields [][]string) {
 	switch value := value.(type) {
 	case string:
-		if len(v.unresolvedIn(value)) > 0 {
+		if len(namesAmong(v.Unresolved, value)) > 0 {
 			return nil
 		}
 	case map[string]any:
@@ -138,15 +133,12 @@ func (v *releaseValues) allowForLacking(verdict *cluster.Response) {
 		return
 	}
 	verdict.Advise(strings.TrimPrefix(verdict.Hint+". The chart is rendered without "+strings.Join(v.Lacking, ", "), ". "))
-	if len(verdict.Causes()) == 0 {
-		return
+	hasValue := func(detail metav1.StatusCause) bool {
+		return detail.Type != metav1.CauseTypeFieldValueRequired && !emptyValue.MatchString(detail.Message)
 	}
-	for _, detail := range verdict.Causes() {
-		if detail.Type != metav1.CauseTypeFieldValueRequired && !emptyValue.MatchString(detail.Message) {
-			return
-		}
+	if len(verdict.Causes()) > 0 && !slices.ContainsFunc(verdict.Causes(), hasValue) {
+		verdict.Doubt(cause.UnknownVariable)
 	}
-	verdict.Doubt(cause.UnknownVariable)
 }
 
 var emptyValue = regexp.MustCompile(`^(Invalid|Unsupported) value: (""|"?null"?|0):`)

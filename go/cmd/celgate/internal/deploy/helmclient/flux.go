@@ -96,15 +96,13 @@ func (c *client) applyCRDs(policy helmv2.CRDsPolicy, values map[string]any, isSe
 func (c *client) applyCRD(info *resource.Info, policy helmv2.CRDsPolicy, isServerSide bool) {
 	existing := *info
 	err := existing.Get()
-	isKept := false
+	isKept := err == nil && policy != helmv2.CreateReplace
 	switch {
 	case apierrors.IsNotFound(err):
 		_, err = c.helm.Create(kube.ResourceList{info}, kube.ClientCreateOptionServerSideApply(isServerSide, isServerSide))
-	case err == nil && policy == helmv2.CreateReplace:
+	case err == nil && !isKept:
 		_, err = c.helm.Update(kube.ResourceList{&existing}, kube.ResourceList{info},
 			kube.ClientUpdateOptionServerSideApply(isServerSide, isServerSide), kube.ClientUpdateOptionForceReplace(!isServerSide))
-	case err == nil:
-		isKept = true
 	}
 	c.report(info, Outcome{IsKept: isKept}, err)
 }

@@ -58,10 +58,8 @@ func (c *clusterGenerator) generate(g *generation, _ int) (rows []parameters, er
 	if needsLocal && (registry.Missing == "" || !readsMetadata(g.Spec)) {
 		rows = append(rows, parameters{"name": argocd.LocalName, "nameNormalized": argocd.LocalName, "server": argocd.LocalServer, "project": ""})
 	}
-	for _, row := range rows {
-		if err := g.addValues(row, c.Values); err != nil {
-			return nil, fmt.Errorf("clusters.%w", err)
-		}
+	if err := g.addValues(rows, c.Values); err != nil {
+		return nil, fmt.Errorf("clusters.%w", err)
 	}
 	if c.FlatList {
 		return []parameters{{"clusters": rows}}, nil

@@ -227,11 +227,7 @@ func (g *generation) patch(app *api.Application, row parameters) (*api.Applicati
 	if err := json.Unmarshal(patch, &api.Application{}); err != nil {
 		return nil, err
 	}
-	original, err := json.Marshal(app)
-	if err != nil {
-		return nil, err
-	}
-	merged, err := strategicpatch.StrategicMergePatch(original, patch, api.Application{})
+	merged, err := strategicpatch.StrategicMergePatch(manifests.Encode(app), patch, api.Application{})
 	if err != nil {
 		return nil, err
 	}

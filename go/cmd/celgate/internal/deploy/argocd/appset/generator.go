@@ -118,17 +118,19 @@ func untyped[V any](typed map[string]V) parameters {
 type generatorValues map[string]string
 
 // addValues mirrors appendTemplatedValues. The values cannot refer to each other.
-func (g *generation) addValues(row parameters, values generatorValues) (err error) {
-	rendered := map[string]string{}
-	for _, key := range slices.Sorted(maps.Keys(values)) {
-		if rendered[key], err = g.renderer.text(values[key], row); err != nil {
-			return fmt.Errorf("values.%s: %w", key, err)
+func (g *generation) addValues(rows []parameters, values generatorValues) (err error) {
+	for _, row := range rows {
+		rendered := map[string]string{}
+		for _, key := range slices.Sorted(maps.Keys(values)) {
+			if rendered[key], err = g.renderer.text(values[key], row); err != nil {
+				return fmt.Errorf("values.%s: %w", key, err)
+			}
 		}
-	}
-	if !g.spec.GoTemplate {
-		addPrefixed(row, "values.", rendered)
-	} else if len(rendered) > 0 {
-		row["values"] = rendered
+		if !g.spec.GoTemplate {
+			addPrefixed(row, "values.", rendered)
+		} else if len(rendered) > 0 {
+			row["values"] = rendered
+		}
 	}
 	return nil
 }

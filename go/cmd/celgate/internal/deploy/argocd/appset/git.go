@@ -48,10 +48,8 @@ func (git *gitGenerator) generate(g *generation, _ int) (rows []parameters, err 
 	} else if rows, err = git.fromFiles(g, tree); err != nil {
 		return nil, fmt.Errorf("git.files: %w", err)
 	}
-	for _, row := range rows {
-		if err := g.addValues(row, git.Values); err != nil {
-			return nil, fmt.Errorf("git.%w", err)
-		}
+	if err := g.addValues(rows, git.Values); err != nil {
+		return nil, fmt.Errorf("git.%w", err)
 	}
 	return rows, nil
 }

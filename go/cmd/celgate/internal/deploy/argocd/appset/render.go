@@ -46,10 +46,7 @@ func (r renderer) text(text string, row parameters, options ...string) (string, 
 	if r.base == nil {
 		return substitute(text, row)
 	}
-	t, err := r.base.Clone()
-	if err != nil {
-		return "", err
-	}
+	t := template.Must(r.base.Clone()) // only html/template can fail
 	return execute(t.Option(options...).Funcs(template.FuncMap{"tpl": tplOf(t)}), text, row)
 }
 
@@ -274,10 +271,7 @@ func tplOf(parent *template.Template) func(string, any) (string, error) {
 		if depth == limit {
 			return "", fmt.Errorf("tpl is nested more than %d times", limit)
 		}
-		t, err := parent.Clone()
-		if err != nil {
-			return "", err
-		}
+		t := template.Must(parent.Clone())
 		depth++
 		output, err := execute(t.New(parent.Name()), text, data)
 		depth--
