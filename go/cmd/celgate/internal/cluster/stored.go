@@ -3,6 +3,7 @@ package cluster
 import (
 	"fmt"
 	"io"
+	"maps"
 	"regexp"
 	"slices"
 	"strings"
@@ -15,6 +16,7 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster/diagnosis"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/support/jsontree"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/support/secrets"
 )
 
@@ -83,7 +85,7 @@ func (v *Response) StoredObject() (map[string]any, error) {
 	if annotations, _, _ := unstructured.NestedMap(object, "metadata", "annotations"); len(annotations) == 0 {
 		unstructured.RemoveNestedField(object, "metadata", "annotations")
 	}
-	removeTimes(object["status"])
+	jsontree.Walk(object["status"], removeTimes)
 	if v.APIVersion == "v1" && v.Kind == "Secret" {
 		v.hideForeignData(object)
 	}
@@ -91,19 +93,10 @@ func (v *Response) StoredObject() (map[string]any, error) {
 }
 
 func removeTimes(value any) {
-	switch value := value.(type) {
-	case map[string]any:
-		for name, inner := range value {
-			removeTimes(inner)
-			if strings.HasPrefix(name, "last") && strings.HasSuffix(name, "Time") {
-				delete(value, name)
-			}
-		}
-	case []any:
-		for _, element := range value {
-			removeTimes(element)
-		}
-	}
+	fields, _ := value.(map[string]any)
+	maps.DeleteFunc(fields, func(name string, _ any) bool {
+		return strings.HasPrefix(name, "last") && strings.HasSuffix(name, "Time")
+	})
 }
 
 // hideForeignData hides the values of a Secret that its manifest does not have in plain text.

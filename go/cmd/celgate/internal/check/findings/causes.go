@@ -3,7 +3,6 @@ package findings
 import (
 	"cmp"
 	"fmt"
-	"maps"
 	"regexp"
 	"slices"
 	"strconv"
@@ -16,6 +15,7 @@ import (
 	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster/diagnosis"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/cause"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/support/display"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/support/jsontree"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/support/lists"
 )
 
@@ -107,21 +107,14 @@ func withoutObject(v *cluster.Response, message string) string {
 }
 
 // addWords adds the words in the strings of a decoded JSON value, except for sentences.
-func addWords(words map[string]bool, value any) {
-	switch value := value.(type) {
-	case map[string]any:
-		addWords(words, slices.Collect(maps.Values(value)))
-	case []any:
-		for _, element := range value {
-			addWords(words, element)
-		}
-	case string:
-		if !strings.ContainsAny(value, " \n") {
-			for _, found := range word.FindAllString(value, -1) {
+func addWords(words map[string]bool, tree any) {
+	jsontree.Walk(tree, func(value any) {
+		if text, ok := value.(string); ok && !strings.ContainsAny(text, " \n") {
+			for _, found := range word.FindAllString(text, -1) {
 				words[found] = true
 			}
 		}
-	}
+	})
 }
 
 // Count is the number of objects or files that have something in common.

@@ -9,6 +9,7 @@ import (
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster/diagnosis"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/manifests"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/support/jsontree"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/support/lists"
 )
 
@@ -95,7 +96,11 @@ func (c clue) resemblance() func(entry *node) int {
 	scalars := map[string]bool{name: true}
 	last := lastEntry(c.Path)
 	if last >= 0 {
-		addScalars(scalars, c.Path[:last+1].In(c.object))
+		jsontree.Walk(c.Path[:last+1].In(c.object), func(value any) {
+			if value == nil || diagnosis.Scalar(value) != nil {
+				scalars[fmt.Sprint(value)] = true
+			}
+		})
 	}
 	scores := map[*node]int{} // each line of an entry asks
 	return func(entry *node) int {
@@ -109,21 +114,6 @@ func (c clue) resemblance() func(entry *node) int {
 		hasIndex := last >= 0 && entry.key == element && entry.isAt(c.Path[last].(int))
 		scores[entry] = 1 + rankOf(slices.Contains(c.Path, any(entry.key)))*stepWeight + 2*shared + rankOf(hasIndex)
 		return scores[entry]
-	}
-}
-
-func addScalars(scalars map[string]bool, value any) {
-	switch value := value.(type) {
-	case map[string]any:
-		for _, field := range value {
-			addScalars(scalars, field)
-		}
-	case []any:
-		for _, item := range value {
-			addScalars(scalars, item)
-		}
-	default:
-		scalars[fmt.Sprint(value)] = true
 	}
 }
 

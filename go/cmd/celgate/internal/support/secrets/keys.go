@@ -7,6 +7,8 @@ import (
 	"strings"
 
 	"k8s.io/apimachinery/pkg/util/validation"
+
+	"github.com/celgate/celgate/go/cmd/celgate/internal/support/jsontree"
 )
 
 // addStrayKeys is for the data of a Secret from a malformed env file, where a line without "=" becomes a key. Such a line
@@ -41,19 +43,14 @@ func (v *Values) addKey(key string) {
 func (v *Values) HasKey(key string) bool { return v.keys[key] }
 
 // HideKeys applies Hide to the keys of all maps in a decoded JSON value. A template may use a value as a key.
-func (v *Values) HideKeys(value any) {
-	switch value := value.(type) {
-	case map[string]any:
-		for key, inner := range maps.Clone(value) {
-			v.HideKeys(inner)
+func (v *Values) HideKeys(tree any) {
+	jsontree.Walk(tree, func(value any) {
+		fields, _ := value.(map[string]any)
+		for key, inner := range maps.Clone(fields) {
 			if hidden := v.Hide(key); hidden != key {
-				delete(value, key)
-				value[hidden] = inner
+				delete(fields, key)
+				fields[hidden] = inner
 			}
 		}
-	case []any:
-		for _, element := range value {
-			v.HideKeys(element)
-		}
-	}
+	})
 }

@@ -19,6 +19,8 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 	utiljson "k8s.io/apimachinery/pkg/util/json"
 	api "k8s.io/kubernetes/pkg/apis/core"
+
+	"github.com/celgate/celgate/go/cmd/celgate/internal/support/jsontree"
 )
 
 // Hidden is printed in place of a value.
@@ -113,24 +115,18 @@ func (v *Values) addManifest(manifest map[string]any) {
 }
 
 // AddTree adds the scalars of a decoded JSON value. Those in base64 are also added decoded.
-func (v *Values) AddTree(value any) {
-	switch value := value.(type) {
-	case nil:
-	case map[string]any:
-		for _, inner := range value {
-			v.AddTree(inner)
+func (v *Values) AddTree(tree any) {
+	jsontree.Walk(tree, func(value any) {
+		switch value.(type) {
+		case nil, map[string]any, []any:
+			return
 		}
-	case []any:
-		for _, element := range value {
-			v.AddTree(element)
-		}
-	default:
 		text := fmt.Sprint(value)
 		v.Add(text)
 		if decoded, err := base64.StdEncoding.DecodeString(text); err == nil && utf8.Valid(decoded) {
 			v.Add(string(decoded))
 		}
-	}
+	})
 }
 
 // AddAll adds the values of another set, which may be nil.
