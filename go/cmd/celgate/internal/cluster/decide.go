@@ -11,6 +11,7 @@ import (
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster/apiserver"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster/diagnosis"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/support/lists"
 )
 
 // imposedFinalizer matches the server's warning about the name of a finalizer that Argo CD has chosen, and not the user.
@@ -28,11 +29,8 @@ func (a *attempt) decide() (err error) {
 		}
 		unknown = append(unknown, answer.Unknown...)
 		v.Assumptions = append(v.Assumptions, answer.Assumptions...)
-		for _, warning := range answer.Warnings {
-			if !slices.Contains(v.Warnings, warning) && !imposedFinalizer.MatchString(warning) {
-				v.Warnings = append(v.Warnings, warning)
-			}
-		}
+		ofUser := slices.DeleteFunc(slices.Clone(answer.Warnings), imposedFinalizer.MatchString)
+		v.Warnings = lists.AppendNew(v.Warnings, ofUser...)
 	}
 	v.Warnings = append(v.Warnings, a.result.Warnings...)
 	if decisive != nil {

@@ -8,6 +8,7 @@ import (
 	v1 "k8s.io/api/admissionregistration/v1"
 	"k8s.io/apimachinery/pkg/api/meta"
 	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apimachinery/pkg/util/sets"
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/check/assessment"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster"
@@ -115,11 +116,8 @@ func (p *policyUse) warnings(hasUnseenObjects bool) []string {
 // missedByClusters returns files outside the clusters with resources that the clusters' policies are for.
 func (p *policyUse) missedByClusters() (names []string) {
 	for resource, file := range p.outside {
-		has := func(list []string, name string) bool {
-			return slices.Contains(list, name) || slices.Contains(list, "*")
-		}
 		matches := func(rule v1.NamedRuleWithOperations) bool {
-			return has(rule.APIGroups, resource.Group) && has(rule.Resources, resource.Resource)
+			return sets.New(rule.APIGroups...).HasAny("*", resource.Group) && sets.New(rule.Resources...).HasAny("*", resource.Resource)
 		}
 		for _, policy := range p.ofClusters {
 			if constraints := policy.Spec.MatchConstraints; constraints != nil && slices.ContainsFunc(constraints.ResourceRules, matches) {

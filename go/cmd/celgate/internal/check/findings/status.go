@@ -64,11 +64,8 @@ func (s *Summary) overview() report.Overview {
 	add(s.Pods.Denied, "Pod denied", "Pods denied")
 	add(s.Warned+s.stillWarned+s.Pods.Warned+s.Comparison.warnings(), "warning", "warnings")
 	add(s.Comparison.blocked, "changed object still denied", "changed objects still denied")
-	unchecked := 0
-	for _, u := range s.Unchecked {
-		count(&unchecked, u.failsAnyway || !u.isWaived())
-	}
-	add(unchecked, "not checked", "not checked")
+	unchecked := lists.Filter(s.Unchecked, func(u *Unchecked) bool { return u.failsAnyway || !u.isWaived() })
+	add(len(unchecked), "not checked", "not checked")
 
 	o := report.Overview{Verdict: verdicts[s.Status()], Base: s.Comparison.Base, Counts: s.objectCounts() + "."}
 	if !s.Comparison.IsZero() {

@@ -149,7 +149,7 @@ var suspicious = regexp.MustCompile(`[^a-z0-9./:@-]|latest`)
 // innermost chooses among the lines that contribute to a field: those with its whole value, or else with a suspicious
 // part of it, or else those that are more than a way to the others.
 func innermost(lines []*node, c clue) []*node {
-	return best(distinct(lines), func(n *node) int {
+	return best(lists.Distinct(lines), func(n *node) int {
 		if c.value == "" {
 			return 1 + rankOf(!n.isRoute())
 		}

@@ -94,18 +94,6 @@ func (n *node) isParameter() bool { return n.key == element && n.parent.key == "
 // isComputed reports whether a text has an action or a variable.
 func isComputed(text string) bool { return strings.Contains(text, "{") }
 
-// distinct returns a list without repeated elements, in linear time.
-func distinct[T comparable](all []T) (found []T) {
-	seen := map[T]bool{}
-	for _, item := range all {
-		if !seen[item] {
-			seen[item] = true
-			found = append(found, item)
-		}
-	}
-	return found
-}
-
 func filesOf(nodes []*node) []string {
-	return distinct(lists.Map(nodes, func(n *node) string { return n.file }))
+	return lists.Distinct(lists.Map(nodes, func(n *node) string { return n.file }))
 }

@@ -41,7 +41,7 @@ func (t *tracer) reach(builds []deployment.Build) {
 			t.add(t.objectAt(s.Place)...)
 		}
 	}
-	t.inputs = distinct(t.inputs)
+	t.inputs = lists.Distinct(t.inputs)
 }
 
 // isOtherValues reports whether a file beside a chart has values that the unit does not name. Helm loads it anyway.

@@ -133,9 +133,7 @@ func (e *exchange) finish(r *httptest.ResponseRecorder) (*Answer, error) {
 	if len(errs) > 0 {
 		return nil, fmt.Errorf("warnings: %w", errs[0])
 	}
-	for _, warning := range warnings {
-		a.Warnings = append(a.Warnings, warning.Text)
-	}
+	a.Warnings = lists.Map(warnings, func(w utilnet.WarningHeader) string { return w.Text })
 	slices.Sort(e.warnings)
 	for _, text := range slices.Compact(e.warnings) {
 		if !slices.Contains(a.Warnings, text) {

@@ -3,6 +3,7 @@ package apiserver
 import (
 	"cmp"
 	"fmt"
+	"maps"
 	"regexp"
 	"slices"
 	"sync"
@@ -17,6 +18,7 @@ import (
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/kube/kubeversion"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/kube/policyset"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/support/lists"
 	"github.com/celgate/celgate/go/internal/trace"
 )
 
@@ -164,14 +166,9 @@ func readsLabels(constraints *v1.MatchResources, wanted func(key string) bool) b
 	if constraints == nil || constraints.NamespaceSelector == nil {
 		return false
 	}
-	for key := range constraints.NamespaceSelector.MatchLabels {
-		if wanted(key) {
-			return true
-		}
-	}
-	return slices.ContainsFunc(constraints.NamespaceSelector.MatchExpressions, func(r metav1.LabelSelectorRequirement) bool {
-		return wanted(r.Key)
-	})
+	keys := lists.Map(constraints.NamespaceSelector.MatchExpressions, func(r metav1.LabelSelectorRequirement) string { return r.Key })
+	keys = slices.AppendSeq(keys, maps.Keys(constraints.NamespaceSelector.MatchLabels))
+	return slices.ContainsFunc(keys, wanted)
 }
 
 // noteMissingParams records params that may exist in the cluster: their kind has no known CRD, or a binding's selector

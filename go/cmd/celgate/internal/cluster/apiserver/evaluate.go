@@ -1,6 +1,7 @@
 package apiserver
 
 import (
+	"cmp"
 	"context"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -71,10 +72,7 @@ func (r *Admission) attributes(object runtime.Object) admission.Attributes {
 		admission.Update: &metav1.UpdateOptions{TypeMeta: metav1.TypeMeta{APIVersion: "meta.k8s.io/v1", Kind: "UpdateOptions"}},
 		admission.Delete: &metav1.DeleteOptions{TypeMeta: metav1.TypeMeta{APIVersion: "meta.k8s.io/v1", Kind: "DeleteOptions"}},
 	}[r.Operation]
-	sender := r.User
-	if sender == nil {
-		sender = administrator
-	}
+	sender := cmp.Or[user.Info](r.User, administrator)
 	return admission.NewAttributesRecord(object, r.OldObject, r.Kind, r.Namespace, r.Name, r.Resource, r.Subresource, r.Operation, options, false, sender)
 }
 

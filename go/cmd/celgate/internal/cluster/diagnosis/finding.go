@@ -114,15 +114,9 @@ const (
 
 // Added returns the findings on an object that its old version lacks.
 func Added(old, current []Finding) []Finding {
-	idsOf := func(all []Finding) sets.Set[string] {
-		ids := sets.New[string]()
-		for _, f := range all {
-			ids.Insert(f.ID)
-		}
-		return ids
-	}
-	oldIDs := idsOf(old)
-	currentIDs := idsOf(current)
+	idOf := func(f Finding) string { return f.ID }
+	oldIDs := sets.New(lists.Map(old, idOf)...)
+	currentIDs := sets.New(lists.Map(current, idOf)...)
 	return lists.Filter(current, func(f Finding) bool {
 		continues := func(before Finding) bool { return before.breach.covers(f.breach, !currentIDs.Has(before.ID)) }
 		return !oldIDs.Has(f.ID) && (f.breach == nil || !slices.ContainsFunc(old, continues))

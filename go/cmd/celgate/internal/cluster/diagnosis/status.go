@@ -11,7 +11,8 @@ import (
 	"strings"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/util/sets"
+
+	"github.com/celgate/celgate/go/cmd/celgate/internal/support/lists"
 )
 
 // rejected is the rule of a finding for which the server gives neither a cause's type nor a reason.
@@ -261,13 +262,6 @@ var inMap = regexp.MustCompile(`(\.resources)\..*|\[[^\]]*[^\]\d][^\]]*\]$`)
 
 // listOf mirrors the text of an aggregate of errors.
 func listOf(causes []metav1.StatusCause) string {
-	var parts []string
-	seen := sets.New[string]()
-	for _, cause := range causes {
-		if part := cause.Field + ": " + cause.Message; !seen.Has(part) {
-			seen.Insert(part)
-			parts = append(parts, part)
-		}
-	}
-	return "[" + strings.Join(parts, ", ") + "]"
+	parts := lists.Map(causes, func(c metav1.StatusCause) string { return c.Field + ": " + c.Message })
+	return "[" + strings.Join(lists.Distinct(parts), ", ") + "]"
 }

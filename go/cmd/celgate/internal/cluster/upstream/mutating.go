@@ -13,6 +13,7 @@ import (
 	"k8s.io/apiserver/pkg/authorization/authorizer"
 	"k8s.io/client-go/kubernetes"
 
+	"github.com/celgate/celgate/go/cmd/celgate/internal/support/lists"
 	"github.com/celgate/celgate/go/internal/ordered"
 	"github.com/celgate/celgate/go/internal/trace"
 )
@@ -41,10 +42,7 @@ func observeMutations(hook *mutating.PolicyHook, next func() *trace.Evaluation) 
 	evaluator := hook.Evaluator
 	current := &invocation{conditions: evaluator.Matcher, policy: hook.Policy, next: next}
 	evaluator.Matcher = current
-	evaluator.Mutators = nil
-	for _, mutator := range hook.Evaluator.Mutators {
-		evaluator.Mutators = append(evaluator.Mutators, patcher{mutator, current})
-	}
+	evaluator.Mutators = lists.Map(evaluator.Mutators, func(p patch.Patcher) patch.Patcher { return patcher{p, current} })
 	return evaluator
 }
 

@@ -15,6 +15,7 @@ import (
 	"k8s.io/client-go/kubernetes"
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/kube/policyset"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/support/lists"
 	"github.com/celgate/celgate/go/internal/ordered"
 )
 
@@ -65,9 +66,7 @@ func (s *source[P, B, E]) Refresh(context.Context) {
 		}
 		s.compiled[policy] = evaluator
 		hook := generic.PolicyHook[P, B, E]{Policy: policy, Evaluator: evaluator, DynamicClient: s.dynamic, RESTMapper: s.mapper}
-		for _, binding := range p.Bindings {
-			hook.Bindings = append(hook.Bindings, binding.Object.(B))
-		}
+		hook.Bindings = lists.Map(p.Bindings, func(b *policyset.Binding) B { return b.Object.(B) })
 		if kind := p.Spec.ParamKind; kind != nil {
 			hook.ParamInformer, hook.ParamScope, hook.ConfigurationError = s.params(schema.FromAPIVersionAndKind(kind.APIVersion, kind.Kind))
 		}

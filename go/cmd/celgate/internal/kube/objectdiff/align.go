@@ -4,6 +4,8 @@ import (
 	"encoding/json"
 
 	"github.com/pmezard/go-difflib/difflib"
+
+	"github.com/celgate/celgate/go/cmd/celgate/internal/support/lists"
 )
 
 // Pair has the indexes of an element in two lists. An index is -1 if that list lacks the element.
@@ -11,7 +13,7 @@ type Pair struct{ Before, After int }
 
 // Align pairs the elements of two lists for a reader. Unlike in a patch, elements with different names are never paired.
 func Align(before, after []any) (pairs []Pair) {
-	for _, block := range difflib.NewMatcher(identities(before), identities(after)).GetOpCodes() {
+	for _, block := range difflib.NewMatcher(lists.Map(before, identity), lists.Map(after, identity)).GetOpCodes() {
 		i := block.I1
 		j := block.J1
 		for i < block.I2 || j < block.J2 {
@@ -32,14 +34,10 @@ func Align(before, after []any) (pairs []Pair) {
 	return pairs
 }
 
-func identities(list []any) []string {
-	found := make([]string, len(list))
-	for i, element := range list {
-		found[i] = Name(element)
-		if found[i] == "" {
-			encoded, _ := json.Marshal(element) // it was decoded from JSON
-			found[i] = string(encoded)
-		}
+func identity(element any) string {
+	if name := Name(element); name != "" {
+		return name
 	}
-	return found
+	encoded, _ := json.Marshal(element) // it was decoded from JSON
+	return string(encoded)
 }

@@ -9,6 +9,8 @@ import (
 	"strings"
 
 	yamlv3 "go.yaml.in/yaml/v3"
+
+	"github.com/celgate/celgate/go/cmd/celgate/internal/support/lists"
 )
 
 // maxText is the maximum length of a map or list that is printed on one line.
@@ -91,11 +93,7 @@ func Text(value any) string {
 		}
 		return "{" + strings.Join(fields, ", ") + "}"
 	case []any:
-		var elements []string
-		for _, element := range value {
-			elements = append(elements, Text(element))
-		}
-		return "[" + strings.Join(elements, ", ") + "]"
+		return "[" + strings.Join(lists.Map(value, Text), ", ") + "]"
 	}
 	var text strings.Builder
 	encoder := json.NewEncoder(&text)

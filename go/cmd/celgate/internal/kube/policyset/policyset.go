@@ -83,10 +83,7 @@ func kind(mutating bool) string {
 
 // Binding returns the binding with the given name, or nil.
 func (p *Policy) Binding(name string) *Binding {
-	if at := slices.IndexFunc(p.Bindings, func(b *Binding) bool { return b.Name == name }); at >= 0 {
-		return p.Bindings[at]
-	}
-	return nil
+	return lists.Find(p.Bindings, func(b *Binding) bool { return b.Name == name })
 }
 
 // Set has the policies of a server.

@@ -57,3 +57,15 @@ func AppendNew[T comparable](list []T, elements ...T) []T {
 	}
 	return list
 }
+
+// Distinct returns a list without repeated elements, in linear time.
+func Distinct[T comparable](all []T) (found []T) {
+	seen := map[T]bool{}
+	for _, element := range all {
+		if !seen[element] {
+			seen[element] = true
+			found = append(found, element)
+		}
+	}
+	return found
+}
