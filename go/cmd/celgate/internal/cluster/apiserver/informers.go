@@ -7,6 +7,7 @@ import (
 	"sync"
 
 	"k8s.io/apimachinery/pkg/api/meta"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
@@ -168,9 +169,7 @@ func inVersion(object runtime.Object, kind schema.GroupVersionKind) runtime.Obje
 		}
 		converted.GetObjectKind().SetGroupVersionKind(schema.GroupVersionKind{})
 	}
-	if accessor, err := meta.Accessor(converted); err == nil {
-		accessor.SetManagedFields(nil)
-	}
+	converted.(metav1.Object).SetManagedFields(nil)
 	return converted
 }
 

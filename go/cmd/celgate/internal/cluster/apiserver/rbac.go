@@ -83,10 +83,7 @@ func (r clusterRoles) GetClusterRole(_ context.Context, name string) (*rbacv1.Cl
 	if err != nil || role.AggregationRule == nil || len(role.Rules) > 0 {
 		return role, err
 	}
-	known, err := r.List(labels.Everything())
-	if err != nil {
-		return nil, err
-	}
+	known, _ := r.List(labels.Everything()) // each has metadata
 	all := maps.Clone(bootstrapRoles())
 	for _, role := range known {
 		all[role.Name] = role

@@ -139,10 +139,7 @@ func (s *tableStorage) GetList(_ context.Context, key string, options storage.Li
 	if err := meta.SetList(list, items); err != nil {
 		return err
 	}
-	version, err := s.GetCurrentResourceVersion(context.Background())
-	if err != nil {
-		return err
-	}
+	version, _ := s.GetCurrentResourceVersion(context.Background()) // it cannot fail
 	return s.Versioner().UpdateList(list, version, "", nil)
 }
 

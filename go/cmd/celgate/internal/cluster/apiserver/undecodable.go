@@ -20,10 +20,7 @@ func (s *Server) Undecodable(object *unstructured.Unstructured) ([]diagnosis.Fin
 	if err != nil {
 		return nil, nil // a Scale or an Eviction, which is no resource
 	}
-	group, err := s.group(kind.Group)
-	if err != nil {
-		return nil, err
-	}
+	group, _ := s.group(kind.Group) // Find has built it
 	if group == nil {
 		return s.undecodableInCustom(object, mapping.Resource.GroupResource())
 	}

@@ -90,8 +90,9 @@ func ExpressionOf(mutation v1.Mutation) string {
 }
 
 // newParser returns a parser without macros, so that trees are as the author wrote them.
-var newParser = sync.OnceValues(func() (*parser.Parser, error) {
-	return parser.NewParser(parser.EnableOptionalSyntax(true), parser.EnableIdentEscapeSyntax(true))
+var newParser = sync.OnceValue(func() *parser.Parser {
+	p, _ := parser.NewParser(parser.EnableOptionalSyntax(true), parser.EnableIdentEscapeSyntax(true)) // these options cannot fail
+	return p
 })
 
 // Parse returns the syntax tree of an expression, in which macros are calls. It is nil if the syntax is wrong.
@@ -99,11 +100,7 @@ func (e *Expression) Parse() *celast.AST { return Parse(e.Text) }
 
 // Parse is Expression.Parse for any text.
 func Parse(text string) *celast.AST {
-	p, err := newParser()
-	if err != nil {
-		return nil
-	}
-	tree, errs := p.Parse(common.NewTextSource(text))
+	tree, errs := newParser().Parse(common.NewTextSource(text))
 	if len(errs.GetErrors()) > 0 {
 		return nil
 	}
