@@ -169,15 +169,18 @@ func (c *Cluster) Replace(object *unstructured.Unstructured) (restore func(), er
 		return nil, err
 	}
 	c.setNamespace(mapping, object)
-	undo, err := c.server.Replace(object.DeepCopy())
-	if err != nil {
+	rollback := c.server.Checkpoint()
+	if err := c.server.Add(object.DeepCopy()); err != nil {
+		rollback()
 		return nil, err
 	}
+	c.server.Refresh()
 	key := keyOf(mapping, object)
 	before := c.oldVersions[key]
 	c.oldVersions[key] = &oldVersion{object: object, isOld: true}
 	return func() {
-		undo()
+		rollback()
+		c.server.Refresh()
 		c.oldVersions[key] = before
 	}, nil
 }

@@ -79,20 +79,6 @@ func (s *Server) complete(object *unstructured.Unstructured, mapping *meta.RESTM
 // Remove removes an object without a request. Key is "namespace/name" or "name".
 func (s *Server) Remove(resource schema.GroupResource, key string) { s.table(resource).set(key, nil) }
 
-// Replace adds an object to the running server, and returns a function that restores the old version.
-func (s *Server) Replace(object *unstructured.Unstructured) (restore func(), err error) {
-	rollback := s.Checkpoint()
-	if err := s.Add(object); err != nil {
-		rollback()
-		return nil, err
-	}
-	s.Refresh()
-	return func() {
-		rollback()
-		s.Refresh()
-	}, nil
-}
-
 // Checkpoint returns a function that removes all objects that are added from now on, and restores those that they replace.
 // Checkpoints nest. Changes to policies and params need Refresh.
 func (s *Server) Checkpoint() (rollback func()) {
@@ -167,7 +153,7 @@ func (s *Server) decode(object *unstructured.Unstructured, resource schema.Group
 		return object, s.setDefaults(object, resource)
 	}
 	internal := schema.GroupVersion{Group: resource.Group, Version: runtime.APIVersionInternal}
-	decoded, err := runtime.Decode(codecsOf(resource.Group).UniversalDecoder(internal), data)
+	decoded, err := runtime.Decode(typesOf(resource.Group).codecs.UniversalDecoder(internal), data)
 	if definition, ok := decoded.(*apiextensions.CustomResourceDefinition); ok {
 		establish(definition)
 	}

@@ -30,10 +30,6 @@ type table struct {
 	informers []*informer
 }
 
-func newObjects() *objects {
-	return &objects{tables: map[string]*table{}, version: 1}
-}
-
 func (o *objects) table(prefix string) *table {
 	o.lock.Lock()
 	defer o.lock.Unlock()

@@ -42,8 +42,8 @@ type Request struct {
 	Absent string
 }
 
-// httpRequest returns the request as a client would send it.
-func (r *Request) httpRequest(ctx context.Context) (*http.Request, error) {
+// Send sends a request to the server, as a client would.
+func (s *Session) Send(ctx context.Context, r *Request) (*Answer, error) {
 	sent, err := http.NewRequestWithContext(ctx, r.Method, r.URL(), bytes.NewReader(r.Body))
 	if err != nil {
 		return nil, err
@@ -52,7 +52,8 @@ func (r *Request) httpRequest(ctx context.Context) (*http.Request, error) {
 	sent.Header.Set("Accept", cmp.Or(r.Accept, "application/json"))
 	sent.Header.Set("User-Agent", cmp.Or(r.UserAgent, "kubectl"))
 	impersonate(sent, &user.DefaultInfo{Name: r.User, UID: r.UID, Groups: r.Groups, Extra: r.Extra})
-	return sent, nil
+	answer, _, err := s.do(sent)
+	return answer, err
 }
 
 func impersonate(r *http.Request, sender *user.DefaultInfo) {

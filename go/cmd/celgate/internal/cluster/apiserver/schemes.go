@@ -58,8 +58,6 @@ func typesOf(group string) *builtIn {
 
 func schemeOf(group string) *runtime.Scheme { return typesOf(group).scheme }
 
-func codecsOf(group string) serializer.CodecFactory { return typesOf(group).codecs }
-
 // IsBuiltIn reports whether Kubernetes itself has an API group. The server need not serve it.
 func IsBuiltIn(group string) bool { return schemeOf(group).IsGroupRegistered(group) }
 

@@ -95,9 +95,10 @@ const maxBody = 3 * 1024 * 1024
 func New() (*Server, error) {
 	kubeversion.Fix()
 	s := &Server{
-		Upstream: Engine() == "upstream", objects: newObjects(), enabled: controlplane.DefaultAPIResourceConfigSource(), assumedNamespaces: map[string]bool{},
+		Upstream: Engine() == "upstream", enabled: controlplane.DefaultAPIResourceConfigSource(), assumedNamespaces: map[string]bool{},
 		inputs: map[runtime.Object]*inputs{}, arbitrary: map[types.UID][]string{}, acceptsCBOR: enableCBOR(),
 	}
+	s.objects = &objects{tables: map[string]*table{}, version: 1}
 	s.groups.byName = map[string]*apiGroup{}
 	s.groups.handlers = map[schema.GroupResource]http.Handler{}
 	s.ctx, s.cancel = context.WithCancel(context.Background())
@@ -152,7 +153,7 @@ func (s *Server) table(resource schema.GroupResource) *table {
 // GetRESTOptions implements generic.RESTOptionsGetter.
 func (s *Server) GetRESTOptions(resource schema.GroupResource, example runtime.Object) (generic.RESTOptions, error) {
 	if schemeOf(resource.Group) != legacyscheme.Scheme {
-		codec := codecsOf(resource.Group).LegacyCodec(schema.GroupVersion{Group: resource.Group, Version: "v1"})
+		codec := typesOf(resource.Group).codecs.LegacyCodec(schema.GroupVersion{Group: resource.Group, Version: "v1"})
 		return s.restOptions(storagebackend.NewDefaultConfig("/registry", codec).ForResource(resource)), nil
 	}
 	config, err := s.storageFactory.NewConfig(resource, example)

@@ -236,16 +236,6 @@ func (s *Session) WithoutPolicies() (end func()) {
 	return func() { s.preparing = false }
 }
 
-// Send sends a request to the server.
-func (s *Session) Send(ctx context.Context, r *Request) (*Answer, error) {
-	sent, err := r.httpRequest(ctx)
-	if err != nil {
-		return nil, err
-	}
-	answer, _, err := s.do(sent)
-	return answer, err
-}
-
 // Transport returns a client transport for this session. A nil or unnamed sender is an administrator.
 func (s *Session) Transport(sender *user.DefaultInfo) http.RoundTripper {
 	return transportFunc(func(r *http.Request) (*http.Response, error) {

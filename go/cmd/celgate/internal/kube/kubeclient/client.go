@@ -78,13 +78,6 @@ type Result struct {
 	Warnings []string
 }
 
-func (c *Client) info(object *unstructured.Unstructured) *resource.Info {
-	return &resource.Info{
-		Client: c.rest, Mapping: c.mapping, Namespace: object.GetNamespace(), Name: object.GetName(), ResourceVersion: object.GetResourceVersion(),
-		Object: object.DeepCopy(),
-	}
-}
-
 func (c *Client) validation() string { return cmp.Or(c.FieldValidation, metav1.FieldValidationStrict) }
 
 func (c *Client) helper(manager string) *resource.Helper {
@@ -115,7 +108,10 @@ func (c *Client) Apply(object *unstructured.Unstructured) (Result, error) {
 	if c.DryRun {
 		o.DryRunStrategy = cmdutil.DryRunServer
 	}
-	info := c.info(object)
+	info := &resource.Info{
+		Client: c.rest, Mapping: c.mapping, Namespace: object.GetNamespace(), Name: object.GetName(), ResourceVersion: object.GetResourceVersion(),
+		Object: object.DeepCopy(),
+	}
 	o.SetObjects([]*resource.Info{info})
 	err := o.Run()
 	result := Result{Object: info.Object}

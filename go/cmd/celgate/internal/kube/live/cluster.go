@@ -51,7 +51,10 @@ type Cluster struct {
 	client    *rest.RESTClient
 
 	resources *Resources
-	problems  problems
+	// problems are the read errors other than missing permissions.
+	problems []string
+	// missing are the permissions that the user does not have, with all resources of a verb and a namespace in one.
+	missing []permissionError
 }
 
 // Connect returns the cluster that the options name. It sends no request.

@@ -204,7 +204,7 @@ func (c *Cluster) EachParam(ctx context.Context, params *Params, do func(*unstru
 	if err != nil {
 		return err
 	}
-	read := map[schema.GroupVersionKind]map[Selection]bool{}
+	read := map[[2]any]bool{} // by kind and selection
 	for _, bound := range params.bindings {
 		kind := params.kinds[bound.policy]
 		resource := known.OfKind(kind)
@@ -223,13 +223,11 @@ func (c *Cluster) EachParam(ctx context.Context, params *Params, do func(*unstru
 		} else if selector, err := metav1.LabelSelectorAsSelector(bound.ref.Selector); err == nil {
 			selection.Labels = selector.String()
 		}
-		if read[kind][selection] {
+		key := [2]any{kind, selection}
+		if read[key] {
 			continue
 		}
-		if read[kind] == nil {
-			read[kind] = map[Selection]bool{}
-		}
-		read[kind][selection] = true
+		read[key] = true
 		if err := c.each(ctx, *resource, selection, do); err != nil {
 			return err
 		}

@@ -14,13 +14,6 @@ import (
 	"github.com/celgate/celgate/go/cmd/celgate/internal/support/lists"
 )
 
-// problems collects read errors.
-type problems struct {
-	texts []string
-	// missing are the permissions that the user does not have, with all resources of a verb and a namespace in one.
-	missing []permissionError
-}
-
 // permissionError is a missing permission.
 type permissionError struct {
 	verb, namespace string
@@ -37,8 +30,8 @@ func (e *permissionError) Error() string {
 
 // Problems returns human-readable descriptions of the read errors so far.
 func (c *Cluster) Problems() []string {
-	texts := slices.Clone(c.problems.texts)
-	for _, missing := range c.problems.missing {
+	texts := slices.Clone(c.problems)
+	for _, missing := range c.missing {
 		texts = append(texts, missing.Error())
 	}
 	return texts
@@ -46,17 +39,16 @@ func (c *Cluster) Problems() []string {
 
 // Add records a read error.
 func (c *Cluster) Add(problem error) {
-	p := &c.problems
 	denied, ok := errors.AsType[*permissionError](problem)
 	if !ok {
-		p.texts = lists.AppendNew(p.texts, problem.Error())
+		c.problems = lists.AppendNew(c.problems, problem.Error())
 		return
 	}
 	isSame := func(e permissionError) bool { return e.verb == denied.verb && e.namespace == denied.namespace }
-	if at := slices.IndexFunc(p.missing, isSame); at >= 0 {
-		p.missing[at].resources = lists.AppendNew(p.missing[at].resources, denied.resources...)
+	if at := slices.IndexFunc(c.missing, isSame); at >= 0 {
+		c.missing[at].resources = lists.AppendNew(c.missing[at].resources, denied.resources...)
 	} else {
-		p.missing = append(p.missing, *denied)
+		c.missing = append(c.missing, *denied)
 	}
 }
 
