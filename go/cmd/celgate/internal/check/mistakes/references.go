@@ -11,6 +11,7 @@ import (
 
 	"k8s.io/apimachinery/pkg/util/sets"
 
+	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster/apiserver"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/cause"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/deployment"
@@ -43,8 +44,7 @@ type BrokenReferences struct {
 
 // Provides reports whether one of some objects is a target, or stands for it.
 func Provides(objects []*Object, target Target) bool {
-	mentions := func(o *Object) bool { return strings.Contains(o.JSON, strconv.Quote(target.Name)) }
-	return newInventory(lists.Filter(objects, mentions)).satisfies(need{Target: target})
+	return newInventory(lists.Filter(objects, target.isNamedBy)).satisfies(need{Target: target})
 }
 
 // BrokenReferences compares the versions.
@@ -52,7 +52,8 @@ func (c *ObjectsChange) BrokenReferences() (broken BrokenReferences) {
 	old := newInventory(c.Old)
 	current := newInventory(c.New)
 	needOf := func(r reference) need { return r.need }
-	added := sets.New(lists.Map(current.references, needOf)...).Delete(lists.Map(old.references, needOf)...)
+	deployed := lists.Filter(old.references, func(r reference) bool { return r.from.Verdict.Decision != cluster.Denied })
+	added := sets.New(lists.Map(current.references, needOf)...).Delete(lists.Map(deployed, needOf)...)
 	for target, providers := range old.providers {
 		isLost := func(entry string) bool { return !current.satisfies(need{target, entry}) }
 		if slices.ContainsFunc(append(providers[0].entries.UnsortedList(), ""), isLost) {
@@ -70,8 +71,8 @@ func (c *ObjectsChange) BrokenReferences() (broken BrokenReferences) {
 		isLost := old.satisfies(r.need)
 		exists := all.providers[r.Target] != nil
 		creators := all.creators
-		if isLost { // only a changed object can take over
-			creators = current.creators
+		if isLost {
+			creators = lists.Filter(current.creators, func(o *Object) bool { return r.mayPassTo(o, old) })
 		}
 		switch {
 		case all.satisfies(r.need), !isLost && !added.Has(r.need), strings.Contains(r.Name+r.entry, "${"), r.Name == rootCA:
@@ -210,15 +211,22 @@ func (o *Object) mayCreateTargets() bool {
 
 // mayComeFrom is for an object that may create targets.
 func (t Target) mayComeFrom(o *Object) bool {
-	isNamed := strings.Contains(o.JSON, strconv.Quote(t.Name))
 	switch {
 	case strings.Contains(o.Name, "${"):
 		return manifests.MayExpandTo(o.Name, t.Name)
 	case o.Kind.Kind == "StatefulSet":
 		return t.Kind == claim && strings.Contains(t.Name, "-"+o.Name+"-")
-	case isNamed:
+	case t.isNamedBy(o):
 		return t.Kind == secret || t.Kind == configMap || !fillingAnnotation.MatchString(o.JSON)
 	}
 	isNamedAfter := strings.HasPrefix(t.Name, o.Name+"-") || strings.HasSuffix(t.Name, "-"+o.Name)
 	return isNamedAfter && o.Namespace == t.Namespace && !fillingAnnotation.MatchString(o.JSON)
+}
+
+func (t Target) isNamedBy(o *Object) bool { return strings.Contains(o.JSON, strconv.Quote(t.Name)) }
+
+// mayPassTo reports whether a changed object may take over a removed target. It must be new, or one of its versions must name that.
+func (t Target) mayPassTo(o *Object, old *inventory) bool {
+	before := lists.Find(old.creators, func(other *Object) bool { return other.Kind == o.Kind && other.Namespace == o.Namespace && other.Name == o.Name })
+	return before == nil || t.isNamedBy(before) || t.isNamedBy(o) || o.Kind.Kind == "StatefulSet"
 }
