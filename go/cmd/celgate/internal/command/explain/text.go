@@ -35,7 +35,7 @@ func (e *Explanation) Text(full bool) string {
 	for _, p := range policies {
 		summary := p.summary()
 		if group := groups[summary]; summary != "" && !full && (p.uneventful || len(group) > maxSameReason) {
-			if group[0].Name == p.Name {
+			if group[0] == p {
 				names := lists.Map(group, func(p *Policy) string { return p.Name })
 				closing = append(closing,
 					display.Shorten(fmt.Sprintf("%s: %s", display.Count(len(names), "policy", "policies"), summary), maxLine),

@@ -4,6 +4,7 @@ import (
 	_ "embed"
 	"encoding/json"
 	"fmt"
+	"maps"
 	"net/http"
 	"slices"
 	"strings"
@@ -81,8 +82,9 @@ func (l *linter) addSamples() error {
 		l.addSample(object)
 	}
 	for _, definition := range l.definitions {
-		for kind, props := range schemasOf(definition) {
-			l.addSample(sampleOf(kind, props))
+		schemas := schemasOf(definition)
+		for _, kind := range slices.SortedFunc(maps.Keys(schemas), func(a, b schema.GroupVersionKind) int { return strings.Compare(a.Version, b.Version) }) {
+			l.addSample(sampleOf(kind, schemas[kind]))
 		}
 	}
 	for _, other := range l.others {

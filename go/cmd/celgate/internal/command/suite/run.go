@@ -83,6 +83,9 @@ func (r *Run) Suite(ctx context.Context, path string) error {
 			// A test without a user means the default one.
 			summary.Assume(lists.Filter(o.Assumptions, func(a apiserver.Assumption) bool { return a.Fact != apiserver.DefaultUser }))
 		}
+		if r.Update && test.problem == nil && test.needsSeveralUpdates() {
+			test.problem = errors.New("its objects have different results, so it is not updated. Split it into several tests")
+		}
 		if r.Update && test.problem == nil && test.Stored != "" {
 			test.problem = s.writeStored(test, r.Notes)
 		}

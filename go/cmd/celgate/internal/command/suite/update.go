@@ -5,6 +5,7 @@ import (
 	"cmp"
 	"fmt"
 	"io"
+	"reflect"
 	"slices"
 	"strings"
 
@@ -41,6 +42,12 @@ func (s *Suite) write(name string, content []byte, notes io.Writer) error {
 	}
 	fmt.Fprintf(notes, "Wrote %s.\n", display.Printable(name))
 	return nil
+}
+
+// needsSeveralUpdates reports whether a test fails, and no single expectation fits all its objects.
+func (t *Test) needsSeveralUpdates() bool {
+	differs := func(o *objectResult) bool { return !reflect.DeepEqual(t.updates(o), t.updates(t.objectResults[0])) }
+	return len(t.failures()) > 0 && slices.ContainsFunc(t.objectResults[1:], differs)
 }
 
 // updates returns the fields that must change for the test to expect a result.
