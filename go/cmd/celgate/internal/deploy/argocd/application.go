@@ -194,8 +194,8 @@ func (a *application) planSync() {
 	for _, t := range a.tasks {
 		t.IsReplaced = t.IsReplaced || a.hasOption("Replace=true")
 		a.result.Objects = append(a.result.Objects, t.Object)
-		isForced := (t.Key.Kind == "Service" || t.IsReplaced) && hasOwnOption(t.Document().Object, "Force=true")
-		a.result.MayRecreate = a.result.MayRecreate || isForced || t.IsDeletedOnFailure
+		isForced := t.Key.Kind == "Service" && hasOwnOption(t.Document().Object, "Force=true")
+		a.result.MayRecreate = a.result.MayRecreate || isForced || t.IsReplaced || t.IsHook
 	}
 	a.result.SendsOnlyChanges = a.hasOption("ApplyOutOfSyncOnly=true")
 	a.isEmpty = len(a.skipped) == 0 && !slices.ContainsFunc(a.tasks, func(t task) bool { return !t.IsHook && !t.isDestination })

@@ -96,6 +96,7 @@ type submission struct {
 	old *unstructured.Unstructured
 	// isUndeletable is true for a hook of the base that stays, as its deletion is denied.
 	isUndeletable bool
+	needsRetry    bool
 	err           error
 }
 
@@ -164,6 +165,7 @@ func (s *submission) submit(v *cluster.Response) *cluster.Response {
 	isDeletedForRetry := s.old != nil && (s.target.IsAbandoned() || s.IsDeletedOnFailure && s.retryLimit() > 0)
 	switch refused := v; {
 	case recreates, v.Decision == cluster.Denied && !v.Excepted && !hasUnknownField(v) && isDeletedForRetry:
+		s.needsRetry = !recreates
 		r.Recreate = true
 		v = s.write(r)
 		v.MarkReplaced("Argo CD", refused)
@@ -191,13 +193,13 @@ func (s *submission) originOf(v *cluster.Response) deployer.Origin {
 	if s.IsHook {
 		lifecycle := deployment.Lifecycle{Role: deployment.Hook, Stays: true, Accumulates: s.accumulates() || s.isUndeletable && s.Key.Name == ""}
 		lifecycle.IsDormant = s.Phase >= syncFail || s.refusesEmptySync()
-		return deployer.Origin{Step: step, Phase: phases[s.Phase].name, Lifecycle: lifecycle}
+		return deployer.Origin{Step: step, Phase: phases[s.Phase].name, Lifecycle: lifecycle, NeedsRetry: s.needsRetry}
 	}
 	// `kubectl auth reconcile` has become another owner of the fields.
 	hasOtherOwner := s.Key.Group == rbacv1.GroupName && s.request.ServerSide && s.old != nil && kubeclient.WasApplied(s.old)
 	// Argo CD's own comparison misses the removals in an object without the annotation of client-side apply.
 	lacksAnnotation := s.replaces() || s.request.ServerSide && !s.comparesOnServer()
-	return deployer.Origin{Step: step, MayKeepFields: hasOtherOwner, MayMissRemovals: s.result.SendsOnlyChanges && lacksAnnotation}
+	return deployer.Origin{Step: step, NeedsRetry: s.needsRetry, MayKeepFields: hasOtherOwner, MayMissRemovals: s.result.SendsOnlyChanges && lacksAnnotation}
 }
 
 // comparesOnServer mirrors Argo CD's shouldUseServerSideDiff.

@@ -57,6 +57,10 @@ func (t *Transition) RaceOf(before, after *deployer.Delivery) string {
 	}
 	object := NewObject(after.Entry.Document)
 	object.Key = sentKey(after)
+	isRepeated := func(other Object) bool { return other.Key != object.Key && (other.IsHook || other.IsReplaced) }
+	if after.NeedsRetry && slices.ContainsFunc(u.Objects, isRepeated) {
+		return "it needs a retry of " + u.title() + ", which runs its hooks and replaces its objects a second time"
+	}
 	switch holder := t.old.holderOf(&object); {
 	case holder == nil:
 	case isRival(holder) && (u.controller.IsLate || holder.controller.IsLate):

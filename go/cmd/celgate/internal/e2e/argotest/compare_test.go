@@ -143,13 +143,20 @@ func (c *comparison) compareSync(name string, sync *syncResult) {
 	case slices.ContainsFunc(sync.Resources, func(r resourceResult) bool { return r.hasFailed() && c.unchecked[id(r.Kind, r.Namespace, r.Name)] }),
 		strings.Contains(sync.Error, "ComparisonError") && c.hasUnchecked(name):
 		c.counts["Applications that fail for an object that celgate reports as not checked"]++
-	case c.racing[name] && strings.Contains(sync.Error, "must not be deleted"):
-		c.counts["Applications that fail to recreate an object in a race that celgate reports"]++
+	case c.failsInRace(name):
+		c.counts["Applications that fail to recreate or replace an object in a race that celgate reports"]++
 	case c.isExcused(name):
 		c.counts["Applications skipped, as they need another that fails, or only the requested sync fails"]++
 	default:
 		c.Errorf("only Argo CD fails %s: %.500q", name, sync.Error)
 	}
+}
+
+// failsInRace reports whether a retry has failed for an object that it recreates or replaces, and celgate has reported that risk.
+func (c *comparison) failsInRace(application string) bool {
+	return c.racing[application] && slices.ContainsFunc(c.New.Syncs[application].Resources, func(r resourceResult) bool {
+		return r.hasFailed() && (strings.Contains(r.Message, "must not be deleted") || strings.Contains(r.Message, "error when replacing"))
+	})
 }
 
 func (c *comparison) hasUnchecked(application string) bool {
@@ -249,7 +256,7 @@ func (c *comparison) compareObject(f fate) {
 		c.counts["objects skipped, as celgate does not know the generated names of old hooks"]++
 	case failure >= 0 && isDenied:
 		c.counts["objects that fail in both"]++
-	case failure >= 0 && isReported && !f.isRepeated() && !c.isExcused(f.application):
+	case failure >= 0 && isReported && !f.isRepeated() && !c.isExcused(f.application) && !c.failsInRace(f.application):
 		c.Errorf("only Argo CD fails %s: %.400q", f.id, f.sent[failure].Message)
 	case f.sync.Error != "" && (len(f.sent) == 0 || f.isHook() || failure >= 0):
 		c.counts["objects skipped, as their sync has failed"]++
