@@ -14,6 +14,7 @@ import (
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster/apiserver"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/deployment"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/support/jsontree"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/support/secrets"
 )
 
@@ -90,7 +91,7 @@ func normalize(object map[string]any) {
 		decodeData(object)
 	}
 	if kind := (&unstructured.Unstructured{Object: object}).GroupVersionKind(); !apiserver.IsBuiltIn(kind.Group) {
-		markNulls(object["spec"])
+		jsontree.Walk(object["spec"], markNulls)
 	}
 }
 
@@ -101,17 +102,10 @@ type null struct{}
 func (null) MarshalJSON() ([]byte, error) { return []byte("null"), nil }
 
 func markNulls(value any) {
-	switch value := value.(type) {
-	case map[string]any:
-		for key, inner := range value {
-			markNulls(inner)
-			if inner == nil {
-				value[key] = null{}
-			}
-		}
-	case []any:
-		for _, element := range value {
-			markNulls(element)
+	fields, _ := value.(map[string]any)
+	for key, inner := range fields {
+		if inner == nil {
+			fields[key] = null{}
 		}
 	}
 }

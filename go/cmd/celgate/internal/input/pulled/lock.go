@@ -145,6 +145,8 @@ func (l Lock) Write(fsys *files.FS, name string) error {
 	text := bytes.NewBufferString("# Written by `celgate pull`. Commit this file.\n")
 	encoder := yamlv3.NewEncoder(text)
 	encoder.SetIndent(2)
-	_ = encoder.Encode(lockFile{lockFormat, sorted}) // strings always encode
+	if err := encoder.Encode(lockFile{lockFormat, sorted}); err != nil {
+		return fmt.Errorf("encoding %s: %w", name, err)
+	}
 	return fsys.WriteFile(name, text.Bytes())
 }

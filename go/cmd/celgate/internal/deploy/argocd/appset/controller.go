@@ -109,20 +109,12 @@ func create(ctx context.Context, target *deployer.Target, apps []gitops.Object, 
 		request.Options = kubeclient.Options{FieldManager: controllerName, DryRun: request.DryRun}
 	}
 	for _, app := range apps {
-		if err := target.DeployPart(app.Part(target), func(target *deployer.Target) error { return send(ctx, target, app.Document(), request) }); err != nil {
+		entry := deployment.Entry{Document: app.Document()}
+		if err := target.DeployPart(app.Part(target), func(target *deployer.Target) error { return target.Send(ctx, entry, request) }); err != nil {
 			return err
 		}
 	}
 	return nil
-}
-
-func send(ctx context.Context, target *deployer.Target, document *manifests.Document, request cluster.Request) error {
-	target.Borrow(document.Object.GroupVersionKind(), document.File)
-	v, err := target.Cluster.SendEntry(ctx, deployment.Entry{Document: document}, request)
-	if err != nil {
-		return err
-	}
-	return target.Deliver(v, deployer.Origin{})
 }
 
 // installation has the settings of Argo CD that affect ApplicationSets.

@@ -35,7 +35,7 @@ func newRenderer(s *spec, repeatable template.FuncMap) (renderer, error) {
 			return renderer{}, fmt.Errorf("goTemplateOptions: %q is not one of %s", option, strings.Join(known, ", "))
 		}
 	}
-	return renderer{base: template.New("base").Funcs(functions()).Funcs(repeatable).Option(s.GoTemplateOptions...)}, nil
+	return renderer{base: template.New("base").Funcs(functions(repeatable)).Option(s.GoTemplateOptions...)}, nil
 }
 
 // text mirrors Render.Replace.
@@ -201,9 +201,10 @@ func within(step string, err error) error {
 	return &fieldError{step, err}
 }
 
-// functions returns those of Argo CD's Go templates, except tpl.
-func functions() template.FuncMap {
+// functions returns those of Argo CD's Go templates, except tpl. Its YAML functions report errors, unlike Helm's among the repeatable ones.
+func functions(repeatable template.FuncMap) template.FuncMap {
 	all := sprig.TxtFuncMap()
+	maps.Copy(all, repeatable)
 	delete(all, "env")
 	delete(all, "expandenv")
 	delete(all, "getHostByName")
