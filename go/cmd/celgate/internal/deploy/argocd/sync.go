@@ -195,6 +195,9 @@ func (s *submission) originOf(v *cluster.Response) deployer.Origin {
 		lifecycle.IsDormant = s.Phase >= syncFail || s.refusesEmptySync()
 		return deployer.Origin{Step: step, Phase: phases[s.Phase].name, Lifecycle: lifecycle, NeedsRetry: s.needsRetry}
 	}
+	if s.isDestination && s.refusesEmptySync() {
+		return deployer.Origin{Step: step, Lifecycle: deployment.Lifecycle{IsDormant: true}}
+	}
 	// `kubectl auth reconcile` has become another owner of the fields.
 	hasOtherOwner := s.Key.Group == rbacv1.GroupName && s.request.ServerSide && s.old != nil && kubeclient.WasApplied(s.old)
 	// Argo CD's own comparison misses the removals in an object without the annotation of client-side apply.
