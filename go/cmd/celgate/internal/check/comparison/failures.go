@@ -56,6 +56,8 @@ func (p *pair) matchStopped() {
 			case stop.StopsUnit && stays && isEdited:
 				p.doubtfulParts[old.Part] = "the base may never have been applied, as it fails at " + stop.Object()
 			case stop.Step == 0:
+			case fresh[old.Part] == nil && isHook(old) && !stays:
+				p.doubtfulParts[old.Part] = "the sync of the base fails at " + stop.Object() + ", and may leave this hook"
 			case fresh[old.Part] == nil:
 				if old.Step > stop.Step {
 					p.doubtfulParts[old.Part] = "the sync of the base fails before it, at " + stop.Object()

@@ -14,6 +14,7 @@ import (
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/cause"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/deployment"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/files"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/input/settings"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/support/lists"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/support/secrets"
 )
@@ -110,7 +111,9 @@ func (c *Comparison) match(p *pair) {
 	for _, old := range p.base {
 		successors := inClusterOf(old, present)
 		hasSuccessor := taken.Has(old) || !isPlain && !p.isRelease(old.Part) && len(successors) > 0 && !p.isPrunedFirst(old, successors)
-		if old.Accumulates && !old.IsRejected() && p.transition.Deletes(old.Delivery) { // only the deletion of its unit touches it
+		mayRemain := old.Accumulates || isHook(old) && p.doubtfulParts[old.Part] != ""
+		wasCreated := !old.IsRejected() || old.Operation == settings.Update
+		if mayRemain && wasCreated && p.transition.Deletes(old.Delivery) { // only the deletion of its unit touches it
 			p.gone = append(p.gone, old)
 			continue
 		}

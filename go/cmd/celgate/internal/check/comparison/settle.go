@@ -220,9 +220,7 @@ func (s *settlement) effectOf(o versions) *assessment.Effect {
 		return &assessment.Effect{Type: deployment.Created, Reason: hookReason(v)}
 	}
 	effect := o.describe()
-	removed := len(lists.Filter(effect.Fields, func(f assessment.FieldChange) bool { return f.New == nil }))
-	onlyRemoves := removed > 0 && removed == len(effect.Fields)
-	if onlyRemoves && (v.MayKeepFields || v.MayMissRemovals) || removed > 0 && v.MayKeepFields && v.Decision == cluster.Admitted {
+	if o.mayKeepFields(effect) {
 		return &assessment.Effect{Type: deployment.UnknownEffect, Reason: "with its sync options, the fields that this change removes may stay"}
 	}
 	if isCreation && exists {
@@ -233,6 +231,18 @@ func (s *settlement) effectOf(o versions) *assessment.Effect {
 		effect.Reason = cmp.Or(v.Effect.Reason, effect.Reason)
 	}
 	return effect
+}
+
+// mayKeepFields reports whether the tool may leave the fields that an update removes, or resets to their defaults.
+func (o versions) mayKeepFields(effect *assessment.Effect) bool {
+	v := o.update
+	if len(effect.Fields) == 0 || !v.MayKeepFields && !v.MayMissRemovals {
+		return false
+	}
+	removed := len(lists.Filter(effect.Fields, func(f assessment.FieldChange) bool { return f.New == nil }))
+	written := field{base: storedContent(o.base), update: manifestContent(v)}.differences()
+	setsNothing := !slices.ContainsFunc(written, func(f field) bool { return f.update != nil })
+	return setsNothing || removed == len(effect.Fields) || removed > 0 && v.MayKeepFields && v.Decision == cluster.Admitted
 }
 
 func hookReason(v *verdict) string {

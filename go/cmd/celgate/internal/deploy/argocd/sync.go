@@ -134,6 +134,11 @@ func (s *submission) has(option string) bool {
 
 func (s *submission) replaces() bool { return s.hasOption("Replace=true") || s.has("Replace=true") }
 
+// usesCreate reports whether Argo CD runs `kubectl create`. Only that asks the server to refuse unknown fields.
+func (s *submission) usesCreate() bool {
+	return s.replaces() && s.Phase < preDelete && (s.old == nil || s.IsDeletedBefore)
+}
+
 // submit returns the verdict on the object. v is a denial from an earlier comparison, or nil.
 func (s *submission) submit(v *cluster.Response) *cluster.Response {
 	object := s.entry.Document.Object
@@ -232,6 +237,9 @@ func (s *submission) asReplacement(r cluster.Request) cluster.Request {
 	r.ServerSide = false
 	r.ForceConflicts = false
 	r.Replace = true
+	if s.usesCreate() && r.FieldValidation == metav1.FieldValidationWarn {
+		r.FieldValidation = metav1.FieldValidationStrict
+	}
 	volume, _, _ := unstructured.NestedString(s.entry.Document.Object.Object, "spec", "volumeName")
 	r.LacksVolume = volume == "" && !s.keepsIgnoredFields()
 	r.Recreate = r.Recreate || s.has("Force=true") && s.Key.GroupKind != namespaceKind && s.Key.Kind != deployment.DefinitionKind
@@ -241,7 +249,7 @@ func (s *submission) asReplacement(r cluster.Request) cluster.Request {
 // write sends an object with an unknown field twice. Argo CD applies it anyway, so an existing finding must not hide what follows.
 func (s *submission) write(r cluster.Request) *cluster.Response {
 	v := s.send(r)
-	if s.target.Pass == nil || !hasUnknownField(v) {
+	if s.target.Pass == nil || !hasUnknownField(v) || s.usesCreate() {
 		return v
 	}
 	r.FieldValidation = metav1.FieldValidationWarn
@@ -348,10 +356,10 @@ func (a *application) keepsIgnoredFields() bool {
 }
 
 // explain replaces the advice about kubectl's flags.
-func (a *application) explain(v *cluster.Response) {
-	if v.Operation == settings.Update && a.keepsIgnoredFields() {
+func (s *submission) explain(v *cluster.Response) {
+	if v.Operation == settings.Update && s.keepsIgnoredFields() {
 		v.Assume(apiserver.Assumption{
-			Fact: "these Applications also update the fields in ignoreDifferences", Subject: a.key.Name, Advice: "celgate does not implement RespectIgnoreDifferences",
+			Fact: "these Applications also update the fields in ignoreDifferences", Subject: s.key.Name, Advice: "celgate does not implement RespectIgnoreDifferences",
 		})
 	}
 	switch object := v.Entry.Document.Object; {
@@ -360,7 +368,7 @@ func (a *application) explain(v *cluster.Response) {
 		v.Advise("Argo CD keeps a copy of the object in an annotation. Add the sync option ServerSideApply=true")
 	case v.Status == nil && object.GetName() == "":
 		v.Advise("Argo CD supports generateName only for hooks")
-	case hasUnknownField(v):
+	case hasUnknownField(v) && !s.usesCreate():
 		v.Advise(strings.TrimSuffix("Argo CD would drop the field. `argoCD: {unknownFields: warn}` in celgate.yaml allows that. "+v.Hint, ". "))
 	}
 }

@@ -49,6 +49,11 @@ func (d *Deployer) Remove(ctx context.Context, old, current *deployment.Deployme
 	r.outcome = r.settle
 	r.index(gone)
 	for _, v := range gone {
+		if v.Kind == "Namespace" { // it lasts until its objects are deleted, and policies may read it
+			r.err = cmp.Or(r.err, target.Inherit(v.Part))
+		}
+	}
+	for _, v := range gone {
 		r.settle(sentKey(v), Fate{})
 	}
 	return r.err
