@@ -45,10 +45,15 @@ func (p *pair) mendedStops() []*verdict {
 	return lists.Filter(p.mendedRefusals(), func(v *verdict) bool { return v.Step != 0 })
 }
 
-// matchStopped finds the objects whose state is not known, as their unit fails in the base.
+// matchStopped finds the objects whose state is not known, as their unit fails in the base, or does not run.
 func (p *pair) matchStopped() {
 	byUnit := lists.Index(p.base, unitOf)
 	fresh := lists.Index(p.fresh, partOf)
+	for _, old := range lists.Filter(p.base, func(v *verdict) bool { return v.IsDormant && !p.isRelease(v.Part) }) {
+		if next := fresh[old.Part]; (next == nil || !next[0].IsDormant) && p.journals[old.Part].Has(old.Response) {
+			p.doubtfulParts[old.Part] = "in the base, " + unitOf(old) + " has only hooks, and may never have been synced"
+		}
+	}
 	for _, stop := range p.mendedRefusals() {
 		for _, old := range byUnit[unitOf(stop)] {
 			isEdited := fresh[old.Part] != nil && fresh[old.Part][0].Fingerprint != old.Fingerprint

@@ -101,7 +101,7 @@ func (p *pair) noteRaces(v *verdict, isDeleted bool) {
 	if old := lists.Filter(p.oldByIdentity[identityOf(v)], isManaged); len(old) == 1 {
 		before = old[0].Delivery
 	}
-	if v.Decision == cluster.Admitted && v.HasEffect(deployment.Created, deployment.Updated, deployment.Recreated) {
+	if v.Decision == cluster.Admitted && (v.IsDormant || v.HasEffect(deployment.Created, deployment.Updated, deployment.Recreated)) {
 		v.Race = p.transition.RaceOf(before, v.Delivery)
 	}
 	if before == nil || isDeleted {

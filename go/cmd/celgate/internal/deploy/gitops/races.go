@@ -52,7 +52,12 @@ func (t *Transition) RaceOf(before, after *deployer.Delivery) string {
 	isRival := func(other *unit) bool {
 		return other != nil && other.Key != u.Key && !t.current.comesAfter(u, other.Key)
 	}
-	if before != nil && u.controller.IsLate && isRival(t.unitOf(before)) && t.Deletes(before) && after.Role != deployment.Hook {
+	switch isDeleted := before != nil && isRival(t.unitOf(before)) && t.Deletes(before); {
+	case after.IsDormant && isDeleted && !before.IsDormant && !u.controller.IsLate:
+		return fmt.Sprintf("%s deletes it, and %s does not send it now", t.unitOf(before).title(), u.title())
+	case after.IsDormant:
+		return ""
+	case isDeleted && u.controller.IsLate && after.Role != deployment.Hook:
 		return fmt.Sprintf("%s may delete it after %s has taken it over, and then it stays missing", t.unitOf(before).title(), u.title())
 	}
 	object := NewObject(after.Entry.Document)

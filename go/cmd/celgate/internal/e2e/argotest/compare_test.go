@@ -280,7 +280,8 @@ func (c *comparison) leavesFailedBase(f fate) bool {
 	_, name, _ := strings.Cut(f.id, "/")
 	return slices.ContainsFunc(c.order, func(old string) bool {
 		has := func(version *commit) bool { return strings.Contains(version.objects[old], "name: "+name+",") }
-		return c.Old.fails(old) && has(c.old) && (!has(c.new) || f.after == nil)
+		isUndeployed := c.Old.fails(old) || c.Old.Syncs[old] != nil && c.Old.Syncs[old].WasSkipped
+		return isUndeployed && has(c.old) && (!has(c.new) || f.after == nil)
 	})
 }
 
