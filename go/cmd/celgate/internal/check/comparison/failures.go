@@ -76,6 +76,22 @@ func (p *pair) matchStopped() {
 	}
 }
 
+// matchReordered finds the objects that the change moves before the step at which their unit fails in both versions.
+func (p *pair) matchReordered() {
+	stopsOf := func(pass []*verdict) map[string][]*verdict {
+		return lists.Index(lists.Filter(pass, func(v *verdict) bool { return v.Decision == cluster.Denied && v.Step != 0 && !v.IsDormant }), unitOf)
+	}
+	oldStops := stopsOf(p.base)
+	stops := stopsOf(p.fresh)
+	for v, old := range p.predecessors {
+		stop := lists.Find(oldStops[unitOf(old)], func(stop *verdict) bool { return stop.Step < old.Step })
+		isReached := !slices.ContainsFunc(stops[unitOf(v)], func(stop *verdict) bool { return stop.Step < v.Step })
+		if stop != nil && len(stops[unitOf(v)]) > 0 && isReached && old.Decision == cluster.Admitted {
+			p.doubtfulParts[v.Part] = "the sync of the base fails before it, at " + stop.Object()
+		}
+	}
+}
+
 // doubt is for the update or deletion of an object that may not exist. A denial that a creation lacks is then a warning.
 func (p *pair) doubt(v *verdict) {
 	reason := p.doubtfulParts[v.Part]
@@ -127,6 +143,7 @@ func (c *Comparison) matchUnknown(p *pair, taken sets.Set[*verdict]) {
 		}
 	}
 	p.matchStopped()
+	p.matchReordered()
 	p.unknownNames = sets.New[identity]()
 	added := lists.Filter(p.fresh, func(v *verdict) bool { return p.predecessors[v] == nil && !isFailure(v) })
 	for _, old := range lists.Filter(p.base, func(old *verdict) bool { return !taken.Has(old) && !isFailure(old) }) {

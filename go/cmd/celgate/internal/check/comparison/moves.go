@@ -1,6 +1,7 @@
 package comparison
 
 import (
+	"cmp"
 	"slices"
 
 	"k8s.io/apimachinery/pkg/util/sets"
@@ -102,7 +103,7 @@ func (p *pair) noteRaces(v *verdict, isDeleted bool) {
 		before = old[0].Delivery
 	}
 	if v.Decision == cluster.Admitted && (v.IsDormant || v.HasEffect(deployment.Created, deployment.Updated, deployment.Recreated)) {
-		v.Race = p.transition.RaceOf(before, v.Delivery)
+		v.Race = cmp.Or(p.transition.RaceOf(before, v.Delivery), v.Race)
 	}
 	if before == nil || isDeleted {
 		return

@@ -25,8 +25,8 @@ type verdicts struct {
 	// journals has the state that the pass base leaves, by part.
 	journals map[string]*cluster.Journal
 	// differing has the parts whose manifests differ between base and fresh. updated has those of the pass update.
-	// diagnosed is the value of Pass.Changed.
-	differing, updated, diagnosed sets.Set[string]
+	// diagnosed and abandoned are the values of Pass.Changed and Pass.Abandoned.
+	differing, updated, diagnosed, abandoned sets.Set[string]
 	matches
 	// results are to be reported.
 	results []*verdict
@@ -146,8 +146,9 @@ func (c *Comparison) update(ctx context.Context, p *pair) error {
 	if len(p.updated) == 0 {
 		return nil
 	}
+	p.abandoned = p.abandonedParts()
 	recreated := sets.New(slices.Collect(maps.Values(p.predecessors))...)
-	pass := &deployer.Pass{Selected: p.updated, Changed: p.diagnosed, Journals: p.journals, Old: p.oldPlainObjects(p.predecessors), Abandoned: p.abandonedParts()}
+	pass := &deployer.Pass{Selected: p.updated, Changed: p.diagnosed, Journals: p.journals, Old: p.oldPlainObjects(p.predecessors), Abandoned: p.abandoned}
 	pass.Gone = lists.Map(slices.DeleteFunc(slices.Clone(p.gone), recreated.Has), func(old *verdict) *deployer.Delivery { return old.Delivery })
 	outcome := c.run(ctx, c.New, pass, func(target *deployer.Target) error { return c.deployAndRemove(ctx, p, target) })
 	p.update = lists.Map(outcome.Deliveries, c.assess)

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"maps"
+	"reflect"
 	"slices"
 
 	"k8s.io/apimachinery/pkg/util/sets"
@@ -98,7 +99,7 @@ func (s *settlement) withoutUpdate(v *verdict) *verdict {
 	case old == nil && s.old.parts[v.Part] == nil, s.unknownParts[v.Part] != "":
 		v.Effect = s.creation(v)
 	case s.isRetried(old, v):
-		v.Effect = &assessment.Effect{Type: deployment.Created}
+		v.Effect = &assessment.Effect{Type: deployment.Created, Reason: hookReason(v)}
 	default:
 		asUnchanged(v)
 	}
@@ -108,7 +109,7 @@ func (s *settlement) withoutUpdate(v *verdict) *verdict {
 // isRetried reports whether a controller can now apply an object that it could not in the base, which may be nil.
 func (s *settlement) isRetried(old, v *verdict) bool {
 	wasMissing := old != nil && old.Decision == cluster.Denied && !s.journals[old.Part].Has(old.Response)
-	return wasMissing && v.Decision == cluster.Admitted && len(v.Chain) > 0 && !isHook(v) && !s.isRelease(v.Part)
+	return wasMissing && v.Decision == cluster.Admitted && len(v.Chain) > 0 && !v.IsDormant && !s.isRelease(v.Part)
 }
 
 // asUnchanged lets a verdict of the pass fresh stand for an object that stays as it is.
@@ -142,6 +143,9 @@ func (s *settlement) afterUpdate(o versions) *verdict {
 	}
 	if o.fresh == nil || v.Decision != cluster.Admitted || v.Operation == settings.Create {
 		return v
+	}
+	if s.abandoned.Has(v.Part) && !s.isRelease(v.Part) && !reflect.DeepEqual(storedContent(v), storedContent(o.fresh)) {
+		v.Race = "if what has deployed it deletes it first, it is created anew, and gets other fields"
 	}
 	// An update can pass where a creation fails: no request may be sent, and validation tolerates old values.
 	s.markExisting(o.fresh, o.base)

@@ -51,9 +51,9 @@ func Provides(objects []*Object, target Target) bool {
 func (c *ObjectsChange) BrokenReferences() (broken BrokenReferences) {
 	old := newInventory(c.Old)
 	current := newInventory(c.New)
-	needOf := func(r reference) need { return r.need }
-	deployed := lists.Filter(old.references, func(r reference) bool { return r.from.Verdict.Decision != cluster.Denied })
-	added := sets.New(lists.Map(current.references, needOf)...).Delete(lists.Map(deployed, needOf)...)
+	added := needsOf(current.references).Difference(needsOf(old.references))
+	isAdmitted := func(r reference) bool { return r.from.Verdict.Decision != cluster.Denied }
+	added = added.Union(needsOf(lists.Filter(current.references, isAdmitted)).Difference(needsOf(lists.Filter(old.references, isAdmitted))))
 	for target, providers := range old.providers {
 		isLost := func(entry string) bool { return !current.satisfies(need{target, entry}) }
 		if slices.ContainsFunc(append(providers[0].entries.UnsortedList(), ""), isLost) {
@@ -91,6 +91,10 @@ func (c *ObjectsChange) BrokenReferences() (broken BrokenReferences) {
 		}
 	}
 	return broken
+}
+
+func needsOf(references []reference) sets.Set[need] {
+	return sets.New(lists.Map(references, func(r reference) need { return r.need })...)
 }
 
 // rootCA is the ConfigMap that each namespace has.

@@ -191,11 +191,12 @@ func (a *application) planSync() {
 	a.tasks = slices.DeleteFunc(a.tasks, func(t task) bool { return t.Phase == never })
 	a.addNamespace()
 	sortTasks(a.tasks)
-	for _, t := range a.tasks {
+	for i := range a.tasks {
+		t := &a.tasks[i]
 		t.IsReplaced = t.IsReplaced || a.hasOption("Replace=true")
 		a.result.Objects = append(a.result.Objects, t.Object)
 		isForced := t.Key.Kind == "Service" && hasOwnOption(t.Document().Object, "Force=true")
-		a.result.MayRecreate = a.result.MayRecreate || isForced || t.IsReplaced || t.IsHook
+		a.result.MayRecreate = a.result.MayRecreate || isForced || t.isRepeatedAfter(duringSync)
 	}
 	a.result.SendsOnlyChanges = a.hasOption("ApplyOutOfSyncOnly=true")
 	a.isEmpty = len(a.skipped) == 0 && !slices.ContainsFunc(a.tasks, func(t task) bool { return !t.IsHook && !t.isDestination })

@@ -21,8 +21,10 @@ import (
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/cause"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/charts"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/deployment"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/input/manifests"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/settings"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/kube/kubeclient"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/support/lists"
 )
 
 const (
@@ -38,11 +40,9 @@ func (a *application) sync(ctx context.Context, target *deployer.Target) error {
 	for _, warning := range a.warnings {
 		target.Cluster.Warnf("%s: %s", a.key, warning)
 	}
-	refused := map[gitops.Key]*cluster.Response{}
-	for _, t := range a.tasks { // when Argo CD compares a Service, all others still have their old ports
-		if t.Key.Kind == "Service" && target.Pass.IsUpdate() && target.Pass.Sends(t.Part(target)) {
-			refused[t.Key] = a.newSubmission(ctx, target, &t).compareOnServer() // an error recurs below
-		}
+	refused, err := a.compareWithBase(ctx, target)
+	if err != nil {
+		return err
 	}
 	for due := slices.Clone(a.tasks); len(due) > 0; due = due[1:] {
 		t := due[0]
@@ -67,6 +67,25 @@ func (a *application) sync(ctx context.Context, target *deployer.Target) error {
 		}
 	}
 	return nil
+}
+
+// compareWithBase returns the denials of the dry runs whose results depend on what the sync changes later: the ports of
+// other Services, and the Application's own CRDs.
+func (a *application) compareWithBase(ctx context.Context, target *deployer.Target) (refused map[gitops.Key]*cluster.Response, err error) {
+	if !target.Pass.IsUpdate() || !a.comparesOnServer() {
+		return nil, nil
+	}
+	refused = map[gitops.Key]*cluster.Response{}
+	crds := lists.Filter(a.tasks, func(t task) bool { return len(t.Defines) > 0 })
+	return refused, target.WithOldDefinitions(func(old *deployer.Target) error {
+		for _, t := range a.tasks {
+			isCustom := slices.ContainsFunc(crds, func(crd task) bool { return crd.isNeededBy(t) })
+			if (t.Key.Kind == "Service" || isCustom) && target.Pass.Sends(t.Part(target)) {
+				refused[t.Key] = a.newSubmission(ctx, old, &t).compareOnServer() // an error recurs in the sync
+			}
+		}
+		return nil
+	})
 }
 
 // retryLimit returns how often a failed sync is repeated, as far as that can help. By default, only automated syncs are.
@@ -96,7 +115,7 @@ type submission struct {
 	old *unstructured.Unstructured
 	// isUndeletable is true for a hook of the base that stays, as its deletion is denied.
 	isUndeletable bool
-	needsRetry    bool
+	repeatsOthers bool
 	err           error
 }
 
@@ -156,6 +175,9 @@ func (s *submission) submit(v *cluster.Response) *cluster.Response {
 		s.isUndeletable = s.dryRun(deployer.Deletion(r)) != nil
 		r.IsTransient = !s.isUndeletable || s.Key.Name == ""
 	}
+	if s.Phase == postSync && s.old != nil && !newTask(&manifests.Document{Object: s.old}).IsHook {
+		r.Recreate = r.Recreate || s.Prune(gitops.Leftover{Unstructured: s.old}).IsDeleted // the live object is no hook
+	}
 	if s.replaces() && s.Phase < preDelete {
 		r = s.asReplacement(r)
 	}
@@ -170,7 +192,7 @@ func (s *submission) submit(v *cluster.Response) *cluster.Response {
 	isDeletedForRetry := s.old != nil && (s.target.IsAbandoned() || s.IsDeletedOnFailure && s.retryLimit() > 0)
 	switch refused := v; {
 	case recreates, v.Decision == cluster.Denied && !v.Excepted && !hasUnknownField(v) && isDeletedForRetry:
-		s.needsRetry = !recreates
+		s.repeatsOthers = !recreates && slices.ContainsFunc(s.tasks, func(t task) bool { return t.Key != s.Key && t.isRepeatedAfter(s.Phase) })
 		r.Recreate = true
 		v = s.write(r)
 		v.MarkReplaced("Argo CD", refused)
@@ -198,7 +220,7 @@ func (s *submission) originOf(v *cluster.Response) deployer.Origin {
 	if s.IsHook {
 		lifecycle := deployment.Lifecycle{Role: deployment.Hook, Stays: true, Accumulates: s.accumulates() || s.isUndeletable && s.Key.Name == ""}
 		lifecycle.IsDormant = s.Phase >= syncFail || s.refusesEmptySync()
-		return deployer.Origin{Step: step, Phase: phases[s.Phase].name, Lifecycle: lifecycle, NeedsRetry: s.needsRetry}
+		return deployer.Origin{Step: step, Phase: phases[s.Phase].name, Lifecycle: lifecycle, RepeatsOthers: s.repeatsOthers}
 	}
 	if s.isDestination && s.refusesEmptySync() {
 		return deployer.Origin{Step: step, Lifecycle: deployment.Lifecycle{IsDormant: true}}
@@ -207,7 +229,7 @@ func (s *submission) originOf(v *cluster.Response) deployer.Origin {
 	hasOtherOwner := s.Key.Group == rbacv1.GroupName && s.request.ServerSide && s.old != nil && kubeclient.WasApplied(s.old)
 	// Argo CD's own comparison misses the removals in an object without the annotation of client-side apply.
 	lacksAnnotation := s.replaces() || s.request.ServerSide && !s.comparesOnServer()
-	return deployer.Origin{Step: step, NeedsRetry: s.needsRetry, MayKeepFields: hasOtherOwner, MayMissRemovals: s.result.SendsOnlyChanges && lacksAnnotation}
+	return deployer.Origin{Step: step, RepeatsOthers: s.repeatsOthers, MayKeepFields: hasOtherOwner, MayMissRemovals: s.result.SendsOnlyChanges && lacksAnnotation}
 }
 
 // comparesOnServer mirrors Argo CD's shouldUseServerSideDiff.
@@ -225,8 +247,8 @@ func (s *submission) compareOnServer() *cluster.Response {
 	r.ServerSide = true
 	r.ForceConflicts = true
 	v := s.dryRun(r)
-	if v != nil && (s.has("Force=true") || strings.Contains(v.Message, "already allocated")) {
-		v.Advise("Argo CD syncs only after a dry run of server-side apply, unless the Application has the annotation " + compareAnnotation + ": ServerSideDiff=false")
+	if v != nil && (s.has("Force=true") || strings.Contains(v.Message, "already allocated") || !apiserver.IsBuiltIn(s.Key.Group)) {
+		v.Advise("Argo CD syncs only after a dry run of server-side apply with the cluster's old objects and CRDs, unless the Application has the annotation " + compareAnnotation + ": ServerSideDiff=false")
 	}
 	return v
 }

@@ -103,6 +103,11 @@ func (t *task) setDeletePolicies(annotations map[string]string) {
 	t.IsDeletedBefore = has("BeforeHookCreation", "before-hook-creation") || !t.IsDeletedAfter && !t.IsDeletedOnFailure
 }
 
+// isRepeatedAfter reports whether a retry deletes or replaces a task that a sync has sent, if that has failed in a phase.
+func (t *task) isRepeatedAfter(failed phase) bool {
+	return t.Phase == syncFail || t.IsDeletedOnFailure || t.Phase <= failed && (t.IsHook || t.IsReplaced)
+}
+
 // accumulates reports whether each sync leaves a hook with another name.
 func (t *task) accumulates() bool {
 	return t.IsHook && t.Key.Name == "" && t.Phase < syncFail && !t.IsDeletedAfter && !expires(t.Document().Object)

@@ -36,8 +36,8 @@ type Origin struct {
 	MayKeepFields bool
 	// MayMissRemovals is true if the tool may take the object for unchanged if it only loses fields.
 	MayMissRemovals bool
-	// NeedsRetry is true if the tool's first attempt fails for the object.
-	NeedsRetry bool
+	// RepeatsOthers is true if the object needs a retry, in which the tool recreates or replaces others a second time.
+	RepeatsOthers bool
 	// Removal is the zero value unless only the base has the object.
 	Removal Removal
 	// IsFollowed is as Followed in deployment.Entry.

@@ -112,6 +112,8 @@ type Target struct {
 	// Pass is nil unless two versions are compared. PartPrefix begins the results of PartOf.
 	Pass       *Pass
 	PartPrefix string
+	// WithOldDefinitions calls a function while the CRDs of a unit are still those of the base. It is nil outside of units.
+	WithOldDefinitions func(func(*Target) error) error
 	// part is set within DeployPart.
 	part string
 }

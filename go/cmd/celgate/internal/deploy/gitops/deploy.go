@@ -128,6 +128,18 @@ func (r *rollout) redeclare(ctx context.Context, target *deployer.Target, versio
 	return target.Cluster.Declare(ctx, d, ServerSide(target.Request, ""))
 }
 
+// withOldDefinitions calls a function while some CRDs are those of the base.
+func (r *rollout) withOldDefinitions(ctx context.Context, target deployer.Target, isOld func(*Object, *unit) bool, do func(*deployer.Target) error) error {
+	if r.before == nil {
+		return do(&target)
+	}
+	r.useOldDefinitions(&target, "Flux tries this object before it applies what updates the CRD. Change the object later", isOld)
+	if err := r.redeclare(ctx, &target, r.before, isOld); err != nil {
+		return err
+	}
+	return cmp.Or(do(&target), r.redeclare(ctx, &target, r, isOld))
+}
+
 func (r *rollout) deploy(ctx context.Context, u *unit, target deployer.Target) (err error) {
 	target.Request.Inherited = u.secrets()
 	if err := target.Inherit(r.partIDs(u, target)...); err != nil {
@@ -142,24 +154,23 @@ func (r *rollout) deploy(ctx context.Context, u *unit, target deployer.Target) (
 		v.HideInNames(u.secretValues(), v.Chain)
 		return report(v)
 	}
-	if u.controller.TriesFirst && r.before != nil {
-		isLate := func(crd *Object, owner *unit) bool { return r.awaitsParent(u, crd, owner) }
-		r.useOldDefinitions(&target, "Flux tries this object before it applies what updates the CRD. Change the object later", isLate)
-		if err := r.redeclare(ctx, &target, r.before, isLate); err != nil {
-			return err
-		}
-		defer func() { err = cmp.Or(err, r.redeclare(ctx, &target, r, isLate)) }()
-	}
 	target.Request.Pending = slices.Concat(r.skipped, r.pendingOf(u, target.Cluster))
 	own := map[string]bool{}
 	for _, o := range u.Objects {
 		own[o.Key.String()] = u.controller.IsLate || target.Pass.Sends(o.Part(&target))
 	}
 	target.Cluster.MarkSentExcept(own) // a later or unselected unit may give this one its permissions
-	if u.controller.IsLate {           // a release is one part, and other units make a part of each object
-		err = target.DeployPart(r.partOf(u), func(target *deployer.Target) error { return u.Deploy(ctx, target) })
-	} else {
-		err = u.Deploy(ctx, &target)
+	deploy := func(target *deployer.Target) error { return u.Deploy(ctx, target) }
+	target.WithOldDefinitions = func(do func(*deployer.Target) error) error {
+		return r.withOldDefinitions(ctx, target, func(_ *Object, owner *unit) bool { return owner == u }, do)
+	}
+	switch {
+	case u.controller.IsLate: // a release is one part, and other units make a part of each object
+		err = target.DeployPart(r.partOf(u), deploy)
+	case u.controller.TriesFirst:
+		err = r.withOldDefinitions(ctx, target, func(crd *Object, owner *unit) bool { return r.awaitsParent(u, crd, owner) }, deploy)
+	default:
+		err = deploy(&target)
 	}
 	if err != nil {
 		return fmt.Errorf("%s: %s: %w", u.Origin.Place, u.Key, err)

@@ -53,7 +53,7 @@ func (t *Transition) RaceOf(before, after *deployer.Delivery) string {
 		return other != nil && other.Key != u.Key && !t.current.comesAfter(u, other.Key)
 	}
 	switch isDeleted := before != nil && isRival(t.unitOf(before)) && t.Deletes(before); {
-	case after.IsDormant && isDeleted && !before.IsDormant && !u.controller.IsLate:
+	case after.IsDormant && before != nil && !before.IsDormant && !u.controller.IsLate && (isDeleted || before.Role != deployment.Hook && t.Deletes(before)):
 		return fmt.Sprintf("%s deletes it, and %s does not send it now", t.unitOf(before).title(), u.title())
 	case after.IsDormant:
 		return ""
@@ -62,8 +62,7 @@ func (t *Transition) RaceOf(before, after *deployer.Delivery) string {
 	}
 	object := NewObject(after.Entry.Document)
 	object.Key = sentKey(after)
-	isRepeated := func(other Object) bool { return other.Key != object.Key && (other.IsHook || other.IsReplaced) }
-	if after.NeedsRetry && slices.ContainsFunc(u.Objects, isRepeated) {
+	if after.RepeatsOthers {
 		return "it needs a retry of " + u.title() + ", which runs its hooks and replaces its objects a second time"
 	}
 	switch holder := t.old.holderOf(&object); {

@@ -279,7 +279,7 @@ func (c *comparison) compareObject(f fate) {
 func (c *comparison) leavesFailedBase(f fate) bool {
 	_, name, _ := strings.Cut(f.id, "/")
 	return slices.ContainsFunc(c.order, func(old string) bool {
-		has := func(version *commit) bool { return strings.Contains(version.objects[old], "name: "+name+",") }
+		has := func(version *commit) bool { return strings.Contains(version.objects[old], "ame: "+name+",") } // or generateName
 		isUndeployed := c.Old.fails(old) || c.Old.Syncs[old] != nil && c.Old.Syncs[old].WasSkipped
 		return isUndeployed && has(c.old) && (!has(c.new) || f.after == nil)
 	})
@@ -304,8 +304,6 @@ func (c *comparison) compareEffect(f fate, effect string) {
 	stored := c.stored[f.id]
 	switch {
 	case f.after == nil || len(f.sent) == 0 || effect == "orphaned" || strings.HasSuffix(f.id, "-"):
-	case effect == "updated" && f.before != nil && f.before.GetUID() != f.after.GetUID():
-		c.counts["objects not compared, as the race of two Applications has recreated them"]++
 	case stored == nil && effect != "unchanged":
 		c.Errorf("%s is stored, but not printed", f.id)
 	case stored != nil:
