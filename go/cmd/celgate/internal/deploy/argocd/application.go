@@ -55,6 +55,8 @@ type application struct {
 	tasks []task
 	// isEmpty is true if Argo CD would have to prune all objects that it knows.
 	isEmpty bool
+	// mayHaveOldHooks is true if the base has hooks with generated names. They stay after a failure, or if their deletion is denied.
+	mayHaveOldHooks bool
 	// skipped are the objects with the hook Skip.
 	skipped  []gitops.Key
 	warnings []string

@@ -43,6 +43,10 @@ func (a *application) Prune(object gitops.Leftover) gitops.Fate {
 		return a.withOption(object, "Prune", gitops.Kept("%s is synced by hand. A sync with pruning would delete it", a.key))
 	case !ptr.Deref(a.SyncPolicy.Automated.Prune, false):
 		return a.withOption(object, "Prune", gitops.Kept("%s lacks automated.prune. A sync with pruning would delete it", a.key))
+	case a.refusesEmptySync() && a.mayHaveOldHooks:
+		return a.withOption(object, "Prune", gitops.Fate{
+			Effect: deployment.UnknownEffect, Reason: "Argo CD syncs an Application without objects only if an old hook with a generated name has stayed",
+		})
 	case a.refusesEmptySync():
 		return gitops.Kept("%s has no objects left and lacks automated.allowEmpty, so Argo CD does not sync it", a.key)
 	}
@@ -66,11 +70,12 @@ func (a *application) over(base *gitops.Result) *gitops.Result {
 		return isManaged && !t.isDestination || t.accumulates() && a.tracking.Annotates
 	}
 	old, _ := base.Remover.(*application)
-	if !a.isEmpty || old == nil || !slices.ContainsFunc(old.tasks, remains) {
+	if !a.isEmpty || old == nil {
 		return &a.result
 	}
 	next := *a
-	next.isEmpty = false
+	next.isEmpty = !slices.ContainsFunc(old.tasks, remains)
+	next.mayHaveOldHooks = slices.ContainsFunc(old.tasks, func(t task) bool { return t.IsHook && t.Key.Name == "" })
 	next.bind()
 	return &next.result
 }

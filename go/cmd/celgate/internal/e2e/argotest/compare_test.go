@@ -263,7 +263,7 @@ func (c *comparison) compareObject(f fate) {
 	case isDenied && len(f.sent) > 0 && !r.isHypothetical():
 		c.Errorf("only celgate fails %s: %.400q", f.id, r.Message)
 	case isDenied: // compareSync has judged it
-	case f.isHook() && c.racing[f.application]:
+	case r.Phase != "" && c.racing[f.application]: // only the first attempt may have run it
 		c.counts["hooks skipped, as celgate reports a race in their sync"]++
 	case r.Phase == "SyncFail" && c.Old.fails(f.application):
 		c.counts["hooks skipped, as only the failure of the base has run them"]++
