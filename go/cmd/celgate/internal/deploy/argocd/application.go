@@ -55,8 +55,8 @@ type application struct {
 	tasks []task
 	// isEmpty is true if Argo CD would have to prune all objects that it knows.
 	isEmpty bool
-	// mayHaveOldHooks is true if the base has hooks with generated names. They stay after a failure, or if their deletion is denied.
-	mayHaveOldHooks bool
+	// dependsOnOldHooks is true if it is synced only if the base has left a hook. A failure or a denied deletion can change that.
+	dependsOnOldHooks bool
 	// skipped are the objects with the hook Skip.
 	skipped  []gitops.Key
 	warnings []string

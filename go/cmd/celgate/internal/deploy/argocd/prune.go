@@ -43,7 +43,7 @@ func (a *application) Prune(object gitops.Leftover) gitops.Fate {
 		return a.withOption(object, "Prune", gitops.Kept("%s is synced by hand. A sync with pruning would delete it", a.key))
 	case !ptr.Deref(a.SyncPolicy.Automated.Prune, false):
 		return a.withOption(object, "Prune", gitops.Kept("%s lacks automated.prune. A sync with pruning would delete it", a.key))
-	case a.refusesEmptySync() && a.mayHaveOldHooks:
+	case a.dependsOnOldHooks:
 		return a.withOption(object, "Prune", gitops.Fate{
 			Effect: deployment.UnknownEffect, Reason: "Argo CD syncs an Application without objects only if an old hook with a generated name has stayed",
 		})
@@ -75,7 +75,7 @@ func (a *application) over(base *gitops.Result) *gitops.Result {
 	}
 	next := *a
 	next.isEmpty = !slices.ContainsFunc(old.tasks, remains)
-	next.mayHaveOldHooks = slices.ContainsFunc(old.tasks, func(t task) bool { return t.IsHook && t.Key.Name == "" })
+	next.dependsOnOldHooks = a.refusesEmptySync() && slices.ContainsFunc(old.tasks, func(t task) bool { return t.IsHook && t.Key.Name == "" })
 	next.bind()
 	return &next.result
 }
