@@ -21,7 +21,8 @@ var losses = map[string]string{
 
 func warnAboutLoss(v *verdict) {
 	loss := losses[v.GroupVersionKind().GroupKind().String()]
-	isDeleted := v.Effect.Type == deployment.Deleted && v.Decision != cluster.Denied || v.Effect.Type == deployment.Recreated && v.Operation != settings.Delete
+	mayBeDeleted := v.HasEffect(deployment.Deleted) || v.HasEffect(deployment.UnknownEffect) && v.Operation == settings.Delete
+	isDeleted := mayBeDeleted && v.Decision != cluster.Denied || v.Effect.Type == deployment.Recreated && v.Operation != settings.Delete
 	if loss != "" && isDeleted {
 		v.Risks = append(v.Risks, fmt.Sprintf("the %s is deleted, so %s", v.Kind, loss))
 		v.Existing = false

@@ -240,12 +240,15 @@ func (s *settlement) effectOf(o versions) *assessment.Effect {
 // mayKeepFields reports whether the tool may leave the fields that an update removes, or resets to their defaults.
 func (o versions) mayKeepFields(effect *assessment.Effect) bool {
 	v := o.update
-	if len(effect.Fields) == 0 || !v.MayKeepFields && !v.MayMissRemovals {
+	if len(effect.Fields) == 0 || !v.MayKeepFields && !v.MayMissRemovals && !v.MayMissDefaults {
 		return false
 	}
 	removed := len(lists.Filter(effect.Fields, func(f assessment.FieldChange) bool { return f.New == nil }))
 	written := field{base: storedContent(o.base), update: manifestContent(v)}.differences()
 	setsNothing := !slices.ContainsFunc(written, func(f field) bool { return f.update != nil })
+	if !v.MayKeepFields && !v.MayMissRemovals {
+		return setsNothing && removed < len(effect.Fields)
+	}
 	return setsNothing || removed == len(effect.Fields) || removed > 0 && v.MayKeepFields && v.Decision == cluster.Admitted
 }
 

@@ -44,9 +44,8 @@ func (a *application) Prune(object gitops.Leftover) gitops.Fate {
 	case !ptr.Deref(a.SyncPolicy.Automated.Prune, false):
 		return a.withOption(object, "Prune", gitops.Kept("%s lacks automated.prune. A sync with pruning would delete it", a.key))
 	case a.dependsOnOldHooks:
-		return a.withOption(object, "Prune", gitops.Fate{
-			Effect: deployment.UnknownEffect, Reason: "Argo CD syncs an Application without objects only if an old hook with a generated name has stayed",
-		})
+		reason := "Argo CD syncs an Application without objects only if an old hook with a generated name has stayed"
+		return a.withOption(object, "Prune", gitops.Fate{IsDeleted: !a.isEmpty, Effect: deployment.UnknownEffect, Reason: reason})
 	case a.refusesEmptySync():
 		return gitops.Kept("%s has no objects left and lacks automated.allowEmpty, so Argo CD does not sync it", a.key)
 	}

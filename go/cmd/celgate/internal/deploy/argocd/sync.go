@@ -229,7 +229,10 @@ func (s *submission) originOf(v *cluster.Response) deployer.Origin {
 	hasOtherOwner := s.Key.Group == rbacv1.GroupName && s.request.ServerSide && s.old != nil && kubeclient.WasApplied(s.old)
 	// Argo CD's own comparison misses the removals in an object without the annotation of client-side apply.
 	lacksAnnotation := s.replaces() || s.request.ServerSide && !s.comparesOnServer()
-	return deployer.Origin{Step: step, RepeatsOthers: s.repeatsOthers, MayKeepFields: hasOtherOwner, MayMissRemovals: s.result.SendsOnlyChanges && lacksAnnotation}
+	return deployer.Origin{
+		Step: step, RepeatsOthers: s.repeatsOthers, MayKeepFields: hasOtherOwner, MayMissRemovals: s.result.SendsOnlyChanges && lacksAnnotation,
+		MayMissDefaults: s.result.SendsOnlyChanges && s.comparesOnServer(), // its removeWebhookMutation takes them for mutations
+	}
 }
 
 // comparesOnServer mirrors Argo CD's shouldUseServerSideDiff.

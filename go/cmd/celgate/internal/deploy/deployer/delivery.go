@@ -35,7 +35,8 @@ type Origin struct {
 	// MayKeepFields is true if it is not known whether the tool removes the fields that leave the manifest.
 	MayKeepFields bool
 	// MayMissRemovals is true if the tool may take the object for unchanged if it only loses fields.
-	MayMissRemovals bool
+	// MayMissDefaults is true if it may do so only if some of these return to their defaults.
+	MayMissRemovals, MayMissDefaults bool
 	// RepeatsOthers is true if the object needs a retry, in which the tool recreates or replaces others a second time.
 	RepeatsOthers bool
 	// Removal is the zero value unless only the base has the object.

@@ -166,7 +166,7 @@ type Handover struct {
 // Fate is what happens to a leftover. The zero value means that there is nothing to report.
 type Fate struct {
 	IsDeleted bool
-	// Effect is set for a kept object that is more than orphaned.
+	// Effect is set if the object is more than orphaned, or if its deletion is only likely.
 	Effect deployment.EffectType
 	Reason string
 }

@@ -139,6 +139,7 @@ func (r *removal) report(old *deployer.Delivery) (Fate, error) {
 	request := actor.Remover.AsUser(r.target.Request)
 	target := r.target
 	target.Report = func(v *deployer.Delivery) error {
+		v.Removal.Effect = cmp.Or(fate.Effect, v.Removal.Effect)
 		if v.Decision == cluster.Denied && !v.Excepted {
 			fate = Kept("its deletion is denied")
 		}
