@@ -21,17 +21,14 @@ const ResourcesFinalizer = "resources-finalizer.argocd.argoproj.io"
 // Prune implements gitops.Remover. It mirrors Argo CD's autoSync and pruneObject.
 func (a *application) Prune(object gitops.Leftover) gitops.Fate {
 	key := gitops.KeyOf(object.Unstructured)
-	isSame := func(other gitops.Key) bool { // a cluster-scoped object has lost its namespace
-		return other == key || key.Namespace == "" && other.GroupKind == key.GroupKind && other.Name == key.Name
-	}
 	switch {
 	case !a.tracking.isMarked(object.Unstructured):
 		return untracked(object)
 	case object.Phase != "":
 		return gitops.Kept("Argo CD does not prune hooks")
-	case slices.ContainsFunc(a.skipped, isSame) && a.comparesOnServer():
+	case a.skips(key) && a.comparesOnServer():
 		return gitops.Fate{Effect: deployment.UnknownEffect, Reason: "it has the hook Skip and stays, but Argo CD's dry run of its manifest may fail"}
-	case slices.ContainsFunc(a.skipped, isSame):
+	case a.skips(key):
 		return gitops.Kept("it has the hook Skip")
 	case a.installation.excludes(key.GroupKind, a.cluster.server):
 		return gitops.Kept("the settings of Argo CD exclude its kind")
@@ -50,6 +47,13 @@ func (a *application) Prune(object gitops.Leftover) gitops.Fate {
 		return gitops.Kept("%s has no objects left and lacks automated.allowEmpty, so Argo CD does not sync it", a.key)
 	}
 	return a.withOption(object, "Prune", gitops.Deleted("%s prunes it", a.key))
+}
+
+// skips reports whether an object has the hook Skip. A cluster-scoped one has lost its namespace.
+func (a *application) skips(key gitops.Key) bool {
+	return slices.ContainsFunc(a.skipped, func(other gitops.Key) bool {
+		return other == key || key.Namespace == "" && other.GroupKind == key.GroupKind && other.Name == key.Name
+	})
 }
 
 func (a *application) isAutomated() bool {
@@ -86,7 +90,9 @@ func (a *application) freesInTime(h gitops.Handover) bool {
 		return false
 	}
 	taker := a.tasks[slices.IndexFunc(a.tasks, func(t task) bool { return t.Key == h.To })]
-	left := lists.Filter(h.Leftovers, func(o gitops.Leftover) bool { return o.Phase == "" && a.tracking.isMarked(o.Unstructured) })
+	left := lists.Filter(h.Leftovers, func(o gitops.Leftover) bool {
+		return o.Phase == "" && a.tracking.isMarked(o.Unstructured) && !a.skips(gitops.KeyOf(o.Unstructured))
+	})
 	for range 1 + a.retryLimit() {
 		waves := sets.List(sets.New(lists.Map(left, func(o gitops.Leftover) int { return waveOf(o.GetAnnotations()) })...))
 		isGone := func(o gitops.Leftover) bool {
