@@ -225,12 +225,13 @@ func (s *submission) originOf(v *cluster.Response) deployer.Origin {
 	if s.isDestination && s.refusesEmptySync() {
 		return deployer.Origin{Step: step, Lifecycle: deployment.Lifecycle{IsDormant: true}}
 	}
+	wasClientSide := s.old != nil && kubeclient.WasApplied(s.old)
 	// `kubectl auth reconcile` has become another owner of the fields.
-	hasOtherOwner := s.Key.Group == rbacv1.GroupName && s.request.ServerSide && s.old != nil && kubeclient.WasApplied(s.old)
-	// Argo CD's own comparison misses the removals in an object without the annotation of client-side apply.
-	lacksAnnotation := s.replaces() || s.request.ServerSide && !s.comparesOnServer()
+	hasOtherOwner := s.Key.Group == rbacv1.GroupName && s.request.ServerSide && wasClientSide
+	// Argo CD's comparison sees the removals only of the fields that were applied in the way in which it compares.
+	comparesOtherwise := s.replaces() || s.request.ServerSide != s.comparesOnServer() || s.comparesOnServer() && wasClientSide
 	return deployer.Origin{
-		Step: step, RepeatsOthers: s.repeatsOthers, MayKeepFields: hasOtherOwner, MayMissRemovals: s.result.SendsOnlyChanges && lacksAnnotation,
+		Step: step, RepeatsOthers: s.repeatsOthers, MayKeepFields: hasOtherOwner, MayMissRemovals: s.result.SendsOnlyChanges && comparesOtherwise,
 		MayMissDefaults: s.result.SendsOnlyChanges && s.comparesOnServer(), // its removeWebhookMutation takes them for mutations
 	}
 }
