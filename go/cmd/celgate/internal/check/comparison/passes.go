@@ -247,7 +247,7 @@ func (c *Comparison) deployAndRemove(ctx context.Context, p *pair, target *deplo
 		switch {
 		case p.isRelease(old.Part) && (sent.Has(partIdentityOf(old)) || failed[old.Part]):
 		case p.isMissedByUpgrade(old) && !installed[old.Part]:
-			if err := target.Delete(ctx, old.Delivery, target.Request, leftRelease); err != nil {
+			if err := target.Delete(ctx, old.Delivery, target.Request, deployer.Removal{Effect: deployment.Deleted, Reason: leftRelease}); err != nil {
 				return err
 			}
 		default:

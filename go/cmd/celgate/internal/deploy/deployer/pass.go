@@ -141,7 +141,7 @@ func Deletion(request cluster.Request) cluster.Request {
 }
 
 // Delete sends and reports the deletion of an object of the base.
-func (t *Target) Delete(ctx context.Context, old *Delivery, request cluster.Request, reason string) error {
+func (t *Target) Delete(ctx context.Context, old *Delivery, request cluster.Request, removal Removal) error {
 	request = Deletion(request)
 	request.Inherited = old.Secrets
 	t.Borrow(old.GroupVersionKind(), old.File)
@@ -152,7 +152,7 @@ func (t *Target) Delete(ctx context.Context, old *Delivery, request cluster.Requ
 	if err != nil {
 		return err
 	}
-	return t.DeliverRemoval(v, old, Removal{deployment.Deleted, reason})
+	return t.DeliverRemoval(v, old, removal)
 }
 
 // Orphan reports that objects of the base stay in the cluster.

@@ -139,13 +139,12 @@ func (r *removal) report(old *deployer.Delivery) (Fate, error) {
 	request := actor.Remover.AsUser(r.target.Request)
 	target := r.target
 	target.Report = func(v *deployer.Delivery) error {
-		v.Removal.Effect = cmp.Or(fate.Effect, v.Removal.Effect)
 		if v.Decision == cluster.Denied && !v.Excepted {
 			fate = Kept("its deletion is denied")
 		}
 		return r.target.Report(v)
 	}
-	err := target.Delete(r.ctx, old, request, fate.Reason)
+	err := target.Delete(r.ctx, old, request, deployer.Removal{Effect: cmp.Or(fate.Effect, deployment.Deleted), Reason: fate.Reason})
 	return fate, err
 }
 
