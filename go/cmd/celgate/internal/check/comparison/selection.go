@@ -175,6 +175,15 @@ func claimsAddress(m deployment.Manifest) bool {
 	return m.Kind.Kind == "Service" && deployer.FixedAddresses(m.JSON) != nil
 }
 
+// overtaken returns the IDs of all applied parts if an object moves to another step, as it may then pass one that fails.
+func (p *pair) overtaken() []string {
+	old := lists.Index(p.base, partOf)
+	if !slices.ContainsFunc(p.fresh, func(v *verdict) bool { return old[v.Part] != nil && old[v.Part][0].Step != v.Step }) {
+		return nil
+	}
+	return lists.Filter(p.ids().UnsortedList(), func(id string) bool { return !p.isRelease(id) })
+}
+
 // requestedBy returns the IDs of the parts whose objects Helm has looked up or taken over.
 func (p *pair) requestedBy(pass *deployer.Pass) []string {
 	return p.having(func(m deployment.Manifest) bool {
