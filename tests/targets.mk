@@ -46,9 +46,9 @@ lint: lint-core lint-go
 lint-core:
 	$(CARGO) fmt --all --check
 	$(CARGO) fmt --all --check --manifest-path tests/fuzz/Cargo.toml
-	$(CARGO) clippy --workspace --all-targets --locked -- -D warnings
 	@unformatted=$$(gofmt -l go tests benchmarks packaging 2>/dev/null); if [ -n "$$unformatted" ]; then echo "gofmt: $$unformatted" >&2; exit 1; fi
 	tests/house-rules
+	$(CARGO) clippy --workspace --all-targets --locked -- -D warnings
 	for minor in $(other_kubernetes); do tests/install/overlay $$minor || exit; done
 
 # Runs the command $(1) in each Go module, with the go.mod file that builds use. The program that writes the images imports

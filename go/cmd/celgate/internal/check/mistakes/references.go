@@ -231,6 +231,8 @@ func (t Target) isNamedBy(o *Object) bool { return strings.Contains(o.JSON, strc
 
 // mayPassTo reports whether a changed object may take over a removed target. It must be new, or one of its versions must name that.
 func (t Target) mayPassTo(o *Object, old *inventory) bool {
-	before := lists.Find(old.creators, func(other *Object) bool { return other.Kind == o.Kind && other.Namespace == o.Namespace && other.Name == o.Name })
+	before := lists.Find(old.creators, func(other *Object) bool {
+		return other.Kind == o.Kind && other.Namespace == o.Namespace && other.Name == o.Name
+	})
 	return before == nil || t.isNamedBy(before) || t.isNamedBy(o) || o.Kind.Kind == "StatefulSet"
 }
