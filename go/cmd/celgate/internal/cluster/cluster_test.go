@@ -2,9 +2,13 @@ package cluster
 
 import (
 	"fmt"
+	"net/http"
 	"strings"
 	"testing"
 
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+
+	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster/apiserver"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/manifests"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/settings"
 )
@@ -61,4 +65,18 @@ versions: [{name: v1, served: true, storage: true, schema: {openAPIV3Schema: {ty
 	expect(t, c, settings.Apply, widget, "CREATE denied")
 	expect(t, c, settings.Apply, strings.Replace(crd, "string", "integer", 1), "UPDATE admitted")
 	expect(t, c, settings.Apply, widget, "CREATE admitted")
+}
+
+func TestTimeoutIsNoDenial(t *testing.T) {
+	c := completeCluster(t)
+	document := parse("{apiVersion: v1, kind: ConfigMap, metadata: {name: a}}")[0]
+	timeout := apierrors.NewTimeoutError("request did not complete", 0)
+	v := must(c.attempt(t.Context(), document, document.Object, &Request{}, func(a *attempt) error {
+		a.session.Answers = append(a.session.Answers, &apiserver.Answer{Method: http.MethodPost, Status: &timeout.ErrStatus})
+		a.refused = timeout
+		return nil
+	}))
+	if v.Decision != Undecided {
+		t.Errorf("got %s: %s", v.Decision, v.Message)
+	}
 }

@@ -11,6 +11,7 @@ import (
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster/apiserver"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster/diagnosis"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/input/cause"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/support/lists"
 )
 
@@ -43,11 +44,12 @@ func (a *attempt) decide() (err error) {
 	if v.Evaluated.Validated && a.object.GetName() == "" {
 		v.generatedName = v.Evaluated.Request.GetName()
 	}
-	switch {
+	switch refusal := refusalOf(a.session); {
 	case len(unknown) > 0:
 		v.setUndecided(missing(unknown...))
+	case refusal != nil && refusal.Status.Reason == metav1.StatusReasonTimeout:
+		v.setUndecided(&undecidable{cause.Other, "the request took longer than the server's limit of 34 seconds. Try again on a less busy machine"})
 	case a.refused != nil:
-		refusal := refusalOf(a.session)
 		v.Decision = Denied
 		v.Message = messageOf(refusal, a.refused)
 		if refusal != nil {
