@@ -114,13 +114,17 @@ func (c *Cluster) takeOver(key objectKey) {
 	})
 }
 
-// noteBorrowed tells which CRD a response rests on.
+// noteBorrowed tells which foreign CRD a response rests on. Whether the cluster's own is borrowed depends on what is selected.
 func (c *Cluster) noteBorrowed(v *Response) {
 	definition := c.borrowed[v.GroupVersionKind().GroupKind()]
 	if definition == nil {
 		return
 	}
-	if definition.BuiltFrom != "" {
+	if definition.BuiltFrom == "" {
+		if _, own := bundled.Find(v.GroupVersionKind().GroupKind()); definition != own {
+			return
+		}
+	} else {
 		v.Assumptions = append(v.Assumptions, apiserver.Assumption{
 			Fact: "the cluster has the CRDs that the repository deploys elsewhere", Subject: fmt.Sprintf("%s (%s)", v.Kind, definition.BuiltFrom),
 			Advice: "To use others, list them under `crds` in celgate.yaml",
