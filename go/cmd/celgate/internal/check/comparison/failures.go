@@ -32,11 +32,12 @@ func (p *pair) mended(hasFault func(*verdict) bool) []*verdict {
 	return lists.Filter(p.base, func(v *verdict) bool { return hasFault(v) && remaining[v.Part] == nil })
 }
 
+func isRefused(v *verdict) bool {
+	return (v.Decision == cluster.Denied || v.Cause == cause.UnknownKind) && !v.IsDormant
+}
+
 // mendedRefusals returns the mended objects that the base could not deploy.
 func (p *pair) mendedRefusals() []*verdict {
-	isRefused := func(v *verdict) bool {
-		return (v.Decision == cluster.Denied || v.Cause == cause.UnknownKind) && !v.IsDormant
-	}
 	return lists.Filter(p.mended(isRefused), func(v *verdict) bool { return !p.journals[v.Part].Has(v.Response) })
 }
 
@@ -51,7 +52,7 @@ func (p *pair) matchStopped() {
 	fresh := lists.Index(p.fresh, partOf)
 	for _, old := range lists.Filter(p.base, func(v *verdict) bool { return v.IsDormant && !p.isRelease(v.Part) }) {
 		if next := fresh[old.Part]; (next == nil || !next[0].IsDormant) && p.journals[old.Part].Has(old.Response) {
-			p.doubtfulParts[old.Part] = "in the base, " + unitOf(old) + " has only hooks, and may never have been synced"
+			p.doubtfulParts[old.Part] = doubt{reason: "in the base, " + unitOf(old) + " has only hooks, and may never have been synced"}
 		}
 	}
 	for _, stop := range p.mendedRefusals() {
@@ -59,13 +60,13 @@ func (p *pair) matchStopped() {
 			isEdited := fresh[old.Part] != nil && fresh[old.Part][0].Fingerprint != old.Fingerprint
 			switch stays := p.journals[old.Part].Has(old.Response); {
 			case stop.StopsUnit && stays && isEdited:
-				p.doubtfulParts[old.Part] = "the base may never have been applied, as it fails at " + stop.Object()
+				p.doubtfulParts[old.Part] = doubt{reason: "the base may never have been applied, as it fails at " + stop.Object(), isFromRepair: true}
 			case stop.Step == 0:
 			case fresh[old.Part] == nil && isHook(old) && !stays:
-				p.doubtfulParts[old.Part] = "the sync of the base fails at " + stop.Object() + ", and may leave this hook"
+				p.doubtfulParts[old.Part] = doubt{reason: "the sync of the base fails at " + stop.Object() + ", and may leave this hook", isFromRepair: true}
 			case fresh[old.Part] == nil:
 				if old.Step > stop.Step {
-					p.doubtfulParts[old.Part] = "the sync of the base fails before it, at " + stop.Object()
+					p.doubtfulParts[old.Part] = doubt{reason: "the sync of the base fails before it, at " + stop.Object(), isFromRepair: true}
 				}
 			case stays && old.Step > stop.Step:
 				p.unknownParts[old.Part] = "the sync of the base fails before it, at " + stop.Object()
@@ -79,7 +80,7 @@ func (p *pair) matchStopped() {
 // matchReordered finds the objects that the change moves before the step at which their unit fails in both versions.
 func (p *pair) matchReordered() {
 	stopsOf := func(pass []*verdict) map[string][]*verdict {
-		return lists.Index(lists.Filter(pass, func(v *verdict) bool { return v.Decision == cluster.Denied && v.Step != 0 && !v.IsDormant }), unitOf)
+		return lists.Index(lists.Filter(pass, func(v *verdict) bool { return isRefused(v) && v.Step != 0 }), unitOf)
 	}
 	oldStops := stopsOf(p.base)
 	stops := stopsOf(p.fresh)
@@ -87,22 +88,30 @@ func (p *pair) matchReordered() {
 		stop := lists.Find(oldStops[unitOf(old)], func(stop *verdict) bool { return stop.Step < old.Step })
 		isReached := !slices.ContainsFunc(stops[unitOf(v)], func(stop *verdict) bool { return stop.Step < v.Step })
 		if stop != nil && len(stops[unitOf(v)]) > 0 && isReached && old.Decision == cluster.Admitted {
-			p.doubtfulParts[v.Part] = "the sync of the base fails before it, at " + stop.Object()
+			p.doubtfulParts[v.Part] = doubt{reason: "the sync of the base fails before it, at " + stop.Object()}
 		}
 	}
 }
 
-// doubt is for the update or deletion of an object that may not exist. A denial that a creation lacks is then a warning.
-func (p *pair) doubt(v *verdict) {
-	reason := p.doubtfulParts[v.Part]
-	if reason == "" || isFailure(v) {
+// doubt says why the cluster may not have the base's version of an object.
+type doubt struct {
+	reason string
+	// isFromRepair is true if the change mends what has kept the base from being deployed.
+	isFromRepair bool
+}
+
+// settleDoubt is for the update or deletion of an object that may not exist. A repair does not fail for a denial that a
+// creation lacks.
+func (p *pair) settleDoubt(v *verdict) {
+	d, isDoubtful := p.doubtfulParts[v.Part]
+	if !isDoubtful || isFailure(v) {
 		return
 	}
 	if !isRemoval(v) || v.IsRejected() {
-		v.Effect = &assessment.Effect{Type: deployment.UnknownEffect, Reason: reason}
+		v.Effect = &assessment.Effect{Type: deployment.UnknownEffect, Reason: d.reason}
 	}
-	if v.IsRejected() && !slices.ContainsFunc(p.fresh, func(fresh *verdict) bool { return fresh.Part == v.Part && fresh.IsRejected() }) {
-		v.ReduceToWarning("this fails only if the cluster has the object from an earlier commit: " + reason)
+	if d.isFromRepair && v.IsRejected() && !slices.ContainsFunc(p.fresh, func(fresh *verdict) bool { return fresh.Part == v.Part && fresh.IsRejected() }) {
+		v.ReduceToWarning("this fails only if the cluster has the object from an earlier commit: " + d.reason)
 	}
 }
 
@@ -134,7 +143,7 @@ func (c *Comparison) hiddenBy(p *pair, v *verdict, failures []*verdict) *verdict
 // matchUnknown finds the objects that cannot be compared, as only one version knows a value. They are neither updated nor gone.
 func (c *Comparison) matchUnknown(p *pair, taken sets.Set[*verdict]) {
 	p.unknownParts = map[string]string{}
-	p.doubtfulParts = map[string]string{}
+	p.doubtfulParts = map[string]doubt{}
 	for _, v := range slices.Concat(c.ownFailures(p.base, p.fresh), c.ownFailures(p.fresh, p.base)) {
 		isItsObject := func(other *verdict) bool { return other.Part == v.Part && !isFailure(other) }
 		isUnknown := v.Entry.Failure.Cause == cause.UnknownVariable || v.Entry.Failure.Cause == cause.NeedsDownload

@@ -56,8 +56,8 @@ type matches struct {
 	// unknownParts says why some releases are not compared. unknownNames are objects that may only seem to be renamed.
 	unknownParts map[string]string
 	unknownNames sets.Set[identity]
-	// doubtfulParts says why the cluster may not have the base's version of some objects. Their updates and deletions are tried anyway.
-	doubtfulParts map[string]string
+	// doubtfulParts are the objects that may not exist. Their updates and deletions are tried anyway.
+	doubtfulParts map[string]doubt
 }
 
 // origin tells apart several versions of one object in a deployment.
@@ -111,7 +111,7 @@ func (c *Comparison) match(p *pair) {
 	for _, old := range p.base {
 		successors := inClusterOf(old, present)
 		hasSuccessor := taken.Has(old) || !isPlain && !p.isRelease(old.Part) && len(successors) > 0 && !p.isPrunedFirst(old, successors)
-		mayRemain := old.Accumulates || isHook(old) && p.doubtfulParts[old.Part] != ""
+		mayRemain := old.Accumulates || isHook(old) && p.doubtfulParts[old.Part].reason != ""
 		wasCreated := !old.IsRejected() || old.Operation == settings.Update
 		if mayRemain && wasCreated && p.transition.Deletes(old.Delivery) { // only the deletion of its unit touches it
 			p.gone = append(p.gone, old)

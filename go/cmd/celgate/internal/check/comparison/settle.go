@@ -11,6 +11,7 @@ import (
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/check/assessment"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/deploy/deployer"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/cause"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/deployment"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/settings"
@@ -58,7 +59,7 @@ func (c *Comparison) settle(p *pair) {
 	for _, v := range p.results {
 		c.addOldSecrets(p, v)
 		warnAboutLoss(v)
-		p.doubt(v)
+		p.settleDoubt(v)
 	}
 	c.hideSecrets(p)
 	s.reportUnbuiltBase()
@@ -240,16 +241,16 @@ func (s *settlement) effectOf(o versions) *assessment.Effect {
 // mayKeepFields reports whether the tool may leave the fields that an update removes, or resets to their defaults.
 func (o versions) mayKeepFields(effect *assessment.Effect) bool {
 	v := o.update
-	if len(effect.Fields) == 0 || !v.MayKeepFields && !v.MayMissRemovals && !v.MayMissDefaults {
+	if len(effect.Fields) == 0 || v.OldFields == deployer.RemovesFields {
 		return false
 	}
 	removed := len(lists.Filter(effect.Fields, func(f assessment.FieldChange) bool { return f.New == nil }))
 	written := field{base: storedContent(o.base), update: manifestContent(v)}.differences()
 	setsNothing := !slices.ContainsFunc(written, func(f field) bool { return f.update != nil })
-	if !v.MayKeepFields && !v.MayMissRemovals {
+	if v.OldFields == deployer.MayMissDefaults {
 		return setsNothing && removed < len(effect.Fields)
 	}
-	return setsNothing || removed == len(effect.Fields) || removed > 0 && v.MayKeepFields && v.Decision == cluster.Admitted
+	return setsNothing || removed == len(effect.Fields) || removed > 0 && v.OldFields == deployer.MayKeepFields && v.Decision == cluster.Admitted
 }
 
 func hookReason(v *verdict) string {

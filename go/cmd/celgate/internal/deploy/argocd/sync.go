@@ -225,15 +225,20 @@ func (s *submission) originOf(v *cluster.Response) deployer.Origin {
 	if s.isDestination && s.refusesEmptySync() {
 		return deployer.Origin{Step: step, Lifecycle: deployment.Lifecycle{IsDormant: true}}
 	}
-	wasClientSide := s.old != nil && kubeclient.WasApplied(s.old)
-	// `kubectl auth reconcile` has become another owner of the fields.
-	hasOtherOwner := s.Key.Group == rbacv1.GroupName && s.request.ServerSide && wasClientSide
-	// Argo CD's comparison sees the removals only of the fields that were applied in the way in which it compares.
-	comparesOtherwise := s.replaces() || s.request.ServerSide != s.comparesOnServer() || s.comparesOnServer() && wasClientSide
-	return deployer.Origin{
-		Step: step, RepeatsOthers: s.repeatsOthers, MayKeepFields: hasOtherOwner, MayMissRemovals: s.result.SendsOnlyChanges && comparesOtherwise,
-		MayMissDefaults: s.result.SendsOnlyChanges && s.comparesOnServer(), // its removeWebhookMutation takes them for mutations
+	return deployer.Origin{Step: step, RepeatsOthers: s.repeatsOthers, OldFields: s.oldFields()}
+}
+
+func (s *submission) oldFields() deployer.OldFields {
+	switch wasClientSide := s.old != nil && kubeclient.WasApplied(s.old); {
+	case s.Key.Group == rbacv1.GroupName && s.request.ServerSide && wasClientSide: // `kubectl auth reconcile` owns the fields, too
+		return deployer.MayKeepFields
+	case !s.result.SendsOnlyChanges:
+	case s.replaces() || s.request.ServerSide != s.comparesOnServer() || s.comparesOnServer() && wasClientSide:
+		return deployer.MayMissRemovals // Argo CD sees only the removals of fields that were applied in the way in which it compares
+	case s.comparesOnServer():
+		return deployer.MayMissDefaults // its removeWebhookMutation takes them for mutations
 	}
+	return deployer.RemovesFields
 }
 
 // comparesOnServer mirrors Argo CD's shouldUseServerSideDiff.

@@ -32,11 +32,7 @@ type Origin struct {
 	Step int
 	// StopsUnit is true if a denial may keep the tool from applying any object of the unit.
 	StopsUnit bool
-	// MayKeepFields is true if it is not known whether the tool removes the fields that leave the manifest.
-	MayKeepFields bool
-	// MayMissRemovals is true if the tool may take the object for unchanged if it only loses fields.
-	// MayMissDefaults is true if it may do so only if some of these return to their defaults.
-	MayMissRemovals, MayMissDefaults bool
+	OldFields OldFields
 	// RepeatsOthers is true if the object needs a retry, in which the tool recreates or replaces others a second time.
 	RepeatsOthers bool
 	// Removal is the zero value unless only the base has the object.
@@ -46,6 +42,20 @@ type Origin struct {
 	// Part is the ID of the deployment.Part, and Digest stands for the manifest. Both are set only if there is a base.
 	Part, Digest string
 }
+
+// OldFields says what a tool does with the fields that leave a manifest.
+type OldFields int
+
+const (
+	// RemovesFields is what most tools do.
+	RemovesFields OldFields = iota
+	// MayMissDefaults means that the tool may take the object for unchanged if it only loses fields, of which some return to their defaults.
+	MayMissDefaults
+	// MayMissRemovals means that it may do so whenever the object only loses fields.
+	MayMissRemovals
+	// MayKeepFields means that the fields may stay even if the object is updated.
+	MayKeepFields
+)
 
 // Removal says whether an object is deleted or orphaned, and why.
 type Removal struct {

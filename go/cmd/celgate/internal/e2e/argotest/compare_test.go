@@ -279,7 +279,9 @@ func (c *comparison) compareObject(f fate) {
 func (c *comparison) leavesFailedBase(f fate) bool {
 	_, name, _ := strings.Cut(f.id, "/")
 	return slices.ContainsFunc(c.order, func(old string) bool {
-		has := func(version *commit) bool { return strings.Contains(version.objects[old], "ame: "+name+",") } // or generateName
+		has := func(version *commit) bool {
+			return strings.Contains(version.objects[old], "name: "+name+",") || strings.Contains(version.objects[old], "generateName: "+name+",")
+		}
 		isUndeployed := c.Old.fails(old) || c.Old.Syncs[old] != nil && c.Old.Syncs[old].WasSkipped
 		return isUndeployed && has(c.old) && (!has(c.new) || f.after == nil)
 	})
