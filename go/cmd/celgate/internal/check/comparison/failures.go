@@ -13,6 +13,7 @@ import (
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/cause"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/deployment"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/manifests"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/input/settings"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/support/display"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/support/lists"
 )
@@ -51,8 +52,9 @@ func (p *pair) matchStopped() {
 	byUnit := lists.Index(p.base, unitOf)
 	fresh := lists.Index(p.fresh, partOf)
 	for _, old := range lists.Filter(p.base, func(v *verdict) bool { return v.IsDormant && !p.isRelease(v.Part) }) {
-		if next := fresh[old.Part]; (next == nil || !next[0].IsDormant) && p.journals[old.Part].Has(old.Response) {
-			p.doubtfulParts[old.Part] = doubt{reason: "in the base, " + unitOf(old) + " has only hooks, and may never have been synced"}
+		failsInSecondRun := old.IsRejected() && old.Operation == settings.Update
+		if next := fresh[old.Part]; (next == nil || !next[0].IsDormant) && (p.journals[old.Part].Has(old.Response) || failsInSecondRun) {
+			p.doubtfulParts[old.Part] = doubt{reason: "in the base, " + unitOf(old) + " has no objects other than hooks, and may never have been synced"}
 		}
 	}
 	for _, stop := range p.mendedRefusals() {
@@ -77,19 +79,33 @@ func (p *pair) matchStopped() {
 	}
 }
 
-// matchReordered finds the objects that the change moves before the step at which their unit fails in both versions.
-func (p *pair) matchReordered() {
+// isAppliedAnyway reports whether the base has stored an object although it has the same finding.
+func (p *pair) isAppliedAnyway(v *verdict) bool {
+	old := cmp.Or(p.predecessors[v], v)
+	return isRefused(old) && old.Message == v.Message && p.journals[old.Part].Has(old.Response)
+}
+
+// matchBehindStops finds the objects behind a step at which their unit fails in both versions, and that the change moves before
+// that step, or removes.
+func (p *pair) matchBehindStops() {
 	stopsOf := func(pass []*verdict) map[string][]*verdict {
-		return lists.Index(lists.Filter(pass, func(v *verdict) bool { return isRefused(v) && v.Step != 0 }), unitOf)
+		return lists.Index(lists.Filter(pass, func(v *verdict) bool { return isRefused(v) && v.Step != 0 && !p.isAppliedAnyway(v) }), unitOf)
 	}
 	oldStops := stopsOf(p.base)
 	stops := stopsOf(p.fresh)
-	for v, old := range p.predecessors {
+	doubtIfBehind := func(old *verdict, part, unit string) {
 		stop := lists.Find(oldStops[unitOf(old)], func(stop *verdict) bool { return stop.Step < old.Step })
-		isReached := !slices.ContainsFunc(stops[unitOf(v)], func(stop *verdict) bool { return stop.Step < v.Step })
-		if stop != nil && len(stops[unitOf(v)]) > 0 && isReached && old.Decision == cluster.Admitted {
-			p.doubtfulParts[v.Part] = doubt{reason: "the sync of the base fails before it, at " + stop.Object()}
+		if stop != nil && len(stops[unit]) > 0 && old.Decision == cluster.Admitted && p.doubtfulParts[part].reason == "" {
+			p.doubtfulParts[part] = doubt{reason: "the sync of the base fails before it, at " + stop.Object()}
 		}
+	}
+	for v, old := range p.predecessors {
+		if !slices.ContainsFunc(stops[unitOf(v)], func(stop *verdict) bool { return stop.Step < v.Step }) {
+			doubtIfBehind(old, v.Part, unitOf(v))
+		}
+	}
+	for _, old := range lists.Filter(p.base, func(old *verdict) bool { return p.current.parts[old.Part] == nil && !isHook(old) }) {
+		doubtIfBehind(old, old.Part, unitOf(old))
 	}
 }
 
@@ -152,7 +168,7 @@ func (c *Comparison) matchUnknown(p *pair, taken sets.Set[*verdict]) {
 		}
 	}
 	p.matchStopped()
-	p.matchReordered()
+	p.matchBehindStops()
 	p.unknownNames = sets.New[identity]()
 	added := lists.Filter(p.fresh, func(v *verdict) bool { return p.predecessors[v] == nil && !isFailure(v) })
 	for _, old := range lists.Filter(p.base, func(old *verdict) bool { return !taken.Has(old) && !isFailure(old) }) {

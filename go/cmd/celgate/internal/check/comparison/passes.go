@@ -71,7 +71,7 @@ func (c *Comparison) try(ctx context.Context, p *pair) error {
 		}
 		p.policies = current.Policies
 		p.warnings = append(p.warnings, current.Warnings...)
-		wanted.Insert(slices.Concat(p.requestedBy(base), p.requestedBy(fresh), p.prerequisites(), p.overtaken(), c.findBrokenReferences(p))...)
+		wanted.Insert(slices.Concat(p.requestedBy(base), p.requestedBy(fresh), p.prerequisites(), p.possibleStops(), c.findBrokenReferences(p))...)
 	}
 	return nil
 }

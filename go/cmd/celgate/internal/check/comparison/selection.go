@@ -175,13 +175,17 @@ func claimsAddress(m deployment.Manifest) bool {
 	return m.Kind.Kind == "Service" && deployer.FixedAddresses(m.JSON) != nil
 }
 
-// overtaken returns the IDs of all applied parts if an object moves to another step, as it may then pass one that fails.
-func (p *pair) overtaken() []string {
-	old := lists.Index(p.base, partOf)
-	if !slices.ContainsFunc(p.fresh, func(v *verdict) bool { return old[v.Part] != nil && old[v.Part][0].Step != v.Step }) {
-		return nil
+// possibleStops returns the IDs of the objects of each unit in which an object moves or is removed, as one of them may fail before it.
+func (p *pair) possibleStops() []string {
+	fresh := lists.Index(p.fresh, partOf)
+	units := sets.New[string]()
+	for _, old := range p.base {
+		if next := fresh[old.Part]; old.Step != 0 && (next == nil || next[0].Step != old.Step || unitOf(next[0]) != unitOf(old)) {
+			units.Insert(p.old.part(old.Part).Unit, p.current.part(old.Part).Unit)
+		}
 	}
-	return lists.Filter(p.ids().UnsortedList(), func(id string) bool { return !p.isRelease(id) })
+	units.Delete("")
+	return lists.Filter(p.ids().UnsortedList(), func(id string) bool { return units.HasAny(p.old.part(id).Unit, p.current.part(id).Unit) })
 }
 
 // requestedBy returns the IDs of the parts whose objects Helm has looked up or taken over.

@@ -228,6 +228,9 @@ func (s *settlement) effectOf(o versions) *assessment.Effect {
 	if o.mayKeepFields(effect) {
 		return &assessment.Effect{Type: deployment.UnknownEffect, Reason: "with its sync options, the fields that this change removes may stay"}
 	}
+	if isCreation && exists && len(effect.Fields) == 0 && v.OldFields == deployer.MayMissRemovals && o.base.Fingerprint != v.Fingerprint {
+		return &assessment.Effect{Type: deployment.UnknownEffect, Reason: "the change only restates defaults, so that ApplyOutOfSyncOnly may leave it out"}
+	}
 	if isCreation && exists {
 		effect.Type = deployment.Recreated
 		effect.Reason = hookReason(v)

@@ -78,7 +78,7 @@ func (a *application) over(base *gitops.Result) *gitops.Result {
 	}
 	next := *a
 	next.isEmpty = !slices.ContainsFunc(old.tasks, remains)
-	next.dependsOnOldHooks = a.refusesEmptySync() && slices.ContainsFunc(old.tasks, func(t task) bool { return t.IsHook && t.Key.Name == "" })
+	next.dependsOnOldHooks = a.refusesEmptySync() && slices.ContainsFunc(old.tasks, func(t task) bool { return t.IsHook && t.Key.Name == "" && t.Phase < preDelete })
 	next.bind()
 	return &next.result
 }

@@ -24,7 +24,6 @@ import (
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/manifests"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/settings"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/kube/kubeclient"
-	"github.com/celgate/celgate/go/cmd/celgate/internal/support/lists"
 )
 
 const (
@@ -67,25 +66,6 @@ func (a *application) sync(ctx context.Context, target *deployer.Target) error {
 		}
 	}
 	return nil
-}
-
-// compareWithBase returns the denials of the dry runs whose results depend on what the sync changes later: the ports of
-// other Services, and the Application's own CRDs.
-func (a *application) compareWithBase(ctx context.Context, target *deployer.Target) (refused map[gitops.Key]*cluster.Response, err error) {
-	if !target.Pass.IsUpdate() || !a.comparesOnServer() {
-		return nil, nil
-	}
-	refused = map[gitops.Key]*cluster.Response{}
-	crds := lists.Filter(a.tasks, func(t task) bool { return len(t.Defines) > 0 })
-	return refused, target.WithOldDefinitions(func(old *deployer.Target) error {
-		for _, t := range a.tasks {
-			isCustom := slices.ContainsFunc(crds, func(crd task) bool { return crd.isNeededBy(t) })
-			if (t.Key.Kind == "Service" || isCustom) && target.Pass.Sends(t.Part(target)) {
-				refused[t.Key] = a.newSubmission(ctx, old, &t).compareOnServer() // an error recurs in the sync
-			}
-		}
-		return nil
-	})
 }
 
 // retryLimit returns how often a failed sync is repeated, as far as that can help. By default, only automated syncs are.
@@ -181,8 +161,11 @@ func (s *submission) submit(v *cluster.Response) *cluster.Response {
 	if s.replaces() && s.Phase < preDelete {
 		r = s.asReplacement(r)
 	}
-	if v == nil && !r.ServerSide { // otherwise the write fails in the same way
+	switch {
+	case v == nil && !r.ServerSide: // otherwise the write fails in the same way
 		v = s.compareOnServer()
+	case v != nil && s.compareOnServer() == nil:
+		v.Advise(compareHint)
 	}
 	recreates := false
 	if v == nil {
@@ -239,27 +222,6 @@ func (s *submission) oldFields() deployer.OldFields {
 		return deployer.MayMissDefaults // its removeWebhookMutation takes them for mutations
 	}
 	return deployer.RemovesFields
-}
-
-// comparesOnServer mirrors Argo CD's shouldUseServerSideDiff.
-func (a *application) comparesOnServer() bool {
-	isUsed := a.hasOption("ServerSideApply=true") || slices.Contains(a.compareOptions, "ServerSideDiff=true")
-	return isUsed && !slices.Contains(a.compareOptions, "ServerSideDiff=false")
-}
-
-// compareOnServer mirrors Argo CD's serverSideDiff. It returns a denial that keeps the Application from syncing, or nil.
-func (s *submission) compareOnServer() *cluster.Response {
-	if !s.comparesOnServer() || s.old == nil || s.IsHook {
-		return nil
-	}
-	r := s.request
-	r.ServerSide = true
-	r.ForceConflicts = true
-	v := s.dryRun(r)
-	if v != nil && (s.has("Force=true") || strings.Contains(v.Message, "already allocated") || !apiserver.IsBuiltIn(s.Key.Group)) {
-		v.Advise("Argo CD syncs only after a dry run of server-side apply with the cluster's old objects and CRDs, unless the Application has the annotation " + compareAnnotation + ": ServerSideDiff=false")
-	}
-	return v
 }
 
 // asReplacement mirrors Argo CD's applyObject for Replace=true.

@@ -65,7 +65,7 @@ func (r *rollout) partsOf(w *deployer.Workspace, u *unit, target deployer.Target
 	target.PartPrefix = r.prefixOf(u)
 	all := deployment.Part{ID: "objects in the " + own.ID}
 	for _, o := range u.Objects {
-		part := deployment.Part{ID: o.Part(&target), Inputs: inputs, Objects: []deployment.Manifest{o.manifest()}}
+		part := deployment.Part{ID: o.Part(&target), Inputs: inputs, Objects: []deployment.Manifest{o.manifest()}, Unit: own.ID}
 		if o.IsHook || o.IsReplaced && !u.SendsOnlyChanges {
 			part.RunsWith = all.ID
 		}

@@ -38,6 +38,8 @@ type Part struct {
 	// RunsWith is for an object that is created anew whenever it is sent, such as a hook. It is the ID of the part whose change
 	// makes the tool send it.
 	RunsWith string
+	// Unit is the same for the objects that a controller applies together, so that a failure of one can stop the others.
+	Unit string
 	// IsSparedIfEqual is true if the tool would replace the object, but sends it only if its manifest changes.
 	IsSparedIfEqual bool
 	// MayHaveParams, which may be nil, reports whether Objects may lack a policy with params.
