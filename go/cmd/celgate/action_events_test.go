@@ -4,9 +4,12 @@ package main
 
 import (
 	"maps"
+	"net/http"
+	"net/http/httptest"
 	"os/exec"
 	"regexp"
 	"strings"
+	"sync"
 	"testing"
 )
 
@@ -111,8 +114,29 @@ func TestActionAcceptsAnExceptedDownload(t *testing.T) {
 	}
 	expectAction(t, workspace, with, 0, "have exceptions")
 	with["paths"] = "."
-	expectAction(t, workspace, with, 2, "Cannot pull")
+	expectAction(t, workspace, with, 2, "(?s)Cannot pull.*::error::celgate pull has failed.*Summary:\n❌")
 	with["paths"] = "private"
 	with["pull-args"] = "--wrong"
 	expectAction(t, workspace, with, 2, "unknown flag")
+}
+
+func TestActionSendsItsTokenOnlyToItsRepository(t *testing.T) {
+	t.Parallel()
+	var headers sync.Map
+	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		headers.Store(strings.TrimSuffix(r.URL.Path, "/info/refs"), strings.Join(r.Header.Values("Authorization"), ","))
+		http.NotFound(w, r)
+	}))
+	defer server.Close()
+	workspace := writeFiles(t, t.TempDir(), map[string]string{
+		"own/kustomization.yaml":   "resources: ['" + server.URL + "/acme/fleet.git//a?ref=production']",
+		"other/kustomization.yaml": "resources: ['" + server.URL + "/acme/fleet2.git//a?ref=production']",
+	})
+	runGit(t, workspace, "git init -q; git remote add origin "+server.URL+"/acme/fleet; git config http."+server.URL+"/.extraheader 'Authorization: token'")
+	expectAction(t, workspace, nil, 2, "Cannot pull")
+	for path, want := range map[string]string{"/acme/fleet.git": "token", "/acme/fleet2.git": ""} {
+		if got, _ := headers.Load(path); got != want {
+			t.Errorf("%s got the header %v, want %q", path, got, want)
+		}
+	}
 }
