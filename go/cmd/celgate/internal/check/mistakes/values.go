@@ -137,7 +137,7 @@ func prefixes(path diagnosis.Path) (all []string) {
 func (r *release) isSwitchedOff(path diagnosis.Path) bool {
 	for i := range path {
 		isEnabled, hasSwitch := append(slices.Clone(path[:i]), "enabled").In(r.Values).(bool)
-		if hasSwitch && !isEnabled && path[i] != "enabled" {
+		if hasSwitch && !isEnabled && !manifests.IsMisspelling(fmt.Sprint(path[i]), "enabled") {
 			return true
 		}
 	}
