@@ -82,6 +82,13 @@ func (v *Response) AddDeletion(deletion *Response) {
 	}
 }
 
+// Except applies the exceptions that cover every finding, for a warning that is not the server's.
+func (v *Response) Except(exceptions settings.Exceptions) {
+	if v.Decision == Admitted && !v.Excepted {
+		v.Excepted = v.addExceptions(exceptions.About(v.subject()).OfCause(""))
+	}
+}
+
 // ReduceToWarning makes a denial of the object or its Pod count only as a warning, for a reason.
 func (v *Response) ReduceToWarning(reason string) {
 	if v.Pod != nil {

@@ -8,6 +8,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/sets"
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster"
+	"github.com/celgate/celgate/go/cmd/celgate/internal/input/cause"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/deployment"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/input/settings"
 )
@@ -62,6 +63,9 @@ func (p *pair) settleContents() {
 		case len(v.Chain) == 0: // no controller creates it again
 			v.Risks = append(v.Risks, "it is deleted with its "+container)
 			v.Existing = false
+		case v.Decision == cluster.Skipped && v.Cause == cause.NoCRD && container == deployment.DefinitionKind:
+			v.Restate("the change deletes its CustomResourceDefinition, and nothing is known to create that again")
+			v.Doubt(cause.NoCRD)
 		default:
 			v.Race = "it is deleted with its " + container + ", unless something creates both again"
 		}

@@ -60,6 +60,9 @@ func (c *Comparison) settle(p *pair) {
 		c.addOldSecrets(p, v)
 		warnAboutLoss(v)
 		p.settleDoubt(v)
+		if len(v.Risks) > 0 {
+			v.Except(c.New.Target.Request.Exceptions)
+		}
 	}
 	c.hideSecrets(p)
 	s.reportUnbuiltBase()

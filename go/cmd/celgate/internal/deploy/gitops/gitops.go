@@ -104,7 +104,15 @@ func (d *Deployer) Find(ctx context.Context, w *deployer.Workspace) (plans []dep
 		return nil
 	}
 	candidates := d.candidates(w)
-	if len(candidates) == 0 && (len(w.Settings.Clusters) == 0 || !slices.ContainsFunc(w.Settings.Paths, files.IsDir)) {
+	hasBase := cmp.Or(w.Successor, w).Settings.BaseRef != "" // only the unit that deploys a directory tells whether it prunes
+	if len(candidates) == 0 && (len(w.Settings.Clusters) == 0 && !hasBase || !slices.ContainsFunc(w.Settings.Paths, files.IsDir)) {
+		return nil
+	}
+	whole := wholeRepository(w)
+	if whole != w {
+		candidates = d.candidates(whole)
+	}
+	if len(candidates)+len(w.Settings.Clusters) == 0 {
 		return nil
 	}
 	base, err := w.OpenCluster(ctx)
@@ -114,10 +122,6 @@ func (d *Deployer) Find(ctx context.Context, w *deployer.Workspace) (plans []dep
 	}
 	defer base.Close()
 	f := d.newFinder(w, newExisting(ctx, base))
-	whole := f.wholeRepository()
-	if whole != w {
-		candidates = d.candidates(whole)
-	}
 	entries, unreached := f.findEntries(ctx, whole, candidates)
 	f.claim(entries, unreached)
 	f.warnAboutForks(entries)
@@ -149,21 +153,21 @@ func (f *finder) isChecked(path string) bool {
 }
 
 // wholeRepository returns where to look for entry points. A unit depends on its parents, even if only its directory is checked.
-func (f *finder) wholeRepository() *deployer.Workspace {
-	s := f.Settings
-	isOutside := func(path string) bool {
-		return !files.Within(s.Scope, path) || s.RootOf(s.CurrentDir(path)) != s.CurrentDir(s.Root)
+func wholeRepository(w *deployer.Workspace) *deployer.Workspace {
+	s := w.Settings
+	isWholeOrOutside := func(path string) bool {
+		return files.Within(path, s.Scope) || !files.Within(s.Scope, path) || s.RootOf(s.CurrentDir(path)) != s.CurrentDir(s.Root)
 	}
-	if f.isChecked(s.Scope) || slices.ContainsFunc(f.checked, isOutside) {
-		return f.Workspace
+	if slices.ContainsFunc(lists.Map(s.Paths, files.Canonical), isWholeOrOutside) {
+		return w
 	}
-	options := repository.Options{Exclude: s.Exclude, NoIgnore: s.NoIgnore, Markers: f.Repository.ScannedMarkers()}
+	options := repository.Options{Exclude: s.Exclude, NoIgnore: s.NoIgnore, Markers: w.Repository.ScannedMarkers()}
 	scanned, err := repository.Scan(s.Files, []string{s.NameOf(s.Scope)}, options)
 	if err != nil {
-		f.Repository.Warn("entry points are looked for only in the checked paths: " + err.Error())
-		return f.Workspace
+		w.Repository.Warn("entry points are looked for only in the checked paths: " + err.Error())
+		return w
 	}
-	return &deployer.Workspace{Settings: s, Repository: scanned, Workers: f.Workers}
+	return &deployer.Workspace{Settings: s, Repository: scanned, Workers: w.Workers}
 }
 
 // claim keeps the other deployers from what the units deploy, and from the unreached candidates.
