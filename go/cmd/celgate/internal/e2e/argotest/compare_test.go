@@ -306,6 +306,8 @@ func (c *comparison) compareEffect(f fate, effect string) {
 	stored := c.stored[f.id]
 	switch {
 	case f.after == nil || len(f.sent) == 0 || effect == "orphaned" || strings.HasSuffix(f.id, "-"):
+	case c.results[f.id].Phase == "SyncFail" && f.sync.Error == "":
+		c.counts["stored hooks skipped, as they do not run"]++
 	case stored == nil && effect != "unchanged":
 		c.Errorf("%s is stored, but not printed", f.id)
 	case stored != nil:
