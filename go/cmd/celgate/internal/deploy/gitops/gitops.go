@@ -104,16 +104,15 @@ func (d *Deployer) Find(ctx context.Context, w *deployer.Workspace) (plans []dep
 		return nil
 	}
 	candidates := d.candidates(w)
-	hasBase := cmp.Or(w.Successor, w).Settings.BaseRef != "" // only the unit that deploys a directory tells whether it prunes
-	if len(candidates) == 0 && (len(w.Settings.Clusters) == 0 && !hasBase || !slices.ContainsFunc(w.Settings.Paths, files.IsDir)) {
+	hasListedUsers := len(w.Settings.Clusters) > 0 && slices.ContainsFunc(w.Settings.Paths, files.IsDir)
+	hasSuccessors := w.IsBase() && len(d.ofCurrent.rollouts) > 0 // the base may lack the checked paths, but not the units that use them
+	if len(candidates) == 0 && !hasListedUsers && !hasSuccessors {
+		d.warnAboutOuterUnits(w)
 		return nil
 	}
 	whole := wholeRepository(w)
 	if whole != w {
 		candidates = d.candidates(whole)
-	}
-	if len(candidates)+len(w.Settings.Clusters) == 0 {
-		return nil
 	}
 	base, err := w.OpenCluster(ctx)
 	if err != nil {
@@ -129,6 +128,17 @@ func (d *Deployer) Find(ctx context.Context, w *deployer.Workspace) (plans []dep
 		f.deployed = entries
 	}
 	return f.plans(entries)
+}
+
+// warnAboutOuterUnits is for checked paths without units. Those elsewhere are not followed, as they may be mere examples.
+func (d *Deployer) warnAboutOuterUnits(w *deployer.Workspace) {
+	if w.Settings.BaseRef == "" {
+		return
+	}
+	if whole := wholeRepository(w); whole != w && len(d.candidates(whole)) > 0 {
+		w.Repository.Warn("the objects of Flux or Argo CD outside the checked paths are not followed, so what they prune is not known. " +
+			"If they deploy these paths, check the whole repository, or list its `clusters` in celgate.yaml and check directories")
+	}
 }
 
 func (d *Deployer) newFinder(w *deployer.Workspace, base *existing) *finder {
