@@ -3,7 +3,6 @@ package argocd
 import (
 	"context"
 	"slices"
-	"strings"
 
 	"github.com/celgate/celgate/go/cmd/celgate/internal/cluster"
 	"github.com/celgate/celgate/go/cmd/celgate/internal/deploy/deployer"
@@ -65,7 +64,7 @@ func (s *submission) compareOnServer() *cluster.Response {
 	r.ServerSide = true
 	r.ForceConflicts = true
 	v := s.dryRun(r)
-	if v != nil && (s.has("Force=true") || strings.Contains(v.Message, "already allocated")) {
+	if v != nil && (s.has("Force=true") || lacksPort(v)) {
 		v.Advise(compareHint)
 	}
 	return v
