@@ -78,8 +78,11 @@ func lineDiff(before, after string, width int) (shown []string) {
 			if i < len(others) {
 				other = others[i]
 			}
-			if other == line+"\n" {
+			switch {
+			case other == line+"\n":
 				line += " (no newline at the end)"
+			case line == strings.TrimSuffix(other, "\n")+"\r\n":
+				line = strings.TrimSuffix(other, "\n") + " (ends with CR LF)"
 			}
 			shown = append(shown, sign+"   "+excerpt(strings.TrimRight(line, "\r\n"), other, width))
 		}

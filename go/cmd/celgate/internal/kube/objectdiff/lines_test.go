@@ -13,6 +13,7 @@ func TestLineDiffHasOneLineOfContext(t *testing.T) {
 		{"a b c d e ", "A b c d E ", "-a +A b … d -e +E"},
 		{"a b c d e f g h i j ", "A b c d e f g h i J ", "-a +A b … i -j +J"},
 		{"a b ", "a b", "a -b +b(nonewlineattheend)"},
+		{"a b ", "a\r b ", "-a +a(endswithCRLF) b"},
 		{"@@ -- ", "@@ ++ ", "@@ --- +++"},
 	} {
 		lines := lineDiff(strings.ReplaceAll(test.before, " ", "\n"), strings.ReplaceAll(test.after, " ", "\n"), 80)
