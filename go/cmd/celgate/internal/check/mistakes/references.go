@@ -77,7 +77,7 @@ func (c *ObjectsChange) BrokenReferences() (broken BrokenReferences) {
 		switch {
 		case all.satisfies(r.need), !isLost && !added.Has(r.need), strings.Contains(r.Name+r.entry, "${"), r.Name == rootCA:
 			continue
-		case clusterWide.MatchString(r.from.Kind.Kind) && r.Namespace == r.from.Namespace: // its controller chooses the namespace
+		case r.from.isClusterWide() && r.Namespace == r.from.Namespace: // its controller chooses the namespace
 			continue
 		case !exists && (r.entry != "" || slices.ContainsFunc(old.providers[r.Target], isKept)):
 			continue
@@ -100,8 +100,12 @@ func needsOf(references []reference) sets.Set[need] {
 // rootCA is the ConfigMap that each namespace has.
 const rootCA = "kube-root-ca.crt"
 
-// clusterWide matches kinds such as ClusterIssuer. Their CRDs are often not known.
-var clusterWide = regexp.MustCompile(`^Cluster[A-Z]`)
+// clusterKind matches kinds such as ClusterIssuer, whose CRDs are often not known.
+var clusterKind = regexp.MustCompile(`^Cluster[A-Z]`)
+
+func (o *Object) isClusterWide() bool {
+	return clusterKind.MatchString(o.Kind.Kind) || o.Verdict != nil && o.Verdict.Decision == cluster.Admitted && o.Verdict.Namespace == ""
+}
 
 // keepingAnnotation matches the annotations with which a user leaves an object in the cluster.
 var keepingAnnotation = regexp.MustCompile(`/resource-policy":"keep"|/prune":"disabled"|Prune=false`)

@@ -192,7 +192,7 @@ func (r *release) describe(path, leaf diagnosis.Path, wasRead bool) string {
 		return text + ". It may need another value to switch it on"
 	}
 	for end := len(path); end <= len(leaf); end++ {
-		if similar := r.similarKey(leaf[:end].Keys()); similar != "" && (end == len(path) || strings.Contains(similar, ".")) {
+		if similar := r.similarKey(leaf[:end].Keys()); similar != "" && (end == len(path) || strings.Contains(similar, ".") && leaf[end-1] != "enabled") {
 			return text + ". Did you mean " + similar + "?"
 		}
 	}
