@@ -184,7 +184,6 @@ func (v *Response) Compact() {
 	if d := v.Entry.Document; d != nil && v.Kind == deployment.DefinitionKind && v.Decision == Admitted { // a schema can have megabytes
 		v.Entry.Document = new(*d)
 		v.Entry.Document.Object = &unstructured.Unstructured{Object: maps.Clone(d.Object.Object)}
-		spec, _ := d.Object.Object["spec"].(map[string]any)
-		v.Entry.Document.Object.Object["spec"] = map[string]any{"group": spec["group"], "names": spec["names"]}
+		delete(v.Entry.Document.Object.Object, "spec")
 	}
 }

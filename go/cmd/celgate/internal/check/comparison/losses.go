@@ -41,9 +41,12 @@ func (p *pair) settleContents() {
 		case identityOf(v).GroupKind == schema.GroupKind{Kind: "Namespace"}:
 			namespaces.Insert(v.Name)
 		case v.Kind == deployment.DefinitionKind:
-			group, _, _ := unstructured.NestedString(v.Entry.Document.Object.Object, "spec", "group")
-			kind, _, _ := unstructured.NestedString(v.Entry.Document.Object.Object, "spec", "names", "kind")
-			kinds.Insert(schema.GroupKind{Group: group, Kind: kind})
+			for _, old := range p.oldByIdentity[identityOf(v)] { // a deletion keeps no spec
+				crd := manifestContent(old)
+				group, _, _ := unstructured.NestedString(crd, "spec", "group")
+				kind, _, _ := unstructured.NestedString(crd, "spec", "names", "kind")
+				kinds.Insert(schema.GroupKind{Group: group, Kind: kind})
+			}
 		}
 	}
 	for _, v := range p.results {

@@ -252,8 +252,7 @@ func (o versions) mayKeepFields(effect *assessment.Effect) bool {
 	}
 	removed := len(lists.Filter(effect.Fields, func(f assessment.FieldChange) bool { return f.New == nil }))
 	written := field{base: storedContent(o.base), update: manifestContent(v)}.differences()
-	isCompacted := v.Kind == deployment.DefinitionKind // its manifest has lost the schemas
-	setsNothing := !isCompacted && !slices.ContainsFunc(written, func(f field) bool { return f.update != nil })
+	setsNothing := !slices.ContainsFunc(written, func(f field) bool { return f.update != nil })
 	if v.OldFields == deployer.MayMissDefaults {
 		return setsNothing && removed < len(effect.Fields)
 	}
