@@ -120,15 +120,13 @@ func (c *Cluster) noteBorrowed(v *Response) {
 	if definition == nil {
 		return
 	}
-	if definition.BuiltFrom == "" {
-		if _, own := bundled.Find(v.GroupVersionKind().GroupKind()); definition != own {
-			return
-		}
-	} else {
+	if definition.BuiltFrom != "" {
 		v.Assumptions = append(v.Assumptions, apiserver.Assumption{
 			Fact: "the cluster has the CRDs that the repository deploys elsewhere", Subject: fmt.Sprintf("%s (%s)", v.Kind, definition.BuiltFrom),
 			Advice: "To use others, list them under `crds` in celgate.yaml",
 		})
+	} else if _, crd := bundled.Find(v.GroupVersionKind().GroupKind()); definition != crd {
+		return
 	}
 	if isRejected := v.Decision == Denied && !v.Evaluated.DeniedByPolicy || v.Cause == cause.UnknownKind; !isRejected || v.Hint != "" {
 		return

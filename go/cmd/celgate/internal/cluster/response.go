@@ -123,6 +123,9 @@ func (v *Response) Causes() []metav1.StatusCause {
 	return v.Status.Details.Causes
 }
 
+// LacksPort reports whether a Service is refused as another has its node port or address.
+func (v *Response) LacksPort() bool { return strings.Contains(v.Message, "already allocated") }
+
 // Causing returns the violations that have an action.
 func (v *Response) Causing(action v1.ValidationAction) (found []trace.Violation) {
 	for violation := range v.Evaluated.Trace.Violations() {

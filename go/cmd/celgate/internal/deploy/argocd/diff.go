@@ -64,7 +64,7 @@ func (s *submission) compareOnServer() *cluster.Response {
 	r.ServerSide = true
 	r.ForceConflicts = true
 	v := s.dryRun(r)
-	if v != nil && (s.has("Force=true") || lacksPort(v)) {
+	if v != nil && (s.has("Force=true") || v.LacksPort()) {
 		v.Advise(compareHint)
 	}
 	return v

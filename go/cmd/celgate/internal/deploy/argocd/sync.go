@@ -54,7 +54,7 @@ func (a *application) sync(ctx context.Context, target *deployer.Target) error {
 			switch {
 			case s.err != nil, t.isDestination && !isWorthReporting(&t, v, target):
 				return s.err
-			case (lacksPort(v) || s.wasForcedForPort && v.Decision == cluster.Denied) && t.retries < a.retryLimit():
+			case (v.LacksPort() || s.wasForcedForPort && v.Decision == cluster.Denied) && t.retries < a.retryLimit():
 				t.retries++ // another Service of its wave may give up the port
 				due = slices.Insert(due, sort.Search(len(due), func(i int) bool { return due[i].step() > t.step() }), t)
 				return nil
@@ -178,7 +178,7 @@ func (s *submission) submit(v *cluster.Response) *cluster.Response {
 	switch refused := v; {
 	case recreates, v.Decision == cluster.Denied && !v.Excepted && !hasUnknownField(v) && isDeletedForRetry:
 		s.repeatsOthers = !recreates && slices.ContainsFunc(s.tasks, func(t task) bool { return t.Key != s.Key && t.isRepeatedAfter(s.Phase) })
-		s.wasForcedForPort = lacksPort(refused)
+		s.wasForcedForPort = refused.LacksPort()
 		r.Recreate = true
 		v = s.write(r)
 		v.MarkReplaced("Argo CD", refused)
@@ -329,8 +329,6 @@ func (a *application) validationOf(t *task) string {
 	}
 	return metav1.FieldValidationStrict
 }
-
-func lacksPort(v *cluster.Response) bool { return strings.Contains(v.Message, "already allocated") }
 
 func hasUnknownField(v *cluster.Response) bool {
 	return strings.Contains(v.Message, "strict decoding error")

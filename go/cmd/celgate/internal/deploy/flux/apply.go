@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"fmt"
-	"strings"
 
 	kustomizev1 "github.com/fluxcd/kustomize-controller/api/v1"
 	"github.com/fluxcd/pkg/ssa"
@@ -87,7 +86,7 @@ func (a *applier) tryServices(ctx context.Context, target *deployer.Target, requ
 		}
 		isKept := ssautils.AnyInMetadata(d.Object, ifNotPresentSelector) && target.Cluster.OldVersion(ctx, d) != nil
 		isExempt := isKept || object.IsIgnored || a.exclude.Match(object.Origin.File)
-		if strings.Contains(v.Message, "already allocated") && !isExempt {
+		if v.LacksPort() && !isExempt {
 			v.Advise("Flux first tries each Service while the others still have their old ports, even with force. Free the port in an earlier change")
 			refused[object] = v
 		}
